@@ -3,8 +3,8 @@
 
 use super::{
     harness::{
-        node::{Node, PATIENCE, Plan, admin_token},
-        nodes::{await_end, end_leftovers, ending, resident},
+        node::{Node, NodeConfig, TIMEOUT, admin_token},
+        nodes::{await_end, end_leftovers, log_tail, resident},
         program,
         wait::eventually,
     },
@@ -38,12 +38,12 @@ exec "$0" "$@""#;
 pub async fn agent() {
     let dir = tempfile::tempdir().unwrap();
     fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
-    let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
-    plan.add_programs();
-    let node = plan.start();
+    let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
+    config.add_programs();
+    let node = config.start();
     let admin = admin_token(&[&node]).await;
     let agent = Agent::start(dir.path(), &node);
-    eventually("the host to be scraped", 2 * PATIENCE, || async {
+    eventually("the host to be scraped", 2 * TIMEOUT, || async {
         let query =
             "/prometheus/api/v1/query?query=up{job=\"node_exporter\",instance=\"bench\"}==1";
         let (_, answer) = node.call(&admin, "GET", query, Value::Null).await?;
@@ -56,7 +56,7 @@ pub async fn agent() {
         let spec = json!({"program": "agent_check", "hosts": ["bench"], "parameters": {"check": format!("c{n}")}});
         node.put(&admin, &format!("exporters/c{n}"), spec).await;
     }
-    eventually("the checks to be up", PATIENCE, || async {
+    eventually("the checks to be up", TIMEOUT, || async {
         let query = "/prometheus/api/v1/query?query=sum(watchkeep_check_up)";
         let (_, response) = node.call(&admin, "GET", query, Value::Null).await?;
         let is_all = response["data"]["result"][0]["value"][1] == CHECKS.to_string().as_str();
@@ -95,7 +95,7 @@ impl Agent {
     fn start(dir: &Path, node: &Node) -> Self {
         let made = Command::new(program())
             .args(["token", "new", "--role", "host", "--data-dir"])
-            .arg(node.plan.data())
+            .arg(node.config.data())
             .output()
             .unwrap();
         assert!(made.status.success(), "{made:?}");
@@ -121,7 +121,7 @@ impl Agent {
     }
 
     fn says(&self) -> String {
-        ending(&fs::read_to_string(&self.log).unwrap_or_default())
+        log_tail(&fs::read_to_string(&self.log).unwrap_or_default())
     }
 }
 

@@ -21,7 +21,7 @@ const STORM: usize = 5_000;
 /// Alerts that wait in the end, and how many come at once.
 const QUEUED: usize = 100_000;
 const AT_ONCE: usize = 100;
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 pub async fn alerts() {
     for n_nodes in [3, 1] {
@@ -98,7 +98,7 @@ impl Alertmanager {
             .spawn();
         let running = Self { address, child: child.unwrap() };
         let http = reqwest::Client::builder().no_proxy().build().unwrap();
-        eventually("an Alertmanager that is ready", PATIENCE, || async {
+        eventually("an Alertmanager that is ready", TIMEOUT, || async {
             let answer = http.get(format!("http://{address}/-/ready")).send().await;
             let answer = answer.map_err(|error| error.to_string())?;
             if answer.status().is_success() { Ok(()) } else { Err(answer.status().to_string()) }

@@ -4,7 +4,7 @@
 use super::{hosts::processor, overview::documents, print};
 use crate::harness::{
     home,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     wait::eventually,
 };
 use serde_json::{Value, json};
@@ -19,13 +19,13 @@ const BATCH: usize = 500;
 pub async fn changes() {
     for n_projects in [100, 1_000] {
         let dir = home();
-        let mut plan = Plan::new(dir.path(), "127.0.1.1");
-        plan.add_unpacked_programs();
-        let node = plan.start();
+        let mut config = NodeConfig::new(dir.path(), "127.0.1.1");
+        config.add_unpacked_programs();
+        let node = config.start();
         let site = Site { token: admin_token(&[&node]).await, node };
         // Until then the node polls its Prometheus, which is no part of the idle cost.
-        eventually("Prometheus to have caught up", PATIENCE, || async {
-            let log = site.node.plan.log();
+        eventually("Prometheus to have caught up", TIMEOUT, || async {
+            let log = site.node.config.log();
             let mut lines = log.lines().filter(|line| line.contains("process has caught up"));
             lines.find(|line| line.contains("prometheus")).map(drop).ok_or_else(String::new)
         })
@@ -52,7 +52,7 @@ impl Site {
 
     async fn is_live(&self, n_projects: usize) {
         let path = format!("/prometheus/api/v1/rules?rule_group[]=bench-{}", n_projects - 1);
-        eventually("the rules to be live", PATIENCE, || async {
+        eventually("the rules to be live", TIMEOUT, || async {
             let (_, rules) = self.node.call(&self.token, "GET", &path, Value::Null).await?;
             rules["data"]["groups"].get(0).map(drop).ok_or_else(|| rules.to_string())
         })

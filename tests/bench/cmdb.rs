@@ -3,9 +3,9 @@
 
 use super::{
     harness::{
-        ask,
-        node::{Node, Plan, admin_token},
+        node::{Node, NodeConfig, admin_token},
         nodes::resident,
+        program_get,
         wait::eventually,
     },
     ms, print,
@@ -20,7 +20,7 @@ use std::{
 const ADDRESS: &str = "127.0.2.1";
 /// `WATCHKEEP_BENCH_TARGETS` says another number.
 const TARGETS: usize = 100_000;
-const PATIENCE: Duration = Duration::from_mins(4);
+const TIMEOUT: Duration = Duration::from_mins(4);
 /// Longer than it takes until a node gives freed memory back.
 const IDLE: Duration = Duration::from_secs(45);
 
@@ -35,11 +35,11 @@ pub async fn cmdb() {
     let n_targets = std::env::var("WATCHKEEP_BENCH_TARGETS").ok().and_then(|n| n.parse().ok());
     let dir = tempfile::tempdir().unwrap();
     fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
-    let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
-    plan.add_programs();
-    let node = plan.start();
+    let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
+    config.add_programs();
+    let node = config.start();
     let token = admin_token(&[&node]).await;
-    let http = reqwest::Client::builder().no_proxy().timeout(PATIENCE).build().unwrap();
+    let http = reqwest::Client::builder().no_proxy().timeout(TIMEOUT).build().unwrap();
     let site = Site { node, token, http, n_targets: n_targets.unwrap_or(TARGETS) };
     site.prepare().await;
 
@@ -49,7 +49,7 @@ pub async fn cmdb() {
     assert_eq!(changes, site.n_targets);
     site.in_the_file(9).await;
     site.line("in the file of Prometheus", began.elapsed());
-    eventually("Prometheus to have all targets", PATIENCE, || site.in_prometheus()).await;
+    eventually("Prometheus to have all targets", TIMEOUT, || site.in_prometheus()).await;
     site.line("in Prometheus", began.elapsed());
 
     let began = Instant::now();
@@ -82,16 +82,16 @@ impl Site {
             {"kind": "project", "name": "bench", "spec": {}},
             {"kind": "scrape-job", "name": "bench", "spec": job},
         ]);
-        eventually("the job to be taken", PATIENCE, || async {
+        eventually("the job to be taken", TIMEOUT, || async {
             match self.node.call(&self.token, "POST", "/api/v1/apply", all.clone()).await? {
                 (200..=299, _) => Ok(()),
                 (status, answer) => Err(format!("{status} {answer}")),
             }
         })
         .await;
-        eventually("Prometheus to run", PATIENCE, || async {
+        eventually("Prometheus to run", TIMEOUT, || async {
             let url = format!("http://{ADDRESS}:9090/-/ready");
-            let answer = ask(&self.http, &self.node.plan.data(), &url).send().await;
+            let answer = program_get(&self.http, &self.node.config.data(), &url).send().await;
             match answer.map(|answer| answer.status().is_success()) {
                 Ok(true) => Ok(()),
                 other => Err(format!("{other:?}")),
@@ -111,7 +111,7 @@ impl Site {
             }})
         };
         let list = json!({"items": (0..self.n_targets).map(target).collect::<Vec<_>>()});
-        let url = format!("{}/api/v1/targets?source=cmdb&prune=true", self.node.plan.url());
+        let url = format!("{}/api/v1/targets?source=cmdb&prune=true", self.node.config.url());
         let request = self.http.put(url).bearer_auth(&self.token).json(&list);
         let answer = request.send().await.unwrap();
         let (status, text) = (answer.status(), answer.text().await.unwrap());
@@ -122,9 +122,9 @@ impl Site {
 
     /// Waits until every target is there, the last one with this port.
     async fn in_the_file(&self, port: u16) {
-        let file = self.node.plan.data().join("components/prometheus/targets/bench.json");
+        let file = self.node.config.data().join("components/prometheus/targets/bench.json");
         let last = if port == 9 { 0 } else { 1 };
-        eventually("the file to have all targets", PATIENCE, || async {
+        eventually("the file to have all targets", TIMEOUT, || async {
             let text = fs::read_to_string(&file).map_err(|error| error.to_string())?;
             let n_others = text.matches(&format!(":{port}\"")).count();
             let n_usual = text.matches(":9\"").count();
@@ -138,7 +138,7 @@ impl Site {
 
     async fn in_prometheus(&self) -> Result<(), String> {
         let url = format!("http://{ADDRESS}:9090/metrics");
-        let answer = ask(&self.http, &self.node.plan.data(), &url).send().await;
+        let answer = program_get(&self.http, &self.node.config.data(), &url).send().await;
         let text = answer.map_err(|error| error.to_string())?.text().await;
         let text = text.map_err(|error| error.to_string())?;
         let known = "prometheus_sd_discovered_targets{config=\"bench\",name=\"scrape\"} ";

@@ -18,7 +18,7 @@ use tempfile::TempDir;
 
 const ROUNDS: usize = 3;
 const CLIENTS: [usize; 4] = [1, 16, 64, 256];
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 pub async fn beside() {
     let Ok(program) = std::env::var("WATCHKEEP_BENCH_ETCD") else {
@@ -104,7 +104,7 @@ impl Etcd {
     }
 
     async fn ready(&self) {
-        eventually("etcd to take writes", PATIENCE, || self.put(0, "first", "x")).await;
+        eventually("etcd to take writes", TIMEOUT, || self.put(0, "first", "x")).await;
     }
 
     /// `etcdserverpb.KV/Put`: gRPC is a length and a protobuf message in an HTTP/2 request.

@@ -3,7 +3,7 @@
 use super::{hosts::processor, print};
 use crate::harness::{
     home,
-    node::{Node, Plan, admin_token},
+    node::{Node, NodeConfig, admin_token},
     nodes::resident,
     processes::pids,
 };
@@ -36,9 +36,9 @@ const STEADY: Duration = Duration::from_secs(90);
 
 pub async fn firings() {
     let dir = home();
-    let mut plan = Plan::new(dir.path(), "127.0.1.1");
-    plan.add_unpacked_programs();
-    let node = plan.start();
+    let mut config = NodeConfig::new(dir.path(), "127.0.1.1");
+    config.add_unpacked_programs();
+    let node = config.start();
     let site = Arc::new(Site::default());
     declare(&node, site.clone().serve().await).await;
 
@@ -115,7 +115,7 @@ async fn declare(node: &Node, site: SocketAddr) {
 async fn measure(node: &Node, what: &str, step: impl Future<Output = ()>) {
     let pid = node.pid().as_raw_nonzero().get().unsigned_abs();
     let spent = || -> [Duration; 2] {
-        [processor(pid), pids(&node.plan.home, "prometheus").into_iter().map(processor).sum()]
+        [processor(pid), pids(&node.config.home, "prometheus").into_iter().map(processor).sum()]
     };
     let (before, began) = (spent(), Instant::now());
     step.await;

@@ -20,7 +20,7 @@ const BROWSER_S: &str = "480";
 const MESSAGES: usize = 12;
 /// Messages that follow each other sooner wait for their turn.
 const APART: Duration = Duration::from_millis(700);
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 const HOOK: &str = "/api/webhooks/1/drawn";
 /// First bytes and last chunk of every PNG.
 const PNG: (&[u8], &[u8]) = (b"\x89PNG\r\n\x1a\n", b"IEND\xaeB`\x82");
@@ -98,13 +98,13 @@ type Arrived = (String, Option<usize>);
 /// Waits for the message about this alert; gives the size of its picture.
 async fn message_of(arrived: &mut mpsc::UnboundedReceiver<Arrived>, alert: &str) -> Option<usize> {
     let mut others = Vec::new();
-    let until = Instant::now() + PATIENCE;
+    let until = Instant::now() + TIMEOUT;
     loop {
         let left = until.saturating_duration_since(Instant::now());
         match timeout(left, arrived.recv()).await {
             Ok(Some((text, picture))) if text.contains(alert) => return picture,
             Ok(Some((text, _))) => others.push(text),
-            _ => panic!("waited {PATIENCE:?} for the message of {alert}; there came {others:?}"),
+            _ => panic!("waited {TIMEOUT:?} for the message of {alert}; there came {others:?}"),
         }
     }
 }

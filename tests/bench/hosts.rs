@@ -31,7 +31,7 @@ const NET: &str = "127.0.1";
 const AT_ONCE: usize = 6;
 /// So many machines enrol with one token.
 const USES: usize = 1_000;
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 /// Whoever has not come by then is not waited for.
 const COMING: Duration = Duration::from_mins(6);
 /// As long as a node holds a question back, so that each host asks anew once.
@@ -79,7 +79,7 @@ pub async fn hosts() {
     // Plans that were others for another reason.
     while told.try_recv().is_ok() {}
     let (began, spent) = (Instant::now(), site.processor());
-    let until = tokio::time::Instant::now() + PATIENCE;
+    let until = tokio::time::Instant::now() + TIMEOUT;
     site.declare_for_all().await;
     let mut reached = BTreeSet::new();
     while reached.len() < hosts.len()
@@ -142,7 +142,7 @@ impl Site {
             if began.elapsed() >= IDLE {
                 break;
             }
-            eventually("a sign of life to be heard", PATIENCE, || report(host, n)).await;
+            eventually("a sign of life to be heard", TIMEOUT, || report(host, n)).await;
         }
         self.line("idle", began.elapsed(), self.processor() - spent);
     }
@@ -158,11 +158,11 @@ impl Site {
 /// A machine from its enrolment until it has its first plan, whose tag it gives.
 pub async fn begun(token: &NodeToken, n: usize, outbound: bool) -> (Arc<HostClient>, String) {
     let host = Arc::new(enrolled(token, n, outbound).await);
-    let tag = eventually("the first plan", PATIENCE, || async {
+    let tag = eventually("the first plan", TIMEOUT, || async {
         plan(&host, "").await?.ok_or_else(|| "no plan".to_owned())
     })
     .await;
-    eventually("the first report to be heard", PATIENCE, || report(&host, n)).await;
+    eventually("the first report to be heard", TIMEOUT, || report(&host, n)).await;
     (host, tag)
 }
 
@@ -172,7 +172,7 @@ async fn enrolled(token: &NodeToken, n: usize, outbound: bool) -> HostClient {
     let name = format!("bench-{n}");
     let ask = Enrol { name, address: None, port: 8422, key: key.public(), outbound };
     let client = EnrolClient::new(token.clone()).unwrap();
-    let papers = eventually("a host to be let in", PATIENCE, || async {
+    let papers = eventually("a host to be let in", TIMEOUT, || async {
         match client.enrol(&node, &ask).await.map_err(|error| error.to_string())? {
             Enrolled::Welcome(papers) => Ok(papers),
             Enrolled::Wait { reason } | Enrolled::Refused { reason } => Err(reason),

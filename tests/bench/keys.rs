@@ -3,7 +3,7 @@
 
 use super::{
     harness::{
-        node::{Node, PATIENCE, Plan, admin_token},
+        node::{Node, NodeConfig, TIMEOUT, admin_token},
         nodes, program,
         wait::eventually,
     },
@@ -39,7 +39,8 @@ pub async fn keys() {
     let dir = tempfile::tempdir().unwrap();
     let open = fs::Permissions::from_mode(0o755);
     fs::set_permissions(dir.path(), open).unwrap();
-    let nodes: Vec<Node> = Plan::three(dir.path(), NET).into_iter().map(Plan::start).collect();
+    let nodes: Vec<Node> =
+        NodeConfig::three(dir.path(), NET).into_iter().map(NodeConfig::start).collect();
     let token = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
     let mut store = Store { dir, nodes, token, n_keys: n_keys.unwrap_or(KEYS) };
     store.fill().await;
@@ -76,7 +77,7 @@ impl Store {
     /// Waits until `node` itself shows the last key.
     async fn has_all(&self, node: &Node) {
         let path = format!("/api/v1/departments/k{}", self.n_keys - 1);
-        eventually("a node to have everything", PATIENCE, || async {
+        eventually("a node to have everything", TIMEOUT, || async {
             match node.call(&self.token, "GET", &path, Value::Null).await? {
                 (200, _) => Ok(()),
                 (status, answer) => Err(format!("{status} {answer}")),
@@ -89,7 +90,7 @@ impl Store {
         tokio::time::sleep(IDLE).await;
         for (n, node) in self.nodes.iter().enumerate() {
             let pid = u32::try_from(node.pid().as_raw_nonzero().get()).unwrap();
-            let files: Value = files(&node.plan.data())
+            let files: Value = files(&node.config.data())
                 .map(|(name, bytes)| (name, json!(bytes)))
                 .collect::<serde_json::Map<_, _>>()
                 .into();
@@ -102,7 +103,7 @@ impl Store {
 
     async fn back_up(&self) {
         let client = reqwest::Client::builder().no_proxy().build().unwrap();
-        let url = format!("{}/api/v1/snapshot", self.nodes[1].plan.url());
+        let url = format!("{}/api/v1/snapshot", self.nodes[1].config.url());
         let began = Instant::now();
         let request = client.get(url).bearer_auth(&self.token);
         let request = request.header("x-wk-passphrase", STANDARD.encode("correct horse battery"));
@@ -113,9 +114,9 @@ impl Store {
     }
 
     async fn restart(&mut self) {
-        let plan = self.nodes.remove(2).stop();
+        let config = self.nodes.remove(2).stop();
         let began = Instant::now();
-        let node = plan.start();
+        let node = config.start();
         self.has_all(&node).await;
         self.say("start_ms", json!({"value": ms(began.elapsed())}));
         self.nodes.push(node);
@@ -125,13 +126,13 @@ impl Store {
     async fn catch_up(&mut self) {
         let token = self.node_token();
         let address = format!("{NET}.4");
-        let mut plan = Plan::new(&self.dir.path().join("n4"), &address);
-        plan.conf = format!("cluster = [\"{NET}.1\", \"{address}\"]\ntoken_file = {token:?}\n");
+        let mut config = NodeConfig::new(&self.dir.path().join("n4"), &address);
+        config.conf = format!("cluster = [\"{NET}.1\", \"{address}\"]\ntoken_file = {token:?}\n");
         let began = Instant::now();
-        let node = plan.start();
+        let node = config.start();
         self.has_all(&node).await;
         let caught_up = began.elapsed();
-        eventually("the new machine to vote", PATIENCE, || async {
+        eventually("the new machine to vote", TIMEOUT, || async {
             let (_, list) = node.call(&self.token, "GET", "/api/v1/members", Value::Null).await?;
             let voters = list["items"].as_array().into_iter().flatten();
             match voters.filter(|member| member["voter"] == true).count() {
@@ -150,7 +151,7 @@ impl Store {
     fn node_token(&self) -> PathBuf {
         let made = Command::new(program())
             .args(["token", "new", "--role", "node", "--data-dir"])
-            .arg(self.nodes[0].plan.data())
+            .arg(self.nodes[0].config.data())
             .output()
             .unwrap();
         assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));

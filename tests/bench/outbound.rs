@@ -6,7 +6,7 @@ use super::{
 };
 use crate::harness::{
     home,
-    node::{Node, Plan, admin_token},
+    node::{Node, NodeConfig, admin_token},
     nodes::resident,
     wait::eventually,
 };
@@ -31,9 +31,9 @@ const PERIOD: Duration = Duration::from_secs(60);
 pub async fn outbound() {
     open_files::allow_many();
     let dir = home();
-    let mut plan = Plan::new(dir.path(), ADDRESS);
-    plan.add_unpacked_programs();
-    let node = plan.start();
+    let mut config = NodeConfig::new(dir.path(), ADDRESS);
+    config.add_unpacked_programs();
+    let node = config.start();
     let admin = admin_token(&[&node]).await;
     let (mut agents, (news, _plans)) = (JoinSet::new(), mpsc::channel(HOSTS * 8));
     for first in (0..HOSTS).step_by(USES) {

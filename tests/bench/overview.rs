@@ -15,14 +15,14 @@ const PAUSE: Duration = Duration::from_secs(1);
 const COLD_REQUESTS: usize = 2;
 const COLD_PAUSE: Duration = Duration::from_secs(20);
 const BATCH: usize = 500;
-const PATIENCE: Duration = Duration::from_secs(300);
+const TIMEOUT: Duration = Duration::from_secs(300);
 
 pub async fn overview() {
     let demo = Demo::start().await;
     declare(&demo).await;
     for url in replicas(&demo).await {
         let url = url.replace("/api/v1/rules?", "/api/v1/targets?state=active&");
-        eventually("all targets to be known", PATIENCE, || knows_all(&demo, url.clone())).await;
+        eventually("all targets to be known", TIMEOUT, || knows_all(&demo, url.clone())).await;
     }
     for (name, path, total) in [
         ("monitors", "/api/v1/monitors?limit=50", PROJECTS * TARGETS_A_PROJECT),
@@ -87,7 +87,7 @@ async fn declare(demo: &Demo) {
 }
 
 async fn knows_all(demo: &Demo, url: String) -> Result<(), String> {
-    let answer = demo.ask_at(&url).send().await.map_err(|error| error.to_string())?;
+    let answer = demo.program_get_at(&url).send().await.map_err(|error| error.to_string())?;
     let body = answer.text().await.map_err(|error| error.to_string())?;
     let known = body.matches(r#""scrapePool":"bench""#).count();
     if known == PROJECTS * TARGETS_A_PROJECT { Ok(()) } else { Err(format!("{known} targets")) }

@@ -3,9 +3,10 @@
 
 use super::{
     harness::{
-        ask, grafana,
-        node::{Node, PATIENCE, Plan, admin_token},
+        grafana,
+        node::{Node, NodeConfig, TIMEOUT, admin_token},
         nodes::resident,
+        program_get,
         wait::eventually,
     },
     ms, percentile, print,
@@ -36,13 +37,13 @@ const WAYS: [(&str, &str, bool); 5] = [
 pub async fn programs() {
     let dir = tempfile::tempdir().unwrap();
     fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
-    let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
-    plan.add_programs();
-    fs::create_dir_all(plan.data()).unwrap();
+    let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
+    config.add_programs();
+    fs::create_dir_all(config.data()).unwrap();
     for (n, more) in more_bundles(dir.path()).iter().enumerate() {
-        symlink(more, plan.data().join(format!("more-{n}.wkb"))).unwrap();
+        symlink(more, config.data().join(format!("more-{n}.wkb"))).unwrap();
     }
-    let node = plan.start();
+    let node = config.start();
     let admin = admin_token(&[&node]).await;
     let place = json!({"type": "directory", "directory": dir.path().join("store")});
     node.put(&admin, "settings/default", json!({"storage": {"place": place}})).await;
@@ -55,7 +56,7 @@ pub async fn programs() {
         let pid = u32::try_from(program["pid"].as_u64().unwrap()).unwrap();
         print(json!({
             "figure": "program", "of": name, "version": program["version"],
-            "resident_bytes": resident(pid), "start_to_ready_ms": started_in(&node.plan.log(), name),
+            "resident_bytes": resident(pid), "start_to_ready_ms": started_in(&node.config.log(), name),
         }));
     }
     for (what, way, is_person) in WAYS {
@@ -78,7 +79,7 @@ async fn all_ready(node: &Node, admin: &str) -> Vec<Value> {
     let thanos = ["thanos_sidecar", "thanos_query", "thanos_store", "thanos_compact"];
     let has_thanos = std::env::var_os("WATCHKEEP_TEST_THANOS").is_some();
     let expected = if has_thanos { &thanos[..] } else { &[] };
-    eventually("all programs to have run for a while", PATIENCE * 4, || async {
+    eventually("all programs to have run for a while", TIMEOUT * 4, || async {
         let (_, status) = node.call(admin, "GET", "/api/v1/status", Value::Null).await?;
         let programs = status["components"].as_array().cloned().unwrap_or_default();
         let now = UnixMs(watchkeep_base::clock::now_unix_ms());
@@ -107,13 +108,13 @@ fn started_in(log: &str, component: &str) -> Option<u64> {
 }
 
 async fn measure(node: &Node, what: &str, way: &str, token: Option<&String>) {
-    let http = reqwest::Client::builder().no_proxy().timeout(PATIENCE).build().unwrap();
+    let http = reqwest::Client::builder().no_proxy().timeout(TIMEOUT).build().unwrap();
     let url = format!("http://{ADDRESS}:{way}/api/v1/query");
-    let data = node.plan.data();
+    let data = node.config.data();
     let request = || {
         let request = match token {
             Some(token) => http.get(&url).bearer_auth(token),
-            None => ask(&http, &data, &url),
+            None => program_get(&http, &data, &url),
         };
         request.query(&[("query", QUERY)])
     };

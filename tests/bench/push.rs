@@ -2,9 +2,10 @@
 
 use super::{hosts::processor, print};
 use crate::harness::{
-    ask, home, http,
-    node::{Node, PATIENCE, Plan, admin_token},
+    home, http,
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     processes::pids,
+    program_get,
     wait::eventually,
 };
 use bytes::Bytes;
@@ -20,9 +21,9 @@ const SECONDS: u32 = 45;
 
 pub async fn push() {
     let dir = home();
-    let nodes = Plan::three(dir.path(), "127.0.1").map(|mut plan| {
-        plan.add_unpacked_programs();
-        plan.start()
+    let nodes = NodeConfig::three(dir.path(), "127.0.1").map(|mut config| {
+        config.add_unpacked_programs();
+        config.start()
     });
     let admin = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
     nodes[0].put(&admin, "projects/shop", json!({})).await;
@@ -33,11 +34,11 @@ pub async fn push() {
         nodes[0].call(&admin, "GET", "/api/v1/jobs/bench/status", Value::Null).await.unwrap();
     let client = http().build().unwrap();
     let direct = |node: &Node| {
-        let url = format!("http://{}:9090/api/v1/write", node.plan.address);
-        let request = ask(&client, &node.plan.data(), &url).build().unwrap();
+        let url = format!("http://{}:9090/api/v1/write", node.config.address);
+        let request = program_get(&client, &node.config.data(), &url).build().unwrap();
         client.post(url).headers(request.headers().clone())
     };
-    let pair = eventually("both receivers", PATIENCE, || async {
+    let pair = eventually("both receivers", TIMEOUT, || async {
         let mut pair = Vec::new();
         for node in &nodes {
             let response = direct(node).body(compress(&[])).send().await;
@@ -47,7 +48,7 @@ pub async fn push() {
     })
     .await;
     let through = client
-        .post(format!("{}/push/write", pair[0].plan.url()))
+        .post(format!("{}/push/write", pair[0].config.url()))
         .bearer_auth(status["token"].as_str().unwrap());
     let ways = [
         ("nothing", Vec::new()),
@@ -71,7 +72,7 @@ pub async fn push() {
 /// Of all nodes, and of all Prometheus.
 fn spent(nodes: &[Node]) -> [Duration; 2] {
     let own = nodes.iter().map(|node| node.pid().as_raw_nonzero().get().unsigned_abs());
-    let prometheus = nodes.iter().flat_map(|node| pids(&node.plan.home, "prometheus"));
+    let prometheus = nodes.iter().flat_map(|node| pids(&node.config.home, "prometheus"));
     [own.map(processor).sum(), prometheus.map(processor).sum()]
 }
 

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 const SPAN: Duration = Duration::from_secs(6);
 pub const CLIENTS: [usize; 3] = [1, 10, 100];
 const QUERY: &str = "sum by (instance) (rate(node_cpu_seconds_total[5m]))";
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 const LISTS: [&str; 5] = [
     "/api/v1/targets?limit=50",
     "/api/v1/rule-groups?limit=50",
@@ -59,8 +59,8 @@ pub async fn reads() {
 async fn direct(demo: &Demo) -> String {
     let replica = demo_replicas(demo).await.remove(0);
     let url = replica.split("/rules?").next().map(|base| format!("{base}/query")).unwrap();
-    eventually("rates of both hosts", PATIENCE, || async {
-        let asked = demo.ask_at(&url).query(&[("query", QUERY)]).send().await;
+    eventually("rates of both hosts", TIMEOUT, || async {
+        let asked = demo.program_get_at(&url).query(&[("query", QUERY)]).send().await;
         let text = asked.map_err(|e| e.to_string())?.text().await.map_err(|e| e.to_string())?;
         let answer: Value = serde_json::from_str(&text).map_err(|e| e.to_string())?;
         match answer["data"]["result"].as_array().map(Vec::len) {
@@ -83,7 +83,7 @@ async fn queries(demo: &Demo, way: &Way, clients: usize) {
     let request = || {
         let request = match &way.token {
             Some(token) => demo.http.get(&way.url).bearer_auth(token),
-            None => demo.ask_at(&way.url),
+            None => demo.program_get_at(&way.url),
         };
         request.query(&[("query", QUERY)])
     };

@@ -12,7 +12,7 @@ const GROUPS: usize = 100;
 const RULES_A_GROUP: usize = 20;
 const CHANGES: usize = 100;
 const BATCH: usize = 1_000;
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 /// Longer than it takes until a node gives freed memory back.
 const IDLE: Duration = Duration::from_secs(45);
 
@@ -77,7 +77,7 @@ async fn declare(demo: &Demo, n_targets: usize) {
     apply(demo, &groups, "").await;
     for url in replicas(demo).await {
         let url = format!("{url}&rule_group[]=bench-{}", GROUPS - 1);
-        eventually("the rules to be live", PATIENCE, || {
+        eventually("the rules to be live", TIMEOUT, || {
             shows(demo, url.clone(), "Bench99x19".into())
         })
         .await;
@@ -85,7 +85,7 @@ async fn declare(demo: &Demo, n_targets: usize) {
 }
 
 async fn shows(demo: &Demo, url: String, text: String) -> Result<(), String> {
-    let answer = demo.ask_at(&url).send().await.map_err(|error| error.to_string())?;
+    let answer = demo.program_get_at(&url).send().await.map_err(|error| error.to_string())?;
     let body = answer.text().await.map_err(|error| error.to_string())?;
     if body.contains(&text) { Ok(()) } else { Err(body.chars().take(300).collect()) }
 }
@@ -124,7 +124,7 @@ async fn rule_changes(demo: &Demo, n_targets: usize) {
         accepted.push(begun.elapsed());
         for url in &urls {
             let url = format!("{url}&rule_group[]={name}");
-            let deadline = Instant::now() + PATIENCE;
+            let deadline = Instant::now() + TIMEOUT;
             while shows(demo, url.clone(), format!(" {threshold}")).await.is_err() {
                 assert!(Instant::now() < deadline, "change {number} is not live");
                 tokio::time::sleep(Duration::from_millis(5)).await;
@@ -154,7 +154,7 @@ async fn target_changes(demo: &Demo, n_targets: usize) {
             .unwrap();
         assert!(status < 300, "{status} {answer}");
         for file in &files {
-            let deadline = Instant::now() + PATIENCE;
+            let deadline = Instant::now() + TIMEOUT;
             let there = || {
                 std::fs::read_to_string(file).is_ok_and(|text| text.contains(&format!(":{port}\"")))
             };

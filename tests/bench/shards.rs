@@ -6,7 +6,7 @@
 
 use super::{
     harness::{
-        node::{Node, PATIENCE, Plan, admin_token},
+        node::{Node, NodeConfig, TIMEOUT, admin_token},
         nodes::{end_leftovers, resident},
         processes::pids,
         wait::eventually,
@@ -56,11 +56,11 @@ pub async fn shards() {
     open_files::allow_many();
     let (dir, began) = (tempfile::tempdir().unwrap(), Instant::now());
     fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
-    let nodes = Plan::three(dir.path(), NET).map(|mut plan| {
-        plan.add_programs();
-        fs::create_dir_all(plan.data()).unwrap();
-        symlink(&thanos, plan.data().join("thanos.wkb")).unwrap();
-        plan.start()
+    let nodes = NodeConfig::three(dir.path(), NET).map(|mut config| {
+        config.add_programs();
+        fs::create_dir_all(config.data()).unwrap();
+        symlink(&thanos, config.data().join("thanos.wkb")).unwrap();
+        config.start()
     });
     let admin = admin_token(&nodes.each_ref()).await;
     let site = Site { nodes, admin, bodies: bodies() };
@@ -220,7 +220,7 @@ impl Site {
     }
 
     async fn applies(&self, objects: &[Value]) {
-        eventually("objects to be taken", PATIENCE, || async {
+        eventually("objects to be taken", TIMEOUT, || async {
             let (path, objects) = ("/api/v1/apply", json!(objects));
             match self.nodes[0].call(&self.admin, "POST", path, objects).await? {
                 (200..=299, _) => Ok(()),
@@ -291,14 +291,14 @@ impl Site {
         let begun = Instant::now();
         let up = "count(up{job=\"simulated\"} == 1)";
         let are_up = async || self.number(up).await.is_ok_and(|n| n >= n_targets as f64);
-        while !are_up().await && begun.elapsed() < PATIENCE {
+        while !are_up().await && begun.elapsed() < TIMEOUT {
             tokio::time::sleep(Duration::from_secs(1)).await;
         }
         let load = Load::over(LOOK).await;
         let wanted = (n_targets * (LOOK.as_secs() as usize / INTERVAL_S)) as f64;
         let scraped = format!("sum(sum_over_time(up{{job=\"simulated\"}}[{}s]))", LOOK.as_secs());
         let scraped = self.number(&scraped).await.unwrap_or_default();
-        let all = self.nodes.iter().flat_map(|node| pids(&node.plan.home, "prometheus"));
+        let all = self.nodes.iter().flat_map(|node| pids(&node.config.home, "prometheus"));
         Held {
             targets: n_targets,
             series: n_targets * SERIES_A_TARGET,
@@ -324,7 +324,7 @@ impl Site {
             "min(min_over_time(count_over_time(up{{job=\"simulated\"}}[1m])[{}s:15s]))",
             begun.elapsed().as_secs()
         );
-        let least = eventually("the scrapes to be counted", PATIENCE, || self.number(&least)).await;
+        let least = eventually("the scrapes to be counted", TIMEOUT, || self.number(&least)).await;
         print(json!({"figure": "shards_changed", "from": before, "to": n_shards, "targets": FIRST,
             "seconds": begun.elapsed().as_secs(), "least_scrapes_in_a_minute": least,
             "wanted": 60 / INTERVAL_S}));

@@ -2,7 +2,7 @@
 //! told by the time.
 
 use super::{
-    harness::node::{Plan, admin_token},
+    harness::node::{NodeConfig, admin_token},
     ms, percentile, print,
 };
 use serde_json::{Value, json};
@@ -22,7 +22,7 @@ const TRIES: usize = 9;
 pub async fn sign_in() {
     let dir = tempfile::tempdir().unwrap();
     fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
-    let node = Plan::new(&dir.path().join("n1"), ADDRESS).start();
+    let node = NodeConfig::new(&dir.path().join("n1"), ADDRESS).start();
     let token = admin_token(&[&node]).await;
     for n in 0..NAMES {
         let path = format!("/api/v1/users/known-{n}");
@@ -34,7 +34,7 @@ pub async fn sign_in() {
             assert!(status < 300, "{path}: {status} {answer}");
         }
     }
-    let url = format!("{}/api/v1/session", node.plan.url());
+    let url = format!("{}/api/v1/session", node.config.url());
     let (mut known, mut unknown) = (Vec::new(), Vec::new());
     for n in 0..NAMES {
         let names = [("known", 100 + n, &mut known), ("nobody", 200 + n, &mut unknown)];

@@ -19,9 +19,9 @@ use watchkeep_store::Profile;
 
 /// Data of the node whose disk runs full: enough for its files, soon filled.
 const DISK_MEBIBYTES: u32 = 256;
-const PATIENCE: Duration = Duration::from_secs(90);
+const TIMEOUT: Duration = Duration::from_secs(90);
 /// For a machine that must count as dead first, and whose start is the last fault of a round.
-const PATIENCE_FOR_JOINERS: Duration = Duration::from_secs(180);
+const JOIN_TIMEOUT: Duration = Duration::from_secs(180);
 /// How soon an init system starts a node again that ended by itself.
 const RESTART_AFTER: Duration = Duration::from_millis(500);
 
@@ -101,7 +101,7 @@ impl Cluster {
 
     /// Waits until the cluster has formed and accepted its first write, an admin token.
     pub async fn first_write(&self) {
-        let token = eventually("the first accepted write", PATIENCE, || async {
+        let token = eventually("the first accepted write", TIMEOUT, || async {
             let (n, password) = (0..N_NODES)
                 .find_map(|n| Some((n, self.node(n).read("initial-admin-password")?)))
                 .ok_or("no password yet")?;
@@ -173,12 +173,12 @@ impl Cluster {
         for n in 0..N_NODES {
             let mut node = self.node(n);
             node.hold(false);
-            if let Some(disk) = node.disk().filter(|disk| disk.seen("filler").exists()) {
+            if let Some(disk) = node.disk().filter(|disk| disk.path("filler").exists()) {
                 disk.free();
             }
             node.start();
         }
-        let patience = if self.is_swapping() { PATIENCE_FOR_JOINERS } else { PATIENCE };
+        let patience = if self.is_swapping() { JOIN_TIMEOUT } else { TIMEOUT };
         let until = Instant::now() + patience;
         loop {
             let all = match self.settled().await {

@@ -15,7 +15,7 @@ use std::{
 };
 use tokio_util::task::AbortOnDropHandle;
 
-const PATIENCE: Duration = Duration::from_secs(180);
+const TIMEOUT: Duration = Duration::from_secs(180);
 const LOOK: Duration = Duration::from_millis(100);
 
 /// Looks for as long as it is kept. Then the programs end: nobody else would end them.
@@ -43,7 +43,7 @@ impl Compacts {
         let watch = Self { cluster: cluster.clone(), seen, _looking: looking };
         let place = json!({"type": "directory", "directory": cluster.dir.path().join("blocks")});
         let settings = json!({"spec": {"storage": {"place": place}}});
-        eventually("the settings to be taken", PATIENCE, || async {
+        eventually("the settings to be taken", TIMEOUT, || async {
             let path = "/api/v1/settings/default";
             match cluster.ask(Method::PUT, path, Some(&settings)).await? {
                 (200..300, _) => Ok(()),
@@ -51,7 +51,7 @@ impl Compacts {
             }
         })
         .await;
-        eventually("a Compact", PATIENCE, || async {
+        eventually("a Compact", TIMEOUT, || async {
             if !running(cluster).is_empty() {
                 return Ok(());
             }

@@ -19,7 +19,7 @@ use std::{
 /// Writers that keep the cluster busy and notice when it accepts again.
 const WRITERS: usize = 12;
 const SETTLE: Duration = Duration::from_secs(2);
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Measures `name`; an error is one for people.
 pub async fn measure(name: &str, options: &Options) -> Result<(), String> {
@@ -57,7 +57,7 @@ async fn gaps(options: &Options, figure: &str, ending: Ending) -> Result<(), Str
             Ending::Killed => cluster.node(leader).kill(),
             Ending::Asked => cluster.node(leader).terminate(),
         }
-        let accepted = eventually("a write to be accepted", PATIENCE, || async {
+        let accepted = eventually("a write to be accepted", TIMEOUT, || async {
             load.longest_gap_after(ended).ok_or_else(|| "none yet".to_owned())
         });
         times.push(accepted.await);
@@ -71,7 +71,7 @@ async fn gaps(options: &Options, figure: &str, ending: Ending) -> Result<(), Str
 }
 
 async fn wait_for_end(cluster: &Cluster, n: usize) {
-    eventually("the old leader to have ended", PATIENCE, || async {
+    eventually("the old leader to have ended", TIMEOUT, || async {
         let mut node = cluster.node(n);
         match node.ended().is_some() || !node.is_running() {
             true => Ok(()),

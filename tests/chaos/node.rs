@@ -87,7 +87,7 @@ impl Node {
 
     /// Its data directory as this process reaches it.
     fn seen_data(&self) -> PathBuf {
-        self.disk.as_ref().map_or_else(|| self.data.clone(), |disk| disk.seen("data"))
+        self.disk.as_ref().map_or_else(|| self.data.clone(), |disk| disk.path("data"))
     }
 
     /// Starts it if it does not run.

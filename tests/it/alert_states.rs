@@ -3,7 +3,7 @@
 mod story;
 mod unseen;
 
-use crate::harness::node::PATIENCE;
+use crate::harness::node::TIMEOUT;
 use crate::harness::{
     nodes::Nodes,
     wait::{always, eventually},
@@ -75,7 +75,7 @@ impl Mysql {
     async fn restart(&mut self) {
         self.server.abort();
         let _ = (&mut self.server).await;
-        let listener = eventually("the port to be free again", PATIENCE, || async {
+        let listener = eventually("the port to be free again", TIMEOUT, || async {
             TcpListener::bind(self.address).await.map_err(|error| error.to_string())
         })
         .await;

@@ -21,7 +21,7 @@ const DEAD: Duration = Duration::from_secs(5);
 /// Long enough for a node to take alerts into its spool.
 const CUT: Duration = Duration::from_secs(15);
 /// What digests have no room for within one minute comes in the next.
-const PATIENCE: Duration = Duration::from_secs(480);
+const TIMEOUT: Duration = Duration::from_secs(480);
 /// Of each storm.
 const GROUPS: usize = 2;
 
@@ -55,7 +55,7 @@ async fn every_alert_of_a_storm_is_told_though_the_leader_dies_or_is_cut_off() {
     for (receiver, robots) in [("killed", killed), ("cut", cut)] {
         for (n, robot) in robots.iter().enumerate() {
             let channel = format!("{receiver}-{n}");
-            eventually("every alert to be told by name", PATIENCE, || async {
+            eventually("every alert to be told by name", TIMEOUT, || async {
                 assert!(!robot.was_flooded(), "{channel} was sent more than it hears");
                 let told = told(robot, receiver);
                 let is_missing = |alert: &String| !told.iter().any(|names| names.contains(alert));
@@ -113,7 +113,7 @@ async fn storm((token, urls): &(String, [String; N_MACHINES]), receiver: &str) {
             tokio::time::sleep_until(began + SPAN.mul_f64(n as f64 / ALERTS as f64)).await;
             let body = webhook(receiver, &name, "firing", "");
             let mut node = n % N_MACHINES;
-            eventually("a node to take it", PATIENCE, || {
+            eventually("a node to take it", TIMEOUT, || {
                 let url = format!("{}/api/v1/notify/{receiver}", urls[node]);
                 node = (node + 1) % N_MACHINES;
                 let request = http.post(url).bearer_auth(token).json(&body);

@@ -3,7 +3,7 @@
 
 use crate::harness::{
     home,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     program,
     wait::eventually,
 };
@@ -37,9 +37,9 @@ async fn a_rule_for_all_projects_names_who_is_notified_in_each() {
     let dir = home();
     let inbox: Arc<Mutex<Vec<Value>>> = Arc::default();
     let server = serve(Arc::clone(&inbox)).await;
-    let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
-    plan.add_unpacked_programs();
-    let node = plan.start();
+    let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
+    config.add_unpacked_programs();
+    let node = config.start();
     let site = Site { token: admin_token(&[&node]).await, node, inbox };
     site.declare(server).await;
     let message = site.received("MemoryShort").await;
@@ -183,7 +183,7 @@ impl Site {
     }
 
     async fn received(&self, text: &str) -> String {
-        eventually(text, PATIENCE, || async {
+        eventually(text, TIMEOUT, || async {
             let inbox = self.inbox.lock().unwrap();
             let found = inbox.iter().map(Value::to_string).find(|it| it.contains(text));
             found.ok_or_else(|| format!("{inbox:?}"))
@@ -192,7 +192,7 @@ impl Site {
     }
 
     async fn until(&self, token: &str, path: &str, holds: impl Fn(&Value) -> bool) -> Value {
-        eventually(path, PATIENCE, || async {
+        eventually(path, TIMEOUT, || async {
             let body = self.get(token, path).await;
             if holds(&body) { Ok(body) } else { Err(body.to_string()) }
         })
@@ -213,7 +213,7 @@ impl Site {
 
     async fn cli(&self, args: &[&str]) -> String {
         let mut command = Command::new(program());
-        command.args(args).arg("--data-dir").arg(self.node.plan.data());
+        command.args(args).arg("--data-dir").arg(self.node.config.data());
         String::from_utf8(command.output().await.unwrap().stdout).unwrap()
     }
 }

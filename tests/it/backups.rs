@@ -4,7 +4,7 @@ use crate::{
     harness::{
         home,
         machine::{Machine, Running, Wire, programs},
-        node::PATIENCE,
+        node::TIMEOUT,
         wait::eventually,
     },
     readme::lines_with,
@@ -20,7 +20,7 @@ async fn once<T>(
     words: &str,
     found: impl Fn(&Value) -> Option<T>,
 ) -> T {
-    eventually(words, PATIENCE, || async {
+    eventually(words, TIMEOUT, || async {
         let output = machine.json(programs, words)?;
         found(&output).ok_or_else(|| format!("{output:#}"))
     })
@@ -81,7 +81,7 @@ async fn all_nodes_are_lost_and_the_last_scheduled_backup_brings_the_cluster_and
     let stopped = watchkeep_base::clock::now().to_string();
     let _agent = host.start(programs, "watchkeep agent --server 10.0.0.4");
     once(&new, programs, "get host", |hosts| reported(hosts).filter(|at| *at > stopped)).await;
-    eventually("a certificate of the new cluster", PATIENCE, || async {
+    eventually("a certificate of the new cluster", TIMEOUT, || async {
         if host.log().contains("certificate was renewed") { Ok(()) } else { Err(host.log()) }
     })
     .await;

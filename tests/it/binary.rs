@@ -4,11 +4,11 @@
 mod often;
 
 use crate::harness::{
-    caller::Caller,
+    caller::PortProbe,
     copy_program,
     demo::kill,
-    node::{Node, PATIENCE, Plan, admin_token},
-    patient::Patient,
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
+    patient::FailoverClient,
     processes::pids,
     program, versions,
     wait::eventually,
@@ -59,19 +59,19 @@ async fn an_upgrade_is_rehearsed_brings_programs_too_and_goes_back_after_a_kill(
 }
 
 /// Each node has a binary that can be replaced, and runs where scripts of the test may lie.
-fn with_own_binary(mut plan: Plan, dir: &Path) -> Plan {
-    let binary = installed(&plan);
+fn with_own_binary(mut config: NodeConfig, dir: &Path) -> NodeConfig {
+    let binary = installed(&config);
     copy_program(&binary);
     let there = "cd \"$0\" && exec \"$@\"";
-    plan.command = vec!["sh".into(), "-c".into(), there.into(), dir.into(), binary.into()];
+    config.command = vec!["sh".into(), "-c".into(), there.into(), dir.into(), binary.into()];
     // An upgrade waits until each Alertmanager has its alerts, and no Alertmanager is restarted here.
-    plan.timings = "alerts_resent=5";
-    plan.add_unpacked_programs();
-    plan
+    config.timings = "alerts_resent=5";
+    config.add_unpacked_programs();
+    config
 }
 
-fn installed(plan: &Plan) -> PathBuf {
-    plan.home.join("watchkeep")
+fn installed(config: &NodeConfig) -> PathBuf {
+    config.home.join("watchkeep")
 }
 
 /// Tells the binaries of a test apart, in a fraction of the time of a hash.
@@ -95,7 +95,7 @@ struct Left(Vec<PathBuf>);
 
 impl Drop for Left {
     fn drop(&mut self) {
-        let end = Instant::now() + PATIENCE;
+        let end = Instant::now() + TIMEOUT;
         let running = || self.0.iter().flat_map(|home| pids(home, "watchkeep")).collect::<Vec<_>>();
         for pid in running() {
             let pid = Pid::from_raw(i32::try_from(pid).unwrap()).unwrap();
@@ -112,9 +112,9 @@ impl Story {
     async fn start(dir: &Path, net: &'static str) -> Self {
         let _ = rustls::crypto::ring::default_provider().install_default();
         fs::set_permissions(dir, fs::Permissions::from_mode(0o755)).unwrap();
-        let plans = Plan::three(dir, net).map(|plan| with_own_binary(plan, dir));
-        let left = Left(plans.iter().map(|plan| plan.home.clone()).collect());
-        let nodes: Vec<Node> = plans.into_iter().map(Plan::start).collect();
+        let configs = NodeConfig::three(dir, net).map(|config| with_own_binary(config, dir));
+        let left = Left(configs.iter().map(|config| config.home.clone()).collect());
+        let nodes: Vec<Node> = configs.into_iter().map(NodeConfig::start).collect();
         let token = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
         let story = Self { net, dir: dir.to_owned(), nodes, token, _left: left };
         story.is_whole().await;
@@ -130,7 +130,7 @@ impl Story {
 
     /// `watchkeep upgrade`, with whichever node answers.
     fn upgrade(&self, args: &[&str]) -> Output {
-        let servers: Vec<String> = self.nodes.iter().map(|node| node.plan.url()).collect();
+        let servers: Vec<String> = self.nodes.iter().map(|node| node.config.url()).collect();
         let mut command = Command::new(program());
         command.arg("upgrade").args(args);
         command.env("WATCHKEEP_SERVER", servers.join(",")).env("WATCHKEEP_TOKEN", &self.token);
@@ -158,7 +158,7 @@ impl Story {
     /// Every node sees every node and its programs well.
     async fn is_whole(&self) {
         for node in &self.nodes {
-            eventually("all to be well", 2 * PATIENCE, || async {
+            eventually("all to be well", 2 * TIMEOUT, || async {
                 let (_, status) =
                     node.call(&self.token, "GET", "/api/v1/status", Value::Null).await?;
                 let ready = |list: &str| {
@@ -179,18 +179,18 @@ impl Story {
     }
 
     fn programs(&self) -> Vec<Vec<u32>> {
-        let of = |node: &Node| PROGRAMS.map(|program| pids(&node.plan.home, program)).concat();
+        let of = |node: &Node| PROGRAMS.map(|program| pids(&node.config.home, program)).concat();
         self.nodes.iter().map(of).collect()
     }
 
     /// The process of every node is that of the file with this sum, in its place.
     fn all_run(&self, sum: &(u32, u64)) {
         for node in &self.nodes {
-            let running = pids(&node.plan.home, "watchkeep");
+            let running = pids(&node.config.home, "watchkeep");
             assert_eq!(running.len(), 1, "{running:?}");
             let runs = PathBuf::from(format!("/proc/{}/exe", running[0]));
-            assert_eq!(sum_of(&runs), *sum, "{}", node.plan.log());
-            assert_eq!(sum_of(&installed(&node.plan)), *sum, "it would start another one");
+            assert_eq!(sum_of(&runs), *sum, "{}", node.config.log());
+            assert_eq!(sum_of(&installed(&node.config)), *sum, "it would start another one");
         }
     }
 
@@ -220,8 +220,8 @@ impl Story {
         let (programs, newer) = (self.programs(), self.newer());
         let processes = self.processes();
         let writer = Writer::start(self.net, &self.token);
-        let patient = Patient::start(self.net, &self.token);
-        let caller = Caller::start(&self.nodes);
+        let patient = FailoverClient::start(self.net, &self.token);
+        let caller = PortProbe::start(&self.nodes);
         self.upgraded(&[&newer]);
         self.is_whole().await;
         assert_eq!(caller.refused().await, [""; 0]);
@@ -235,11 +235,11 @@ impl Story {
 
     /// Of the nodes.
     fn processes(&self) -> Vec<Vec<u32>> {
-        self.nodes.iter().map(|node| pids(&node.plan.home, "watchkeep")).collect()
+        self.nodes.iter().map(|node| pids(&node.config.home, "watchkeep")).collect()
     }
 
     async fn the_way_back_goes_on_after_a_kill(&mut self) {
-        let under_way = |node: &Node| node.plan.data().join("run/trial.json").exists();
+        let under_way = |node: &Node| node.config.data().join("run/trial.json").exists();
         self.goes_back_although_one_dies(|nodes| nodes.iter().position(under_way)).await;
         self.all_run(&sum_of(&program()));
     }
@@ -255,7 +255,7 @@ impl Story {
         .await;
         let node = self.nodes.remove(n);
         // It may be one that was brought back, and no child of this test.
-        pids(&node.plan.home, "watchkeep").into_iter().for_each(kill);
+        pids(&node.config.home, "watchkeep").into_iter().for_each(kill);
         // As systemd does.
         self.nodes.insert(n, node.stop().start());
         eventually("all to be back", UPGRADE, || async {
@@ -272,7 +272,7 @@ impl Story {
     }
 
     async fn takes_a_bundle_of_programs(&self) {
-        let newer = versions::another(&self.dir, "prometheus", "3.5.90", None);
+        let newer = versions::bundle_with_version(&self.dir, "prometheus", "3.5.90", None);
         let said = self.upgraded(&[newer.to_str().unwrap()]);
         assert!(said.contains("all programs run in the new version"), "{said}");
         let (_, status) =
@@ -287,7 +287,7 @@ impl Story {
     /// A shell runs the file that its first argument names: it answers like a Watchkeep that can take
     /// over, and is none. No node is away for longer than `most`.
     async fn one_that_hangs_or_dies_is_taken_back(&self, most: Duration) {
-        let runs = sum_of(&installed(&self.nodes[0].plan));
+        let runs = sum_of(&installed(&self.nodes[0].config));
         let bad = self.dir.join("bad");
         fs::copy(fs::canonicalize("/bin/sh").unwrap(), &bad).unwrap();
         let said = Command::new(program()).arg("self-check").output().unwrap().stdout;
@@ -327,7 +327,7 @@ impl Silence {
     fn watch(nodes: &[Node]) -> Self {
         let over = Arc::new(AtomicBool::new(false));
         let look = |node: &Node| {
-            let url = format!("{}/-/healthy", node.plan.url());
+            let url = format!("{}/-/healthy", node.config.url());
             tokio::spawn(longest(url, Arc::clone(&over)))
         };
         Self { looking: nodes.iter().map(look).collect(), over }

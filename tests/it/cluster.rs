@@ -4,7 +4,7 @@
 mod killed;
 mod missed;
 
-use crate::harness::node::PATIENCE;
+use crate::harness::node::TIMEOUT;
 use crate::{
     harness::{
         demo::Demo,
@@ -53,12 +53,12 @@ impl Promises {
         assert_eq!(replicas.len(), 2, "{replicas:?}");
         let wanted = [("payments", "retail", "sam-ortiz"), ("web-shop", "retail", "li-na")];
         // A scrape on a busy machine may take longer than it may: the next one counts.
-        eventually("both Prometheus to see both hosts up", PATIENCE, || async {
+        eventually("both Prometheus to see both hosts up", TIMEOUT, || async {
             let mut n_right = 0;
             for n in 1..=3 {
                 let query = "up%7Bjob%3D%22node%22%7D%20%3D%3D%201";
                 let url = format!("http://127.0.0.{n}:9090/api/v1/query?query={query}");
-                let Ok(answer) = self.demo.ask(n, &url).send().await else { continue };
+                let Ok(answer) = self.demo.program_get(n, &url).send().await else { continue };
                 let answer: Value = answer.json().await.map_err(|error| error.to_string())?;
                 let series =
                     answer["data"]["result"].as_array().ok_or_else(|| answer.to_string())?;
@@ -80,18 +80,18 @@ impl Promises {
     }
 
     async fn one_alert_reaches_the_inbox_exactly_once(&self) {
-        eventually("the ready file to say that the inbox is ready", PATIENCE, || async {
+        eventually("the ready file to say that the inbox is ready", TIMEOUT, || async {
             if self.demo.ready_now().inbox_ready { Ok(()) } else { Err("not yet".into()) }
         })
         .await;
-        eventually("all three Alertmanagers to know the alert", PATIENCE, || async {
+        eventually("all three Alertmanagers to know the alert", TIMEOUT, || async {
             for n in 1..=3 {
                 let url = format!(
                     "http://127.0.0.{n}:9093/api/v2/alerts?filter=alertname%3D%22DemoHostIsUp%22"
                 );
                 let alerts: Value = self
                     .demo
-                    .ask(n, &url)
+                    .program_get(n, &url)
                     .send()
                     .await
                     .map_err(|e| e.to_string())?
@@ -159,7 +159,7 @@ impl Promises {
             assert_eq!((status, &object["action"]), (200, &json!(action)), "{done}");
         }
         let wanted = [("payments", "platform"), ("web-shop", "retail")];
-        eventually("the people of both hosts to be told", PATIENCE, || async {
+        eventually("the people of both hosts to be told", TIMEOUT, || async {
             let mut told = Vec::new();
             for message in self.notifications("EveryHost").await {
                 let alerts = message["body"]["data"]["alerts"].as_array().into_iter().flatten();
@@ -198,7 +198,7 @@ impl Promises {
 
     async fn any_node_answers_the_query_entry(&self) {
         for n in 0..3 {
-            eventually("an answer through every node", PATIENCE, || async {
+            eventually("an answer through every node", TIMEOUT, || async {
                 let answer = self.demo.get(n, "/prometheus/api/v1/query?query=count(up)").await?;
                 if answer["status"] == "success" { Ok(()) } else { Err(answer.to_string()) }
             })
@@ -238,7 +238,7 @@ impl Promises {
         let (status, answer) =
             self.demo.put(0, "scrape-jobs", "node", "scrape-job", spec).await.unwrap();
         assert!(status < 300, "{status} {answer}");
-        let faults = eventually("the refusal to be shown as a fault", PATIENCE, || async {
+        let faults = eventually("the refusal to be shown as a fault", TIMEOUT, || async {
             let status = self.demo.get(2, "/api/v1/status").await?;
             let faults: Vec<Value> = status["faults"].as_array().ok_or("no faults")?.clone();
             let refused = faults.iter().filter(|fault| fault["code"] == "WK-3012");
@@ -250,12 +250,12 @@ impl Promises {
         assert!(message.contains("last good") && message.contains("CA cert"), "{message}");
         for n in 1..=3 {
             let url = format!("http://127.0.0.{n}:9090/api/v1/status/config");
-            let Ok(answer) = self.demo.ask(n, &url).send().await else { continue };
+            let Ok(answer) = self.demo.program_get(n, &url).send().await else { continue };
             let config: Value = answer.json().await.unwrap();
             let config = config.to_string();
             assert!(!config.contains("watchkeep.toml"), "the refused config is still active");
         }
-        let metrics = eventually("the metric to say so", PATIENCE, || async {
+        let metrics = eventually("the metric to say so", TIMEOUT, || async {
             for n in 0..3 {
                 let (_, text) = self.demo.call(n, "GET", "/metrics", None).await?;
                 let text = text.as_str().unwrap_or_default().to_owned();
@@ -272,7 +272,7 @@ impl Promises {
         let (status, answer) =
             self.demo.put(1, "scrape-jobs", "node", "scrape-job", json!({})).await.unwrap();
         assert!(status < 300, "{status} {answer}");
-        eventually("the fault to go with its cause", PATIENCE, || async {
+        eventually("the fault to go with its cause", TIMEOUT, || async {
             let status = self.demo.get(2, "/api/v1/status").await?;
             let faults = status["faults"].as_array().ok_or("no faults")?.clone();
             if faults.iter().any(|fault| fault["code"] == "WK-3012") {

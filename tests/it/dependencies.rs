@@ -2,7 +2,7 @@
 
 use crate::harness::{
     home,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     processes::pids,
     program,
     wait::{always, eventually},
@@ -23,14 +23,14 @@ struct Site {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_maintenance_of_a_parent_mutes_no_other_project_and_a_restart_alarms_nobody() {
     let dir = home();
-    let site = Site::start(Plan::new(&dir.path().join("n1"), &format!("{NET}.1"))).await;
+    let site = Site::start(NodeConfig::new(&dir.path().join("n1"), &format!("{NET}.1"))).await;
     // The generated rule waits a minute; this one has the same labels.
     let switch = site.monitor("switch").await.unwrap();
     site.fire("DependencyDown", &switch, json!({"parent_monitor": switch["id"]})).await;
     site.receives(&["DependencyDown"]).await;
     for (alert, name) in [("TillDown", "till"), ("VaultDown", "vault")] {
         site.fire(alert, &site.monitor(name).await.unwrap(), json!({})).await;
-        eventually("the dependency to hold it back", PATIENCE, || async {
+        eventually("the dependency to hold it back", TIMEOUT, || async {
             let monitor = site.monitor(name).await?;
             if monitor["held_back"] == json!(["dependency"]) {
                 Ok(())
@@ -44,7 +44,7 @@ async fn a_maintenance_of_a_parent_mutes_no_other_project_and_a_restart_alarms_n
 
     let mut start = Command::new(program());
     start.args(["maintenance", "start", "switch", "--for", "1h", "--data-dir"]);
-    let started = start.arg(site.node.plan.data()).output().unwrap();
+    let started = start.arg(site.node.config.data()).output().unwrap();
     let said = String::from_utf8_lossy(&started.stderr);
     assert!(said.contains("monitors covered: 2, 1 of them behind a parent"), "{said}");
     let both = ["DependencyDown", "VaultDown"];
@@ -52,7 +52,7 @@ async fn a_maintenance_of_a_parent_mutes_no_other_project_and_a_restart_alarms_n
     assert_eq!(site.monitor("till").await.unwrap()["state"], "maintenance");
 
     // The new one sends nothing for longer than the heartbeats may be missing.
-    for pid in pids(&site.node.plan.home, "alertmanager") {
+    for pid in pids(&site.node.config.home, "alertmanager") {
         kill_process(Pid::from_raw(pid.try_into().unwrap()).unwrap(), Signal::KILL).unwrap();
     }
     always("no false alarm", Duration::from_secs(25), || async { site.has_received(&both) }).await;
@@ -61,7 +61,7 @@ async fn a_maintenance_of_a_parent_mutes_no_other_project_and_a_restart_alarms_n
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_dead_host_with_an_exporter_of_another_project_is_one_message() {
     let dir = home();
-    let site = Site::start(Plan::new(&dir.path().join("n1"), &format!("{NET}.2"))).await;
+    let site = Site::start(NodeConfig::new(&dir.path().join("n1"), &format!("{NET}.2"))).await;
     let put = async |name: &str, spec: Value| site.node.put(&site.token, name, spec).await;
     put("hosts/office", json!({"agent": "1".repeat(32), "address": format!("{NET}.8")})).await;
     put(
@@ -76,7 +76,7 @@ async fn a_dead_host_with_an_exporter_of_another_project_is_one_message() {
         {"alert": "WatchkeepExporterDown", "expr": expr, "labels": {"instance": "office", "project": "shop"}},
     ]});
     put("rule-groups/dead", rules).await;
-    eventually("a message", PATIENCE, || async {
+    eventually("a message", TIMEOUT, || async {
         let messages = site.inbox.messages(0);
         let alerts = &messages.first().ok_or_else(String::new)?.body["data"]["alerts"];
         assert_eq!(alerts.as_array().unwrap().len(), 2, "{alerts}");
@@ -86,11 +86,11 @@ async fn a_dead_host_with_an_exporter_of_another_project_is_one_message() {
 }
 
 impl Site {
-    async fn start(mut plan: Plan) -> Self {
+    async fn start(mut config: NodeConfig) -> Self {
         let inbox = Inbox::start(format!("{NET}.9:0").parse().unwrap()).await.unwrap();
-        plan.add_unpacked_programs();
-        plan.timings = "heartbeat_check=1,heartbeat_missing=20,alertmanager_silent=5";
-        let node = plan.start();
+        config.add_unpacked_programs();
+        config.timings = "heartbeat_check=1,heartbeat_missing=20,alertmanager_silent=5";
+        let node = config.start();
         let token = admin_token(&[&node]).await;
         let site = Self { node, token, inbox };
         site.declare().await;
@@ -100,8 +100,8 @@ impl Site {
     async fn declare(&self) {
         let put = async |name: &str, spec: Value| self.node.put(&self.token, name, spec).await;
         // One that starts under a dependency would wait for a minute.
-        eventually("Alertmanager to run", PATIENCE, || async {
-            pids(&self.node.plan.home, "alertmanager").first().map(drop).ok_or_else(String::new)
+        eventually("Alertmanager to run", TIMEOUT, || async {
+            pids(&self.node.config.home, "alertmanager").first().map(drop).ok_or_else(String::new)
         })
         .await;
         let mut settings = json!({
@@ -150,6 +150,6 @@ impl Site {
     }
 
     async fn receives(&self, wanted: &[&str]) {
-        eventually(&format!("{wanted:?}"), PATIENCE, || async { self.has_received(wanted) }).await;
+        eventually(&format!("{wanted:?}"), TIMEOUT, || async { self.has_received(wanted) }).await;
     }
 }

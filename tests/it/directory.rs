@@ -1,9 +1,9 @@
 //! Signing in by a directory: a real `slapd` of Debian, over TLS and StartTLS.
 
-use crate::harness::node::PATIENCE;
+use crate::harness::node::TIMEOUT;
 use crate::harness::{
     needs,
-    node::{Node, Plan, admin_token},
+    node::{Node, NodeConfig, admin_token},
     wait::eventually,
 };
 use serde_json::{Value, json};
@@ -134,7 +134,7 @@ impl Directory {
         let ldif = dir.join("people.ldif");
         fs::write(&ldif, PEOPLE).unwrap();
         let [uri, _] = urls();
-        eventually("slapd to take its people", PATIENCE, || async {
+        eventually("slapd to take its people", TIMEOUT, || async {
             let mut add = Command::new("ldapadd");
             add.args(["-c", "-x", "-H", &uri, "-D", "cn=root,dc=example", "-w", "root-password"]);
             let done = add.arg("-f").arg(&ldif).output().map_err(|error| error.to_string())?;
@@ -206,9 +206,9 @@ impl Case {
 
     /// Status, answer and session cookie.
     async fn sign_in(&self, user: &str, password: &str) -> (u16, Value, Option<String>) {
-        let client = crate::harness::http().timeout(PATIENCE);
+        let client = crate::harness::http().timeout(TIMEOUT);
         let client = client.local_address(IpAddr::V4(DESKS[self.desk])).build().unwrap();
-        let url = format!("{}/api/v1/session", self.node.plan.url());
+        let url = format!("{}/api/v1/session", self.node.config.url());
         let body = json!({"user": user, "password": password});
         let answer = client.post(url).json(&body).send().await.unwrap();
         let status = answer.status().as_u16();
@@ -242,7 +242,7 @@ async fn people_of_a_directory_sign_in_with_the_roles_of_their_groups() {
     let dir = tempfile::tempdir().unwrap();
     let mut directory = Directory::start(dir.path());
     Directory::fill(dir.path()).await;
-    let node = Plan::new(&dir.path().join("n1"), "127.0.42.1").start();
+    let node = NodeConfig::new(&dir.path().join("n1"), "127.0.42.1").start();
     let token = admin_token(&[&node]).await;
     let mut case = Case { node, token, desk: 0 };
     case.put("/api/v1/projects/shop", json!({"spec": {}})).await;
@@ -282,7 +282,7 @@ async fn people_of_a_directory_sign_in_with_the_roles_of_their_groups() {
     }
     // Those tries were counted like all others: soon this address has none left.
     let (asked, mut n_guesses) = (&case, 0);
-    eventually("the tries of a minute to be used up", PATIENCE, || {
+    eventually("the tries of a minute to be used up", TIMEOUT, || {
         n_guesses += 1;
         let name = format!("guess-{n_guesses}");
         async move {
@@ -318,13 +318,13 @@ async fn people_of_a_directory_sign_in_with_the_roles_of_their_groups() {
     directory.child.wait().unwrap();
     let (status, answer, _) = case.sign_in("ann", "the password of ann").await;
     assert_eq!((status, &answer["code"]), (503, &json!("WK-2028")), "{answer}");
-    assert!(case.node.plan.log().contains("the directory could not be reached"));
+    assert!(case.node.config.log().contains("the directory could not be reached"));
     // An account of the site does not need it, and a wrong password tells nobody that it is one.
     let (status, same, _) = case.sign_in("carl", "not the password").await;
     let told = |it: &Value| (it["code"].clone(), it["detail"].clone());
     assert_eq!((status, told(&same)), (503, told(&answer)));
     assert_eq!(case.sign_in("carl", "the password of carl").await.0, 201);
-    let log = case.node.plan.log();
+    let log = case.node.config.log();
     for secret in ["the password of ann", "the password of reader"] {
         assert!(!log.contains(secret), "a password is in the log");
     }

@@ -5,8 +5,9 @@
 mod other_prometheus;
 
 use crate::harness::{
-    ask, home, needs,
-    node::{Node, PATIENCE, Plan, admin_token},
+    home, needs,
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
+    program_get,
     wait::eventually,
 };
 use axum::{Router, routing::get};
@@ -96,9 +97,9 @@ fn table(targets: &[&str]) -> String {
 impl Site {
     async fn start() -> Self {
         let dir = home();
-        let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
-        plan.add_unpacked_programs();
-        let node = plan.start();
+        let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
+        config.add_unpacked_programs();
+        let node = config.start();
         let admin = admin_token(&[&node]).await;
         let http = crate::harness::http().build().unwrap();
         let site = Self { node, admin, http, cmdb: Cmdb::start().await, dir };
@@ -187,7 +188,7 @@ impl Site {
             let body =
                 json!({"ID": format!("real-{n}"), "Name": "real", "Address": host, "Port": port});
             let url = format!("http://{CONSUL}/v1/agent/service/register");
-            eventually("Consul to take a service", PATIENCE, || async {
+            eventually("Consul to take a service", TIMEOUT, || async {
                 let sent = self.http.put(&url).json(&body).send().await;
                 let sent = sent.and_then(reqwest::Response::error_for_status);
                 sent.map(drop).map_err(|error| error.to_string())
@@ -203,7 +204,7 @@ impl Site {
     /// Addresses by job that the real Prometheus has.
     async fn scraped(&self, job: &str) -> Result<BTreeSet<String>, String> {
         let url = format!("http://{ADDRESS}:9090/api/v1/targets?state=active");
-        let answer = ask(&self.http, &self.node.plan.data(), &url).send().await;
+        let answer = program_get(&self.http, &self.node.config.data(), &url).send().await;
         let answer: Value =
             answer.map_err(|error| error.to_string())?.json().await.map_err(|e| e.to_string())?;
         let active = answer["data"]["activeTargets"].as_array().ok_or("no targets")?;
@@ -214,7 +215,7 @@ impl Site {
     async fn has_the_same_targets(&self, jobs: &[&str]) {
         let wanted: BTreeSet<String> = TARGETS.map(str::to_owned).into();
         for job in jobs {
-            eventually(&format!("the targets of {job}"), PATIENCE, || async {
+            eventually(&format!("the targets of {job}"), TIMEOUT, || async {
                 let found = self.scraped(job).await?;
                 if found == wanted {
                     return Ok(());
@@ -228,7 +229,7 @@ impl Site {
     }
 
     async fn is(&self, state: &str) -> Value {
-        eventually(&format!("the CMDB to be {state}"), PATIENCE, || async {
+        eventually(&format!("the CMDB to be {state}"), TIMEOUT, || async {
             let sources = self.call("GET", "/api/v1/observed/sources", Value::Null).await?;
             let all = sources.as_array().ok_or_else(|| sources.to_string())?;
             let cmdb = all.iter().find(|it| it["name"] == "cmdb" && it["state"] == state);
@@ -245,7 +246,7 @@ impl Site {
         ] {
             self.cmdb.says(text);
             self.is(state).await;
-            eventually("the fault of the source", PATIENCE, || async {
+            eventually("the fault of the source", TIMEOUT, || async {
                 let faults = self.node.faults(&self.admin, code).await?;
                 let is_it = faults.iter().any(|it| it["object"] == "source/cmdb");
                 if is_it { Ok(()) } else { Err(format!("{code}: {faults:?}")) }
@@ -256,18 +257,18 @@ impl Site {
         let pass = "/api/v1/sources/cmdb/pull?let_pass=true";
         self.call("POST", pass, Value::Null).await.unwrap();
         // What was done is said once it is done.
-        eventually("the CMDB to say what is gone", PATIENCE, || async {
+        eventually("the CMDB to say what is gone", TIMEOUT, || async {
             let cmdb = self.is("current").await;
             let is_said = cmdb["removed"] == 2 && cmdb["found"] == 1;
             if is_said { Ok(()) } else { Err(cmdb.to_string()) }
         })
         .await;
-        eventually("the fault to be over", PATIENCE, || async {
+        eventually("the fault to be over", TIMEOUT, || async {
             let faults = self.node.faults(&self.admin, "WK-3033").await?;
             if faults.is_empty() { Ok(()) } else { Err(format!("{faults:?}")) }
         })
         .await;
-        eventually("two targets to go", PATIENCE, || async {
+        eventually("two targets to go", TIMEOUT, || async {
             let left = self.scraped("table").await?;
             if left.len() == 1 { Ok(()) } else { Err(format!("{left:?}")) }
         })

@@ -2,7 +2,7 @@
 //! it ends in order.
 
 use crate::harness::{
-    bundle, home, needs, node::PATIENCE, processes::pids, service, unpacked, wait::eventually,
+    bundle, home, needs, node::TIMEOUT, processes::pids, service, unpacked, wait::eventually,
 };
 use serde_json::Value;
 use std::{
@@ -34,7 +34,7 @@ async fn a_program_with_a_node_inside_runs_its_components_and_ends_in_order() {
     let api = Api::new(portal.trim()).unwrap();
     let token = api.make_token("admin", password.trim(), "test").await.unwrap();
     let api = api.with_token(token);
-    let components = eventually("Prometheus to run", PATIENCE, || async {
+    let components = eventually("Prometheus to run", TIMEOUT, || async {
         let status = api.get("/api/v1/status").await.map_err(|error| error.to_string())?;
         let components = status["components"].as_array().cloned().unwrap_or_default();
         let is_ready = |it: &Value| it["name"] == "prometheus" && it["state"] == "ready";

@@ -6,7 +6,7 @@ use crate::harness::{
     component::broken_exporter,
     disk::SmallDisk,
     home, needs,
-    node::{Node, PATIENCE, Plan, admin_token, formation_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token, formation_token},
     program,
     wait::{always, eventually},
 };
@@ -31,18 +31,18 @@ async fn is_ready(node: &Node) -> Result<(), String> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_full_disk_stops_one_node_with_a_clear_word_and_it_catches_up_once_there_is_room() {
     let dir = home();
-    let [one, two, mut three] = Plan::three(dir.path(), "127.0.20");
+    let [one, two, mut three] = NodeConfig::three(dir.path(), "127.0.20");
     let Some(disk) = SmallDisk::mount(&three.data(), 24) else {
         needs::skip("permission to mount a tmpfs in a namespace");
     };
     three.command = disk.command(program());
-    let first_password = disk.seen("initial-admin-password");
+    let first_password = disk.path("initial-admin-password");
     let (one, two, three) = (one.start(), two.start(), three.start());
     let token = {
-        let at_three = three.plan.data().join("initial-admin-password");
+        let at_three = three.config.data().join("initial-admin-password");
         // Whichever node has proposed the cluster writes it.
-        eventually("the first password", PATIENCE, || async {
-            let others = [&one, &two].map(|it| it.plan.data().join("initial-admin-password"));
+        eventually("the first password", TIMEOUT, || async {
+            let others = [&one, &two].map(|it| it.config.data().join("initial-admin-password"));
             let is_written = others.iter().chain([&first_password]).any(|it| it.exists());
             if is_written { Ok(()) } else { Err("none".to_owned()) }
         })
@@ -58,39 +58,39 @@ async fn a_full_disk_stops_one_node_with_a_clear_word_and_it_catches_up_once_the
 
     disk.fill();
     let mut three = three;
-    let url = three.plan.url();
+    let url = three.config.url();
     let (ended, alerts) = tokio::join!(
         ended_while_written(&mut three, &one, &token, &mut written),
         alerts_until_nobody_answers(&url, &token)
     );
     assert!(!ended.success());
     told_of(&one, &token, &alerts).await;
-    let said = three.plan.log();
-    let data = three.plan.data().display().to_string();
+    let said = three.config.log();
+    let data = three.config.data().display().to_string();
     for part in ["disk is full", &data, "make room", "nothing acknowledged is lost"] {
         assert!(said.contains(part), "`{part}` is not said:\n{said}");
     }
     // The others go on, and show it.
     write(&two, &token, &mut written, 20).await;
-    eventually("the missing node to be shown with its reason", PATIENCE, || async {
+    eventually("the missing node to be shown with its reason", TIMEOUT, || async {
         let faults = Value::from(one.faults(&token, "WK-3004").await?).to_string();
         if faults.contains("disk is full") { Ok(()) } else { Err(faults) }
     })
     .await;
 
     // Started again while there is still no room: the same word, nothing made worse.
-    let begin = three.plan.log().len();
+    let begin = three.config.log().len();
     let mut three = three.stop().start();
     let ended = ended_while_written(&mut three, &one, &token, &mut written).await;
     assert!(!ended.success());
-    let said = three.plan.log_since(begin);
+    let said = three.config.log_since(begin);
     assert!(said.contains("disk is full") && said.contains("make room"), "{said}");
 
     disk.free();
     let three = three.stop().start();
-    eventually("the node to catch up", PATIENCE, || holds(&three, &token, &written)).await;
+    eventually("the node to catch up", TIMEOUT, || holds(&three, &token, &written)).await;
     for node in [&one, &two] {
-        eventually("the others to hold it", PATIENCE, || holds(node, &token, &written)).await;
+        eventually("the others to hold it", TIMEOUT, || holds(node, &token, &written)).await;
     }
 }
 
@@ -118,7 +118,7 @@ async fn alerts_until_nobody_answers(url: &str, token: &str) -> Vec<String> {
 
 /// Waits until these alerts have a receipt each: there is no receiver `ops`, and it says so.
 async fn told_of(node: &Node, token: &str, alerts: &[String]) {
-    eventually("the receipts of all alerts", PATIENCE, || async {
+    eventually("the receipts of all alerts", TIMEOUT, || async {
         let (mut named, mut next) = (String::new(), Some(String::new()));
         while let Some(before) = next {
             let before = if before.is_empty() { before } else { format!("&before={before}") };
@@ -176,26 +176,26 @@ async fn holds(node: &Node, token: &str, written: &BTreeSet<String>) -> Result<(
         }
     }
     let lost: Vec<_> = written.difference(&there).collect();
-    if lost.is_empty() { Ok(()) } else { Err(format!("{} lacks {lost:?}", node.plan.address)) }
+    if lost.is_empty() { Ok(()) } else { Err(format!("{} lacks {lost:?}", node.config.address)) }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn with_a_wrong_token_on_one_machine_nothing_smaller_forms_and_everybody_is_told() {
     let dir = home();
-    let [one, two, mut three] = Plan::three(dir.path(), "127.0.21");
+    let [one, two, mut three] = NodeConfig::three(dir.path(), "127.0.21");
     let right = three.conf.clone();
     let wrong = formation_token(dir.path(), "wrong");
     three.conf = right.replace(dir.path().join("token").to_str().unwrap(), wrong.to_str().unwrap());
     let (one, two, three) = (one.start(), two.start(), three.start());
     for node in [&one, &two] {
-        let text = eventually("the wrong token to be named", PATIENCE, || async {
+        let text = eventually("the wrong token to be named", TIMEOUT, || async {
             let text = waits_for(node).await?;
             if text.contains("wrong token") { Ok(text) } else { Err(text) }
         })
         .await;
         assert!(text.contains("127.0.21.3") && !text.contains("127.0.21.1:8421: wrong"), "{text}");
     }
-    let text = eventually("the one who has it to be told", PATIENCE, || async {
+    let text = eventually("the one who has it to be told", TIMEOUT, || async {
         let text = waits_for(&three).await?;
         if text.matches("wrong token").count() == 2 { Ok(text) } else { Err(text) }
     })
@@ -208,27 +208,27 @@ async fn with_a_wrong_token_on_one_machine_nothing_smaller_forms_and_everybody_i
         Ok(())
     })
     .await;
-    let mut plan = three.stop();
-    plan.conf = right;
-    let three = plan.start();
+    let mut config = three.stop();
+    config.conf = right;
+    let three = config.start();
     for node in [&one, &two, &three] {
-        eventually("the cluster with the right token", PATIENCE, || is_ready(node)).await;
+        eventually("the cluster with the right token", TIMEOUT, || is_ready(node)).await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_data_directory_of_another_cluster_is_named_and_never_mixed_in() {
     let dir = home();
-    let [one, two, three] = Plan::three(dir.path(), "127.0.22");
+    let [one, two, three] = NodeConfig::three(dir.path(), "127.0.22");
     let mut alone = three.clone();
     alone.conf = "cluster_name = \"elsewhere\"\n".into();
     let alone = alone.start();
-    eventually("the other cluster", PATIENCE, || is_ready(&alone)).await;
+    eventually("the other cluster", TIMEOUT, || is_ready(&alone)).await;
     alone.stop();
 
     let (one, two, three) = (one.start(), two.start(), three.start());
     for node in [&one, &two] {
-        let text = eventually("the other cluster to be named", PATIENCE, || async {
+        let text = eventually("the other cluster to be named", TIMEOUT, || async {
             let text = waits_for(node).await?;
             if text.contains("elsewhere") && text.contains("move") { Ok(text) } else { Err(text) }
         })
@@ -237,40 +237,40 @@ async fn a_data_directory_of_another_cluster_is_named_and_never_mixed_in() {
             assert!(text.contains(part), "`{part}` is not said: {text}");
         }
     }
-    eventually("the node to go on in its own cluster", PATIENCE, || is_ready(&three)).await;
-    let said = three.plan.log();
+    eventually("the node to go on in its own cluster", TIMEOUT, || is_ready(&three)).await;
+    let said = three.config.log();
     assert!(said.contains("member of cluster elsewhere") && said.contains("ignored"), "{said}");
-    let plan = three.stop();
-    fs::rename(plan.data(), dir.path().join("old-data")).unwrap();
+    let config = three.stop();
+    fs::rename(config.data(), dir.path().join("old-data")).unwrap();
     // This looks like a disk that is not mounted, so every node names the file to remove.
-    let three = plan.start();
-    let marker = three.plan.home.join("secret.key.member");
+    let three = config.start();
+    let marker = three.config.home.join("secret.key.member");
     for node in [&one, &two, &three] {
-        eventually("the marker of the former member to be named", PATIENCE, || async {
+        eventually("the marker of the former member to be named", TIMEOUT, || async {
             let text = waits_for(node).await?;
             if text.contains(marker.to_str().unwrap()) { Ok(()) } else { Err(text) }
         })
         .await;
     }
-    let plan = three.stop();
+    let config = three.stop();
     fs::remove_file(marker).unwrap();
-    let three = plan.start();
+    let three = config.start();
     for node in [&one, &two, &three] {
-        eventually("the cluster", PATIENCE, || is_ready(node)).await;
+        eventually("the cluster", TIMEOUT, || is_ready(node)).await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_component_that_ends_at_its_start_is_shown_with_its_last_words_and_the_rest_runs() {
     let dir = home();
-    let mut plan = Plan::new(&dir.path().join("n1"), "127.0.35.1");
-    fs::create_dir_all(plan.data()).unwrap();
-    fs::rename(broken_exporter(dir.path(), "blackbox_exporter"), plan.data().join("newer.wkb"))
+    let mut config = NodeConfig::new(&dir.path().join("n1"), "127.0.35.1");
+    fs::create_dir_all(config.data()).unwrap();
+    fs::rename(broken_exporter(dir.path(), "blackbox_exporter"), config.data().join("newer.wkb"))
         .unwrap();
-    plan.add_unpacked_programs();
-    let node = plan.start();
+    config.add_unpacked_programs();
+    let node = config.start();
     let token = admin_token(&[&node]).await;
-    let fault = eventually("the fault with its reason", PATIENCE, || async {
+    let fault = eventually("the fault with its reason", TIMEOUT, || async {
         let faults = node.faults(&token, "WK-3016").await?;
         let again = |fault: &&Value| {
             let message = fault["message"].to_string();
@@ -284,7 +284,7 @@ async fn a_component_that_ends_at_its_start_is_shown_with_its_last_words_and_the
     for part in ["exited with code 1", "no such flag: --web.listen-address", "next try in"] {
         assert!(message.contains(part), "`{part}` is not said: {message}");
     }
-    let components = eventually("the rest to run", PATIENCE, || async {
+    let components = eventually("the rest to run", TIMEOUT, || async {
         let (_, status) = node.call(&token, "GET", "/api/v1/status", Value::Null).await?;
         let components = status["components"].as_array().ok_or("no components")?.clone();
         let ready =
@@ -299,7 +299,7 @@ async fn a_component_that_ends_at_its_start_is_shown_with_its_last_words_and_the
     .await;
     let broken = components.iter().find(|c| c["name"] == "blackbox_exporter").unwrap();
     assert_eq!(broken["version"], "99.0.0");
-    eventually("the pauses to grow", PATIENCE, || async {
+    eventually("the pauses to grow", TIMEOUT, || async {
         let faults = node.faults(&token, "WK-3016").await?;
         let messages = faults.iter().filter_map(|fault| fault["message"].as_str());
         let pause = messages.filter_map(pause_seconds).fold(0.0, f64::max);

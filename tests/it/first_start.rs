@@ -2,7 +2,7 @@
 //! through the web server of that product, below a path and under another name.
 
 use crate::harness::{
-    node::{Node, PATIENCE, Plan},
+    node::{Node, NodeConfig, TIMEOUT},
     program,
     wait::eventually,
 };
@@ -32,7 +32,7 @@ const LOGO: &str = "<svg xmlns=\"http://www.w3.org/2000/svg\"/>";
 async fn one_file_starts_a_cluster_below_a_path_of_another_product() {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let dir = tempfile::tempdir().unwrap();
-    let [node, second, third] = plans(dir.path(), "Plant 7").map(Plan::start);
+    let [node, second, third] = configs(dir.path(), "Plant 7").map(NodeConfig::start);
     let site = Site::before(&node).await;
 
     let cookie = site.signs_in().await;
@@ -43,20 +43,20 @@ async fn one_file_starts_a_cluster_below_a_path_of_another_product() {
     assert_eq!(site.get("/api/v1/session", &cookie).await.0, 404, "that is the other product's");
 
     for node in [&node, &second, &third] {
-        assert!(!node.plan.data().join("initial-admin-password").exists());
-        let log = node.plan.log();
+        assert!(!node.config.data().join("initial-admin-password").exists());
+        let log = node.config.log();
         assert!(!log.contains("  password ") && !log.contains("argon2"), "{log}");
     }
 
     let begun = node.stop();
-    let [again, ..] = plans(dir.path(), "Another plant");
+    let [again, ..] = configs(dir.path(), "Another plant");
     let _node = again.start();
     let cookie = site.signs_in().await;
     assert_eq!(site.name_of_the_site(&cookie).await, "Plant 7");
     assert!(begun.log().contains("[first] of the conf file is ignored"), "{}", begun.log());
 }
 
-fn plans(dir: &Path, name: &str) -> [Plan; 3] {
+fn configs(dir: &Path, name: &str) -> [NodeConfig; 3] {
     let [resources, logo] = ["line.yaml", "logo.svg"].map(|name| dir.join(name));
     fs::write(&resources, "kind: project\nname: line-3\nspec: {title: Line 3}\n").unwrap();
     fs::write(&logo, LOGO).unwrap();
@@ -66,7 +66,7 @@ fn plans(dir: &Path, name: &str) -> [Plan; 3] {
          password_hash = {:?}\nresources = {resources:?}\n",
         hash()
     );
-    Plan::three(dir, NET).map(|plan| Plan { public: public.clone(), ..plan })
+    NodeConfig::three(dir, NET).map(|config| NodeConfig { public: public.clone(), ..config })
 }
 
 /// As somebody makes it who builds the file.
@@ -95,7 +95,7 @@ impl Site {
         let http = http.build().unwrap();
         let listener = TcpListener::bind((format!("{NET}.9"), 0)).await.unwrap();
         let at = listener.local_addr().unwrap();
-        let (inner, asks) = (node.plan.url(), http.clone());
+        let (inner, asks) = (node.config.url(), http.clone());
         let router = Router::new().fallback(move |request: Request| {
             let (inner, asks) = (inner.clone(), asks.clone());
             async move { pass_on(&inner, &asks, request).await }
@@ -107,7 +107,7 @@ impl Site {
     /// Gives the cookie, once the node has its first account.
     async fn signs_in(&self) -> String {
         let body = json!({"user": "root", "password": PASSWORD});
-        eventually("the first account", PATIENCE, || async {
+        eventually("the first account", TIMEOUT, || async {
             let url = format!("http://{}/monitor/api/v1/session", self.at);
             let answer = self.http.post(url).json(&body).send().await;
             let answer = answer.map_err(|error| error.to_string())?;
@@ -130,7 +130,7 @@ impl Site {
 
     /// It is declared just after the first account.
     async fn name_of_the_site(&self, cookie: &str) -> String {
-        eventually("the settings", PATIENCE, || async {
+        eventually("the settings", TIMEOUT, || async {
             let (_, settings) = self.get("/monitor/api/v1/settings/default", cookie).await;
             let name = settings["spec"]["site"].as_str().map(str::to_owned);
             name.ok_or_else(|| settings.to_string())

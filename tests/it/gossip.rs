@@ -1,7 +1,7 @@
 //! Alertmanagers that tell each other what was sent go on with a renewed certificate: nobody
 //! restarts them for it.
 
-use crate::harness::node::PATIENCE;
+use crate::harness::node::TIMEOUT;
 use crate::harness::{component::Component, wait::eventually};
 use serde_json::{Value, json};
 use std::{
@@ -172,9 +172,9 @@ async fn alertmanagers_take_up_a_renewed_certificate_without_a_restart() {
     // What both hold in memory, if they did, is worth nothing from here on.
     tokio::time::sleep_until(ended).await;
     second.start(&program, first.address);
-    eventually("the one that was restarted finds the other", PATIENCE, || second.sees_both()).await;
+    eventually("the one that was restarted finds the other", TIMEOUT, || second.sees_both()).await;
     first.silence("from the first").await;
     second.silence("from the second").await;
-    eventually("it is told", PATIENCE, || second.has("from the first")).await;
-    eventually("it tells", PATIENCE, || first.has("from the second")).await;
+    eventually("it is told", TIMEOUT, || second.has("from the first")).await;
+    eventually("it tells", TIMEOUT, || first.has("from the second")).await;
 }

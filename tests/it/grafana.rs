@@ -6,7 +6,7 @@ use crate::harness::{
     demo::kill,
     grafana::packed,
     home, needs,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     processes::pids,
     wait::eventually,
 };
@@ -27,11 +27,11 @@ async fn people_go_on_with_their_dashboards_when_the_node_of_grafana_dies() {
     let grafana = packed(dir.path(), &stand_in);
     let taken = TcpListener::bind(format!("{NET}.3:8430")).unwrap();
     let mut nodes = Vec::new();
-    for mut plan in Plan::three(dir.path(), NET) {
-        plan.add_unpacked_programs();
-        fs::create_dir_all(plan.data()).unwrap();
-        symlink(&grafana, plan.data().join("grafana.wkb")).unwrap();
-        nodes.push(plan.start());
+    for mut config in NodeConfig::three(dir.path(), NET) {
+        config.add_unpacked_programs();
+        fs::create_dir_all(config.data()).unwrap();
+        symlink(&grafana, config.data().join("grafana.wkb")).unwrap();
+        nodes.push(config.start());
     }
     let admin = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
     let http = crate::harness::http().timeout(Duration::from_secs(60));
@@ -105,7 +105,7 @@ impl Site {
     /// Waits until Grafana has a dashboard in the folder of its project, whichever of these nodes is asked.
     async fn shows(&self, name: &str, project: &str, through: &[usize]) {
         for n in through {
-            eventually("the dashboard in Grafana", PATIENCE, || async {
+            eventually("the dashboard in Grafana", TIMEOUT, || async {
                 let found = self.asks(*n, &self.admin, "GET", "/api/search", &Value::Null).await?;
                 let is_it = |it: &Value| {
                     let title = it["title"].as_str().unwrap_or_default().to_lowercase();
@@ -120,7 +120,7 @@ impl Site {
 
     /// Of another node than the one that is asked.
     async fn names_the_port_that_is_taken(&self) {
-        eventually("the fault of the third node", PATIENCE, || async {
+        eventually("the fault of the third node", TIMEOUT, || async {
             let faults = self.nodes[0].faults(&self.admin, "WK-3032").await?;
             let is_named = faults.len() == 1 && faults[0].to_string().contains("8430");
             if is_named { Ok(()) } else { Err(format!("{faults:?}")) }
@@ -135,7 +135,7 @@ impl Site {
         let up = json!({"queries": [
             {"refId": "A", "datasource": {"uid": "prometheus"}, "expr": "up{job=\"probe\"}"}]});
         for (token, expected) in [(self.admin.as_str(), 2), (tenant, 1)] {
-            eventually("the series that somebody may see", PATIENCE, || async {
+            eventually("the series that somebody may see", TIMEOUT, || async {
                 let answer = self.asks(1, token, "POST", "/api/ds/query", &up).await?;
                 let found = answer["results"]["A"]["data"]["result"].as_array();
                 let found = found.ok_or_else(|| answer.to_string())?;
@@ -170,10 +170,10 @@ impl Site {
 
     /// A damaged one is put aside, and people are told so.
     async fn goes_on_without_its_database(&self, home: usize) {
-        let data = self.nodes[home].plan.data();
+        let data = self.nodes[home].config.data();
         fs::write(data.join("components/grafana/data/grafana.db"), "no database").unwrap();
-        pids(&self.nodes[home].plan.home, "grafana").into_iter().for_each(kill);
-        eventually("the fault of the node", PATIENCE, || async {
+        pids(&self.nodes[home].config.home, "grafana").into_iter().for_each(kill);
+        eventually("the fault of the node", TIMEOUT, || async {
             let faults = self.nodes[home].faults(&self.admin, "WK-3041").await?;
             let is_told = faults.iter().any(|fault| fault["object"] == "grafana/database");
             if is_told { Ok(()) } else { Err(format!("{faults:?}")) }
@@ -203,7 +203,7 @@ impl Site {
         let (path, set) = ("/api/v1/users/ann/password", json!({"password": PASSWORD}));
         let (status, answer) = self.nodes[0].call(&self.admin, "POST", path, set).await.unwrap();
         assert!(status < 300, "{answer}");
-        let url = format!("{}/api/v1/session", self.nodes[0].plan.url());
+        let url = format!("{}/api/v1/session", self.nodes[0].config.url());
         let form = json!({"user": "ann", "password": PASSWORD});
         let answer = self.http.post(url).json(&form).send().await.unwrap();
         let cookie = answer.headers()["set-cookie"].to_str().unwrap();
@@ -214,7 +214,7 @@ impl Site {
 
     /// The node that runs Grafana now has never heard of it.
     async fn still_has_the_star(&self, n: usize, cookie: &str) {
-        eventually("the starred dashboard", PATIENCE, || async {
+        eventually("the starred dashboard", TIMEOUT, || async {
             self.opens(n, cookie, "GET", "/d/web").await?;
             let starred = "/api/search?type=dash-db&starred=true";
             let found = self.opens(n, cookie, "GET", starred).await?;
@@ -252,7 +252,7 @@ impl Site {
 
     /// The one node that runs Grafana.
     fn home(&self) -> usize {
-        let runs = |n: &usize| !pids(&self.nodes[*n].plan.home, "grafana").is_empty();
+        let runs = |n: &usize| !pids(&self.nodes[*n].config.home, "grafana").is_empty();
         let all: Vec<usize> = (0..self.nodes.len()).filter(runs).collect();
         assert_eq!(all.len(), 1, "Grafana runs on {all:?}");
         all[0]
@@ -260,14 +260,14 @@ impl Site {
 
     /// `kill -9` of everything on a node. Gives the others.
     fn loses(&self, n: usize) -> Vec<usize> {
-        pids(&self.nodes[n].plan.home, "").into_iter().for_each(kill);
+        pids(&self.nodes[n].config.home, "").into_iter().for_each(kill);
         (0..self.nodes.len()).filter(|other| *other != n).collect()
     }
 
     /// So soon that people wait for it instead of calling somebody.
     async fn starts_it_on(&self, nodes: &[usize]) {
         eventually("Grafana to be started elsewhere", AWAY, || async {
-            let runs = |n: &usize| !pids(&self.nodes[*n].plan.home, "grafana").is_empty();
+            let runs = |n: &usize| !pids(&self.nodes[*n].config.home, "grafana").is_empty();
             if nodes.iter().any(runs) { Ok(()) } else { Err(format!("none of {nodes:?}")) }
         })
         .await;

@@ -1,7 +1,7 @@
 //! Graphs over a pair of Prometheus without Thanos: whichever has no gap has the word.
 
 use crate::{
-    harness::{node::PATIENCE, processes::pids, wait::eventually},
+    harness::{node::TIMEOUT, processes::pids, wait::eventually},
     thanos::{INTERVAL, Site, now, widest},
 };
 use serde_json::json;
@@ -45,8 +45,8 @@ async fn without_thanos_a_graph_has_no_hole_either_and_no_sum_is_too_low() {
 
 /// Positions of the nodes that have one.
 async fn with_prometheus(site: &Site) -> Vec<usize> {
-    eventually("two Prometheus", PATIENCE, || async {
-        let runs = |n: &usize| !pids(&site.nodes[*n].plan.home, "prometheus").is_empty();
+    eventually("two Prometheus", TIMEOUT, || async {
+        let runs = |n: &usize| !pids(&site.nodes[*n].config.home, "prometheus").is_empty();
         let with: Vec<usize> = (0..3).filter(runs).collect();
         if with.len() == 2 { Ok(with) } else { Err(format!("{with:?}")) }
     })

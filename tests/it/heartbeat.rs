@@ -3,7 +3,7 @@
 
 use crate::harness::{
     home,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     processes::pids,
     program,
     wait::eventually,
@@ -77,9 +77,9 @@ impl Site {
     /// One node, from which a heartbeat has come all the way.
     async fn start(dir: &Path, n: u8) -> Self {
         let inbox = Inbox::start(format!("{NET}.9:0").parse().unwrap()).await.unwrap();
-        let mut plan = Plan::new(&dir.join(format!("n{n}")), &format!("{NET}.{n}"));
-        plan.add_unpacked_programs();
-        let node = plan.start();
+        let mut config = NodeConfig::new(&dir.join(format!("n{n}")), &format!("{NET}.{n}"));
+        config.add_unpacked_programs();
+        let node = config.start();
         let token = admin_token(&[&node]).await;
         let site = Self { node, token, inbox };
         site.has_one_way_to_people().await;
@@ -89,7 +89,7 @@ impl Site {
 
     async fn misses(&self, program: &str) {
         let began = Instant::now();
-        let held = Held::all(&self.node.plan.home, program);
+        let held = Held::all(&self.node.config.home, program);
         let told = |what: &str| (what.to_owned(), program.to_owned());
         self.has_told(&[told("alert.firing")]).await;
         println!("{program} was missed after {:.0?}", began.elapsed());
@@ -125,7 +125,7 @@ impl Site {
 
     /// Which it does once a heartbeat has come all the way.
     async fn calls_outside_while_all_is_well(&self) {
-        eventually("a call to the address outside", PATIENCE, || async {
+        eventually("a call to the address outside", TIMEOUT, || async {
             let messages = self.inbox.messages(0);
             let is_there = messages.iter().any(|message| message.receiver == "outside");
             if is_there { Ok(()) } else { Err(format!("{messages:?}")) }
@@ -136,7 +136,7 @@ impl Site {
     async fn lists_every_alert_but_the_heartbeat(&self) {
         for list in ["alerts", "alert-history", "observed/rules"] {
             let path = format!("/api/v1/{list}");
-            eventually("the alert in each list", PATIENCE, || async {
+            eventually("the alert in each list", TIMEOUT, || async {
                 let (status, found) =
                     self.node.call(&self.token, "GET", &path, Value::Null).await?;
                 let found = found.to_string();
@@ -151,7 +151,7 @@ impl Site {
     fn says_why_nobody_was_notified(&self) {
         let mut command = Command::new(program());
         command.args(["alert", "why", &format!("alertname={STANDING}")]);
-        command.env("WATCHKEEP_SERVER", self.node.plan.url());
+        command.env("WATCHKEEP_SERVER", self.node.config.url());
         let run = command.env("WATCHKEEP_TOKEN", &self.token).output().unwrap();
         let said = String::from_utf8_lossy(&run.stdout).into_owned();
         assert_eq!(run.status.code(), Some(3), "{said}{}", String::from_utf8_lossy(&run.stderr));
@@ -168,13 +168,13 @@ impl Site {
         for _ in 0..2 {
             let mut command = Command::new(program());
             command.args(["notify", "scripts", "Backup done", "--key", "monday"]);
-            command.env("WATCHKEEP_SERVER", self.node.plan.url());
+            command.env("WATCHKEEP_SERVER", self.node.config.url());
             command.env("WATCHKEEP_TOKEN", &self.token);
             let mut run = command.stdin(Stdio::piped()).spawn().unwrap();
             run.stdin.take().unwrap().write_all(b"db-1: 12 GB\n").unwrap();
             assert!(run.wait().unwrap().success());
         }
-        eventually("the message of a script", PATIENCE, || async {
+        eventually("the message of a script", TIMEOUT, || async {
             let messages = self.inbox.messages(0);
             let told: Vec<_> = messages.iter().filter(|it| it.receiver == "scripts").collect();
             let [message] = told.as_slice() else { return Err(format!("{told:?}")) };

@@ -3,12 +3,12 @@
 
 use crate::{
     harness::{
-        ask, bundle,
+        bundle,
         demo::kill,
         home, http,
-        node::{Node, PATIENCE},
+        node::{Node, TIMEOUT},
         processes::pids,
-        program, unpacked,
+        program, program_get, unpacked,
         wait::eventually,
     },
     storage::before,
@@ -69,8 +69,8 @@ async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
         .collect();
     for n in replicas {
         // Prometheus looks for blocks once a minute, and when it starts.
-        pids(&site.nodes[n].plan.home, "prometheus").into_iter().for_each(kill);
-        eventually("the old samples, and new ones in the same series", PATIENCE, || async {
+        pids(&site.nodes[n].config.home, "prometheus").into_iter().for_each(kill);
+        eventually("the old samples, and new ones in the same series", TIMEOUT, || async {
             let series = query_replica(&site, n, r#"orders_total{project="shop"}[8d]"#).await?;
             let labels = json!({"__name__": "orders_total", "job": "web", "instance": TARGET,
                 "project": "shop", "environment": "live"});
@@ -90,7 +90,7 @@ async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
     let token = json!({"name": "bank", "role": "viewer", "scope": ["project=\"bank\""]});
     let (_, token) = node.call(&site.admin, "POST", "/api/v1/tokens", token).await.unwrap();
     let path = format!("/prometheus/api/v1/query?query=orders_total&time={start}");
-    let seen = eventually("the bank's query", PATIENCE, || {
+    let seen = eventually("the bank's query", TIMEOUT, || {
         site.asks(0, token["token"].as_str().unwrap(), &path)
     })
     .await;
@@ -107,7 +107,7 @@ async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
 pub fn import(node: &Node, dir: &Path, flags: &[&str]) -> (i32, Value) {
     let mut command = Command::new(program());
     command.args(["storage", "import", "--output", "json"]).arg(dir).args(flags);
-    let output = command.arg("--data-dir").arg(node.plan.data()).output().unwrap();
+    let output = command.arg("--data-dir").arg(node.config.data()).output().unwrap();
     let code = output.status.code().unwrap();
     assert!([0, 3].contains(&code), "{}", String::from_utf8_lossy(&output.stderr));
     (code, serde_json::from_slice(&output.stdout).unwrap())
@@ -150,8 +150,8 @@ fn contents(path: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
 
 async fn query_replica(site: &Site, n: usize, query: &str) -> Result<Value, String> {
     let url = format!("http://{NET}.{}:9090/api/v1/query", n + 1);
-    let request =
-        ask(&http().build().unwrap(), &site.nodes[n].plan.data(), &url).query(&[("query", query)]);
+    let request = program_get(&http().build().unwrap(), &site.nodes[n].config.data(), &url)
+        .query(&[("query", query)]);
     let response = request.send().await.map_err(|error| error.to_string())?;
     let mut body: Value = response.json().await.map_err(|error| error.to_string())?;
     Ok(body["data"]["result"].take())
@@ -159,10 +159,10 @@ async fn query_replica(site: &Site, n: usize, query: &str) -> Result<Value, Stri
 
 /// The two nodes whose Prometheus has scraped both targets.
 async fn scraping_replicas(site: &Site) -> Vec<usize> {
-    eventually("both replicas to scrape both targets", PATIENCE, || async {
+    eventually("both replicas to scrape both targets", TIMEOUT, || async {
         let mut replicas = Vec::new();
         for n in 0..3 {
-            let has_prometheus = !pids(&site.nodes[n].plan.home, "prometheus").is_empty();
+            let has_prometheus = !pids(&site.nodes[n].config.home, "prometheus").is_empty();
             let query = r#"count(up{job=~"web|db"})"#;
             if has_prometheus && query_replica(site, n, query).await?[0]["value"][1] == "2" {
                 replicas.push(n);

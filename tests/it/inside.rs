@@ -3,8 +3,8 @@
 //! far.
 
 use crate::harness::{
-    ask,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
+    program_get,
     wait::eventually,
 };
 use axum::{Router, http::HeaderMap, response::Redirect, routing::get};
@@ -45,9 +45,9 @@ impl Story {
         let _ = rustls::crypto::ring::default_provider().install_default();
         let dir = tempfile::tempdir().unwrap();
         std::fs::set_permissions(dir.path(), std::fs::Permissions::from_mode(0o755)).unwrap();
-        let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
-        plan.add_unpacked_programs();
-        let node = plan.start();
+        let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
+        config.add_unpacked_programs();
+        let node = config.start();
         let admin = admin_token(&[&node]).await;
         let http = crate::harness::http().build().unwrap();
         let unset = String::new;
@@ -98,14 +98,15 @@ impl Story {
     /// What everybody's Prometheus says.
     async fn query(&self, query: &str) -> Result<Vec<Value>, String> {
         let url = format!("http://{ADDRESS}:9090/api/v1/query");
-        let asked = ask(&self.http, &self.node.plan.data(), &url).query(&[("query", query)]);
+        let asked =
+            program_get(&self.http, &self.node.config.data(), &url).query(&[("query", query)]);
         let answer = asked.send().await.map_err(|error| error.to_string())?;
         let answer: Value = answer.json().await.map_err(|error| error.to_string())?;
         answer["data"]["result"].as_array().cloned().ok_or_else(|| answer.to_string())
     }
 
     async fn is_recorded(&self) {
-        eventually("the bank's secret to be in Prometheus", PATIENCE, || async {
+        eventually("the bank's secret to be in Prometheus", TIMEOUT, || async {
             let found = self.query(CANARY).await?;
             if found.len() == 1 { Ok(()) } else { Err(format!("{found:?}")) }
         })
@@ -113,7 +114,7 @@ impl Story {
     }
 
     async fn the_programs_ask_for_the_password_and_work_with_it(&self) {
-        eventually("all of them to be up, seen through the node's API", PATIENCE, || async {
+        eventually("all of them to be up, seen through the node's API", TIMEOUT, || async {
             let up = self.query(r#"up{job="watchkeep"} == 1"#).await?;
             if up.len() == PORTS.len() + 1 { Ok(()) } else { Err(format!("{up:?}")) }
         })
@@ -127,13 +128,14 @@ impl Story {
                 assert_eq!(wrong.send().await.unwrap().status(), 401, "{url}");
             }
             let url = format!("http://{ADDRESS}:{port}/metrics");
-            let good = ask(&self.http, &self.node.plan.data(), &url).send().await.unwrap();
+            let good =
+                program_get(&self.http, &self.node.config.data(), &url).send().await.unwrap();
             assert_eq!(good.status(), 200, "{url}");
         }
         let url = format!("http://{ADDRESS}:9090/api/v1/status/config");
-        let shown = ask(&self.http, &self.node.plan.data(), &url).send().await.unwrap();
+        let shown = program_get(&self.http, &self.node.config.data(), &url).send().await.unwrap();
         let shown = shown.text().await.unwrap();
-        let file = self.node.plan.data().join(watchkeep_model::process::LOGIN_FILE);
+        let file = self.node.config.data().join(watchkeep_model::process::LOGIN_FILE);
         let password = std::fs::read_to_string(&file).unwrap();
         assert!(password.trim().len() >= 32 && !shown.contains(password.trim()));
         let mode = std::fs::metadata(&file).unwrap().permissions().mode();
@@ -202,7 +204,7 @@ impl Story {
             assert!(answer.0 < 300, "{answer:?}");
         }
         let wanted = PORTS.len() + 2;
-        eventually("all of them to be refused", PATIENCE, || async {
+        eventually("all of them to be refused", TIMEOUT, || async {
             let path = "/api/v1/observed/targets?project=shop&limit=100";
             let (_, page) = self.node.call(&self.operator, "GET", path, Value::Null).await?;
             let refused = |it: &&Value| {
@@ -240,7 +242,7 @@ impl Story {
                 .unwrap();
             assert_eq!(made.0, 200, "{made:?}");
         }
-        eventually("the site to be up with the token only", PATIENCE, || async {
+        eventually("the site to be up with the token only", TIMEOUT, || async {
             let up =
                 self.query(r#"probe_success{job="blackbox-http",project="shop"} == 1"#).await?;
             let down =
@@ -269,7 +271,7 @@ impl Story {
             let answer = self.put(&self.admin, path, spec).await;
             assert!(answer.0 < 300, "{answer:?}");
         }
-        eventually("the site to be probed", PATIENCE, || async {
+        eventually("the site to be probed", TIMEOUT, || async {
             let found = self.query(r#"probe_success{job="sites",project="shop"} == 1"#).await?;
             if found.len() == 1 { Ok(()) } else { Err(format!("{found:?}")) }
         })

@@ -2,7 +2,7 @@
 
 use crate::harness::{
     home,
-    node::{PATIENCE, Plan, admin_token},
+    node::{NodeConfig, TIMEOUT, admin_token},
     wait::eventually,
 };
 use flate2::{Compression, write::GzEncoder};
@@ -33,9 +33,9 @@ fn webhook(n_alerts: usize) -> Vec<u8> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn twenty_megabytes_are_taken_and_what_is_over_the_limit_is_not_lost_in_silence() {
     let dir = home();
-    let node = Plan::new(&dir.path().join("n1"), "127.0.24.1").start();
+    let node = NodeConfig::new(&dir.path().join("n1"), "127.0.24.1").start();
     let token = admin_token(&[&node]).await;
-    let secret = fs::read_to_string(node.plan.data().join("components/local.token")).unwrap();
+    let secret = fs::read_to_string(node.config.data().join("components/local.token")).unwrap();
     let client = crate::harness::http().timeout(Duration::from_secs(60));
     let client = client.build().unwrap();
     let post = |encoding: &'static str, body: Vec<u8>| {
@@ -56,7 +56,7 @@ async fn twenty_megabytes_are_taken_and_what_is_over_the_limit_is_not_lost_in_si
 
     let too_large = vec![b' '; (64 << 20) + 1];
     assert_eq!(post("identity", too_large).await, 413);
-    let fault = eventually("the loss to be shown", PATIENCE, || async {
+    let fault = eventually("the loss to be shown", TIMEOUT, || async {
         let faults = node.faults(&token, "WK-3019").await?;
         faults.first().cloned().ok_or_else(|| "no fault".to_owned())
     })
@@ -66,5 +66,5 @@ async fn twenty_megabytes_are_taken_and_what_is_over_the_limit_is_not_lost_in_si
     let (_, metrics) = node.call(&token, "GET", "/metrics", Value::Null).await.unwrap();
     let line = "watchkeep_notify_webhooks_total{answer=\"too_large\"} 1";
     assert!(metrics.as_str().unwrap().contains(line), "{metrics}");
-    assert!(node.plan.log().contains("webhook not accepted"));
+    assert!(node.config.log().contains("webhook not accepted"));
 }

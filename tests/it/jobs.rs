@@ -2,7 +2,7 @@
 
 use crate::harness::{
     home,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     program,
     wait::{always, eventually},
 };
@@ -21,7 +21,7 @@ const ADDRESS: &str = "127.0.83.1";
 async fn cli(node: &Node, line: &str, command: &[&str]) -> Output {
     let mut cli = Command::new(program());
     cli.arg("--data-dir")
-        .arg(node.plan.data())
+        .arg(node.config.data())
         .args(line.split(' '))
         .args(command)
         .output()
@@ -35,7 +35,7 @@ async fn status(node: &Node, job: &str) -> Value {
 }
 
 async fn monitor_is(node: &Node, token: &str, job: &str, state: &str, reason: &str) {
-    eventually(reason, PATIENCE, || async {
+    eventually(reason, TIMEOUT, || async {
         let (_, monitor) =
             node.call(token, "GET", &format!("/api/v1/monitors/job:{job}"), Value::Null).await?;
         let is_it = monitor["type"] == "job"
@@ -48,7 +48,7 @@ async fn monitor_is(node: &Node, token: &str, job: &str, state: &str, reason: &s
 
 /// Waits until the messages about jobs are exactly these, in any order.
 async fn messages_are(inbox: &Inbox, expected: &[&str]) {
-    eventually("the messages", PATIENCE, || async {
+    eventually("the messages", TIMEOUT, || async {
         let messages = inbox.messages(0);
         let alerts =
             messages.iter().filter_map(|it| it.body["data"]["alerts"].as_array()).flatten();
@@ -67,9 +67,9 @@ async fn messages_are(inbox: &Inbox, expected: &[&str]) {
 async fn a_job_that_fails_or_never_reports_alerts_and_a_restart_hides_neither() {
     let dir = home();
     let inbox = Inbox::start(format!("{ADDRESS}:0").parse().unwrap()).await.unwrap();
-    let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
-    plan.add_unpacked_programs();
-    let node = plan.start();
+    let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
+    config.add_unpacked_programs();
+    let node = config.start();
     let token = admin_token(&[&node]).await;
     let settings = json!({"outgoing": {"allow": [inbox.addr.to_string()]},
         "prometheus": {"scrape_interval": "1s", "scrape_timeout": "1s", "evaluation_interval": "1s"},
@@ -119,17 +119,17 @@ async fn a_job_that_fails_or_never_reports_alerts_and_a_restart_hides_neither() 
     node.put(&token, "jobs/often", json!({"project": "shop", "schedule": "10s", "grace": "20s"}))
         .await;
     assert_eq!(cli(&node, "run --job often -- true", &[]).await.stderr, b"");
-    let plan = node.stop();
+    let config = node.stop();
     let mut failing = Command::new(program())
         .args(["run", "--job", "backup", "--data-dir"])
-        .arg(plan.data())
+        .arg(config.data())
         .args(["--", "sh", "-c", "echo; exit 4"])
         .stdout(Stdio::piped())
         .kill_on_drop(true)
         .spawn()
         .unwrap();
     failing.stdout.as_mut().unwrap().read_u8().await.unwrap();
-    let node = plan.start();
+    let node = config.start();
     assert_eq!(failing.wait().await.unwrap().code(), Some(4));
     assert_eq!(status(&node, "backup").await["last"]["exit_code"], 4);
     let lost = "Its report may have been lost while the cluster was down";
@@ -139,28 +139,23 @@ async fn a_job_that_fails_or_never_reports_alerts_and_a_restart_hides_neither() 
     for command in ["false", "true"] {
         cli(&node, "run --job silent --", &[command]).await;
     }
-    eventually(
-        "a failure to be notified although a success followed at once",
-        PATIENCE,
-        || async {
-            let is_it = |alert: &Value| {
-                alert["labels"]["alertname"] == "JobFailed"
-                    && alert["labels"]["instance"] == "silent"
-            };
-            let messages = inbox.messages(0);
-            let mut alerts =
-                messages.iter().filter_map(|it| it.body["data"]["alerts"].as_array()).flatten();
-            if alerts.any(is_it) { Ok(()) } else { Err(format!("{messages:?}")) }
-        },
-    )
+    eventually("a failure to be notified although a success followed at once", TIMEOUT, || async {
+        let is_it = |alert: &Value| {
+            alert["labels"]["alertname"] == "JobFailed" && alert["labels"]["instance"] == "silent"
+        };
+        let messages = inbox.messages(0);
+        let mut alerts =
+            messages.iter().filter_map(|it| it.body["data"]["alerts"].as_array()).flatten();
+        if alerts.any(is_it) { Ok(()) } else { Err(format!("{messages:?}")) }
+    })
     .await;
-    assert!(!node.plan.log().contains(address.rsplit('/').next().unwrap()));
+    assert!(!node.config.log().contains(address.rsplit('/').next().unwrap()));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_cluster_without_quorum_makes_no_job_late() {
     let dir = home();
-    let [first, second, third] = Plan::three(dir.path(), "127.0.84").map(Plan::start);
+    let [first, second, third] = NodeConfig::three(dir.path(), "127.0.84").map(NodeConfig::start);
     let token = admin_token(&[&first, &second, &third]).await;
     let status = async |job: &str| {
         let path = format!("/api/v1/jobs/{job}/status");
@@ -171,7 +166,7 @@ async fn a_cluster_without_quorum_makes_no_job_late() {
     first
         .put(&token, "jobs/silent", json!({"project": "shop", "schedule": "1s", "grace": "1s"}))
         .await;
-    eventually("a silent job to be late with a quorum", PATIENCE, || async {
+    eventually("a silent job to be late with a quorum", TIMEOUT, || async {
         let status = status("silent").await?;
         if status["late"] == true { Ok(()) } else { Err(status.to_string()) }
     })
@@ -180,7 +175,7 @@ async fn a_cluster_without_quorum_makes_no_job_late() {
     first
         .put(&token, "jobs/often", json!({"project": "shop", "schedule": "5s", "grace": "20s"}))
         .await;
-    let due = eventually("the new job", PATIENCE, || status("often")).await["due"].clone();
+    let due = eventually("the new job", TIMEOUT, || status("often")).await["due"].clone();
     let stopped = [second.stop(), third.stop()];
     // Its schedule and grace time, and one tick of the jobs' clock.
     always("the job to be on time without a quorum", Duration::from_secs(35), || async {
@@ -188,8 +183,8 @@ async fn a_cluster_without_quorum_makes_no_job_late() {
         if status["late"] == false { Ok(()) } else { Err(status.to_string()) }
     })
     .await;
-    let _nodes = stopped.map(Plan::start);
-    eventually("its deadline to be extended", PATIENCE, || async {
+    let _nodes = stopped.map(NodeConfig::start);
+    eventually("its deadline to be extended", TIMEOUT, || async {
         let status = status("often").await?;
         assert_eq!(
             (&status["late"], &status["due"]),

@@ -8,7 +8,7 @@ mod quiet;
 
 use crate::harness::{
     home,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     program,
     wait::eventually,
 };
@@ -37,20 +37,20 @@ impl Story {
     }
 
     /// A machine that wants to join through `seeds` with what is in `token`.
-    fn joiner(&self, n: u8, home: &str, seeds: &[u8], token: &Path) -> Plan {
-        let mut plan = Plan::new(&self.dir.path().join(home), &self.address(n));
+    fn joiner(&self, n: u8, home: &str, seeds: &[u8], token: &Path) -> NodeConfig {
+        let mut config = NodeConfig::new(&self.dir.path().join(home), &self.address(n));
         let entries: Vec<String> =
             seeds.iter().chain([&n]).map(|n| format!("{:?}", self.address(*n))).collect();
         let cluster = entries.join(", ");
-        plan.conf = format!("{FAST}cluster = [{cluster}]\ntoken_file = {token:?}\n");
-        plan
+        config.conf = format!("{FAST}cluster = [{cluster}]\ntoken_file = {token:?}\n");
+        config
     }
 
     /// What `watchkeep token new --role node` prints on `node`, in a file.
     fn node_token(&self, node: &Node, name: &str, more: &[&str]) -> PathBuf {
         let made = Command::new(program())
             .args(["token", "new", "--role", "node", "--data-dir"])
-            .arg(node.plan.data())
+            .arg(node.config.data())
             .args(more)
             .output()
             .unwrap();
@@ -69,7 +69,7 @@ impl Story {
     /// Waits until exactly these machines are settled voters, as `node` sees it.
     async fn voters(&self, node: &Node, wanted: &[u8]) {
         let wanted: Vec<String> = wanted.iter().map(|n| self.address(*n)).collect();
-        eventually("all to be settled voters", PATIENCE, || async {
+        eventually("all to be settled voters", TIMEOUT, || async {
             let members = self.members(node).await?;
             let settled = |m: &&Value| m["voter"] == true && m["state"] == "settled";
             let mut voters: Vec<&str> =
@@ -85,7 +85,7 @@ impl Story {
     }
 
     async fn put(&self, node: &Node, name: &str) {
-        eventually("a write", PATIENCE, || async {
+        eventually("a write", TIMEOUT, || async {
             let spec = json!({"kind": "department", "name": name, "spec": {"title": name}});
             let path = format!("/api/v1/departments/{name}");
             match node.call(&self.admin, "PUT", &path, spec).await? {
@@ -97,7 +97,7 @@ impl Story {
     }
 
     async fn has(&self, node: &Node, name: &str) {
-        eventually("a write to be everywhere", PATIENCE, || async {
+        eventually("a write to be everywhere", TIMEOUT, || async {
             let path = format!("/api/v1/departments/{name}");
             match node.call(&self.admin, "GET", &path, Value::Null).await? {
                 (200, _) => Ok(()),
@@ -115,7 +115,7 @@ impl Story {
 
     /// Waits until the address belongs to another node than `old` alone.
     async fn replaced(&self, via: &Node, n: u8, old: &str) {
-        eventually("the old node to be replaced", PATIENCE, || async {
+        eventually("the old node to be replaced", TIMEOUT, || async {
             let members = self.members(via).await?;
             let mut there = members.iter().filter(|m| m["address"] == self.address(n).as_str());
             match (there.next(), there.next()) {
@@ -128,7 +128,7 @@ impl Story {
 
     /// Waits until the portal that is not open says these words.
     async fn says(&self, node: &Node, words: &str) {
-        eventually(words, PATIENCE, || async {
+        eventually(words, TIMEOUT, || async {
             // What is said meanwhile counts, not what is said in the end.
             let asked = node.call_once(&self.admin, "GET", "/api/v1/status", &Value::Null);
             let (_, answer) = asked.await?;
@@ -140,11 +140,12 @@ impl Story {
 
     /// Which of `nodes` leads.
     async fn leader(&self, nodes: &[&Node]) -> usize {
-        eventually("a leader", PATIENCE, || async {
+        eventually("a leader", TIMEOUT, || async {
             for (n, node) in nodes.iter().enumerate() {
                 let members = self.members(node).await?;
-                let leads =
-                    |m: &Value| m["role"] == "leader" && m["address"] == node.plan.address.as_str();
+                let leads = |m: &Value| {
+                    m["role"] == "leader" && m["address"] == node.config.address.as_str()
+                };
                 if members.iter().any(leads) {
                     return Ok(n);
                 }
@@ -158,9 +159,9 @@ impl Story {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn one_node_grows_to_three_survives_deaths_while_it_does_and_lets_one_go() {
     let dir = home();
-    let mut plan = Plan::new(&dir.path().join("n1"), "127.0.51.1");
-    plan.conf = FAST.to_owned();
-    let one = plan.start();
+    let mut config = NodeConfig::new(&dir.path().join("n1"), "127.0.51.1");
+    config.conf = FAST.to_owned();
+    let one = config.start();
     let admin = admin_token(&[&one]).await;
     let story = Story { dir, net: "127.0.51", admin };
     story.put(&one, "alone").await;
@@ -169,15 +170,15 @@ async fn one_node_grows_to_three_survives_deaths_while_it_does_and_lets_one_go()
 
     // The second machine dies at random moments of joining, with kill -9, and joins all the same.
     let token = story.node_token(&one, "two.token", &["--uses", "2"]);
-    let mut plan = story.joiner(2, "n2", &[1], &token);
+    let mut config = story.joiner(2, "n2", &[1], &token);
     for pause in [20, 60, 120, 250, 400, 700] {
-        let mut node = plan.start();
+        let mut node = config.start();
         tokio::time::sleep(Duration::from_millis(pause)).await;
-        plan = node.plan.clone();
+        config = node.config.clone();
         kill_process(node.pid(), Signal::KILL).unwrap();
         node.ended().await;
     }
-    let two = plan.start();
+    let two = config.start();
     let three = story.joiner(3, "n3", &[1, 2], &token).start();
     story.voters(&one, &[1, 2, 3]).await;
     // Prometheus stays where its series are.
@@ -215,7 +216,7 @@ async fn bad_tokens_are_refused_in_words(story: &Story, one: &Node) {
     let id = parts[3];
     let revoked = Command::new(program())
         .args(["token", "revoke", id, "--data-dir"])
-        .arg(one.plan.data())
+        .arg(one.config.data())
         .output()
         .unwrap();
     assert!(revoked.status.success(), "{}", String::from_utf8_lossy(&revoked.stderr));
@@ -223,7 +224,7 @@ async fn bad_tokens_are_refused_in_words(story: &Story, one: &Node) {
     story.says(&node, "unknown or revoked").await;
     assert_eq!(story.members(one).await.unwrap().len(), 1, "nobody came in");
     // Whoever knocked is written down, with why it was refused.
-    eventually("the refusals in the audit", PATIENCE, || async {
+    eventually("the refusals in the audit", TIMEOUT, || async {
         let path = "/api/v1/audit?verb=member-join&outcome=refused";
         let (_, page) = one.call(&story.admin, "GET", path, Value::Null).await?;
         let items = page["items"].as_array().ok_or_else(|| page.to_string())?;
@@ -260,7 +261,7 @@ async fn a_planned_stop_of_the_leader_leaves_no_gap(story: &Story, nodes: [Node;
         n_written += 1;
     }
     println!("{n_written} writes");
-    let log = leading.plan.log();
+    let log = leading.config.log();
     assert!(log.contains("leadership handed over"), "{log}");
     for n in 0..n_written {
         story.has(&nodes[n % 2], &format!("during-{n}")).await;
@@ -272,14 +273,14 @@ async fn a_planned_stop_of_the_leader_leaves_no_gap(story: &Story, nodes: [Node;
 async fn a_dead_machine_is_replaced_by_one_with_an_empty_disk(
     story: &Story,
     nodes: Vec<Node>,
-    plan: Plan,
+    config: NodeConfig,
 ) {
-    let place: u8 = plan.address.rsplit('.').next().unwrap().parse().unwrap();
+    let place: u8 = config.address.rsplit('.').next().unwrap().parse().unwrap();
     let old = story.id(&nodes[0], place).await;
-    fs::remove_dir_all(plan.data()).unwrap();
+    fs::remove_dir_all(config.data()).unwrap();
     let token = story.node_token(&nodes[0], "again.token", &[]);
     let seeds: Vec<u8> = (1..=3).filter(|n| *n != place).collect();
-    let home = plan.home.file_name().unwrap().to_str().unwrap().to_owned();
+    let home = config.home.file_name().unwrap().to_str().unwrap().to_owned();
     let back = story.joiner(place, &home, &seeds, &token).start();
     story.replaced(&nodes[0], place, &old).await;
     story.voters(&nodes[0], &[1, 2, 3]).await;
@@ -290,34 +291,34 @@ async fn a_dead_machine_is_replaced_by_one_with_an_empty_disk(
 
 async fn a_removed_node_says_so_and_is_refused(story: &Story, nodes: Vec<Node>, gone: Node) {
     let removed = Command::new(program())
-        .args(["members", "remove", &gone.plan.address, "--data-dir"])
-        .arg(nodes[0].plan.data())
+        .args(["members", "remove", &gone.config.address, "--data-dir"])
+        .arg(nodes[0].config.data())
         .output()
         .unwrap();
     assert!(removed.status.success(), "{}", String::from_utf8_lossy(&removed.stderr));
     story.says(&gone, "was removed from the cluster").await;
     // It says so to who asks at once, and to the log once everything has ended.
-    eventually("the log to say so", PATIENCE, || async {
-        if gone.plan.log().contains("not a member") { Ok(()) } else { Err(gone.plan.log()) }
+    eventually("the log to say so", TIMEOUT, || async {
+        if gone.config.log().contains("not a member") { Ok(()) } else { Err(gone.config.log()) }
     })
     .await;
-    let plan = gone.stop();
-    let again = plan.start();
+    let config = gone.stop();
+    let again = config.start();
     story.says(&again, "was removed from the cluster").await;
     // With two voters left both must stay.
     let (status, answer) = nodes[0]
         .call(
             &story.admin,
             "DELETE",
-            &format!("/api/v1/members/{}", nodes[1].plan.address),
+            &format!("/api/v1/members/{}", nodes[1].config.address),
             Value::Null,
         )
         .await
         .unwrap();
     assert_eq!(status, 202, "one of two may go while both answer: {answer}");
-    let last: u8 = nodes[0].plan.address.rsplit('.').next().unwrap().parse().unwrap();
+    let last: u8 = nodes[0].config.address.rsplit('.').next().unwrap().parse().unwrap();
     story.voters(&nodes[0], &[last]).await;
-    let path = format!("/api/v1/members/{}", nodes[0].plan.address);
+    let path = format!("/api/v1/members/{}", nodes[0].config.address);
     let (status, answer) = nodes[0].call(&story.admin, "DELETE", &path, Value::Null).await.unwrap();
     assert_eq!((status, answer["code"].as_str()), (409, Some("WK-2036")), "{answer}");
     story.put(&nodes[0], "still-writable").await;

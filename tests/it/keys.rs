@@ -6,7 +6,7 @@ use crate::{
         bundle, home,
         machine::{Machine, Running, Wire, programs},
         needs,
-        node::PATIENCE,
+        node::TIMEOUT,
         wait::eventually,
     },
     readme::lines_with,
@@ -123,7 +123,7 @@ impl Site {
     }
 
     async fn succeeds(&self, line: &str) {
-        eventually(line, PATIENCE, || async {
+        eventually(line, TIMEOUT, || async {
             let output = self.nodes[0].run(&self.programs, line);
             if output.status.success() { Ok(()) } else { Err(format!("{output:?}")) }
         })
@@ -131,7 +131,7 @@ impl Site {
     }
 
     async fn keys(&self, is_expected: impl Fn(&Value) -> bool) -> Value {
-        eventually("a stage of the replacement", PATIENCE * 3, || async {
+        eventually("a stage of the replacement", TIMEOUT * 3, || async {
             let keys = self.nodes[0].json(&self.programs, "keys")?;
             if is_expected(&keys) {
                 Ok(keys)
@@ -148,7 +148,7 @@ impl Site {
             "curl --silent -u \"watchkeep:$(cat /var/lib/watchkeep/components/web.password)\" \
              --data-urlencode 'query={query}' http://127.0.0.1:10904/api/v1/query"
         );
-        eventually(query, PATIENCE, || async {
+        eventually(query, TIMEOUT, || async {
             let output = self.nodes[0].run(&self.programs, &script).stdout;
             let response: Value = serde_json::from_slice(&output).unwrap_or_default();
             let is_it = response["data"]["result"][0]["value"][1] == value

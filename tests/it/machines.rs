@@ -1,7 +1,7 @@
 //! Three machines in network namespaces of their own, each with a cable to the others and one to
 //! the rest of the world.
 
-use crate::harness::node::PATIENCE;
+use crate::harness::node::TIMEOUT;
 use crate::{
     chaos::net::{Middle, N_NODES, Net},
     harness::{
@@ -98,7 +98,7 @@ impl Machines {
     }
 
     async fn first_token(&self) -> String {
-        eventually("the first account", PATIENCE, || async {
+        eventually("the first account", TIMEOUT, || async {
             let password = |n| {
                 let file = self.home(n).join("data/initial-admin-password");
                 Some((fs::read_to_string(file).ok()?, self.url(n)))
@@ -147,7 +147,7 @@ impl Machines {
     pub async fn put(&self, plural: &str, kind: &str, name: &str, spec: Value) {
         let body = json!({"kind": kind, "name": name, "spec": spec});
         let path = format!("/api/v1/{plural}/{name}");
-        eventually("an object to be taken", PATIENCE, || async {
+        eventually("an object to be taken", TIMEOUT, || async {
             self.call(0, "PUT", &path, body.clone()).await.map(drop)
         })
         .await;
@@ -213,7 +213,7 @@ impl Machines {
         let child = &mut self.children[n];
         let pid = Pid::from_raw(i32::try_from(child.id()).unwrap()).unwrap();
         kill_process(pid, Signal::USR2).unwrap();
-        eventually("the control plane to end", PATIENCE, || {
+        eventually("the control plane to end", TIMEOUT, || {
             let ended = child.try_wait().unwrap().ok_or_else(|| "it runs".to_owned());
             async { ended }
         })
@@ -241,12 +241,12 @@ impl Machines {
         self.children[n].kill().unwrap();
         self.children[n].wait().unwrap();
         end_leftovers(&self.home(n));
-        eventually("its disk to be empty", PATIENCE, || async {
+        eventually("its disk to be empty", TIMEOUT, || async {
             fs::remove_dir_all(&data).map_err(|error| error.to_string())
         })
         .await;
         self.children[n] = self.run(n);
-        eventually("another one to vote in its place", PATIENCE, || async {
+        eventually("another one to vote in its place", TIMEOUT, || async {
             let member = self.member(n, &peer).await?;
             let is_settled = member["voter"] == true && member["state"] == "settled";
             if member["id"] != old && is_settled { Ok(()) } else { Err(member.to_string()) }
@@ -267,7 +267,7 @@ impl Machines {
 
     /// Which of them leads.
     pub async fn leader(&self) -> usize {
-        eventually("a leader", PATIENCE, || async {
+        eventually("a leader", TIMEOUT, || async {
             let status = self.call(0, "GET", "/api/v1/status", Value::Null).await?;
             let leads = |line: &&Value| line["id"] == status["cluster"]["leader"];
             let line = status["nodes"].as_array().and_then(|nodes| nodes.iter().find(leads));
@@ -280,7 +280,7 @@ impl Machines {
 
     /// Waits until all have the same leader.
     pub async fn agree(&self) {
-        eventually("the machines to agree", PATIENCE, || async {
+        eventually("the machines to agree", TIMEOUT, || async {
             let mut leaders = Vec::new();
             for n in 0..N_MACHINES {
                 let path = "/api/v1/status?consistency=strong";

@@ -2,7 +2,7 @@
 
 use crate::harness::{
     home, needs,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     program,
     wait::eventually,
 };
@@ -35,15 +35,15 @@ async fn a_stopped_website_and_a_stopped_redis_are_down_everywhere() {
     let mut redis =
         redis.current_dir(dir.path()).stdout(Stdio::null()).kill_on_drop(true).spawn().unwrap();
     let (url, requests, stop_website) = website().await;
-    let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
-    plan.add_unpacked_programs();
-    let node = plan.start();
+    let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
+    config.add_unpacked_programs();
+    let node = config.start();
     let site = Site { token: admin_token(&[&node]).await, node };
     site.declare(&url).await;
 
     assert_eq!(site.wait_for(&url, "down").await["reason"], "HTTP 503");
     assert_eq!(site.wait_for("cache", "up").await["type"], "database");
-    let last = eventually("24 checks and one more", PATIENCE, || async {
+    let last = eventually("24 checks and one more", TIMEOUT, || async {
         let requests = requests.lock().unwrap();
         requests.get(24).map(|_| requests[23]).ok_or_else(|| format!("{}", requests.len()))
     })
@@ -159,7 +159,7 @@ impl Site {
     }
 
     async fn wait_for(&self, name: &str, state: &str) -> Value {
-        eventually(&format!("{name} to be {state}"), PATIENCE, || async {
+        eventually(&format!("{name} to be {state}"), TIMEOUT, || async {
             let monitor = self.monitor(name).await;
             if monitor["state"] == state { Ok(monitor) } else { Err(monitor.to_string()) }
         })
@@ -168,8 +168,13 @@ impl Site {
 
     async fn cli(&self, args: &[&str]) -> String {
         let mut command = Command::new(program());
-        let output =
-            command.args(args).arg("--data-dir").arg(self.node.plan.data()).output().await.unwrap();
+        let output = command
+            .args(args)
+            .arg("--data-dir")
+            .arg(self.node.config.data())
+            .output()
+            .await
+            .unwrap();
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         String::from_utf8(output.stdout).unwrap()
     }

@@ -3,7 +3,7 @@
 
 use crate::harness::{
     home,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     program,
     wait::eventually,
 };
@@ -46,7 +46,7 @@ impl Story {
     }
 
     async fn change(&self, node: &Node, method: &str, path: &str, body: Value) -> Value {
-        eventually(path, PATIENCE, || async {
+        eventually(path, TIMEOUT, || async {
             match node.call(&self.admin, method, path, body.clone()).await? {
                 (200..=299, answer) => Ok(answer),
                 (status, answer) => Err(format!("{status} {answer}")),
@@ -65,17 +65,19 @@ impl Story {
 
     /// Lets NET.2 and NET.3 join the cluster of `first`.
     async fn grow(&self, first: &Node, net: &str, homes: &str) -> [Node; 2] {
-        let made = self.run(&first.plan.data(), &["token", "new", "--role", "node", "--uses", "2"]);
+        let made =
+            self.run(&first.config.data(), &["token", "new", "--role", "node", "--uses", "2"]);
         assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
         let token = self.path(&format!("{homes}.token"));
         private(&token, &String::from_utf8(made.stdout).unwrap());
         let nodes = [2, 3].map(|n| {
-            let mut plan = Plan::new(&self.path(&format!("{homes}{n}")), &format!("{net}.{n}"));
-            plan.conf =
+            let mut config =
+                NodeConfig::new(&self.path(&format!("{homes}{n}")), &format!("{net}.{n}"));
+            config.conf =
                 format!("{FAST}cluster = [\"{net}.1\", \"{net}.{n}\"]\ntoken_file = {token:?}\n");
-            plan.start()
+            config.start()
         });
-        eventually("three settled voters", PATIENCE, || async {
+        eventually("three settled voters", TIMEOUT, || async {
             let members = self.get(first, "/api/v1/members").await?;
             let items = members["items"].as_array().ok_or("no items")?;
             let settled = |m: &&Value| m["voter"] == true && m["state"] == "settled";
@@ -101,17 +103,17 @@ impl Story {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_cluster_moves_to_other_machines_with_silences_receipts_and_history() {
     let dir = home();
-    let mut plan = Plan::new(&dir.path().join("old1"), "127.0.53.1");
-    plan.conf = FAST.to_owned();
-    let one = plan.start();
+    let mut config = NodeConfig::new(&dir.path().join("old1"), "127.0.53.1");
+    config.conf = FAST.to_owned();
+    let one = config.start();
     let admin = admin_token(&[&one]).await;
     let story = Story { dir, admin };
     let others = story.grow(&one, "127.0.53", "old").await;
     fill(&story, &others[0]).await;
     // The leader declares them by itself, and that is a change in the history.
-    eventually("the built-in rules", PATIENCE, || story.get(&one, "/api/v1/rule-groups/watchkeep"))
+    eventually("the built-in rules", TIMEOUT, || story.get(&one, "/api/v1/rule-groups/watchkeep"))
         .await;
-    let before = eventually("all of it on the first node", PATIENCE, || async {
+    let before = eventually("all of it on the first node", TIMEOUT, || async {
         let before = story.kept(&one).await?;
         let is_there = |list: &Value| list["items"].as_array().is_some_and(|all| !all.is_empty());
         if before.iter().all(is_there) { Ok(before) } else { Err(format!("{before:?}")) }
@@ -124,7 +126,7 @@ async fn a_cluster_moves_to_other_machines_with_silences_receipts_and_history() 
     let file = story.path("all.wkbackup");
     let (file_text, pass_text) = (file.to_str().unwrap(), pass.to_str().unwrap());
     let save = ["snapshot", "save", file_text, "--passphrase-file", pass_text];
-    let saved = story.run(&one.plan.data(), &save);
+    let saved = story.run(&one.config.data(), &save);
     assert!(saved.status.success(), "{}", String::from_utf8_lossy(&saved.stderr));
     assert_eq!(fs::metadata(&file).unwrap().permissions().mode() & 0o777, 0o600);
     let old_cluster = story.get(&one, "/api/v1/status").await.unwrap()["cluster"]["id"].clone();
@@ -153,15 +155,15 @@ async fn a_cluster_moves_to_other_machines_with_silences_receipts_and_history() 
     let twice = restore(&pass);
     assert!(String::from_utf8_lossy(&twice.stderr).contains("not empty"));
 
-    let mut plan = Plan::new(&home, "127.0.54.1");
-    plan.conf = FAST.to_owned();
-    let new = plan.start();
-    eventually("the restored node to answer", PATIENCE, || story.get(&new, KEPT[0])).await;
+    let mut config = NodeConfig::new(&home, "127.0.54.1");
+    config.conf = FAST.to_owned();
+    let new = config.start();
+    eventually("the restored node to answer", TIMEOUT, || story.get(&new, KEPT[0])).await;
     let others = story.grow(&new, "127.0.54", "new").await;
     let status = story.get(&new, "/api/v1/status").await.unwrap();
     assert_ne!(status["cluster"]["id"], old_cluster, "a cluster of its own");
     for node in [&new, &others[0], &others[1]] {
-        eventually("everything to be as before", PATIENCE, || async {
+        eventually("everything to be as before", TIMEOUT, || async {
             let now = story.kept(node).await?;
             if now == before { Ok(()) } else { Err(format!("{now:?}\ninstead of\n{before:?}")) }
         })
@@ -197,10 +199,10 @@ async fn fill(story: &Story, node: &Node) {
 
 /// Same CA, same disk, but another cluster: it cannot even ask.
 async fn an_old_node_that_wakes_up_is_nobody(story: &Story, new: &Node) {
-    let mut plan = Plan::new(&story.path("old1"), "127.0.53.1");
-    plan.conf = FAST.to_owned();
-    let old = plan.start();
-    eventually("the old node to be alone", PATIENCE, || async {
+    let mut config = NodeConfig::new(&story.path("old1"), "127.0.53.1");
+    config.conf = FAST.to_owned();
+    let old = config.start();
+    eventually("the old node to be alone", TIMEOUT, || async {
         let status = story.get(&old, "/api/v1/status").await?;
         if status["cluster"]["quorum"] == false { Ok(()) } else { Err(status.to_string()) }
     })

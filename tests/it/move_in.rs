@@ -3,7 +3,7 @@
 
 use crate::harness::{
     bundle, home,
-    node::{PATIENCE, Plan, admin_token},
+    node::{NodeConfig, TIMEOUT, admin_token},
     program, unpacked,
     wait::eventually,
 };
@@ -39,9 +39,9 @@ async fn an_imported_job_is_compared_and_scrapes_with_its_client_certificate() {
             .kill_on_drop(true)
             .spawn()
             .unwrap();
-    let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
-    plan.add_unpacked_programs();
-    let node = plan.start();
+    let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
+    config.add_unpacked_programs();
+    let node = config.start();
     let token = admin_token(&[&node]).await;
     node.put(&token, "projects/shop", json!({})).await;
     let query = async |query: &str| {
@@ -49,11 +49,11 @@ async fn an_imported_job_is_compared_and_scrapes_with_its_client_certificate() {
         let (_, response) = node.call(&token, "GET", &path, Value::Null).await?;
         response.pointer("/data/result/0/metric").cloned().ok_or_else(|| response.to_string())
     };
-    eventually("Prometheus to run", PATIENCE, || query("vector(1)")).await;
+    eventually("Prometheus to run", TIMEOUT, || query("vector(1)")).await;
 
     let mut import = Command::new(program());
     import.arg("import").arg(&old).args(["--project", "shop", "--old-host", OLD_HOST]);
-    let output = import.arg("--data-dir").arg(node.plan.data()).output().await.unwrap();
+    let output = import.arg("--data-dir").arg(node.config.data()).output().await.unwrap();
     let report = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
     assert!(
         output.status.success() && report.contains("\n1 of 1 targets are the same"),
@@ -61,7 +61,7 @@ async fn an_imported_job_is_compared_and_scrapes_with_its_client_certificate() {
     );
 
     let scraped = "node_exporter_build_info%7Bproject=%22shop%22%7D";
-    let labels = eventually("a scrape with the certificate", PATIENCE, || query(scraped)).await;
+    let labels = eventually("a scrape with the certificate", TIMEOUT, || query(scraped)).await;
     assert_eq!(labels["job"], "orders");
     let (_, job) =
         node.call(&token, "GET", "/api/v1/scrape-jobs/machines", Value::Null).await.unwrap();

@@ -2,7 +2,7 @@
 
 use crate::harness::{
     needs,
-    node::{PATIENCE, Plan, admin_token},
+    node::{NodeConfig, TIMEOUT, admin_token},
     program,
     wait::eventually,
 };
@@ -50,12 +50,12 @@ async fn dpkg_unpacks_the_package_and_its_program_does_its_work() {
 async fn runs_prometheus_and_has_the_portal(dir: &Path, installed: &Path) {
     let _ = rustls::crypto::ring::default_provider().install_default();
     fs::set_permissions(dir, fs::Permissions::from_mode(0o755)).unwrap();
-    let mut plan = Plan::new(&dir.join("node"), "127.0.70.1");
-    plan.command = vec![installed.into()];
-    plan.add_unpacked_programs();
-    let node = plan.start();
+    let mut config = NodeConfig::new(&dir.join("node"), "127.0.70.1");
+    config.command = vec![installed.into()];
+    config.add_unpacked_programs();
+    let node = config.start();
     let admin = admin_token(&[&node]).await;
-    eventually("Prometheus to run", PATIENCE, || async {
+    eventually("Prometheus to run", TIMEOUT, || async {
         let (_, status) = node.call(&admin, "GET", "/api/v1/status", Value::Null).await?;
         let mut all = status["components"].as_array().into_iter().flatten();
         let is_there = all.any(|it| it["name"] == "prometheus" && it["state"] == "ready");

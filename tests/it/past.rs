@@ -5,11 +5,11 @@
 
 use crate::{
     harness::{
-        ask,
         demo::kill,
         needs,
-        node::{Node, PATIENCE},
+        node::{Node, TIMEOUT},
         processes::{pids, pids_of_part},
+        program_get,
         wait::{always, eventually},
     },
     storage::{BLOCKS, SECRET, Service, before, give_to_prometheus, made_of},
@@ -99,7 +99,7 @@ impl Past {
         let given = site.nodes[0].call(&site.admin, "POST", path, value).await.unwrap();
         assert!(given.0 < 300, "{given:?}");
         site.put("settings", "default", service.settings()).await;
-        eventually("all programs of long-term storage", PATIENCE * 2, || async {
+        eventually("all programs of long-term storage", TIMEOUT * 2, || async {
             let state = site.asks(0, &site.admin, "/api/v1/storage").await?;
             let good = |part: &str| {
                 let all = state[part].as_array().into_iter().flatten();
@@ -122,8 +122,8 @@ impl Past {
         for (n, node) in self.site.nodes.iter().enumerate().filter(|(_, node)| data(node).is_dir())
         {
             let url = format!("http://{NET}.{}:9090/api/v1/status/flags", n + 1);
-            eventually("Prometheus to leave merging to Compact", PATIENCE * 10, || async {
-                let asked = ask(&http, &node.plan.data(), &url).send().await;
+            eventually("Prometheus to leave merging to Compact", TIMEOUT * 10, || async {
+                let asked = program_get(&http, &node.config.data(), &url).send().await;
                 let answer = asked.map_err(|error| error.to_string())?.json::<Value>().await;
                 let answer = answer.map_err(|error| error.to_string())?;
                 let longest = &answer["data"]["storage.tsdb.max-block-duration"];
@@ -155,13 +155,13 @@ impl Past {
         for node in &self.site.nodes {
             // Store and Compact look for new blocks every five minutes, and at their start.
             for program in ["prometheus", "thanos"] {
-                pids(&node.plan.home, program).into_iter().for_each(kill);
+                pids(&node.config.home, program).into_iter().for_each(kill);
             }
         }
     }
 
     async fn has_uploaded(&self, n_blocks: usize) {
-        eventually("blocks to be uploaded", PATIENCE * 10, || async {
+        eventually("blocks to be uploaded", TIMEOUT * 10, || async {
             let n_there = self.known().len();
             if n_there >= n_blocks { Ok(()) } else { Err(format!("{n_there} of {n_blocks}")) }
         })
@@ -178,7 +178,7 @@ impl Past {
     /// `kill -9` of everything on a node, the control plane first: it would start the others again.
     fn loses(&self, n: usize) {
         self.site.loses(n);
-        pids(&self.site.nodes[n].plan.home, "").into_iter().for_each(kill);
+        pids(&self.site.nodes[n].config.home, "").into_iter().for_each(kill);
     }
 
     /// With every sample, each once.
@@ -189,7 +189,7 @@ impl Past {
         );
         let n_samples = SPAN_S / STEP_S;
         let sum = (n_samples * (n_samples - 1) / 2).to_string();
-        eventually("the sum of all samples", PATIENCE * 10, || async {
+        eventually("the sum of all samples", TIMEOUT * 10, || async {
             let answer = self.site.asks(n, &self.site.admin, &path).await?;
             let is_it = answer["data"]["result"][0]["value"][1] == sum.as_str();
             if is_it { Ok(()) } else { Err(answer.to_string()) }
@@ -207,7 +207,7 @@ impl Past {
         })
         .await;
         let compacts = |n: &usize| {
-            let home = &self.site.nodes[*n].plan.home;
+            let home = &self.site.nodes[*n].config.home;
             !pids_of_part(home, "thanos", "compact").is_empty()
         };
         let n = (0..3).find(compacts).expect("a Compact");
@@ -235,7 +235,7 @@ impl Past {
         let path = format!(
             "/prometheus/api/v1/query_range?query=past&start={begin}&end={end}&step={step}"
         );
-        eventually("a graph without a hole", PATIENCE * 10, || async {
+        eventually("a graph without a hole", TIMEOUT * 10, || async {
             let answer = self.site.asks(n, &self.site.admin, &path).await?;
             let points = answer["data"]["result"][0]["values"].as_array().map_or(0, Vec::len);
             if points >= n_points { Ok(()) } else { Err(answer.to_string()) }
@@ -246,5 +246,5 @@ impl Past {
 
 /// The folder of blocks of a node that has a Prometheus.
 fn data(node: &Node) -> PathBuf {
-    node.plan.data().join("components/prometheus/data")
+    node.config.data().join("components/prometheus/data")
 }

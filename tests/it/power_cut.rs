@@ -2,9 +2,10 @@
 //! acknowledgement outlasts it. One round; twenty with `WATCHKEEP_TEST_LONG`.
 
 use crate::harness::{
-    ask, home, http, is_long,
-    node::{Node, PATIENCE, Plan, admin_token},
+    home, http, is_long,
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     nodes::end_leftovers,
+    program_get,
     wait::{always, eventually},
 };
 use serde_json::{Value, json};
@@ -22,9 +23,9 @@ const PAUSES: [u64; 5] = [1, 20, 0, 7, 65];
 async fn nothing_is_resolved_or_notified_again_after_a_power_cut_of_all_nodes() {
     let dir = home();
     let inbox = Inbox::start(format!("{NET}.9:0").parse().unwrap()).await.unwrap();
-    let mut plans = Plan::three(dir.path(), NET);
-    plans.iter_mut().for_each(Plan::add_unpacked_programs);
-    let nodes = plans.clone().map(Plan::start);
+    let mut configs = NodeConfig::three(dir.path(), NET);
+    configs.iter_mut().for_each(NodeConfig::add_unpacked_programs);
+    let nodes = configs.clone().map(NodeConfig::start);
     let token = admin_token(&nodes.each_ref()).await;
     let mut site = Site { nodes, token, inbox };
     site.declare().await;
@@ -42,7 +43,7 @@ async fn nothing_is_resolved_or_notified_again_after_a_power_cut_of_all_nodes() 
             node.ended().await;
         }
         tokio::time::sleep(Duration::from_secs(pause)).await;
-        site.nodes = plans.clone().map(Plan::start);
+        site.nodes = configs.clone().map(NodeConfig::start);
 
         // An end that is real is notified only once the replicas have caught up; a false one would be there by then.
         for (expr, status) in [("vector(1)", "firing"), ("vector(1) == 0", "resolved")] {
@@ -97,7 +98,7 @@ impl Site {
     }
 
     async fn alert(&self, name: &str) -> Value {
-        eventually(name, PATIENCE, || async {
+        eventually(name, TIMEOUT, || async {
             let (_, list) =
                 self.nodes[0].call(&self.token, "GET", "/api/v1/alerts", Value::Null).await?;
             let mut alerts = list["items"].as_array().into_iter().flatten();
@@ -121,7 +122,7 @@ impl Site {
         // Only a node's own programs may post alerts.
         let (client, url) = (http().build().unwrap(), format!("http://{NET}.1:9093/api/v2/alerts"));
         let mut request =
-            ask(&client, &self.nodes[0].plan.data(), &url).json(&ends).build().unwrap();
+            program_get(&client, &self.nodes[0].config.data(), &url).json(&ends).build().unwrap();
         *request.method_mut() = reqwest::Method::POST;
         client.execute(request).await.unwrap().error_for_status().unwrap();
         always("no end while a replica fires", Duration::from_secs(10), || async {
@@ -131,7 +132,7 @@ impl Site {
     }
 
     async fn has_notified(&self, expected: &[String]) {
-        eventually(expected.last().unwrap(), PATIENCE, || async { self.compare(expected) }).await;
+        eventually(expected.last().unwrap(), TIMEOUT, || async { self.compare(expected) }).await;
     }
 
     /// Panics at a message too many.

@@ -1,11 +1,11 @@
 //! The lines of the README and the manual, as they stand there, on machines of their own.
 
 use crate::harness::{
-    QUICK, home,
+    SHORT_INTERVALS, home,
     machine::{Machine, Running, Wire, programs},
     mirror::{self, Mirror},
     needs,
-    node::PATIENCE,
+    node::TIMEOUT,
     wait::eventually,
 };
 use std::{
@@ -96,7 +96,7 @@ fn three_machines(wire: &Wire, dir: &Path, programs: &Path) -> Vec<Machine> {
 }
 
 async fn are_ready(machine: &Machine, programs: &Path, wanted: &[(&str, usize)]) {
-    eventually(&format!("{wanted:?} to be ready"), PATIENCE, || async {
+    eventually(&format!("{wanted:?} to be ready"), TIMEOUT, || async {
         let status = machine.json(programs, "status")?;
         let components = status["components"].as_array().ok_or("no components")?;
         let n_ready = |name: &str| {
@@ -135,7 +135,7 @@ async fn thanos_and_grafana_answer(machine: &Machine, programs: &Path) {
         ),
         ("https://10.0.0.1:8430/api/user", "orgRole"),
     ] {
-        eventually(url, PATIENCE, || async {
+        eventually(url, TIMEOUT, || async {
             let response = get(url);
             if response.contains(expected) { Ok(()) } else { Err(response) }
         })
@@ -162,7 +162,7 @@ async fn with_internet_one_line_runs_all_programs_and_each_is_downloaded_once() 
         machine.start(&programs, &up)
     };
     let _running: Vec<Running> = machines.iter().map(start).collect();
-    eventually("the failed download to be a fault", PATIENCE, || async {
+    eventually("the failed download to be a fault", TIMEOUT, || async {
         let faults = first.json(&programs, "status")?["faults"].to_string();
         if faults.contains("program/grafana") && faults.contains("404") {
             Ok(())
@@ -180,7 +180,7 @@ async fn with_internet_one_line_runs_all_programs_and_each_is_downloaded_once() 
     let exporter = "{kind: exporter, name: cache, spec: {program: redis_exporter, central: true}}";
     run(first, &programs, &format!("echo '{exporter}' | watchkeep apply -f -"));
     for machine in &machines {
-        eventually("the exporter on every node", PATIENCE, || async {
+        eventually("the exporter on every node", TIMEOUT, || async {
             let list = run(machine, &programs, "watchkeep bundle list --wide");
             let is_not_pinned = |line: &&str| line.contains("(not pinned)");
             let not_pinned: Vec<&str> =
@@ -257,7 +257,7 @@ async fn without_internet_one_file_makes_a_cluster_that_monitors() {
 /// One more machine, which is no node: its exporter comes from the cluster, and both Prometheus scrape
 /// it through its own API.
 async fn a_host_is_watched(wire: &Wire, dir: &Path, programs: &Path, nodes: &[Machine]) {
-    fs::write(nodes[0].home.join("quick.yaml"), QUICK).unwrap();
+    fs::write(nodes[0].home.join("quick.yaml"), SHORT_INTERVALS).unwrap();
     run(&nodes[0], programs, "watchkeep apply -f quick.yaml");
     run(&nodes[0], programs, lines_with("--role host"));
     let host = wire.machine(dir, "db1", "10.0.0.9");
@@ -265,9 +265,11 @@ async fn a_host_is_watched(wire: &Wire, dir: &Path, programs: &Path, nodes: &[Ma
     let line = lines_with("watchkeep agent");
     let mut agent = host.start(programs, line);
     let up = r#"up{instance="db1",job="node_exporter"}"#;
-    eventually("both Prometheus to scrape the host", PATIENCE, || async {
-        let n_up =
-            nodes.iter().filter(|node| node.asked(programs, up).ends_with("\"1\"]}]}}")).count();
+    eventually("both Prometheus to scrape the host", TIMEOUT, || async {
+        let n_up = nodes
+            .iter()
+            .filter(|node| node.prometheus_query(programs, up).ends_with("\"1\"]}]}}"))
+            .count();
         match n_up {
             2 => Ok(()),
             _ => Err(format!("{n_up} see it up; the agent says: {}", host.log())),
@@ -283,8 +285,8 @@ async fn a_host_is_watched(wire: &Wire, dir: &Path, programs: &Path, nodes: &[Ma
     agent.kill();
     fs::remove_file(host.home.join("host.token")).unwrap();
     let _agent = host.start(programs, line.split(" --token-file").next().unwrap());
-    eventually("the host to be scraped again", PATIENCE, || async {
-        let seen = nodes.iter().map(|node| node.asked(programs, up)).collect::<String>();
+    eventually("the host to be scraped again", TIMEOUT, || async {
+        let seen = nodes.iter().map(|node| node.prometheus_query(programs, up)).collect::<String>();
         if seen.matches("\"1\"]}]}}").count() == 2 { Ok(()) } else { Err(seen + &host.log()) }
     })
     .await;

@@ -2,7 +2,7 @@
 
 use crate::harness::{
     home,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     program,
     wait::eventually,
 };
@@ -17,10 +17,10 @@ use std::{
 
 const FAST: &str = "profile = \"fast\"\n";
 
-fn recover(plan: &Plan, more: &[&str]) -> Output {
+fn recover(config: &NodeConfig, more: &[&str]) -> Output {
     Command::new(program())
         .args(["recover", "--conf"])
-        .arg(plan.home.join("watchkeep.toml"))
+        .arg(config.home.join("watchkeep.toml"))
         .args(more)
         .output()
         .unwrap()
@@ -53,37 +53,37 @@ async fn voters(node: &Node, admin: &str) -> Result<usize, String> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_is_left_of_a_cluster_goes_on_as_a_new_one_with_all_that_was_acknowledged() {
     let dir = home();
-    let plans = Plan::three(dir.path(), "127.0.57").map(|mut plan| {
-        plan.conf.push_str(FAST);
-        plan
+    let configs = NodeConfig::three(dir.path(), "127.0.57").map(|mut config| {
+        config.conf.push_str(FAST);
+        config
     });
-    let [one, two, three] = plans.map(Plan::start);
+    let [one, two, three] = configs.map(NodeConfig::start);
     let admin = admin_token(&[&one, &two, &three]).await;
     // It is queried with this token when it wakes up without a quorum.
-    eventually("the second node to know the token", PATIENCE, || names(&two, &admin)).await;
+    eventually("the second node to know the token", TIMEOUT, || names(&two, &admin)).await;
     for n in 0..20 {
         let name = format!("d{n}");
-        eventually(&name, PATIENCE, || put(&three, &admin, &name)).await;
+        eventually(&name, TIMEOUT, || put(&three, &admin, &name)).await;
     }
-    eventually("the last one to have it all", PATIENCE, || async {
+    eventually("the last one to have it all", TIMEOUT, || async {
         let n = names(&three, &admin).await?.len();
         if n == 20 { Ok(()) } else { Err(format!("{n}")) }
     })
     .await;
     // The power goes. Only the third machine starts again.
-    let plans = [one, two, three].map(|mut node| {
+    let configs = [one, two, three].map(|mut node| {
         kill_process(node.pid(), Signal::KILL).unwrap();
         async move {
             node.ended().await;
-            node.plan.clone()
+            node.config.clone()
         }
     });
-    let [one, two, three] = plans;
+    let [one, two, three] = configs;
     let (_lost, two, three) = (one.await, two.await, three.await);
 
     let alone = three.start();
-    eventually("it to serve what it has", PATIENCE, || names(&alone, &admin)).await;
-    let refused = recover(&alone.plan, &[]);
+    eventually("it to serve what it has", TIMEOUT, || names(&alone, &admin)).await;
+    let refused = recover(&alone.config, &[]);
     assert!(!refused.status.success() && words(&refused).contains("in use"), "{}", words(&refused));
     let three = alone.stop();
     let looked = recover(&three, &[]);
@@ -94,7 +94,7 @@ async fn what_is_left_of_a_cluster_goes_on_as_a_new_one_with_all_that_was_acknow
     assert!(done.status.success(), "{}", words(&done));
     assert!(words(&done).contains("new cluster"), "{}", words(&done));
     let again = three.start();
-    eventually("the first write", PATIENCE, || put(&again, &admin, "after")).await;
+    eventually("the first write", TIMEOUT, || put(&again, &admin, "after")).await;
     println!("from `recover` to the first write: {} ms", began.elapsed().as_millis());
     assert_eq!(names(&again, &admin).await.unwrap().len(), 21);
     assert_eq!(voters(&again, &admin).await, Ok(1));
@@ -104,7 +104,7 @@ async fn what_is_left_of_a_cluster_goes_on_as_a_new_one_with_all_that_was_acknow
 
     // One of the lost wakes up: it is of another cluster.
     let woken = two.start();
-    eventually("it to serve what it has", PATIENCE, || names(&woken, &admin)).await;
+    eventually("it to serve what it has", TIMEOUT, || names(&woken, &admin)).await;
     let (path, never) = ("/api/v1/departments/never", json!({"spec": {"title": "never"}}));
     let written = woken.call_once(&admin, "PUT", path, &never).await;
     assert!(!written.as_ref().is_ok_and(|(status, _)| *status < 300), "{written:?}");
@@ -116,25 +116,25 @@ async fn what_is_left_of_a_cluster_goes_on_as_a_new_one_with_all_that_was_acknow
     let token = dir.path().join("node.token");
     let made = Command::new(program())
         .args(["token", "new", "--role", "node", "--data-dir"])
-        .arg(again.plan.data())
+        .arg(again.config.data())
         .output()
         .unwrap();
     fs::write(&token, made.stdout).unwrap();
     fs::set_permissions(&token, fs::Permissions::from_mode(0o600)).unwrap();
-    let mut joiner = Plan::new(&two.home, &two.address);
+    let mut joiner = NodeConfig::new(&two.home, &two.address);
     joiner.conf = format!(
         "{FAST}cluster = [\"{}\", \"{}\"]\ntoken_file = {token:?}\n",
-        again.plan.address, two.address
+        again.config.address, two.address
     );
     let joined = joiner.start();
-    eventually("two voters", PATIENCE, || async {
+    eventually("two voters", TIMEOUT, || async {
         match voters(&again, &admin).await? {
             2 => Ok(()),
             n => Err(format!("{n}")),
         }
     })
     .await;
-    eventually("it to have everything", PATIENCE, || async {
+    eventually("it to have everything", TIMEOUT, || async {
         let n = names(&joined, &admin).await?.len();
         if n == 21 { Ok(()) } else { Err(format!("{n} of 21")) }
     })

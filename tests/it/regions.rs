@@ -3,7 +3,7 @@
 
 use crate::harness::{
     home,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     program,
     wait::eventually,
 };
@@ -30,12 +30,12 @@ const INBOX: &str = "127.0.91.9:8480";
 async fn a_centre_sees_its_regions_and_says_when_one_is_lost() {
     let dir = home();
     let start = |name: &str, address: &str| {
-        let mut plan = Plan::new(&dir.path().join(name), address);
-        plan.add_unpacked_programs();
+        let mut config = NodeConfig::new(&dir.path().join(name), address);
+        config.add_unpacked_programs();
         if address == EU {
-            plan.public = String::new();
+            config.public = String::new();
         }
-        plan.start()
+        config.start()
     };
     let (centre, eu, us) = (start("centre", CENTRE), start("eu", EU), start("us", US));
     let admin = admin_token(&[&centre]).await;
@@ -58,20 +58,20 @@ async fn a_centre_sees_its_regions_and_says_when_one_is_lost() {
     site.hands_rules_down_to_whoever_takes_them(&us).await;
     site.keeps_the_series_and_sends_the_other_rules_when_a_region_gets_shards(&us).await;
 
-    let (plan, began) = (eu.stop(), Instant::now());
+    let (config, began) = (eu.stop(), Instant::now());
     let lost = site.sees("its loss", "eu", |it| it["lost"]["meaning"] == "silent").await;
     assert!(began.elapsed() < IN_TIME, "its loss was seen after {:?}", began.elapsed());
     assert_eq!(lost["state"], "lost");
     assert_eq!(lost["last"]["nodes"].as_array().unwrap().len(), 1, "what it said last: {lost}");
     site.sees("that the other one goes on", "us", |it| it["state"] == "reachable").await;
-    eventually("the fault to be shown", PATIENCE, || async {
+    eventually("the fault to be shown", TIMEOUT, || async {
         let faults = site.centre.faults(&site.admin, "WK-3050").await?;
         let is_it = faults.iter().any(|fault| fault["object"] == "region/eu");
         if is_it { Ok(()) } else { Err(format!("{faults:?}")) }
     })
     .await;
 
-    let (_eu, began) = (plan.start(), Instant::now());
+    let (_eu, began) = (config.start(), Instant::now());
     site.sees("its return", "eu", |it| it["state"] == "reachable").await;
     assert!(began.elapsed() < IN_TIME, "its return was seen after {:?}", began.elapsed());
 
@@ -90,8 +90,8 @@ async fn goes_on_alone(region: &Node, token: &Path) {
         let alert = alerts.find(|alert| alert["name"] == "SoldOut").ok_or_else(|| list.to_string());
         Ok::<_, String>(alert?["starts_at"].clone())
     };
-    let before = eventually("the alert of the region", PATIENCE, &begins).await;
-    eventually("the next alert of the region", PATIENCE, || async {
+    let before = eventually("the alert of the region", TIMEOUT, &begins).await;
+    eventually("the next alert of the region", TIMEOUT, || async {
         let now = begins().await?;
         if now == before { Err(format!("still that of {now}")) } else { Ok(()) }
     })
@@ -101,7 +101,7 @@ async fn goes_on_alone(region: &Node, token: &Path) {
 /// `watchkeep ARGS` on a node's own socket.
 fn watchkeep(node: &Node, args: &[&str]) -> Output {
     let mut command = Command::new(program());
-    command.args(args).arg("--data-dir").arg(node.plan.data()).output().unwrap()
+    command.args(args).arg("--data-dir").arg(node.config.data()).output().unwrap()
 }
 
 /// Gives a region an alert that fires; the file with a token that reads everything there.
@@ -121,17 +121,16 @@ async fn region(node: &Node) -> PathBuf {
         {"kind": "receiver", "name": "keepers", "spec": {"channels": ["inbox"]}},
         {"kind": "rule-group", "name": "shop", "spec": {"rules": [rule]}},
     ]);
-    let file = node.plan.home.join("objects.json");
+    let file = node.config.home.join("objects.json");
     fs::write(&file, objects.to_string()).unwrap();
     let apply = ["apply", "-f", file.to_str().unwrap()];
     let done = |output: Output| match output.status.success() {
         true => Ok(output.stdout),
         false => Err(String::from_utf8_lossy(&output.stderr).into_owned()),
     };
-    eventually("a region to take rules", PATIENCE, || async { done(watchkeep(node, &apply)) })
-        .await;
+    eventually("a region to take rules", TIMEOUT, || async { done(watchkeep(node, &apply)) }).await;
     let made = watchkeep(node, &["token", "new", "--name", "centre", "--role", "viewer"]);
-    let file = node.plan.home.join("centre.token");
+    let file = node.config.home.join("centre.token");
     fs::write(&file, done(made).unwrap()).unwrap();
     file
 }
@@ -187,7 +186,7 @@ impl Site {
 
     /// Waits for what the centre says of a region.
     async fn sees(&self, what: &str, name: &str, is_it: impl Fn(&Value) -> bool) -> Value {
-        eventually(&format!("{what}: {name}"), PATIENCE, || async {
+        eventually(&format!("{what}: {name}"), TIMEOUT, || async {
             let path = format!("/api/v1/observed/regions/{name}");
             let seen = self.call("GET", &path, Value::Null).await?;
             if is_it(&seen) { Ok(seen) } else { Err(seen.to_string()) }
@@ -207,7 +206,7 @@ impl Site {
         })
         .await;
         let made = watchkeep(us, &["token", "new", "--name", "hands-down", "--role", "operator"]);
-        let file = us.plan.home.join("operator.token");
+        let file = us.config.home.join("operator.token");
         fs::write(&file, made.stdout).unwrap();
         self.set_token("us", &file).await;
         self.sees("that it has taken them", "us", |it| {
@@ -230,7 +229,7 @@ impl Site {
             let group = json!({"labels": {"regions": "us"}, "spec": {"rules": rules}});
             self.call("PUT", &format!("/api/v1/rule-groups/{name}"), group).await.unwrap();
         }
-        eventually("the other rule, and the refusal as a fault", PATIENCE, || async {
+        eventually("the other rule, and the refusal as a fault", TIMEOUT, || async {
             let faults = json!(self.centre.faults(&self.admin, "WK-3051").await?).to_string();
             let has_other = watchkeep(us, &["get", "rule-group", "second"]).status.success();
             if has_other && faults.contains("rule-group/refused") { Ok(()) } else { Err(faults) }
@@ -253,7 +252,7 @@ impl Site {
             response["data"]["result"].as_array().cloned().ok_or_else(|| response.to_string())
         };
         let totals = r#"region:targets:count{region="us"}"#;
-        eventually("totals from the shards", PATIENCE, || async {
+        eventually("totals from the shards", TIMEOUT, || async {
             let fresh = query(format!("timestamp({totals}) %3E {}", since + 2)).await?;
             if fresh.is_empty() { Err("none".to_owned()) } else { Ok(()) }
         })
@@ -266,7 +265,7 @@ impl Site {
 
     /// Each under the name that the centre knows it by.
     async fn has_totals_of_both(&self) {
-        eventually("totals of both regions", PATIENCE, || async {
+        eventually("totals of both regions", TIMEOUT, || async {
             let query =
                 "/prometheus/api/v1/query?query=region%3Atargets%3Acount%7Bregion!%3D%22%22%7D";
             let answer = self.call("GET", query, Value::Null).await?;

@@ -2,7 +2,7 @@
 
 use crate::harness::{
     home,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     wait::eventually,
 };
 use serde_json::Value;
@@ -26,7 +26,7 @@ async fn with_prometheus(node: &Node, token: &str) -> Result<Vec<String>, String
 }
 
 async fn says(node: &Node, token: &str, words: &str) {
-    eventually(words, PATIENCE, || async {
+    eventually(words, TIMEOUT, || async {
         let faults = Value::from(node.faults(token, "WK-3001").await?).to_string();
         if faults.contains(words) { Ok(()) } else { Err(faults) }
     })
@@ -36,31 +36,31 @@ async fn says(node: &Node, token: &str, words: &str) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_member_without_its_disk_forms_no_cluster_and_its_prometheus_moves_until_it_is_back() {
     let dir = home();
-    let start = |plan: Plan| Plan { timings: "replica_moves=18", ..plan }.start();
-    let mut nodes = Vec::from(Plan::three(dir.path(), "127.0.77").map(start));
+    let start = |config: NodeConfig| NodeConfig { timings: "replica_moves=18", ..config }.start();
+    let mut nodes = Vec::from(NodeConfig::three(dir.path(), "127.0.77").map(start));
     let token = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
-    let at_home = eventually("a pair", PATIENCE, || with_prometheus(&nodes[0], &token)).await;
-    let lost = nodes.iter().position(|node| node.plan.address == at_home[0]).unwrap();
+    let at_home = eventually("a pair", TIMEOUT, || with_prometheus(&nodes[0], &token)).await;
+    let lost = nodes.iter().position(|node| node.config.address == at_home[0]).unwrap();
     // As the service starts it: without the list and the token.
-    let plan = Plan { conf: String::new(), ..nodes.remove(lost).stop() };
-    let (data, unmounted) = (plan.data(), plan.home.join("unmounted"));
+    let config = NodeConfig { conf: String::new(), ..nodes.remove(lost).stop() };
+    let (data, unmounted) = (config.data(), config.home.join("unmounted"));
     fs::rename(&data, &unmounted).unwrap();
-    let mut refusing = plan.start();
+    let mut refusing = config.start();
     assert!(!refusing.ended().await.success());
     assert!(
-        refusing.plan.log().contains("Is its disk mounted?") && !data.exists(),
+        refusing.config.log().contains("Is its disk mounted?") && !data.exists(),
         "{}",
-        refusing.plan.log()
+        refusing.config.log()
     );
 
     says(&nodes[0], &token, "Its Prometheus moves to another node within a minute").await;
     says(&nodes[0], &token, "Its Prometheus has moved").await;
-    let moved = eventually("a pair again", PATIENCE, || with_prometheus(&nodes[0], &token)).await;
+    let moved = eventually("a pair again", TIMEOUT, || with_prometheus(&nodes[0], &token)).await;
     assert!(!moved.contains(&at_home[0]), "{moved:?}");
 
     fs::rename(&unmounted, &data).unwrap();
     let _back = refusing.stop().start();
-    eventually("the pair at home", PATIENCE, || async {
+    eventually("the pair at home", TIMEOUT, || async {
         let now = with_prometheus(&nodes[0], &token).await?;
         if now == at_home { Ok(()) } else { Err(format!("{now:?}")) }
     })

@@ -4,10 +4,10 @@
 
 use crate::{
     harness::{
-        ask,
         component::Component,
         home,
-        node::{Node, PATIENCE, Plan, admin_token},
+        node::{Node, NodeConfig, TIMEOUT, admin_token},
+        program_get,
         wait::eventually,
     },
     storage::{before, made_of},
@@ -33,9 +33,9 @@ const SERIES: &str = r#"up{job="watchkeep",component="prometheus"}"#;
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nothing_is_missing_in_a_storage_that_was_away_for_a_while() {
     let dir = home();
-    let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
-    plan.add_unpacked_programs();
-    let node = plan.start();
+    let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
+    config.add_unpacked_programs();
+    let node = config.start();
     let admin = admin_token(&[&node]).await;
     let http = crate::harness::http().build().unwrap();
     let program = Component::of_bundle("prometheus");
@@ -126,7 +126,7 @@ impl Site {
         let path = "/api/v1/settings/default";
         self.call("PUT", path, json!({ "spec": settings })).await.unwrap();
         for (path, meaning) in [("/api/v1/write", "good"), ("/write", "path")] {
-            eventually("the storage to answer", PATIENCE, || async {
+            eventually("the storage to answer", TIMEOUT, || async {
                 let test = "/api/v1/remote-storages/partner/test";
                 let answer = self.call("POST", test, Self::spec(path)).await?;
                 if answer["meaning"] == meaning { Ok(()) } else { Err(answer.to_string()) }
@@ -144,7 +144,7 @@ impl Site {
     async fn times(&self, url: &str, labels: &str) -> Result<BTreeSet<u64>, String> {
         let selector = SERIES.replace('}', labels);
         let url = format!("http://{url}/api/v1/query");
-        let asked = ask(&self.http, &self.node.plan.data(), &url);
+        let asked = program_get(&self.http, &self.node.config.data(), &url);
         let asked = asked.query(&[("query", format!("{selector}[10m]"))]);
         let answer = asked.send().await.map_err(|error| error.to_string())?;
         let answer: Value = answer.json().await.map_err(|error| error.to_string())?;
@@ -157,7 +157,7 @@ impl Site {
 
     /// Waits for the first sample that the storage has, under the labels that tell whose it is.
     async fn arrived(&self) -> u64 {
-        eventually("the series to arrive", PATIENCE, || async {
+        eventually("the series to arrive", TIMEOUT, || async {
             let labels = r#",cluster!="",replica="a"}"#;
             let times = self.times(STORAGE, labels).await?;
             times.first().copied().ok_or_else(|| "nothing yet".to_owned())
@@ -178,7 +178,7 @@ impl Site {
     }
 
     async fn says_that_samples_wait(&self) {
-        eventually("the node to say how long samples wait, and why", PATIENCE, || async {
+        eventually("the node to say how long samples wait, and why", TIMEOUT, || async {
             let sender = self.sender().await?;
             let waits = sender["behind_seconds"].as_u64().is_some_and(|it| it >= OUTAGE);
             let is_told = sender["state"] == "behind" && sender["error"]["meaning"] == "silent";
@@ -188,7 +188,7 @@ impl Site {
     }
 
     async fn has_caught_up(&self) {
-        eventually("everything to arrive", PATIENCE, || async {
+        eventually("everything to arrive", TIMEOUT, || async {
             let sender = self.sender().await?;
             let is_done = sender["behind_seconds"].as_u64().is_some_and(|it| it < OUTAGE / 2);
             if is_done { Ok(()) } else { Err(sender.to_string()) }
@@ -204,7 +204,7 @@ impl Site {
         storage["spec"]["read"] = json!({"url": format!("http://{STORAGE}/api/v1/read")});
         self.call("PUT", "/api/v1/remote-storages/partner", storage).await.unwrap();
         let path = format!("/prometheus/api/v1/query?query=long_ago&time={}", at + 60);
-        let found = eventually("an answer from the storage", PATIENCE, || async {
+        let found = eventually("an answer from the storage", TIMEOUT, || async {
             let found = self.call("GET", &path, Value::Null).await?["data"]["result"].take();
             if found[0]["value"][1] == "42" { Ok(found) } else { Err(found.to_string()) }
         })
@@ -218,7 +218,7 @@ impl Site {
         let here: BTreeSet<u64> = here.range(first..).copied().collect();
         // Only that there is something to compare: a busy Prometheus skips scrapes.
         assert!(here.len() as u64 > OUTAGE / 2, "{here:?}");
-        eventually("every sample to be there", PATIENCE, || async {
+        eventually("every sample to be there", TIMEOUT, || async {
             let there = self.times(STORAGE, "}").await?;
             let missing: Vec<&u64> = here.difference(&there).collect();
             if missing.is_empty() { Ok(()) } else { Err(format!("missing: {missing:?}")) }

@@ -2,11 +2,11 @@
 //! the two are never taken down together.
 
 use crate::harness::{
-    ask,
     demo::kill,
     home,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     processes::pids,
+    program_get,
     wait::eventually,
 };
 use rustix::process::{Pid, Signal, kill_process};
@@ -28,9 +28,9 @@ const QUERY: &str = "/prometheus/api/v1/query?query=vector(1)";
 async fn questions_are_answered_and_one_replica_at_a_time_restarts() {
     let dir = home();
     let mut nodes = Vec::new();
-    for mut plan in Plan::three(dir.path(), NET) {
-        plan.add_unpacked_programs();
-        nodes.push(plan.start());
+    for mut config in NodeConfig::three(dir.path(), NET) {
+        config.add_unpacked_programs();
+        nodes.push(config.start());
     }
     let token = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
     let mut trio = Trio { nodes, token };
@@ -49,9 +49,9 @@ struct Trio {
 impl Trio {
     /// Positions of the nodes whose Prometheus runs.
     async fn with_prometheus(&self) -> Vec<usize> {
-        eventually("two Prometheus", PATIENCE, || async {
+        eventually("two Prometheus", TIMEOUT, || async {
             let with: Vec<usize> = (0..3)
-                .filter(|n| !pids(&self.nodes[*n].plan.home, "prometheus").is_empty())
+                .filter(|n| !pids(&self.nodes[*n].config.home, "prometheus").is_empty())
                 .collect();
             if with.len() == 2 { Ok(with) } else { Err(format!("{with:?}")) }
         })
@@ -62,15 +62,15 @@ impl Trio {
         for n in self.with_prometheus().await {
             let url = format!("http://{NET}.{}:9090/-/ready", n + 1);
             let http = crate::harness::http().build().unwrap();
-            eventually("both Prometheus to be ready", PATIENCE, || async {
-                let asked = ask(&http, &self.nodes[n].plan.data(), &url);
+            eventually("both Prometheus to be ready", TIMEOUT, || async {
+                let asked = program_get(&http, &self.nodes[n].config.data(), &url);
                 let answer = asked.send().await.map_err(|error| error.to_string())?;
                 if answer.status().is_success() { Ok(()) } else { Err(answer.status().to_string()) }
             })
             .await;
         }
         for node in &self.nodes {
-            eventually("every node to answer", PATIENCE, || self.asks(node)).await;
+            eventually("every node to answer", TIMEOUT, || self.asks(node)).await;
         }
     }
 
@@ -83,12 +83,12 @@ impl Trio {
 
     async fn changed_flags_take_down_one_replica_at_a_time(&self) {
         let with = self.with_prometheus().await;
-        let running = |n: &usize| pids(&self.nodes[*n].plan.home, "prometheus");
+        let running = |n: &usize| pids(&self.nodes[*n].config.home, "prometheus");
         let before: Vec<Vec<u32>> = with.iter().map(running).collect();
         let stop = Arc::new(AtomicBool::new(false));
         let looking = with.iter().map(|n| {
             let url = format!("http://{NET}.{}:9090/-/ready", n + 1);
-            tokio::spawn(watch_ready(url, self.nodes[*n].plan.data(), Arc::clone(&stop)))
+            tokio::spawn(watch_ready(url, self.nodes[*n].config.data(), Arc::clone(&stop)))
         });
         let looking: Vec<_> = looking.collect();
         // Frequent evaluations, since each replica has to fire again before the next one goes.
@@ -96,7 +96,7 @@ impl Trio {
             "scrape_timeout": "1s", "evaluation_interval": "2s"}});
         self.nodes[0].put(&self.token, "settings/default", change).await;
         let mut failures = Vec::new();
-        eventually("both to run with the new flag", PATIENCE, || {
+        eventually("both to run with the new flag", TIMEOUT, || {
             let renewed = with.iter().zip(&before).all(|(n, old)| {
                 let now = running(n);
                 let flag = now.first().is_some_and(|pid| {
@@ -147,7 +147,7 @@ impl Trio {
     }
 
     async fn a_killed_node_costs_no_more_than_one_question(&mut self, gone: usize) {
-        let home = self.nodes[gone].plan.home.clone();
+        let home = self.nodes[gone].config.home.clone();
         let _ = kill_process(self.nodes[gone].pid(), Signal::KILL);
         for program in ["prometheus", "alertmanager", "exporter"] {
             pids(&home, program).into_iter().for_each(kill);
@@ -162,7 +162,7 @@ impl Trio {
     async fn a_node_that_hangs_costs_no_more_than_one_question(&self, gone: usize) {
         let signal = |signal| {
             let _ = kill_process(self.nodes[gone].pid(), signal);
-            for pid in pids(&self.nodes[gone].plan.home, "prometheus") {
+            for pid in pids(&self.nodes[gone].config.home, "prometheus") {
                 let _ = kill_process(Pid::from_raw(i32::try_from(pid).unwrap()).unwrap(), signal);
             }
         };
@@ -176,12 +176,12 @@ impl Trio {
 /// The spans during which `url` was seen not to be ready, from the first failed look to the last.
 async fn watch_ready(url: String, data: PathBuf, stop: Arc<AtomicBool>) -> Vec<(Instant, Instant)> {
     // One that is slow is not down.
-    let client = crate::harness::http().timeout(PATIENCE);
+    let client = crate::harness::http().timeout(TIMEOUT);
     let client = client.build().unwrap();
     let (mut gaps, mut down) = (Vec::new(), None);
     while !stop.load(Ordering::SeqCst) {
         let asked = Instant::now();
-        let answer = ask(&client, &data, &url).send().await;
+        let answer = program_get(&client, &data, &url).send().await;
         if answer.is_ok_and(|answer| answer.status().is_success()) {
             gaps.extend(down.take());
         } else {

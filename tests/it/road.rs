@@ -5,9 +5,9 @@
 
 use crate::harness::{
     home, needs,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     program,
-    steady::{COUNTER, Steady, is_whole, now},
+    steady::{COUNTER, Steady, check_response_for_gaps, now},
     wait::eventually,
 };
 use serde_json::{Value, json};
@@ -75,11 +75,11 @@ struct Road {
 impl Road {
     /// One machine, which has Thanos for later.
     async fn begin(dir: &Path, thanos: &Path) -> Self {
-        let (mut plan, began) = (Plan::new(&dir.join("n1"), &format!("{NET}.1")), now());
-        plan.add_unpacked_programs();
-        fs::create_dir_all(plan.data()).unwrap();
-        symlink(thanos, plan.data().join("thanos.wkb")).unwrap();
-        let node = plan.start();
+        let (mut config, began) = (NodeConfig::new(&dir.join("n1"), &format!("{NET}.1")), now());
+        config.add_unpacked_programs();
+        fs::create_dir_all(config.data()).unwrap();
+        symlink(thanos, config.data().join("thanos.wkb")).unwrap();
+        let node = config.start();
         let admin = admin_token(&[&node]).await;
         let steady = Steady::serve(format!("{NET}.9").parse().unwrap()).await;
         let (dir, nodes) = (dir.to_owned(), vec![node]);
@@ -99,7 +99,7 @@ impl Road {
     }
 
     async fn is_at(&self, topology: &str) {
-        eventually(&format!("the cluster to be {topology}"), PATIENCE, || async {
+        eventually(&format!("the cluster to be {topology}"), TIMEOUT, || async {
             let here = self.asks(0, "/api/v1/topology").await?["here"].clone();
             if here == topology { Ok(()) } else { Err(here.to_string()) }
         })
@@ -112,16 +112,16 @@ impl Road {
         self.is_at(topology).await;
         self.has_all_programs().await;
         for n in 0..self.nodes.len() {
-            eventually(&format!("the whole past, {topology}"), PATIENCE * 2, || async {
+            eventually(&format!("the whole past, {topology}"), TIMEOUT * 2, || async {
                 // What was scraped by then is known everywhere by now.
                 let until = now() - 5.0;
                 let query = format!("{COUNTER}[{:.0}s]", (until - self.from).ceil());
                 let path = format!("/prometheus/api/v1/query?query={query}&time={until}");
-                is_whole(&self.asks(n, &path).await?, self.from, until, WIDEST)
+                check_response_for_gaps(&self.asks(n, &path).await?, self.from, until, WIDEST)
             })
             .await;
         }
-        assert_eq!(self.steady.told(), ["firing"], "{topology}: it fired all along");
+        assert_eq!(self.steady.notifications(), ["firing"], "{topology}: it fired all along");
     }
 
     /// Each runs as the settings say now: whatever still waits for its turn to restart does not.
@@ -146,10 +146,12 @@ impl Road {
         let token = self.run(&["token", "new", "--role", "node", "--uses", "2"]).unwrap();
         let file = private(&self.dir.join("node.token"), &token);
         for n in 2..=3 {
-            let mut plan = Plan::new(&self.dir.join(format!("n{n}")), &format!("{NET}.{n}"));
-            plan.conf = format!("cluster = [\"{NET}.1\", \"{NET}.{n}\"]\ntoken_file = {file:?}\n");
-            plan.args = vec!["--allow-unsigned".into()];
-            self.nodes.push(plan.start());
+            let mut config =
+                NodeConfig::new(&self.dir.join(format!("n{n}")), &format!("{NET}.{n}"));
+            config.conf =
+                format!("cluster = [\"{NET}.1\", \"{NET}.{n}\"]\ntoken_file = {file:?}\n");
+            config.args = vec!["--allow-unsigned".into()];
+            self.nodes.push(config.start());
         }
         eventually("a second Prometheus", STEP, || async {
             let status = self.asks(0, "/api/v1/status").await?;
@@ -163,7 +165,7 @@ impl Road {
     /// Changes the settings, and leaves the others as they are.
     async fn sets(&self, change: impl Fn(&mut Value)) {
         let path = "/api/v1/settings/default";
-        eventually("settings to be taken", PATIENCE, || async {
+        eventually("settings to be taken", TIMEOUT, || async {
             let mut spec = self.asks(0, path).await?["spec"].clone();
             change(&mut spec);
             let body = json!({ "spec": spec });
@@ -188,12 +190,12 @@ impl Road {
     }
 
     async fn looks_at_another_site(&self) -> Node {
-        let there = Plan::new(&self.dir.join("eu"), &format!("{NET}.4")).start();
+        let there = NodeConfig::new(&self.dir.join("eu"), &format!("{NET}.4")).start();
         let new = ["token", "new", "--name", "centre", "--role", "viewer"];
         let token =
-            eventually("a token of the other site", PATIENCE, || async { watchkeep(&there, &new) })
+            eventually("a token of the other site", TIMEOUT, || async { watchkeep(&there, &new) })
                 .await;
-        let (file, url) = (private(&self.dir.join("eu.token"), &token), there.plan.url());
+        let (file, url) = (private(&self.dir.join("eu.token"), &token), there.config.url());
         self.sets(|settings| {
             let allowed = settings["outgoing"]["allow"].as_array_mut().unwrap();
             let address = json!(url.trim_start_matches("http://"));
@@ -223,7 +225,7 @@ impl Road {
 
 fn watchkeep(node: &Node, args: &[&str]) -> Result<String, String> {
     let mut command = Command::new(program());
-    let done = command.args(args).arg("--data-dir").arg(node.plan.data()).output().unwrap();
+    let done = command.args(args).arg("--data-dir").arg(node.config.data()).output().unwrap();
     let text = |bytes| String::from_utf8_lossy(bytes).into_owned();
     match done.status.success() {
         true => Ok(text(&done.stdout)),

@@ -3,10 +3,10 @@
 //! it at its interval, and never that it is over.
 
 use crate::harness::{
-    ask, home,
-    node::{Node, PATIENCE, Plan, admin_token},
+    home,
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     processes::pids,
-    program, versions,
+    program, program_get, versions,
     wait::{always, eventually},
 };
 use serde_json::{Value, json};
@@ -43,9 +43,9 @@ struct Story {
 async fn machines_join_and_versions_come_and_go_while_an_alert_stays_known() {
     let dir = home();
     let mut nodes = Vec::new();
-    for mut plan in Plan::three(dir.path(), NET) {
-        plan.add_unpacked_programs();
-        nodes.push(plan.start());
+    for mut config in NodeConfig::three(dir.path(), NET) {
+        config.add_unpacked_programs();
+        nodes.push(config.start());
     }
     let token = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
     let inbox = Inbox::start(format!("{NET}.9:0").parse().unwrap()).await.unwrap();
@@ -65,7 +65,7 @@ impl Story {
 
     /// Whether a program of a node knows the alert, and as firing.
     async fn knows(&self, n: usize, program: &str) -> Result<(), String> {
-        knows(&self.nodes[n].plan, program).await
+        knows(&self.nodes[n].config, program).await
     }
 
     async fn an_alert_fires(&self) {
@@ -89,7 +89,7 @@ impl Story {
         let other = json!({"alert": "ComesAndGoes", "expr": "vector(time()) % 40 < 20"});
         self.put("rule-groups/always", json!({"project": "it", "rules": [rule, other]})).await;
         for program in ["prometheus", "alertmanager"] {
-            eventually("the alert to be known", PATIENCE, || async {
+            eventually("the alert to be known", TIMEOUT, || async {
                 let mut n_know = 0;
                 for n in 0..3 {
                     n_know += usize::from(self.knows(n, program).await.is_ok());
@@ -120,23 +120,23 @@ impl Story {
     }
 
     async fn a_machine_that_joins_restarts_no_alertmanager(&mut self) {
-        let running = |node: &Node| pids(&node.plan.home, "alertmanager");
+        let running = |node: &Node| pids(&node.config.home, "alertmanager");
         let before: Vec<_> = self.nodes.iter().map(running).collect();
         let made = Command::new(program())
             .args(["token", "new", "--role", "node", "--data-dir"])
-            .arg(self.nodes[0].plan.data())
+            .arg(self.nodes[0].config.data())
             .output()
             .unwrap();
         let file = self.dir.join("node.token");
         fs::write(&file, made.stdout).unwrap();
         fs::set_permissions(&file, fs::Permissions::from_mode(0o600)).unwrap();
-        let mut plan = Plan::new(&self.dir.join("n4"), &format!("{NET}.4"));
-        plan.conf = format!("cluster = [\"{NET}.1\", \"{NET}.4\"]\ntoken_file = {file:?}\n");
-        plan.args = vec!["--allow-unsigned".into()];
-        self.nodes.push(plan.start());
+        let mut config = NodeConfig::new(&self.dir.join("n4"), &format!("{NET}.4"));
+        config.conf = format!("cluster = [\"{NET}.1\", \"{NET}.4\"]\ntoken_file = {file:?}\n");
+        config.args = vec!["--allow-unsigned".into()];
+        self.nodes.push(config.start());
         for node in &self.nodes {
-            eventually("every Alertmanager to know the others", PATIENCE, || async {
-                let status = get(&node.plan, 9093, "/api/v2/status").await?;
+            eventually("every Alertmanager to know the others", TIMEOUT, || async {
+                let status = get(&node.config, 9093, "/api/v2/status").await?;
                 let peers = status["cluster"]["peers"].as_array().map_or(0, Vec::len);
                 if peers == 4 { Ok(()) } else { Err(status.to_string()) }
             })
@@ -152,7 +152,7 @@ impl Story {
 
     /// Has the first node find a bundle, as an operator would put it there.
     fn bring(&self, bundle: &Path) {
-        let place = self.nodes[0].plan.data().join(bundle.file_name().unwrap());
+        let place = self.nodes[0].config.data().join(bundle.file_name().unwrap());
         fs::copy(bundle, place.with_extension("part")).unwrap();
         fs::rename(place.with_extension("part"), place).unwrap();
     }
@@ -186,9 +186,9 @@ impl Story {
     /// moment of it.
     async fn while_it_stays_known(&self, work: impl Future<Output = ()>) {
         let over = Arc::new(AtomicBool::new(false));
-        let plans: Vec<Plan> = self.nodes.iter().map(|node| node.plan.clone()).collect();
+        let configs: Vec<NodeConfig> = self.nodes.iter().map(|node| node.config.clone()).collect();
         let looking = ["prometheus", "alertmanager"]
-            .map(|program| tokio::spawn(gaps(plans.clone(), program, Arc::clone(&over))));
+            .map(|program| tokio::spawn(gaps(configs.clone(), program, Arc::clone(&over))));
         work.await;
         over.store(true, Ordering::SeqCst);
         for looked in looking {
@@ -201,8 +201,8 @@ impl Story {
         let bundled = versions::bundled("alertmanager");
         let minor: Vec<&str> = bundled.split('.').take(2).collect();
         let newer = format!("{}.90", minor.join("."));
-        let alertmanager = versions::another(&self.dir, "alertmanager", &newer, None);
-        let prometheus = versions::another(&self.dir, "prometheus", "3.5.90", None);
+        let alertmanager = versions::bundle_with_version(&self.dir, "alertmanager", &newer, None);
+        let prometheus = versions::bundle_with_version(&self.dir, "prometheus", "3.5.90", None);
         self.while_it_stays_known(async {
             self.bring(&alertmanager);
             self.bring(&prometheus);
@@ -214,11 +214,11 @@ impl Story {
 
     async fn one_that_ends_at_once_is_not_shown_as_ready_and_is_tried_once(&self) {
         let running = || -> Vec<u32> {
-            self.nodes.iter().flat_map(|node| pids(&node.plan.home, "prometheus")).collect()
+            self.nodes.iter().flat_map(|node| pids(&node.config.home, "prometheus")).collect()
         };
         let before = running();
         let script = Some("#!/bin/sh\necho it is broken >&2\nexit 1\n");
-        let broken = versions::another(&self.dir, "prometheus", "3.5.91", script);
+        let broken = versions::bundle_with_version(&self.dir, "prometheus", "3.5.91", script);
         self.while_it_stays_known(async {
             self.bring(&broken);
             eventually("the broken one to be named", ROLLING, || async {
@@ -237,7 +237,7 @@ impl Story {
             // Changes go on to be live in the program that runs.
             let rule = json!({"record": "went:on", "expr": "vector(1)"});
             self.put("rule-groups/later", json!({"project": "it", "rules": [rule]})).await;
-            eventually("a rule to be live all the same", PATIENCE, || async {
+            eventually("a rule to be live all the same", TIMEOUT, || async {
                 let answer = self.nodes[0].call(
                     &self.token,
                     "GET",
@@ -262,7 +262,7 @@ impl Story {
             assert!(run.status.success(), "{arguments:?}: {run:?}");
             String::from_utf8(run.stdout).unwrap()
         };
-        let node = self.nodes[0].plan.data().display().to_string();
+        let node = self.nodes[0].config.data().display().to_string();
         let ways = bundle(&["back", "--data-dir", &node]);
         assert!(ways.contains("3.5.91") && ways.contains("3.5.90"), "{ways}");
         let said = bundle(&["back", "prometheus", "--data-dir", &node]);
@@ -275,9 +275,9 @@ impl Story {
         })
         .await;
         for node in &self.nodes {
-            let data = node.plan.data().display().to_string();
+            let data = node.config.data().display().to_string();
             let said = bundle(&["prune", "--keep", "1", "--allow-unsigned", "--data-dir", &data]);
-            for pid in pids(&node.plan.home, "prometheus") {
+            for pid in pids(&node.config.home, "prometheus") {
                 let exe = fs::read_link(format!("/proc/{pid}/exe")).unwrap();
                 assert!(exe.is_file(), "{} was pruned: {said}", exe.display());
             }
@@ -286,10 +286,14 @@ impl Story {
 }
 
 /// When no node's `program` knew the alert, until it is `over`.
-async fn gaps(plans: Vec<Plan>, program: &'static str, over: Arc<AtomicBool>) -> Vec<String> {
+async fn gaps(
+    configs: Vec<NodeConfig>,
+    program: &'static str,
+    over: Arc<AtomicBool>,
+) -> Vec<String> {
     let mut gaps = Vec::new();
     while !over.load(Ordering::SeqCst) {
-        let asked = plans.iter().map(|plan| knows(plan, program));
+        let asked = configs.iter().map(|config| knows(config, program));
         let answers = futures_util::future::join_all(asked).await;
         if answers.iter().all(Result::is_err) {
             gaps.push(format!("{program}: {answers:?}"));
@@ -299,21 +303,22 @@ async fn gaps(plans: Vec<Plan>, program: &'static str, over: Arc<AtomicBool>) ->
     gaps
 }
 
-async fn get(plan: &Plan, port: u16, path: &str) -> Result<Value, String> {
+async fn get(config: &NodeConfig, port: u16, path: &str) -> Result<Value, String> {
     // One that is slow is there all the same.
-    let http = crate::harness::http().timeout(PATIENCE);
-    let url = format!("http://{}:{port}{path}", plan.address);
+    let http = crate::harness::http().timeout(TIMEOUT);
+    let url = format!("http://{}:{port}{path}", config.address);
     let text = |error: reqwest::Error| error.to_string();
-    let answer = ask(&http.build().unwrap(), &plan.data(), &url).send().await.map_err(text)?;
+    let answer =
+        program_get(&http.build().unwrap(), &config.data(), &url).send().await.map_err(text)?;
     answer.json().await.map_err(text)
 }
 
-async fn knows(plan: &Plan, program: &str) -> Result<(), String> {
+async fn knows(config: &NodeConfig, program: &str) -> Result<(), String> {
     let (answer, state) = match program {
         "prometheus" => {
-            (get(plan, 9090, "/api/v1/alerts").await?["data"]["alerts"].take(), "firing")
+            (get(config, 9090, "/api/v1/alerts").await?["data"]["alerts"].take(), "firing")
         }
-        _ => (get(plan, 9093, "/api/v2/alerts").await?, "active"),
+        _ => (get(config, 9093, "/api/v2/alerts").await?, "active"),
     };
     let fires = |alert: &Value| {
         let said = alert["state"].as_str().or(alert["status"]["state"].as_str());

@@ -2,7 +2,7 @@
 
 use crate::harness::{
     home,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     program,
     wait::eventually,
 };
@@ -21,9 +21,9 @@ struct Site {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn monitors_bring_their_alerts_no_project_can_break_them_and_a_failing_rule_is_reported() {
     let dir = home();
-    let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
-    plan.add_unpacked_programs();
-    let node = plan.start();
+    let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
+    config.add_unpacked_programs();
+    let node = config.start();
     let site = Site { token: admin_token(&[&node]).await, node };
     site.declare().await;
 
@@ -43,7 +43,7 @@ async fn monitors_bring_their_alerts_no_project_can_break_them_and_a_failing_rul
     let (list, hints) = site.cli(&["monitor", "list", "ledger"]).await;
     assert!(list.contains("No alert is set up"), "{list}");
     assert!(hints.contains("watchkeep monitor endpoint --add-alerts"), "{hints}");
-    eventually("the fault to end", PATIENCE, || async {
+    eventually("the fault to end", TIMEOUT, || async {
         let groups = site.failing_groups().await;
         if groups.is_empty() { Ok(()) } else { Err(format!("{groups:?}")) }
     })
@@ -92,7 +92,7 @@ impl Site {
         let query =
             watchkeep_observe::prometheus::form(&[("query", &format!("ALERTS{{{matchers}}}"))]);
         let path = format!("/prometheus/api/v1/query?{query}");
-        eventually(matchers, PATIENCE, || async {
+        eventually(matchers, TIMEOUT, || async {
             let (_, body) = self.node.call(&self.token, "GET", &path, Value::Null).await?;
             body["data"]["result"].get(0).map(drop).ok_or_else(|| body.to_string())
         })
@@ -100,7 +100,7 @@ impl Site {
     }
 
     async fn link_has_the_declared_expression(&self) {
-        let alert = eventually("the alert Always", PATIENCE, || async {
+        let alert = eventually("the alert Always", TIMEOUT, || async {
             let path = "/api/v1/alerts?q=Always";
             let (_, list) = self.node.call(&self.token, "GET", path, Value::Null).await?;
             let text = list["items"][0].to_string();
@@ -125,7 +125,7 @@ impl Site {
     /// Standard output and standard error.
     async fn cli(&self, args: &[&str]) -> (String, String) {
         let mut command = Command::new(program());
-        command.args(args).arg("--data-dir").arg(self.node.plan.data());
+        command.args(args).arg("--data-dir").arg(self.node.config.data());
         let output = command.output().await.unwrap();
         let texts = [output.stdout, output.stderr].map(|it| String::from_utf8(it).unwrap());
         assert!(output.status.success(), "{}", texts[1]);

@@ -1,6 +1,6 @@
 //! Changes that undo themselves, on three real nodes with real Prometheus.
 
-use crate::harness::node::PATIENCE;
+use crate::harness::node::TIMEOUT;
 use crate::harness::{
     demo::Demo,
     wait::{always, eventually},
@@ -65,15 +65,15 @@ impl Site<'_> {
             });
             self.declare("target", "targets", name, spec).await;
         }
-        self.up("fleet", 12, PATIENCE).await;
-        self.up("steady", 4, PATIENCE).await;
+        self.up("fleet", 12, TIMEOUT).await;
+        self.up("steady", 4, TIMEOUT).await;
         self.have_a_past("fleet", "12").await;
     }
 
     /// What was up "just before" a change begins a few seconds before it.
     async fn have_a_past(&self, job: &str, wanted: &str) {
         let query = format!("api/v1/query?query=count(up%7Bjob%3D%22{job}%22%7D%20offset%206s)");
-        eventually("targets that have been up for a while", PATIENCE, || async {
+        eventually("targets that have been up for a while", TIMEOUT, || async {
             for n in 1..=3 {
                 let Some(answer) = self.prometheus(n, &query).await else { continue };
                 if answer["data"]["result"][0]["value"][1] != wanted {
@@ -110,13 +110,13 @@ impl Site<'_> {
     /// What the Prometheus on node `n` (from 1) answers; `None` = it has none.
     async fn prometheus(&self, n: usize, path: &str) -> Option<Value> {
         let url = format!("http://127.0.0.{n}:9090/{path}");
-        self.demo.ask(n, &url).send().await.ok()?.json().await.ok()
+        self.demo.program_get(n, &url).send().await.ok()?.json().await.ok()
     }
 
     /// Waits until a job is declared as before on every node and in every Prometheus.
     async fn undone(&self, job: &str, trace: &str) {
         let begun = Instant::now();
-        eventually("the change to be undone on all nodes", PATIENCE, || async {
+        eventually("the change to be undone on all nodes", TIMEOUT, || async {
             for n in 0..3 {
                 let path = format!("/api/v1/scrape-jobs/{job}");
                 let spec = self.demo.get(n, &path).await?["spec"].clone();
@@ -150,13 +150,13 @@ impl Site<'_> {
         let drop_half = json!({"relabel_configs":
             [{"source_labels": ["half"], "regex": "b", "action": "drop"}]});
         self.declare("scrape-job", "scrape-jobs", "fleet", drop_half).await;
-        eventually("half of the targets to vanish", PATIENCE, || async {
+        eventually("half of the targets to vanish", TIMEOUT, || async {
             let found = self.healthy("fleet").await;
             if found.values().any(|n| *n <= 6) { Ok(()) } else { Err(format!("{found:?}")) }
         })
         .await;
         self.undone("fleet", "action: drop").await;
-        self.up("fleet", 12, PATIENCE).await;
+        self.up("fleet", 12, TIMEOUT).await;
         let why = self.why("fleet").await;
         assert!(why.contains("6 of 12 healthy targets of fleet fell"), "{why}");
     }
@@ -169,7 +169,7 @@ impl Site<'_> {
 
     async fn the_fault_stays_until_it_is_dismissed(&self) {
         for n in 0..3 {
-            let fault = eventually("the fault on every node", PATIENCE, || async {
+            let fault = eventually("the fault on every node", TIMEOUT, || async {
                 let mut faults = self.faults(n).await?;
                 if faults.len() == 1 { Ok(faults.remove(0)) } else { Err(format!("{faults:?}")) }
             })
@@ -181,7 +181,7 @@ impl Site<'_> {
         let path = "/api/v1/faults/WK-3018/dismiss";
         let (status, _) = self.demo.call(1, "POST", path, Some(object.clone())).await.unwrap();
         assert_eq!(status, 204);
-        eventually("the fault to go", PATIENCE, || async {
+        eventually("the fault to go", TIMEOUT, || async {
             let faults = self.faults(1).await?;
             if faults.is_empty() { Ok(()) } else { Err(format!("{faults:?}")) }
         })
@@ -210,8 +210,8 @@ impl Site<'_> {
         self.undone("fleet", "shop-ca.pem").await;
         let why = self.why("fleet").await;
         assert!(why.contains("prometheus on 127.0.0.") && why.contains("shop-ca.pem"), "{why}");
-        self.up("fleet", 12, PATIENCE).await;
-        eventually("the refusal to be over", PATIENCE, || async {
+        self.up("fleet", 12, TIMEOUT).await;
+        eventually("the refusal to be over", TIMEOUT, || async {
             let status = self.demo.get(0, "/api/v1/status").await?;
             let faults = status["faults"].as_array().ok_or("no faults")?;
             let refused = faults.iter().find(|fault| fault["code"] == "WK-3012");
@@ -221,14 +221,14 @@ impl Site<'_> {
     }
 
     async fn the_fault_goes_when_the_object_is_changed_again(&self) {
-        eventually("the fault", PATIENCE, || async {
+        eventually("the fault", TIMEOUT, || async {
             let faults = self.faults(0).await?;
             if faults.len() == 1 { Ok(()) } else { Err(format!("{faults:?}")) }
         })
         .await;
         let fine = json!({"scrape_timeout": "3s"});
         self.declare("scrape-job", "scrape-jobs", "fleet", fine).await;
-        eventually("the fault to go", PATIENCE, || async {
+        eventually("the fault to go", TIMEOUT, || async {
             let faults = self.faults(0).await?;
             if faults.is_empty() { Ok(()) } else { Err(format!("{faults:?}")) }
         })
@@ -243,9 +243,9 @@ impl Site<'_> {
         // before it, and none of them is its doing.
         let other = json!({"scrape_timeout": "4s"});
         self.declare("scrape-job", "scrape-jobs", "fleet", other.clone()).await;
-        self.up("fleet", 6, PATIENCE).await;
+        self.up("fleet", 6, TIMEOUT).await;
         always("nothing is undone", Duration::from_secs(8), || async {
-            let (status, job) = eventually("the node to answer", PATIENCE, || async {
+            let (status, job) = eventually("the node to answer", TIMEOUT, || async {
                 let path = "/api/v1/targets/fleet-b";
                 let (status, _) = self.demo.call(0, "GET", path, None).await?;
                 let job = self.demo.get(0, "/api/v1/scrape-jobs/fleet").await?;

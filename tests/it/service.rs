@@ -2,10 +2,10 @@
 //! stop ends them. What systemd would send is read from the unit, so that the two cannot disagree.
 
 use crate::harness::{
-    ask, home, needs,
-    node::{Node, PATIENCE, Plan, admin_token},
+    home, needs,
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     processes::pids,
-    program,
+    program, program_get,
     wait::eventually,
 };
 use rustix::process::{Signal, kill_process};
@@ -44,19 +44,19 @@ fn signal(keys: &[&str]) -> Signal {
 }
 
 /// `systemctl restart` and `systemctl stop`: to the main process alone.
-async fn end(mut node: Node, signals: &[&str]) -> Plan {
+async fn end(mut node: Node, signals: &[&str]) -> NodeConfig {
     assert_eq!(setting("KillMode"), Some("process"), "the programs would be signalled, too");
     kill_process(node.pid(), signal(signals)).unwrap();
     let status = node.ended().await;
-    assert!(status.success(), "{status}: {}", node.plan.log());
+    assert!(status.success(), "{status}: {}", node.config.log());
     node.stop()
 }
 
-async fn restart(node: Node) -> Plan {
+async fn restart(node: Node) -> NodeConfig {
     end(node, &["RestartKillSignal", "KillSignal"]).await
 }
 
-async fn stop(node: Node) -> Plan {
+async fn stop(node: Node) -> NodeConfig {
     end(node, &["KillSignal"]).await
 }
 
@@ -96,54 +96,54 @@ fn taken_by_systemd(name: &str, unit: &str) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restart_keeps_the_programs_and_a_stop_ends_them() {
     let dir = home();
-    let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
-    plan.add_unpacked_programs();
-    let good = plan.args.clone();
-    let home = plan.home.clone();
-    let node = plan.start();
+    let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
+    config.add_unpacked_programs();
+    let good = config.args.clone();
+    let home = config.home.clone();
+    let node = config.start();
     let token = admin_token(&[&node]).await;
     all_ready(&node, &token).await;
     let before = running(&home);
     assert!(before.iter().all(|pids| pids.len() == 1), "{before:?}");
 
-    let (over, data) = (Arc::new(AtomicBool::new(false)), node.plan.data());
+    let (over, data) = (Arc::new(AtomicBool::new(false)), node.config.data());
     let watching = tokio::spawn(unready(data, Arc::clone(&over)));
     let node = restart(node).await.start();
     all_ready(&node, &token).await;
-    assert_eq!(running(&home), before, "a restart changed them: {}", node.plan.log());
+    assert_eq!(running(&home), before, "a restart changed them: {}", node.config.log());
 
     // It cannot start: the programs are none the worse for it.
-    let mut plan = restart(node).await;
+    let mut config = restart(node).await;
     let broken = dir.path().join("broken.wkb");
     fs::write(&broken, "no bundle").unwrap();
-    plan.args = vec!["--bundle".into(), broken.into(), "--allow-unsigned".into()];
-    let mut node = plan.start();
+    config.args = vec!["--bundle".into(), broken.into(), "--allow-unsigned".into()];
+    let mut node = config.start();
     assert!(!node.ended().await.success(), "it took a broken bundle");
-    assert_eq!(running(&home), before, "a failed start changed them: {}", node.plan.log());
+    assert_eq!(running(&home), before, "a failed start changed them: {}", node.config.log());
     over.store(true, Ordering::SeqCst);
     assert_eq!(watching.await.unwrap(), 0, "Prometheus was away");
 
     // Stopped before it has come to work.
-    let mut plan = node.stop();
-    plan.args = good;
-    let log = plan.log().len();
-    let node = plan.start();
-    eventually("the node to begin", PATIENCE, || async {
-        let said = node.plan.log_since(log);
+    let mut config = node.stop();
+    config.args = good;
+    let log = config.log().len();
+    let node = config.start();
+    eventually("the node to begin", TIMEOUT, || async {
+        let said = node.config.log_since(log);
         if said.contains("watchkeep starts") { Ok(()) } else { Err(said) }
     })
     .await;
-    let plan = stop(node).await;
+    let config = stop(node).await;
     assert_eq!(running(&home).concat(), NOBODY, "left by an early stop");
 
-    let node = plan.start();
+    let node = config.start();
     all_ready(&node, &token).await;
     stop(node).await;
     assert_eq!(running(&home).concat(), NOBODY, "left by a stop");
 }
 
 async fn all_ready(node: &Node, token: &str) {
-    eventually("all programs to be ready", PATIENCE, || async {
+    eventually("all programs to be ready", TIMEOUT, || async {
         let (_, status) = node.call(token, "GET", "/api/v1/status", Value::Null).await?;
         let components = status["components"].as_array().ok_or_else(|| status.to_string())?;
         let ready = components.iter().filter(|component| component["state"] == "ready").count();
@@ -154,11 +154,11 @@ async fn all_ready(node: &Node, token: &str) {
 
 /// How often Prometheus was not ready until it is `over`.
 async fn unready(data: std::path::PathBuf, over: Arc<AtomicBool>) -> usize {
-    let http = crate::harness::http().timeout(PATIENCE);
+    let http = crate::harness::http().timeout(TIMEOUT);
     let (http, url) = (http.build().unwrap(), format!("http://{ADDRESS}:9090/-/ready"));
     let mut failed = 0;
     while !over.load(Ordering::SeqCst) {
-        let answer = ask(&http, &data, &url).send().await;
+        let answer = program_get(&http, &data, &url).send().await;
         failed += usize::from(!answer.is_ok_and(|answer| answer.status().is_success()));
         tokio::time::sleep(Duration::from_millis(20)).await;
     }

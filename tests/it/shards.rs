@@ -5,12 +5,11 @@
 mod rules;
 
 use crate::harness::{
-    ask,
     demo::kill,
     needs,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     processes::pids,
-    program, unpacked,
+    program, program_get, unpacked,
     wait::eventually,
 };
 use serde_json::{Value, json};
@@ -37,10 +36,10 @@ async fn two_shards_are_scraped_in_pairs_and_seen_as_one() {
     site.takes(&thanos).await;
 
     let [one, two] = [1, 2].map(|n_shards| declared(dir.path(), n_shards));
-    eventually("one shard to be taken", PATIENCE, || async { site.applies(&one) }).await;
+    eventually("one shard to be taken", TIMEOUT, || async { site.applies(&one) }).await;
     site.has_scraped_all_twice().await;
     let began = seconds() + 1;
-    eventually("two shards to be taken", PATIENCE, || async { site.applies(&two) }).await;
+    eventually("two shards to be taken", TIMEOUT, || async { site.applies(&two) }).await;
     let pairs = site.scrapes_each_target_twice().await;
     site.has_settled(2).await;
     site.has_no_hole(began).await;
@@ -121,9 +120,9 @@ impl Site {
         let _ = rustls::crypto::ring::default_provider().install_default();
         fs::set_permissions(dir, fs::Permissions::from_mode(0o755)).unwrap();
         let mut nodes = Vec::new();
-        for mut plan in Plan::three(dir, net) {
-            plan.add_unpacked_programs();
-            nodes.push(plan.start());
+        for mut config in NodeConfig::three(dir, net) {
+            config.add_unpacked_programs();
+            nodes.push(config.start());
         }
         let admin = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
         let http = crate::harness::http().build().unwrap();
@@ -132,7 +131,7 @@ impl Site {
 
     /// `watchkeep ARGS` on the first node.
     fn run(&self, args: &[&str], file: &Path) -> Result<(), String> {
-        let data = self.nodes[0].plan.data();
+        let data = self.nodes[0].config.data();
         let mut command = Command::new(program());
         let done = command.args(args).arg(file).arg("--data-dir").arg(data).output().unwrap();
         let text = |bytes| String::from_utf8_lossy(bytes).into_owned();
@@ -145,8 +144,8 @@ impl Site {
 
     /// Waits until every node runs what is in it: before that, shards are read in another way.
     async fn takes(&self, thanos: &Path) {
-        self.nodes.iter().for_each(|node| unpacked::provide(thanos, &node.plan.data()));
-        eventually("the bundle to be taken", PATIENCE, || async {
+        self.nodes.iter().for_each(|node| unpacked::provide(thanos, &node.config.data()));
+        eventually("the bundle to be taken", TIMEOUT, || async {
             self.run(&["bundle", "import", "--allow-unsigned"], thanos)
         })
         .await;
@@ -154,7 +153,7 @@ impl Site {
     }
 
     pub async fn runs_everywhere(&self, component: &str) {
-        eventually(component, PATIENCE, || async {
+        eventually(component, TIMEOUT, || async {
             let status = self.asks(0, "/api/v1/status").await?;
             let all = status["components"].as_array().into_iter().flatten();
             let ready = all.filter(|it| it["name"] == component && it["state"] == "ready").count();
@@ -172,7 +171,7 @@ impl Site {
 
     /// Whoever of the two moves later, the other one knows of all that was before.
     async fn has_scraped_all_twice(&self) {
-        eventually("both to have scraped all targets", PATIENCE, || async {
+        eventually("both to have scraped all targets", TIMEOUT, || async {
             let mut n_done = 0;
             for n in 0..3 {
                 let targets = self.active_targets(n, Shard::FIRST).await;
@@ -193,14 +192,14 @@ impl Site {
     async fn active_targets(&self, n: usize, shard: Shard) -> Vec<Value> {
         let port = shard.ports(&Ports::default()).prometheus;
         let url = format!("http://{}.{}:{port}/api/v1/targets?scrapePool=probe", self.net, n + 1);
-        let asked = ask(&self.http, &self.nodes[n].plan.data(), &url).send().await;
+        let asked = program_get(&self.http, &self.nodes[n].config.data(), &url).send().await;
         let Ok(answer) = asked else { return Vec::new() };
         let answer: Value = answer.json().await.unwrap_or_default();
         answer["data"]["activeTargets"].as_array().cloned().unwrap_or_default()
     }
 
     pub async fn scrapes_each_target_twice(&self) -> Pairs {
-        eventually("each target on two nodes", PATIENCE * 2, || async {
+        eventually("each target on two nodes", TIMEOUT * 2, || async {
             let mut pairs = Pairs::new();
             let mut scraped: BTreeMap<String, Vec<(Shard, usize)>> = BTreeMap::new();
             for (shard, n) in Shard::any().take(2).flat_map(|shard| [0, 1, 2].map(|n| (shard, n))) {
@@ -221,7 +220,7 @@ impl Site {
 
     /// Nothing is scraped by two shards any more.
     async fn has_settled(&self, n_shards: usize) {
-        eventually("the new number of shards to count", PATIENCE * 3, || async {
+        eventually("the new number of shards to count", TIMEOUT * 3, || async {
             let shards = self.asks(0, "/api/v1/shards").await?;
             let scrape = shards["items"].as_array().into_iter().flatten();
             let n_filled = scrape.filter(|it| it["series"].as_f64() > Some(0.0)).count();
@@ -235,7 +234,7 @@ impl Site {
     async fn has_no_hole(&self, since: u64) {
         // Long enough for what a shard writes after it has let go of a target.
         let until = seconds() + 10;
-        eventually("ten more seconds of samples", PATIENCE, || async {
+        eventually("ten more seconds of samples", TIMEOUT, || async {
             if seconds() > until { Ok(()) } else { Err("not yet".to_owned()) }
         })
         .await;
@@ -267,7 +266,7 @@ impl Site {
     /// No shard has them: each would have a part.
     pub async fn gives_a_centre_its_totals(&self) {
         let wanted = format!(",instance=\"\",project=\"shop\"}} {N_TARGETS}\n");
-        eventually("totals over both shards", PATIENCE, || async {
+        eventually("totals over both shards", TIMEOUT, || async {
             let path = "/prometheus/federate?match%5B%5D=region:targets:count";
             let said = self.asks(1, path).await?;
             let has_it = said.as_str().is_some_and(|text| text.contains(&wanted));
@@ -295,7 +294,7 @@ impl Site {
         assert!(refused.contains("not between 0 and 1"), "{refused}");
         named["shard"] = 1.into();
         self.applies(&objects(&named)).unwrap();
-        eventually("a target on the shard that it names", PATIENCE, || async {
+        eventually("a target on the shard that it names", TIMEOUT, || async {
             let mut on = Vec::new();
             for (shard, nodes) in pairs {
                 for n in nodes {
@@ -310,7 +309,7 @@ impl Site {
 
     /// Each target once, scraped after `since`.
     pub async fn sees_all(&self, n: usize, since: f64) {
-        eventually("all targets through one node", PATIENCE, || async {
+        eventually("all targets through one node", TIMEOUT, || async {
             let query = "/prometheus/api/v1/query?query=timestamp(up%7Bjob%3D%22probe%22%7D)";
             let answer = self.asks(n, query).await?;
             let series = answer["data"]["result"].as_array().ok_or_else(|| answer.to_string())?;
@@ -333,7 +332,7 @@ impl Site {
 
     /// What no series tells: target lists, and alerts, which each shard has for its own targets.
     pub async fn lists_all(&self, n: usize) {
-        eventually("all targets and alerts in the lists of one node", PATIENCE, || async {
+        eventually("all targets and alerts in the lists of one node", TIMEOUT, || async {
             let targets = self.asks(n, "/prometheus/api/v1/targets?scrapePool=probe").await?;
             let alerts = self.asks(n, "/prometheus/api/v1/alerts").await?;
             let count = |list: &Value| list.as_array().map_or(0, Vec::len);
@@ -357,7 +356,7 @@ impl Site {
     /// A node is away for longer than a hole may be, with all its programs, and comes back.
     pub async fn has_back(&mut self, n: usize) {
         let until = seconds() + 15;
-        eventually("a hole", PATIENCE, || async {
+        eventually("a hole", TIMEOUT, || async {
             if seconds() > until { Ok(()) } else { Err("not yet".to_owned()) }
         })
         .await;
@@ -367,7 +366,7 @@ impl Site {
 
     /// What a Prometheus of the first shard does.
     pub async fn scrapes_again(&self, n: usize) {
-        eventually("a Prometheus that came back to scrape", PATIENCE, || async {
+        eventually("a Prometheus that came back to scrape", TIMEOUT, || async {
             let targets = self.active_targets(n, Shard::FIRST).await;
             let n_scraped = targets.iter().filter(|it| it["health"] == "down").count();
             if n_scraped > 0 { Ok(()) } else { Err(format!("{targets:?}")) }
@@ -379,7 +378,7 @@ impl Site {
     pub fn loses(&self, n: usize) -> f64 {
         kill(u32::try_from(self.nodes[n].pid().as_raw_nonzero().get()).unwrap());
         for name in ["prometheus", "thanos", "alertmanager", "exporter"] {
-            pids(&self.nodes[n].plan.home, name).into_iter().for_each(kill);
+            pids(&self.nodes[n].config.home, name).into_iter().for_each(kill);
         }
         now()
     }

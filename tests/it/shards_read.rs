@@ -2,7 +2,7 @@
 //! any node sees all targets, also without one of the nodes.
 
 use crate::{
-    harness::{node::PATIENCE, wait::eventually},
+    harness::{node::TIMEOUT, wait::eventually},
     shards::{Pairs, Site, declared, seconds, with_both},
 };
 use watchkeep_model::shard::Shard;
@@ -16,7 +16,7 @@ async fn two_shards_are_seen_as_one_without_thanos() {
     let dir = tempfile::tempdir().unwrap();
     let mut site = Site::start(dir.path(), NET).await;
     let two = declared(dir.path(), 2);
-    eventually("two shards to be taken", PATIENCE, || async { site.applies(&two) }).await;
+    eventually("two shards to be taken", TIMEOUT, || async { site.applies(&two) }).await;
     let pairs = site.scrapes_each_target_twice().await;
     site.runs_everywhere("prometheus_query").await;
     for n in 0..3 {
@@ -41,7 +41,7 @@ async fn has_no_gap_where_one_of_a_pair_was_there(site: &mut Site, pairs: &Pairs
     site.has_back(partner).await;
     site.scrapes_again(partner).await;
     let (site, until) = (&*site, seconds());
-    eventually("both to tell of their time", PATIENCE, || site.is_whole(one, since, until)).await;
+    eventually("both to tell of their time", TIMEOUT, || site.is_whole(one, since, until)).await;
 }
 
 /// Both shards scrape the programs of the cluster, and each has two Prometheus.
@@ -56,7 +56,7 @@ async fn has_each_scrape_once(site: &Site) {
             count.parse::<u32>().map_err(|_| answer.to_string())
         }
     };
-    eventually("ten seconds of samples from one Prometheus of a shard", PATIENCE, || async {
+    eventually("ten seconds of samples from one Prometheus of a shard", TIMEOUT, || async {
         for of in ["probe", "watchkeep"] {
             let n_scrapes = count(of).await?;
             if !(SCRAPES - 2..=SCRAPES).contains(&n_scrapes) {

@@ -1,10 +1,10 @@
 //! A bundle on one machine is enough for the cluster, and several that disagree do no harm.
 
 use crate::harness::{
-    ask, home,
-    node::{Node, PATIENCE, Plan, admin_token},
+    home,
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     nodes::Nodes,
-    program,
+    program, program_get,
     wait::eventually,
 };
 use futures_util::future::join_all;
@@ -19,9 +19,11 @@ async fn a_bundle_on_one_node_serves_all() {
     for n in 1..=3 {
         let url = format!("http://127.0.9.{n}:9093/-/ready");
         let data = nodes.dir().join(format!("n{n}/data"));
-        eventually("Alertmanager on every node", PATIENCE, || async {
-            let answer =
-                ask(&nodes.http, &data, &url).send().await.map_err(|error| error.to_string())?;
+        eventually("Alertmanager on every node", TIMEOUT, || async {
+            let answer = program_get(&nodes.http, &data, &url)
+                .send()
+                .await
+                .map_err(|error| error.to_string())?;
             if answer.status().is_success() { Ok(()) } else { Err(answer.status().to_string()) }
         })
         .await;
@@ -59,25 +61,25 @@ async fn n_announced(node: &Node, admin: &str) -> Result<u64, String> {
 async fn the_same_program_from_two_bundles_is_announced_and_then_there_is_silence() {
     let dir = home();
     let key = twice(dir.path());
-    let plans = Plan::three(dir.path(), "127.0.58");
+    let configs = NodeConfig::three(dir.path(), "127.0.58");
     let bundles = [Some("signed.wkb"), Some("unsigned.wkb"), None];
     let mut nodes = Vec::new();
-    for (mut plan, file) in plans.into_iter().zip(bundles) {
-        plan.args = vec!["--trust".into(), (&key).into(), "--allow-unsigned".into()];
+    for (mut config, file) in configs.into_iter().zip(bundles) {
+        config.args = vec!["--trust".into(), (&key).into(), "--allow-unsigned".into()];
         if let Some(file) = file {
-            plan.args.extend(["--bundle".into(), dir.path().join(file).into()]);
+            config.args.extend(["--bundle".into(), dir.path().join(file).into()]);
         }
-        nodes.push(plan.start());
+        nodes.push(config.start());
     }
     let admin = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
-    eventually("the program on every node", PATIENCE, || async {
+    eventually("the program on every node", TIMEOUT, || async {
         let (_, status) = nodes[0].call(&admin, "GET", "/api/v1/status", Value::Null).await?;
         let components = status["components"].as_array().ok_or_else(|| status.to_string())?;
         let n = components.iter().filter(|it| it["name"] == "node_exporter").count();
         if n == 3 { Ok(()) } else { Err(status.to_string()) }
     })
     .await;
-    eventually("silence for five seconds", PATIENCE, || async {
+    eventually("silence for five seconds", TIMEOUT, || async {
         let said = n_announced(&nodes[0], &admin).await?;
         tokio::time::sleep(Duration::from_secs(5)).await;
         match n_announced(&nodes[0], &admin).await? {
@@ -99,7 +101,7 @@ async fn who_repeats_himself_is_shown(node: &Node, admin: &str) {
         assert!(status < 300, "{answer}");
     };
     let mut n_written = 0;
-    eventually("the status to say so", PATIENCE, || {
+    eventually("the status to say so", TIMEOUT, || {
         let written = join_all((0..30).map(|n| write(n_written + n)));
         n_written += 30;
         async move {

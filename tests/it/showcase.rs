@@ -1,6 +1,6 @@
 //! The demo as a person starts it. All other tests start a minimal one.
 
-use crate::harness::{demo::Demo, node::PATIENCE, wait::eventually};
+use crate::harness::{demo::Demo, node::TIMEOUT, wait::eventually};
 use serde_json::json;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -8,7 +8,7 @@ async fn the_demo_opens_on_named_monitors_with_a_day_of_history() {
     let demo = Demo::with_flags(&["--nodes", "1", "--network", "127.0.88.0"]).await;
     let website = "http://127.0.88.21:8080/shop";
     // The website's first outage and the alerts about this very machine may have begun.
-    let list = eventually("all monitors to be checked", PATIENCE, || async {
+    let list = eventually("all monitors to be checked", TIMEOUT, || async {
         let list = demo.get(0, "/api/v1/monitors?sort=name").await?;
         let mut monitors = list["items"].as_array().unwrap().iter();
         let is_checked = monitors.all(|it| it["state"] != "unknown" && it["availability"].is_f64());

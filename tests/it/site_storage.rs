@@ -6,7 +6,7 @@ use crate::{
     harness::{
         demo::kill,
         is_long, needs,
-        node::PATIENCE,
+        node::TIMEOUT,
         processes::{pids, pids_of_part},
         wait::{always, eventually},
     },
@@ -40,7 +40,7 @@ async fn the_nodes_keep_it_themselves_and_one_of_them_may_be_lost() {
     uploads(&site, &made(dir.path(), at)).await;
     for node in &site.nodes {
         // Store looks for new blocks every five minutes, and at its start.
-        pids(&node.plan.home, "thanos").into_iter().for_each(kill);
+        pids(&node.config.home, "thanos").into_iter().for_each(kill);
     }
     all_replicas_respond(&site).await;
     tokio::select! {
@@ -55,7 +55,7 @@ async fn loses_nodes(site: &mut Site, at: u64) {
         // The control plane alone at first: its Compact has to end by itself, before another node starts one.
         site.loses(lost);
         compacts_elsewhere(site, Some(lost)).await;
-        pids(&site.nodes[lost].plan.home, "").into_iter().for_each(kill);
+        pids(&site.nodes[lost].config.home, "").into_iter().for_each(kill);
         let other = (lost + 1) % 3;
         keeps(site, other, 2).await;
         takes_more(site, other).await;
@@ -70,7 +70,7 @@ async fn loses_nodes(site: &mut Site, at: u64) {
 /// before that, queries go without the object store.
 async fn all_replicas_respond(site: &Site) {
     for n in 0..3 {
-        eventually("both sidecars to respond", PATIENCE, || async {
+        eventually("both sidecars to respond", TIMEOUT, || async {
             let response = site.asks(n, &site.admin, "/prometheus/api/v1/query?query=up").await?;
             if response["warnings"].is_null() {
                 Ok(())
@@ -84,9 +84,9 @@ async fn all_replicas_respond(site: &Site) {
 
 /// Waits until a node other than `lost` runs Compact, and returns that node.
 async fn compacts_elsewhere(site: &Site, lost: Option<usize>) -> usize {
-    eventually("a node to run Compact", PATIENCE, || async {
+    eventually("a node to run Compact", TIMEOUT, || async {
         let runs =
-            |n: &usize| !pids_of_part(&site.nodes[*n].plan.home, "thanos", "compact").is_empty();
+            |n: &usize| !pids_of_part(&site.nodes[*n].config.home, "thanos", "compact").is_empty();
         (0..3).filter(|n| Some(*n) != lost).find(runs).ok_or_else(|| "none does".to_owned())
     })
     .await
@@ -103,7 +103,7 @@ async fn never_two_compacts(dir: &Path) {
 
 /// Waits until so many nodes keep their part, as `n` sees it.
 async fn keeps(site: &Site, n: usize, n_keeping: usize) {
-    eventually(&format!("{n_keeping} nodes to keep their part"), PATIENCE, || async {
+    eventually(&format!("{n_keeping} nodes to keep their part"), TIMEOUT, || async {
         let state = site.asks(n, &site.admin, "/api/v1/storage").await?;
         let nodes = state["nodes"].as_array().into_iter().flatten();
         let n_ready = nodes.filter(|node| node["state"] == "ready").count();
@@ -114,7 +114,7 @@ async fn keeps(site: &Site, n: usize, n_keeping: usize) {
 
 /// Imports a block as the history of an old Prometheus, and finds it there afterwards.
 async fn imports(site: &Site, block: &Path) {
-    eventually("the cluster to be ready for an import", PATIENCE, || async {
+    eventually("the cluster to be ready for an import", TIMEOUT, || async {
         let request = json!({"blocks": {}});
         match site.nodes[0].call(&site.admin, "POST", "/api/v1/storage/import", request).await? {
             (200, _) => Ok(()),
@@ -132,11 +132,11 @@ async fn imports(site: &Site, block: &Path) {
 
 /// Gives a block to a Prometheus and takes it away again once it is uploaded.
 async fn uploads(site: &Site, block: &Path) {
-    let data = |n: &usize| site.nodes[*n].plan.data().join("components/prometheus/data");
+    let data = |n: &usize| site.nodes[*n].config.data().join("components/prometheus/data");
     let n = (0..3).find(|n| data(n).is_dir()).expect("a Prometheus");
     let block = give_to_prometheus(&site.nodes[n], block);
     let name = format!("{NET}.{}", n + 1);
-    eventually("the block to be uploaded", PATIENCE, || async {
+    eventually("the block to be uploaded", TIMEOUT, || async {
         let state = site.asks(n, &site.admin, "/api/v1/storage").await?;
         let mut uploads = state["uploads"].as_array().into_iter().flatten();
         let is_there = uploads.any(|it| it["node"] == *name && it["blocks"].as_u64() > Some(0));
@@ -144,12 +144,12 @@ async fn uploads(site: &Site, block: &Path) {
     })
     .await;
     fs::remove_dir_all(&block).unwrap();
-    pids(&site.nodes[n].plan.home, "prometheus").into_iter().for_each(kill);
+    pids(&site.nodes[n].config.home, "prometheus").into_iter().for_each(kill);
 }
 
 /// Writes, reads, lists and deletes through the Garage of node `n`.
 async fn takes_more(site: &Site, n: usize) {
-    eventually("a small object to be kept", PATIENCE, || async {
+    eventually("a small object to be kept", TIMEOUT, || async {
         let path = "/api/v1/storage/check";
         let (_, tried) = site.nodes[n].call(&site.admin, "POST", path, json!({})).await?;
         let steps = tried["steps"].as_array().ok_or_else(|| tried.to_string())?;
@@ -161,7 +161,7 @@ async fn takes_more(site: &Site, n: usize) {
 
 async fn answers(site: &Site, n: usize, at: u64) {
     let path = format!("/prometheus/api/v1/query?query=long_ago&time={}", at + 60);
-    eventually("an answer from the nodes' own store", PATIENCE, || async {
+    eventually("an answer from the nodes' own store", TIMEOUT, || async {
         let answer: Value = site.asks(n, &site.admin, &path).await?;
         let is_it = answer["data"]["result"][0]["value"][1] == "42";
         if is_it { Ok(()) } else { Err(answer.to_string()) }

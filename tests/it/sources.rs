@@ -3,7 +3,7 @@
 use crate::harness::{
     bundle, home,
     machine::{Wire, programs},
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     program,
     wait::eventually,
 };
@@ -36,7 +36,7 @@ fn signed(dir: &Path) -> (PathBuf, String) {
 }
 
 async fn all_components_run(node: &Node, token: &str) {
-    eventually("all components to run", PATIENCE, || async {
+    eventually("all components to run", TIMEOUT, || async {
         let (_, status) = node.call(token, "GET", "/api/v1/status", Value::Null).await?;
         let components = status["components"].as_array().ok_or("no components")?;
         let ready =
@@ -63,7 +63,7 @@ async fn a_node_and_a_host_with_an_older_c_library_name_it_before_anything_start
     let up = format!("watchkeep up --allow-unsigned --bundle {}", bundle().display());
     let _node = node.start(&programs, &up);
     let names_it = async |words: &str, program: &str| {
-        eventually(words, PATIENCE, || async {
+        eventually(words, TIMEOUT, || async {
             let text = node.json(&programs, words)?.to_string();
             let parts = [program, "needs glibc 2.3", "this machine has 2.28", "--from upstream"];
             if parts.iter().all(|part| text.contains(part)) { Ok(()) } else { Err(text) }
@@ -85,11 +85,11 @@ async fn a_node_and_a_host_with_an_older_c_library_name_it_before_anything_start
 async fn a_bundle_waits_for_its_key_and_is_taken_at_once_when_the_cluster_trusts_it() {
     let dir = home();
     let (signed, key) = signed(dir.path());
-    let mut plan = Plan::new(&dir.path().join("n1"), "127.0.26.1");
-    plan.args = vec!["--bundle".into(), signed.into()];
-    let node = plan.start();
+    let mut config = NodeConfig::new(&dir.path().join("n1"), "127.0.26.1");
+    config.args = vec!["--bundle".into(), signed.into()];
+    let node = config.start();
     let token = admin_token(&[&node]).await;
-    let fault = eventually("the bundle to be named", PATIENCE, || async {
+    let fault = eventually("the bundle to be named", TIMEOUT, || async {
         let faults = node.faults(&token, "WK-3020").await?;
         faults.first().cloned().ok_or_else(|| "no fault".to_owned())
     })
@@ -100,7 +100,7 @@ async fn a_bundle_waits_for_its_key_and_is_taken_at_once_when_the_cluster_trusts
         assert!(message.contains(part), "`{part}` is not said: {message}");
     }
 
-    let data = node.plan.data();
+    let data = node.config.data();
     let trust = |key: &str| {
         let mut command = Command::new(program());
         command.args(["bundle", "trust", key, "--data-dir"]).arg(&data).output().unwrap()
@@ -134,11 +134,11 @@ async fn a_bundle_waits_for_its_key_and_is_taken_at_once_when_the_cluster_trusts
     assert_eq!(history["items"].as_array().unwrap().len(), 1, "{history}");
 
     // The next start believes it from the beginning: what runs is adopted, nothing is missing.
-    let plan = node.stop();
-    let begin = plan.log().len();
-    let node = plan.start();
+    let config = node.stop();
+    let begin = config.log().len();
+    let node = config.start();
     all_components_run(&node, &token).await;
-    assert!(!node.plan.log_since(begin).contains("no bundle contains"), "{}", node.plan.log());
+    assert!(!node.config.log_since(begin).contains("no bundle contains"), "{}", node.config.log());
 }
 
 /// As after a reboot, or when the service takes over from the first line in a terminal.
@@ -146,16 +146,16 @@ async fn a_bundle_waits_for_its_key_and_is_taken_at_once_when_the_cluster_trusts
 async fn a_node_that_starts_again_with_nothing_but_up_runs_the_same_programs() {
     let dir = home();
     let (signed, key) = signed(dir.path());
-    let mut plan = Plan::new(&dir.path().join("n1"), "127.0.26.2");
-    plan.args = vec!["--bundle".into(), signed.clone().into(), "--trust".into(), key.into()];
-    let node = plan.start();
+    let mut config = NodeConfig::new(&dir.path().join("n1"), "127.0.26.2");
+    config.args = vec!["--bundle".into(), signed.clone().into(), "--trust".into(), key.into()];
+    let node = config.start();
     let token = admin_token(&[&node]).await;
     all_components_run(&node, &token).await;
-    let mut plan = node.stop();
-    plan.args.clear();
+    let mut config = node.stop();
+    config.args.clear();
     fs::remove_file(signed).unwrap();
-    let begin = plan.log().len();
-    let node = plan.start();
+    let begin = config.log().len();
+    let node = config.start();
     all_components_run(&node, &token).await;
-    assert!(!node.plan.log_since(begin).contains("no bundle contains"), "{}", node.plan.log());
+    assert!(!node.config.log_since(begin).contains("no bundle contains"), "{}", node.config.log());
 }

@@ -2,7 +2,7 @@
 
 use crate::harness::{
     bundle,
-    node::{PATIENCE, Plan, admin_token},
+    node::{NodeConfig, TIMEOUT, admin_token},
     program,
 };
 use std::{
@@ -28,7 +28,7 @@ fn up(dir: &TempDir, conf: &str, arguments: &[&str]) -> Output {
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
-    let deadline = std::time::Instant::now() + PATIENCE;
+    let deadline = std::time::Instant::now() + TIMEOUT;
     while child.try_wait().unwrap().is_none() {
         if std::time::Instant::now() > deadline {
             let _ = child.kill();
@@ -110,12 +110,12 @@ fn an_unsigned_bundle_needs_to_be_asked_for() {
 async fn a_machine_without_certificate_authorities_runs_a_node_all_the_same() {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let dir = tempfile::tempdir().unwrap();
-    let mut plan = Plan::new(&dir.path().join("n1"), "127.0.3.6");
+    let mut config = NodeConfig::new(&dir.path().join("n1"), "127.0.3.6");
     // Where programs look for them, as on a system without the package.
     let none = ["SSL_CERT_FILE", "SSL_CERT_DIR"].map(|name| format!("{name}=/nowhere").into());
-    plan.command =
+    config.command =
         ["/usr/bin/env".into()].into_iter().chain(none).chain([program().into()]).collect();
-    let node = plan.start();
+    let node = config.start();
     admin_token(&[&node]).await;
 }
 

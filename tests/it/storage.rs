@@ -4,12 +4,12 @@
 mod faults;
 
 use crate::harness::{
-    ask, bundle,
+    bundle,
     demo::kill,
     grafana, home, needs,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     processes::pids,
-    unpacked,
+    program_get, unpacked,
     wait::eventually,
 };
 use serde_json::{Value, json};
@@ -65,7 +65,7 @@ async fn what_prometheus_has_no_more_is_answered_from_a_bucket() {
     site.says_that_the_key_is_refused(host).await;
     let value = json!({"value": NEXT_SECRET});
     site.asks("POST", &format!("{path}/value"), value).await.unwrap();
-    eventually("what has waited to be uploaded", PATIENCE, || async {
+    eventually("what has waited to be uploaded", TIMEOUT, || async {
         let is_there = blocks.join(&waiting).join("meta.json").exists();
         if is_there { Ok(()) } else { Err(format!("no {}", waiting.display())) }
     })
@@ -75,7 +75,7 @@ async fn what_prometheus_has_no_more_is_answered_from_a_bucket() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn backups_go_to_a_bucket_and_only_the_newest_stay() {
     let (program, dir) = (needs::s3_server(), home());
-    let node = Plan::new(&dir.path().join("n1"), "127.0.49.3").start();
+    let node = NodeConfig::new(&dir.path().join("n1"), "127.0.49.3").start();
     let admin = admin_token(&[&node]).await;
     let site = Site { node, admin, dir };
     let root = site.dir.path().join("s3");
@@ -92,7 +92,7 @@ async fn backups_go_to_a_bucket_and_only_the_newest_stay() {
     let settings = json!({"spec": {"backups": backups, "outgoing": of_storage["outgoing"]}});
     site.asks("PUT", "/api/v1/settings/default", settings).await.unwrap();
     let back_up = async || site.asks("POST", "/api/v1/backups", Value::Null).await;
-    eventually("the service to listen", PATIENCE, back_up).await;
+    eventually("the service to listen", TIMEOUT, back_up).await;
     back_up().await.unwrap();
     let list = back_up().await.unwrap();
     let names =
@@ -219,7 +219,7 @@ fn give(path: &Path, (uid, gid): (u32, u32)) {
 
 /// Puts a block among those of a node's Prometheus; says where.
 pub fn give_to_prometheus(node: &Node, block: &Path) -> PathBuf {
-    let data = node.plan.data().join("components/prometheus/data");
+    let data = node.config.data().join("components/prometheus/data");
     let owner = fs::metadata(&data).unwrap();
     give(block, (owner.uid(), owner.gid()));
     let there = data.join(block.file_name().unwrap());
@@ -238,12 +238,12 @@ impl Site {
     async fn start(address: &str) -> Self {
         let (thanos, grafana) = (needs::thanos(), needs::grafana());
         let dir = home();
-        let mut plan = Plan::new(&dir.path().join("n1"), address);
-        plan.add_unpacked_programs();
-        plan.add_unpacked(&thanos);
+        let mut config = NodeConfig::new(&dir.path().join("n1"), address);
+        config.add_unpacked_programs();
+        config.add_unpacked(&thanos);
         let packed = grafana::packed(dir.path(), &grafana);
-        symlink(packed, plan.data().join("grafana.wkb")).unwrap();
-        let node = plan.start();
+        symlink(packed, config.data().join("grafana.wkb")).unwrap();
+        let node = config.start();
         let admin = admin_token(&[&node]).await;
         Self { node, admin, dir }
     }
@@ -259,23 +259,23 @@ impl Site {
 
         fs::remove_dir_all(&block).unwrap();
         for program in ["prometheus", "thanos"] {
-            pids(&self.node.plan.home, program).into_iter().for_each(kill);
+            pids(&self.node.config.home, program).into_iter().for_each(kill);
         }
         self.answers_from_there_alone(at).await;
 
         // Prometheus takes a query with a limit, as it takes all while Query or the sidecars are not ready.
         let path = format!("/prometheus/api/v1/query?query=long_ago&time={at}&limit=5");
         let local =
-            eventually("Prometheus", PATIENCE, || self.asks("GET", &path, Value::Null)).await;
+            eventually("Prometheus", TIMEOUT, || self.asks("GET", &path, Value::Null)).await;
         assert!(local["warnings"].to_string().contains("storage was not queried"), "{local}");
     }
 
     /// Of one question about the same past, whichever way it is asked. There is one Prometheus, so no other
     /// replica could have numbers of its own.
     async fn gives_the_same_numbers_everywhere(&self) {
-        let here = format!("http://{}", self.node.plan.address);
+        let here = format!("http://{}", self.node.config.address);
         let prometheus = format!("{here}:9090");
-        let (at, numbers) = eventually("some scrapes in a row", PATIENCE, || async {
+        let (at, numbers) = eventually("some scrapes in a row", TIMEOUT, || async {
             // What was scraped by then is written by now.
             let at = before(10);
             let numbers = self.rates(&prometheus, None, at).await?;
@@ -290,7 +290,7 @@ impl Site {
             (format!("{here}:8430/api/datasources/proxy/uid/prometheus"), token),
         ];
         for (way, token) in ways {
-            eventually(&format!("the same numbers from {way}"), PATIENCE, || async {
+            eventually(&format!("the same numbers from {way}"), TIMEOUT, || async {
                 let found = self.rates(&way, token, at).await?;
                 // Thanos has another version of Prometheus' engine, which may round differently.
                 let is_same = crate::scope::compare::same(&json!(found), &json!(numbers));
@@ -312,7 +312,7 @@ impl Site {
         let url = format!("{url}/api/v1/query_range");
         let request = match token {
             Some(token) => http.get(&url).bearer_auth(token),
-            None => ask(&http, &self.node.plan.data(), &url),
+            None => program_get(&http, &self.node.config.data(), &url),
         };
         let (start, end) = ((at - 20).to_string(), at.to_string());
         let asked = [("query", RATES), ("start", &start), ("end", &end), ("step", "2")];
@@ -332,7 +332,7 @@ impl Site {
     }
 
     async fn runs_all(&self) {
-        eventually("all programs of long-term storage", PATIENCE * 2, || async {
+        eventually("all programs of long-term storage", TIMEOUT * 2, || async {
             let status = self.asks("GET", "/api/v1/status", Value::Null).await?;
             let ready = |name: &str| {
                 let mut all = status["components"].as_array().into_iter().flatten();
@@ -352,7 +352,7 @@ impl Site {
     }
 
     async fn uploads(&self, block: &Path) {
-        eventually("the block to be uploaded", PATIENCE, || async {
+        eventually("the block to be uploaded", TIMEOUT, || async {
             let state = self.asks("GET", "/api/v1/storage", Value::Null).await?;
             let is_there = state["uploads"][0]["blocks"].as_u64() > Some(0);
             if is_there { Ok(()) } else { Err(state.to_string()) }
@@ -365,7 +365,7 @@ impl Site {
     async fn answers_from_there_alone(&self, at: u64) {
         let question = format!("/api/v1/query?query=long_ago&time={}", at + 60);
         let path = format!("/prometheus{question}");
-        let answer = eventually("an answer from the store", PATIENCE * 2, || async {
+        let answer = eventually("an answer from the store", TIMEOUT * 2, || async {
             let answer = self.asks("GET", &path, Value::Null).await?;
             let is_it = answer["data"]["result"][0]["value"][1] == "42";
             if is_it { Ok(answer) } else { Err(answer.to_string()) }
@@ -374,9 +374,9 @@ impl Site {
         assert_eq!(answer["data"]["result"][0]["metric"], json!({"__name__": "long_ago"}));
 
         let http = crate::harness::http().build().unwrap();
-        let url = format!("http://{}:9090{question}", self.node.plan.address);
-        eventually("Prometheus to have nothing of it", PATIENCE, || async {
-            let asked = ask(&http, &self.node.plan.data(), &url).send().await;
+        let url = format!("http://{}:9090{question}", self.node.config.address);
+        eventually("Prometheus to have nothing of it", TIMEOUT, || async {
+            let asked = program_get(&http, &self.node.config.data(), &url).send().await;
             let answer = asked.map_err(|error| error.to_string())?.json::<Value>().await;
             let answer = answer.map_err(|error| error.to_string())?;
             if answer["data"]["result"] == json!([]) { Ok(()) } else { Err(answer.to_string()) }

@@ -6,7 +6,7 @@ mod http;
 mod tables;
 mod wire;
 
-use crate::harness::node::PATIENCE;
+use crate::harness::node::TIMEOUT;
 use crate::harness::{demo::Demo, wait::eventually};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -56,7 +56,7 @@ impl Developer<'_> {
 
     /// Until it has something: a replica may not have scraped yet.
     async fn finds_its_own(&self, n: usize, path: &str) -> String {
-        let found = eventually("something of its own", PATIENCE, || async {
+        let found = eventually("something of its own", TIMEOUT, || async {
             let (status, text) = self.ask(n, "GET", path, None).await;
             if status == 200 && text.contains(OWN) {
                 Ok(text)
@@ -179,12 +179,12 @@ impl Developer<'_> {
         let put = self.demo.http.put(url).bearer_auth(&self.token).json(&json!({ "spec": spec }));
         let answer = put.send().await.unwrap();
         assert_eq!(answer.status(), 201, "{}", answer.text().await.unwrap());
-        let hosts = eventually("the rule to run", PATIENCE, || async {
+        let hosts = eventually("the rule to run", TIMEOUT, || async {
             let path = "/api/v1/label/host/values?match%5B%5D=tenants:up:count";
             let mut hosts = BTreeSet::new();
             for n in 1..=3 {
                 let url = format!("http://127.0.0.{n}:9090{path}");
-                let Ok(answer) = self.demo.ask(n, &url).send().await else { continue };
+                let Ok(answer) = self.demo.program_get(n, &url).send().await else { continue };
                 let answer: Value = answer.json().await.map_err(|error| error.to_string())?;
                 let names = answer["data"].as_array().into_iter().flatten();
                 hosts.extend(names.filter_map(|name| name.as_str().map(ToOwned::to_owned)));

@@ -2,11 +2,11 @@
 //! there twice, and whoever is confined to a project sees that project.
 
 use crate::harness::{
-    ask,
     demo::kill,
     needs,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     processes::pids,
+    program_get,
     wait::eventually,
 };
 use rustix::process::{Pid, Signal, kill_process};
@@ -127,10 +127,10 @@ impl Site {
         let _ = rustls::crypto::ring::default_provider().install_default();
         fs::set_permissions(dir, fs::Permissions::from_mode(0o755)).unwrap();
         let mut nodes = Vec::new();
-        for mut plan in Plan::three(dir, net) {
-            plan.add_unpacked_programs();
-            bundles.iter().for_each(|more| plan.add_unpacked(more));
-            nodes.push(plan.start());
+        for mut config in NodeConfig::three(dir, net) {
+            config.add_unpacked_programs();
+            bundles.iter().for_each(|more| config.add_unpacked(more));
+            nodes.push(config.start());
         }
         let admin = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
         let http = crate::harness::http().build().unwrap();
@@ -168,7 +168,7 @@ impl Site {
     }
 
     async fn runs_thanos_everywhere(&self) {
-        eventually("two sidecars and Query on every node", PATIENCE, || async {
+        eventually("two sidecars and Query on every node", TIMEOUT, || async {
             let asked = self.nodes[0].call(&self.admin, "GET", "/api/v1/status", Value::Null);
             let (_, status) = asked.await?;
             let ready = |name: &str| {
@@ -185,7 +185,7 @@ impl Site {
     async fn reads_series_with_a_certificate_alone(&self) {
         let n = (0..3).find(|n| self.replica(*n).is_some()).expect("a Prometheus");
         let file = "components/thanos_query/endpoints/endpoints.yml";
-        let known = fs::read(self.nodes[n].plan.data().join(file)).unwrap();
+        let known = fs::read(self.nodes[n].config.data().join(file)).unwrap();
         let known: Value = serde_saphyr::from_slice(&known).unwrap();
         let known = &known["default_client_config"];
         let mut roots = RootCertStore::empty();
@@ -213,7 +213,7 @@ impl Site {
     /// The external label of the Prometheus of a node.
     fn replica(&self, n: usize) -> Option<char> {
         let file = "components/prometheus/config/prometheus.yml";
-        let config = fs::read_to_string(self.nodes[n].plan.data().join(file)).ok()?;
+        let config = fs::read_to_string(self.nodes[n].config.data().join(file)).ok()?;
         config.split_once("watchkeep_replica: ")?.1.chars().next()
     }
 
@@ -226,7 +226,7 @@ impl Site {
     pub async fn scrapes_of(&self, n: usize, span: f64, at: f64) -> Vec<Vec<f64>> {
         let query = format!("up{{replica=\"1\"}}[{span:.0}s]");
         let url = format!("http://{}.{}:9090/api/v1/query", self.net, n + 1);
-        let asked = ask(&self.http, &self.nodes[n].plan.data(), &url);
+        let asked = program_get(&self.http, &self.nodes[n].config.data(), &url);
         let asked = asked.query(&[("query", query), ("time", at.to_string())]);
         let Ok(answer) = asked.send().await else { return Vec::new() };
         answer.json().await.map_or_else(|_| Vec::new(), |answer| times(&answer))
@@ -234,7 +234,7 @@ impl Site {
 
     /// Waits until it has a scrape from `at` or later; says when that was.
     pub async fn scraped_until(&self, n: usize, at: f64) -> f64 {
-        eventually("a scrape", PATIENCE, || async {
+        eventually("a scrape", TIMEOUT, || async {
             let times = self.scrapes_of(n, 60.0, now()).await;
             let last = times.iter().flatten().copied().fold(0.0, f64::max);
             if last >= at { Ok(last) } else { Err(format!("the last was at {last}, not {at}")) }
@@ -245,7 +245,7 @@ impl Site {
     /// `kill -9` of its control plane and its Prometheus; the sidecar lives on. Says when.
     pub fn loses(&self, n: usize) -> f64 {
         kill(u32::try_from(self.nodes[n].pid().as_raw_nonzero().get()).unwrap());
-        pids(&self.nodes[n].plan.home, "prometheus").into_iter().for_each(kill);
+        pids(&self.nodes[n].config.home, "prometheus").into_iter().for_each(kill);
         now()
     }
 
@@ -264,7 +264,7 @@ impl Site {
     /// As after a power cut, nobody closes its connections.
     async fn does_not_wait_for_a_machine_that_hangs(&self, dead: usize) {
         let signal = |signal| {
-            for pid in pids(&self.nodes[dead].plan.home, "") {
+            for pid in pids(&self.nodes[dead].config.home, "") {
                 kill_process(Pid::from_raw(pid.cast_signed()).unwrap(), signal).unwrap();
             }
         };
@@ -293,7 +293,7 @@ impl Site {
         let name = format!("{}.{}", self.net, gone + 1);
         for n in (0..3).filter(|n| *n != gone) {
             let path = "/prometheus/api/v1/query?query=up";
-            let warnings = eventually("a word about what is missing", PATIENCE, || async {
+            let warnings = eventually("a word about what is missing", TIMEOUT, || async {
                 let warnings = self.asks(n, &self.admin, path).await?["warnings"].to_string();
                 let is_named = warnings.contains(&format!("Prometheus on {name} is not"));
                 if is_named { Ok(warnings) } else { Err(warnings) }
@@ -310,7 +310,7 @@ impl Site {
              &end={until}&step={INTERVAL}&lookback_delta={}",
             5.0 * INTERVAL
         );
-        let answer = eventually("Query to know both replicas again", PATIENCE, || async {
+        let answer = eventually("Query to know both replicas again", TIMEOUT, || async {
             let answer = self.asks(n, &self.admin, &path).await?;
             if answer["warnings"].is_null() {
                 Ok(answer)

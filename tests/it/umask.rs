@@ -1,7 +1,7 @@
 //! A hardened machine, on which root's umask is 077.
 
 use crate::harness::{
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     program,
     wait::eventually,
 };
@@ -25,7 +25,7 @@ fn mode(path: &Path) -> u32 {
 }
 
 async fn programs_run(node: &Node, token: &str) {
-    eventually("all programs to be ready", PATIENCE, || async {
+    eventually("all programs to be ready", TIMEOUT, || async {
         let (_, status) = node.call(token, "GET", "/api/v1/status", Value::Null).await?;
         let programs = status["components"].as_array().into_iter().flatten();
         let ready = programs.filter(|it| it["state"] == "ready").count();
@@ -39,24 +39,24 @@ async fn programs_start_under_a_strict_umask_and_a_damaged_directory_is_repaired
     let _ = rustls::crypto::ring::default_provider().install_default();
     let dir = tempfile::tempdir().unwrap();
     fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
-    let mut plan = Plan::new(&dir.path().join("n1"), "127.0.96.1");
-    plan.add_unpacked_programs();
-    plan.command = vec!["sh".into(), "-c".into(), STRICT.into(), program().into()];
-    let data = plan.data();
-    let node = plan.start();
+    let mut config = NodeConfig::new(&dir.path().join("n1"), "127.0.96.1");
+    config.add_unpacked_programs();
+    config.command = vec!["sh".into(), "-c".into(), STRICT.into(), program().into()];
+    let data = config.data();
+    let node = config.start();
     let token = admin_token(&[&node]).await;
     programs_run(&node, &token).await;
-    let config = data.join("components/prometheus/config/prometheus.yml");
-    assert_eq!(mode(&config), 0o644);
+    let prometheus_yml = data.join("components/prometheus/config/prometheus.yml");
+    assert_eq!(mode(&prometheus_yml), 0o644);
 
     // What an earlier release left behind: its secrets had modes of their own.
-    let plan = node.stop();
+    let config = node.stop();
     let close = "chmod go= components-store components/tls/ca.pem components/*/ && \
                  chmod -R go= components/*/generations components/*/targets";
     assert!(Command::new("sh").args(["-c", close]).current_dir(&data).status().unwrap().success());
-    let node = plan.start();
+    let node = config.start();
     programs_run(&node, &token).await;
-    assert_eq!(mode(&config), 0o644);
+    assert_eq!(mode(&prometheus_yml), 0o644);
     node.put(&token, "scrape-jobs/checked-by-promtool", json!({})).await;
     for secret in
         ["state.redb", "tls/node.pem", "components/web.password", "components/tls/component.pem"]
@@ -67,7 +67,7 @@ async fn programs_start_under_a_strict_umask_and_a_damaged_directory_is_repaired
     node.put(&token, "projects/shop", json!({})).await;
     node.put(&token, "jobs/backup", json!({"project": "shop", "schedule": "1d"})).await;
     let run = ["run", "--data-dir", "data", "--job", "backup", "--", "sh", "-c", "umask"];
-    assert_eq!(strictly(&run, &node.plan.home).stdout, b"0077\n");
+    assert_eq!(strictly(&run, &node.config.home).stdout, b"0077\n");
     assert!(strictly(&["pack", "new", "own"], dir.path()).status.success());
     assert_eq!(mode(&dir.path().join("own")), 0o700);
 }

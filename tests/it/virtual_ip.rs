@@ -1,7 +1,7 @@
 //! One address for people and hosts: the leader has it, and when the leader is killed another node answers there.
 //! The three machines have no route to anywhere, and one file alone: all programs come out of it.
 
-use crate::harness::node::PATIENCE;
+use crate::harness::node::TIMEOUT;
 use crate::harness::{
     bundle, grafana,
     machine::{Machine, Running, Wire},
@@ -43,12 +43,12 @@ async fn the_portal_answers_at_one_address_whoever_leads() {
     let settings =
         format!("kind: settings\nname: default\nspec: {{virtual_ip: {{address: {ADDRESS}/24}}}}\n");
     fs::write(site.nodes[0].home.join("settings.yaml"), settings).unwrap();
-    eventually("the address to be declared", PATIENCE, || async {
+    eventually("the address to be declared", TIMEOUT, || async {
         let done = site.nodes[0].run(&site.programs, "watchkeep apply -f settings.yaml");
         if done.status.success() { Ok(()) } else { Err(format!("{done:?}")) }
     })
     .await;
-    let first = eventually("the portal at its one address", PATIENCE, || async {
+    let first = eventually("the portal at its one address", TIMEOUT, || async {
         let holder = site.holder_that_leads()?;
         site.answers()?;
         Ok(holder)
@@ -58,7 +58,7 @@ async fn the_portal_answers_at_one_address_whoever_leads() {
 
     running[first].kill();
     let (mut both_since, mut longest) = (None, Duration::ZERO);
-    eventually("the portal there again", PATIENCE, || {
+    eventually("the portal there again", TIMEOUT, || {
         let looked = Instant::now();
         let holders = site.holders();
         if holders.len() > 1 {
@@ -79,16 +79,16 @@ async fn the_portal_answers_at_one_address_whoever_leads() {
 
     // The one that was killed is back, and leaves it to whoever leads.
     running[first] = site.start(first, &token);
-    eventually("the killed node to be back", PATIENCE, || async {
+    eventually("the killed node to be back", TIMEOUT, || async {
         let done = site.nodes[first].run(&site.programs, "watchkeep members");
         if done.status.success() { Ok(()) } else { Err(site.nodes[first].log()) }
     })
     .await;
-    eventually("the address to be the leader's", PATIENCE, || async {
+    eventually("the address to be the leader's", TIMEOUT, || async {
         site.holder_that_leads().map(drop)
     })
     .await;
-    eventually("every program on every node", PATIENCE, || async {
+    eventually("every program on every node", TIMEOUT, || async {
         let status = site.status(first).ok_or("no status")?;
         let all = status["components"].as_array().into_iter().flatten();
         let ready = all.filter(|it| it["state"] == "ready" && it["name"] != "grafana");
@@ -172,7 +172,7 @@ impl Site {
         fs::set_permissions(&file, fs::Permissions::from_mode(0o600)).unwrap();
         let line = format!("watchkeep agent --server {ADDRESS} --token-file host.token");
         let agent = self.desk.start(&self.programs, &line);
-        eventually("the desk to be a host", PATIENCE, || async {
+        eventually("the desk to be a host", TIMEOUT, || async {
             let list = self.nodes[n].run(&self.programs, "watchkeep host list --output json");
             let list = String::from_utf8_lossy(&list.stdout).into_owned();
             if list.contains("\"desk\"") { Ok(()) } else { Err(list + &self.desk.log()) }

@@ -2,7 +2,7 @@
 
 use crate::{
     harness::{http, wait::eventually},
-    site::{PATIENCE, Site, run},
+    site::{Site, TIMEOUT, run},
 };
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -20,7 +20,7 @@ impl<'s> Views<'s> {
         let socket = format!("/proc/{}/root/var/lib/watchkeep/api.sock", site.node.pid());
         let client = http().unix_socket(socket).build().unwrap();
         let views = Self { site, project: pack.name.as_str(), client };
-        eventually("its monitors to be up", PATIENCE, || async {
+        eventually("its monitors to be up", TIMEOUT, || async {
             let monitors = views.list().await;
             // Earlier faults that are not undone leave their alerts firing.
             let is_up = |it: &Value| {

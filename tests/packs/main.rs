@@ -29,7 +29,7 @@ mod watch;
 use case::Case;
 use chat::Chat;
 use clap::Parser;
-use harness::nodes::ending;
+use harness::nodes::log_tail;
 use site::{Site, run};
 use std::{
     collections::BTreeSet,
@@ -78,7 +78,7 @@ async fn main() -> ExitCode {
         let chat = Chat::open(&site).await;
         declare(&site).await;
         if !all(&site, &chat, packs) {
-            eprintln!("--- end of the log of the node ---\n{}", ending(&site.node.log()));
+            eprintln!("--- end of the log of the node ---\n{}", log_tail(&site.node.log()));
             code = ExitCode::FAILURE;
         }
     }

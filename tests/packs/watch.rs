@@ -4,8 +4,8 @@ use crate::{
     case::{Case, Fault},
     chat::Chat,
     down::Views,
-    harness::{machine::Machine, nodes::ending, wait::eventually},
-    site::{PATIENCE, Site, run},
+    harness::{machine::Machine, nodes::log_tail, wait::eventually},
+    site::{Site, TIMEOUT, run},
 };
 use serde_json::{Value, json};
 use std::{
@@ -89,7 +89,7 @@ impl<'s> Watch<'s> {
         };
         let said = |file| fs::read_to_string(self.machine.home.join(file)).unwrap_or_default();
         let (log, out) = (said("script.log"), said("out"));
-        let (log, out) = (ending(&log), ending(&out));
+        let (log, out) = (log_tail(&log), log_tail(&out));
         panic!("{}: {why}: {script}\n--- it said\n{log}\n--- its server\n{out}", self.pack.name);
     }
 
@@ -98,7 +98,7 @@ impl<'s> Watch<'s> {
         let out = fs::read_to_string(self.machine.home.join("out")).unwrap_or_default();
         let [up, alerts] =
             ["up", "ALERTS"].map(|metric| asked(self.site, &self.of_machine(metric, "")));
-        format!("Its targets: {up:?}\nIts alerts: {alerts:?}\n--- its server\n{}", ending(&out))
+        format!("Its targets: {up:?}\nIts alerts: {alerts:?}\n--- its server\n{}", log_tail(&out))
     }
 
     /// Asks Prometheus, not too often.
@@ -152,7 +152,7 @@ impl<'s> Watch<'s> {
 
     /// Their number, once all that earlier faults have fired is resolved.
     async fn settled_messages(&self, alert: &str) -> usize {
-        eventually("earlier alerts to be resolved", PATIENCE, || async {
+        eventually("earlier alerts to be resolved", TIMEOUT, || async {
             let all = self.messages(alert);
             let is_firing = all.last().is_some_and(|it| it == "firing");
             if is_firing { Err(format!("{alert}: {all:?}")) } else { Ok(all.len()) }
@@ -161,7 +161,7 @@ impl<'s> Watch<'s> {
     }
 
     async fn messages_are(&self, alert: &str, n_earlier: usize, expected: &[&str]) {
-        let messages = eventually("the messages", PATIENCE, || async {
+        let messages = eventually("the messages", TIMEOUT, || async {
             let new = self.messages(alert).split_off(n_earlier);
             if new.len() >= expected.len() { Ok(new) } else { Err(format!("{alert}: {new:?}")) }
         })
@@ -176,7 +176,7 @@ impl<'s> Watch<'s> {
         let is_count = monitor.counts || monitor.program_label.is_some();
         let Some(metric) = monitor.up.as_deref().filter(|_| is_count) else { return };
         let query = format!("last_over_time(min({})[15s:15s]) > 0", self.of_machine(metric, ""));
-        eventually("a sample that has it up", PATIENCE, || async {
+        eventually("a sample that has it up", TIMEOUT, || async {
             if self.asks(&query).await?.is_empty() { Err(query.clone()) } else { Ok(()) }
         })
         .await;
@@ -188,7 +188,7 @@ impl<'s> Watch<'s> {
         let filled = expected.iter().map(|(field, text)| (field.clone(), self.fill(text)));
         let expected: BTreeMap<String, String> = filled.collect();
         let name = self.pack.name.as_str();
-        eventually("the node to find the server", PATIENCE, || async {
+        eventually("the node to find the server", TIMEOUT, || async {
             sleep(LOOK).await;
             let host = self.site.seen(name)?;
             let found = host["observed"]["found"].as_array().cloned().unwrap_or_default();
@@ -268,7 +268,7 @@ impl<'s> Watch<'s> {
             return;
         };
         let up = format!("up{{job=\"{job}\"}} == 1");
-        eventually("it to be scraped", PATIENCE, || async {
+        eventually("it to be scraped", TIMEOUT, || async {
             match self.asks(&up).await?.len() {
                 n if n >= n_services => Ok(()),
                 n => Err(format!("{}: {n} of {n_services}", self.pack.name)),
@@ -328,13 +328,13 @@ impl<'s> Watch<'s> {
             if found.is_empty() { Ok(()) } else { Err(format!("{alert}: {found:?}")) }
         };
         for alert in &fault.fires {
-            eventually("all to be well", PATIENCE, || is_quiet(alert)).await;
+            eventually("all to be well", TIMEOUT, || is_quiet(alert)).await;
         }
         let began = Instant::now();
         self.script(&fault.script);
         check.await;
         for alert in &fault.fires {
-            eventually("the alert", PATIENCE, || async {
+            eventually("the alert", TIMEOUT, || async {
                 // It may be over before somebody looks.
                 let span = began.elapsed().as_secs() + 2;
                 let fired = format!("max_over_time({}[{span}s])", firing(alert));
@@ -348,7 +348,7 @@ impl<'s> Watch<'s> {
         }
         if let Some(reason) = &fault.reason {
             let line = format!("watchkeep monitor list --project {}", self.pack.name);
-            eventually("the reason", PATIENCE, || async {
+            eventually("the reason", TIMEOUT, || async {
                 sleep(LOOK).await;
                 let table = run(&self.site.node, &self.site.programs, &line);
                 if table.contains(reason) { Ok(()) } else { Err(table) }
@@ -358,7 +358,7 @@ impl<'s> Watch<'s> {
         let Some(script) = &fault.undo else { return };
         self.script(script);
         for alert in &fault.fires {
-            eventually("the alert to resolve", PATIENCE, || is_quiet(alert)).await;
+            eventually("the alert to resolve", TIMEOUT, || is_quiet(alert)).await;
             println!("{}: {alert} resolved", self.pack.name);
         }
     }
@@ -377,7 +377,7 @@ impl<'s> Watch<'s> {
 
 /// The values that the node's Prometheus answers with.
 fn asked(site: &Site, query: &str) -> Result<Vec<Value>, String> {
-    let answer = site.node.asked(&site.programs, query);
+    let answer = site.node.prometheus_query(&site.programs, query);
     let (_, body) = answer.split_once("\r\n\r\n").ok_or_else(|| format!("no answer: {answer}"))?;
     let body: Value = serde_json::from_str(body).map_err(|error| format!("{error}: {body}"))?;
     let result = body["data"]["result"].as_array();

@@ -8,7 +8,7 @@ mod site;
 use super::{hosts::processor, print};
 use crate::harness::{
     home,
-    node::{Node, Plan, admin_token},
+    node::{Node, NodeConfig, admin_token},
     nodes::{end_leftovers, resident},
     processes::pids,
 };
@@ -58,9 +58,9 @@ fn with(mut object: Value, key: &str, value: impl Into<Value>) -> Value {
 
 async fn watchkeep() {
     let (dir, site) = (home(), Site::start().await);
-    let nodes = Plan::three(dir.path(), "127.0.1").map(|mut plan| {
-        plan.add_unpacked_programs();
-        plan.start()
+    let nodes = NodeConfig::three(dir.path(), "127.0.1").map(|mut config| {
+        config.add_unpacked_programs();
+        config.start()
     });
     declare(&nodes[0], &admin_token(&nodes.each_ref()).await, &site).await;
     site.wait_until_scraped().await;

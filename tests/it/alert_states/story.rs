@@ -24,7 +24,7 @@ use std::{
 use values::Values;
 use watchkeep_demo::inbox::Inbox;
 
-const PATIENCE: Duration = Duration::from_secs(300);
+const TIMEOUT: Duration = Duration::from_secs(300);
 /// Milliseconds that a machine is cut off.
 const CUT: Range<u64> = 12_000..30_000;
 /// Milliseconds without a control plane.
@@ -66,8 +66,7 @@ async fn each_episode_is_told_once_when_it_begins_and_once_when_it_ends() {
     let inbox = Inbox::start(format!("{here}:0").parse().unwrap()).await.unwrap();
     let values = Values::serve(here).await;
     declare(&machines, &inbox, &values).await;
-    eventually("both Prometheus to read the values", PATIENCE, || machines.both_read("level"))
-        .await;
+    eventually("both Prometheus to read the values", TIMEOUT, || machines.both_read("level")).await;
 
     let (mut rng, end) = (Rng::new(seed), Instant::now() + span);
     let flapping = values.flap(Rng::part(seed, 1), end);
@@ -82,7 +81,7 @@ async fn each_episode_is_told_once_when_it_begins_and_once_when_it_ends() {
         machines.agree().await;
     }
     let mut episodes = flapping.await.unwrap();
-    eventually("the last end to be told", PATIENCE, || async {
+    eventually("the last end to be told", TIMEOUT, || async {
         Ledger::read(&inbox.messages(0)).complete(&episodes)
     })
     .await;
@@ -90,7 +89,7 @@ async fn each_episode_is_told_once_when_it_begins_and_once_when_it_ends() {
     let while_away = async {
         for level in [1, 0] {
             episodes[0].push(values.set(0, level));
-            eventually("it to be told while a machine is away", PATIENCE, || async {
+            eventually("it to be told while a machine is away", TIMEOUT, || async {
                 Ledger::read(&inbox.messages(0)).complete(&episodes)
             })
             .await;
@@ -120,7 +119,7 @@ async fn happen(fault: Fault, machines: &mut Machines, rng: &mut Rng) {
         Fault::Replaced => {
             machines.replace(n).await;
             // Until then the other one is alone, and nobody would see what happens while it is cut off.
-            eventually("both Prometheus to read them again", PATIENCE, || {
+            eventually("both Prometheus to read them again", TIMEOUT, || {
                 machines.both_read("level")
             })
             .await;

@@ -2,8 +2,8 @@
 
 use super::{Api, LATER, NET, seconds};
 use crate::harness::{
-    ask,
     nodes::Nodes,
+    program_get,
     wait::{always, eventually},
 };
 use axum::{Router, routing::get};
@@ -91,7 +91,7 @@ impl Api {
         for n in 1..=3 {
             let url = format!("http://{NET}.{n}:9090/api/v1/query");
             let data = nodes.dir().join(format!("n{n}/data"));
-            let asked = ask(&self.http, &data, &url);
+            let asked = program_get(&self.http, &data, &url);
             let Ok(answer) = asked.query(&[("query", query)]).send().await else {
                 continue;
             };

@@ -3,11 +3,11 @@
 
 use super::{Story, installed, sum_of};
 use crate::harness::{
-    node::{Node, PATIENCE},
-    patient::Patient,
+    node::{Node, TIMEOUT},
+    patient::FailoverClient,
     processes::pids,
     program,
-    steady::{Steady, has_no_hole, now, scrapes},
+    steady::{Steady, check_for_gaps, now, scrapes},
     wait::eventually,
     writer::Writer,
 };
@@ -41,7 +41,7 @@ async fn ten_exchanges_lose_no_sample_no_alert_and_no_write() {
     assert_eq!(replicas.len(), 2);
     for node in &replicas {
         // People have heard of the alert from one of them.
-        eventually("each replica to scrape every second", PATIENCE, || async {
+        eventually("each replica to scrape every second", TIMEOUT, || async {
             let until = now();
             has_every_sample(node, until - 5.0, until).await
         })
@@ -49,13 +49,13 @@ async fn ten_exchanges_lose_no_sample_no_alert_and_no_write() {
     }
 
     let (from, mut waits) = (now(), Vec::new());
-    let writers = Writer::crowd(story.net, &story.token, N_WRITERS, Duration::from_secs(1));
+    let writers = Writer::start_many(story.net, &story.token, N_WRITERS, Duration::from_secs(1));
     // No wait is measured here: three nodes fetch and sync the large debug binary, and they share one disk.
     story.upgraded(&[&newer]);
     story.is_whole().await;
     story.all_run(&sums[0]);
     for sum in sums.iter().cycle().skip(1).take(N_EXCHANGES) {
-        let patient = Patient::start(story.net, &story.token);
+        let patient = FailoverClient::start(story.net, &story.token);
         story.upgraded(&["--back"]);
         story.is_whole().await;
         waits.push(patient.longest().await);
@@ -65,7 +65,7 @@ async fn ten_exchanges_lose_no_sample_no_alert_and_no_write() {
     println!("longest waits for an answer, one for each exchange: {waits:?}");
     writers.stop_and_find_all(&story.nodes, &story.token).await;
     assert_eq!((story.programs(), story.processes()), (programs, processes), "restarted");
-    assert_eq!(steady.told(), ["firing"], "it fired all along");
+    assert_eq!(steady.notifications(), ["firing"], "it fired all along");
     for node in replicas {
         has_every_sample(node, from, until).await.unwrap();
     }
@@ -74,12 +74,12 @@ async fn ten_exchanges_lose_no_sample_no_alert_and_no_write() {
 }
 
 fn has_prometheus(node: &Node) -> bool {
-    node.plan.data().join("components/prometheus/data").is_dir()
+    node.config.data().join("components/prometheus/data").is_dir()
 }
 
 async fn has_every_sample(node: &Node, from: f64, until: f64) -> Result<(), String> {
-    has_no_hole(scrapes(node, from, until).await?, from, until, WIDEST)
-        .map_err(|holes| format!("the Prometheus of {} has {holes}", node.plan.address))
+    check_for_gaps(scrapes(node, from, until).await?, from, until, WIDEST)
+        .map_err(|holes| format!("the Prometheus of {} has {holes}", node.config.address))
 }
 
 /// A moment of a node's turn, told by its files.
@@ -94,23 +94,23 @@ const MOMENTS: [Moment; 4] = [
 ];
 
 fn staged(node: &Node) -> Option<PathBuf> {
-    let files = fs::read_dir(&node.plan.home).unwrap().flatten().map(|entry| entry.path());
+    let files = fs::read_dir(&node.config.home).unwrap().flatten().map(|entry| entry.path());
     files.into_iter().find(|file| file.extension().is_some_and(|it| it == "next"))
 }
 
 fn trial(node: &Node) -> PathBuf {
-    node.plan.data().join("run/trial.json")
+    node.config.data().join("run/trial.json")
 }
 
 fn runs_staged(node: &Node) -> bool {
     let program = |pid: u32| fs::read_link(format!("/proc/{pid}/exe")).ok();
-    let mut running = pids(&node.plan.home, "watchkeep").into_iter().filter_map(program);
+    let mut running = pids(&node.config.home, "watchkeep").into_iter().filter_map(program);
     running.any(|program| program.extension().is_some_and(|it| it == "next"))
 }
 
 /// Which file is installed.
 fn place(node: &Node) -> u64 {
-    fs::metadata(installed(&node.plan)).map_or(0, |file| file.ino())
+    fs::metadata(installed(&node.config)).map_or(0, |file| file.ino())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -144,13 +144,13 @@ async fn whoever_dies_at_whatever_step_the_upgrade_comes_to_its_end() {
 
 /// Its place among the nodes.
 async fn leader(story: &Story) -> usize {
-    eventually("a leader", PATIENCE, || async {
+    eventually("a leader", TIMEOUT, || async {
         let asked = story.nodes[0].call(&story.token, "GET", "/api/v1/status", Value::Null);
         let (_, status) = asked.await?;
         let mut all = status["nodes"].as_array().into_iter().flatten();
         let leads = all.find(|node| node["id"] == status["cluster"]["leader"]);
         let address = leads.and_then(|node| node["address"].as_str());
-        let is_it = |node: &Node| address == Some(node.plan.address.as_str());
+        let is_it = |node: &Node| address == Some(node.config.address.as_str());
         story.nodes.iter().position(is_it).ok_or_else(|| status.to_string())
     })
     .await

@@ -9,7 +9,7 @@ impl Story {
         let mut found = search::files(&self.dir.path().join("backup"), &self.canaries);
         let mut n_processes = 0;
         for node in &self.nodes {
-            found.extend(search::files(&node.plan.home, &self.canaries));
+            found.extend(search::files(&node.config.home, &self.canaries));
             let pids = search::family(node.pid().as_raw_nonzero().get().unsigned_abs());
             n_processes += pids.len();
             for pid in pids {

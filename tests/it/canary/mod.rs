@@ -9,7 +9,7 @@ mod places;
 mod search;
 
 use crate::harness::{
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     program,
     wait::eventually,
 };
@@ -93,11 +93,11 @@ impl Story {
         let dir = tempfile::tempdir().unwrap();
         let ((mail, certificate), web) = (mail(ADDRESS).await, web(ADDRESS).await);
         let (oidc, (ldap, ldap_certificate)) = outside::servers(ADDRESS).await;
-        let nodes: Vec<Node> = Plan::three(dir.path(), NET)
-            .map(|mut plan| {
-                plan.conf.push_str("profile = \"fast\"\n");
-                plan.add_unpacked_programs();
-                plan.start()
+        let nodes: Vec<Node> = NodeConfig::three(dir.path(), NET)
+            .map(|mut config| {
+                config.conf.push_str("profile = \"fast\"\n");
+                config.add_unpacked_programs();
+                config.start()
             })
             .into();
         let admin = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
@@ -108,12 +108,13 @@ impl Story {
         let formation = fs::read_to_string(dir.path().join("token")).unwrap();
         canaries.push(Canary::new("formation token", formation.trim()));
         canaries.push(Canary::new("admin token", secret_of(&admin)));
-        let password =
-            |node: &Node| fs::read_to_string(node.plan.data().join("initial-admin-password")).ok();
+        let password = |node: &Node| {
+            fs::read_to_string(node.config.data().join("initial-admin-password")).ok()
+        };
         let first = nodes.iter().find_map(password).unwrap();
         canaries.push(Canary::new("first password", first.trim()));
         for node in &nodes {
-            let login = node.plan.data().join(watchkeep_model::process::LOGIN_FILE);
+            let login = node.config.data().join(watchkeep_model::process::LOGIN_FILE);
             let login = fs::read_to_string(login).unwrap();
             canaries.push(Canary::new("programs' password", login.trim()));
         }
@@ -139,7 +140,7 @@ impl Story {
     }
 
     async fn is_ready(&self) {
-        eventually("the programs to be ready again", PATIENCE, || async {
+        eventually("the programs to be ready again", TIMEOUT, || async {
             let mut n_ready = 0;
             for node in &self.nodes {
                 let (_, status) =
@@ -221,7 +222,7 @@ impl Story {
     /// Well and badly, and keeps the session's cookie.
     async fn signs_in(&mut self) {
         let http = crate::harness::http().build().unwrap();
-        let url = format!("{}/api/v1/session", self.nodes[0].plan.url());
+        let url = format!("{}/api/v1/session", self.nodes[0].config.url());
         for (user, password) in [("eve", WRONG), (WRONG, "x"), ("eve", PASSWORD)] {
             let form = json!({ "user": user, "password": password });
             let answer = http.post(&url).json(&form).send().await.unwrap();
@@ -264,7 +265,7 @@ impl Story {
             ("session", format!("{{\"user\": \"eve\", \"password\": [\"{PASSWORD}\"]}}")),
             ("session", format!("{{\"user\": \"eve\", \"pasword\": \"{PASSWORD}\"}}")),
         ] {
-            let request = http.post(format!("{}/api/v1/{path}", self.nodes[0].plan.url()));
+            let request = http.post(format!("{}/api/v1/{path}", self.nodes[0].config.url()));
             let request =
                 request.bearer_auth(&self.admin).header("content-type", "application/json");
             let answer = request.body(body.clone()).send().await.unwrap();
@@ -287,12 +288,12 @@ impl Story {
     fn run(&self, words: &[&str], file: Option<&Path>) -> Output {
         let mut command = Command::new(program());
         command.args(words);
-        command.args(file).arg("--data-dir").arg(self.nodes[0].plan.data());
+        command.args(file).arg("--data-dir").arg(self.nodes[0].config.data());
         command.output().unwrap()
     }
 
     async fn delivers_to_servers_that_repeat_what_they_hear(&self) {
-        eventually("a scrape with its password", PATIENCE, || async {
+        eventually("a scrape with its password", TIMEOUT, || async {
             match nasty::holds(&self.web.heard(), SCRAPED) {
                 true => Ok(()),
                 false => Err(format!("{:?}", self.web.heard().last())),
@@ -301,7 +302,7 @@ impl Story {
         .await;
         for channel in ["mail", "web"] {
             let path = format!("/api/v1/channels/{channel}/test");
-            let told = eventually("an answer of the server", PATIENCE, || {
+            let told = eventually("an answer of the server", TIMEOUT, || {
                 self.call("POST", &path, json!({}))
             })
             .await;

@@ -6,7 +6,7 @@ use super::{
     nasty::{self, Nasty},
 };
 use crate::harness::{
-    node::{Node, PATIENCE},
+    node::{Node, TIMEOUT},
     wait::eventually,
 };
 use data_encoding::BASE64;
@@ -30,8 +30,8 @@ pub(super) async fn servers(address: &str) -> (Nasty, (Nasty, String)) {
 pub(super) async fn listen_to_events(node: &Node, token: &str) -> Arc<Mutex<Vec<u8>>> {
     let told = Arc::new(Mutex::new(Vec::new()));
     let http = crate::harness::http().build().unwrap();
-    let answer = eventually("the stream of events", PATIENCE, || async {
-        let request = http.get(format!("{}/api/v1/events", node.plan.url())).bearer_auth(token);
+    let answer = eventually("the stream of events", TIMEOUT, || async {
+        let request = http.get(format!("{}/api/v1/events", node.config.url())).bearer_auth(token);
         let answer = request.send().await.map_err(|error| error.to_string())?;
         answer.error_for_status().map_err(|error| error.to_string())
     })
@@ -159,9 +159,9 @@ impl Story {
     async fn signs_in_by_the_provider(&mut self, n: usize) {
         let http = crate::harness::http();
         let http = http.redirect(reqwest::redirect::Policy::none()).build().unwrap();
-        let url = format!("{}/api/v1/session/oidc", self.nodes[n].plan.url());
+        let url = format!("{}/api/v1/session/oidc", self.nodes[n].config.url());
         // A node that has not heard of the settings yet sends nobody to the provider.
-        let (cookie, to) = eventually("the way to the provider", PATIENCE, || async {
+        let (cookie, to) = eventually("the way to the provider", TIMEOUT, || async {
             let answer = http.get(&url).send().await.map_err(|error| error.to_string())?;
             let header = |name: &str| answer.headers().get(name)?.to_str().ok().map(str::to_owned);
             let to = header("location").filter(|to| to.contains("/authorize?"));
@@ -184,7 +184,7 @@ impl Story {
 
     async fn signs_in_by_the_directory(&mut self, n: usize) {
         let http = crate::harness::http().build().unwrap();
-        let url = format!("{}/api/v1/session", self.nodes[n].plan.url());
+        let url = format!("{}/api/v1/session", self.nodes[n].config.url());
         let form = json!({"user": "ann", "password": "anything"});
         let answer = http.post(url).json(&form).send().await.unwrap();
         assert!(!answer.status().is_success(), "{}", answer.status());

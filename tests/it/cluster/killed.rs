@@ -28,24 +28,20 @@ impl Promises {
         let config = config_file(before[0]);
         fs::write(&config, fs::read_to_string(&config).unwrap() + MANUAL_EDIT).unwrap();
         tokio::join!(self.kill_and_await_return(n), self.declare_rule((n + 1) % 3));
-        eventually(
-            "the rule that was declared meanwhile, and no manual edit",
-            PATIENCE,
-            || async {
-                let url = format!("http://127.0.0.{}:9090/api/v1/rules?type=record", n + 1);
-                let response =
-                    self.demo.ask(n + 1, &url).send().await.map_err(|e| e.to_string())?;
-                let rules = response.text().await.map_err(|e| e.to_string())?;
-                let is_edited = fs::read_to_string(&config).unwrap().contains(MANUAL_EDIT);
-                if rules.contains(RECORD) && !is_edited {
-                    Ok(())
-                } else {
-                    Err(format!("{is_edited} {rules}"))
-                }
-            },
-        )
+        eventually("the rule that was declared meanwhile, and no manual edit", TIMEOUT, || async {
+            let url = format!("http://127.0.0.{}:9090/api/v1/rules?type=record", n + 1);
+            let response =
+                self.demo.program_get(n + 1, &url).send().await.map_err(|e| e.to_string())?;
+            let rules = response.text().await.map_err(|e| e.to_string())?;
+            let is_edited = fs::read_to_string(&config).unwrap().contains(MANUAL_EDIT);
+            if rules.contains(RECORD) && !is_edited {
+                Ok(())
+            } else {
+                Err(format!("{is_edited} {rules}"))
+            }
+        })
         .await;
-        eventually("the same processes to be supervised again", PATIENCE, || async {
+        eventually("the same processes to be supervised again", TIMEOUT, || async {
             let other = (n + 1) % 3;
             let status = self.demo.get(other, "/api/v1/status").await?;
             let components = status["components"].as_array().ok_or("no components")?;
@@ -62,7 +58,7 @@ impl Promises {
     async fn declare_rule(&self, n: usize) {
         let spec =
             json!({"project": "web-shop", "rules": [{"record": RECORD, "expr": "vector(1)"}]});
-        eventually("the rule to be accepted", PATIENCE, || async {
+        eventually("the rule to be accepted", TIMEOUT, || async {
             let (status, body) =
                 self.demo.put(n, "rule-groups", "meanwhile", "rule-group", spec.clone()).await?;
             if status < 300 { Ok(()) } else { Err(body.to_string()) }
@@ -75,12 +71,12 @@ impl Promises {
     }
 
     async fn kill_and_await_return(&self, n: usize) {
-        let pid = eventually("a process id", PATIENCE, || async {
+        let pid = eventually("a process id", TIMEOUT, || async {
             self.demo.node_pid(n).ok_or_else(|| "none".into())
         })
         .await;
         kill(pid);
-        eventually("the node to be back", PATIENCE, || async {
+        eventually("the node to be back", TIMEOUT, || async {
             match self.demo.node_pid(n) {
                 Some(now) if now != pid => self.demo.get(n, "/api/v1/status").await.map(|_| ()),
                 _ => Err("still the old one or none".into()),
@@ -114,7 +110,7 @@ impl Promises {
                 self.an_alert_arrives(n).await;
             }
             // Once more with all its children.
-            let pid = eventually("a process id", PATIENCE, || async {
+            let pid = eventually("a process id", TIMEOUT, || async {
                 self.demo.node_pid(0).ok_or_else(|| "none".into())
             })
             .await;
@@ -124,7 +120,7 @@ impl Promises {
             kill(pid);
             children.into_iter().for_each(kill);
             self.an_alert_arrives(3).await;
-            eventually("the node to be back with its programs", PATIENCE, || async {
+            eventually("the node to be back with its programs", TIMEOUT, || async {
                 self.demo.get(0, "/api/v1/status").await?;
                 if self.demo.processes(0, "alertmanager").len() == 1 {
                     Ok(())
@@ -141,7 +137,7 @@ impl Promises {
         println!("{} writes acknowledged, {n_refused} not, four kills", acknowledged.len());
         assert!(acknowledged.len() > 50, "only {} writes were acknowledged", acknowledged.len());
         for n in 0..3 {
-            eventually("every acknowledged write on every node", PATIENCE, || async {
+            eventually("every acknowledged write on every node", TIMEOUT, || async {
                 let there = self.departments(n).await?;
                 let lost: Vec<_> =
                     acknowledged.iter().filter(|name| !there.contains(*name)).collect();
@@ -172,7 +168,7 @@ impl Promises {
     async fn an_alert_arrives(&self, number: usize) {
         let alert = format!("Arrives{number}");
         let spec = json!({"project": "web-shop", "rules": [{"alert": alert, "expr": "vector(1)"}]});
-        eventually("the rule to be accepted", PATIENCE, || async {
+        eventually("the rule to be accepted", TIMEOUT, || async {
             let answer = self
                 .demo
                 .put(
@@ -186,7 +182,7 @@ impl Promises {
             if answer.0 < 300 { Ok(()) } else { Err(answer.1.to_string()) }
         })
         .await;
-        eventually("its notification", PATIENCE, || async {
+        eventually("its notification", TIMEOUT, || async {
             if self.notifications(&alert).await.is_empty() { Err(alert.clone()) } else { Ok(()) }
         })
         .await;

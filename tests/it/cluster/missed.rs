@@ -8,15 +8,15 @@ impl Promises {
     /// The one that speaks last knows one of two alerts of a group. When that ends it says that nothing fires.
     pub(super) async fn an_alertmanager_that_missed_a_beginning_does_not_swallow_the_end(&self) {
         let last =
-            eventually("an Alertmanager that is third in turn", PATIENCE, || self.last()).await;
+            eventually("an Alertmanager that is third in turn", TIMEOUT, || self.last()).await;
         let others: Vec<usize> = (1..=3).filter(|n| *n != last).collect();
         let began = jiff::Timestamp::now();
         let alert = |of: &str, ended: Option<jiff::Timestamp>| {
-            let ends = ended.unwrap_or(began + 5 * PATIENCE);
+            let ends = ended.unwrap_or(began + 5 * TIMEOUT);
             json!({"labels": {"alertname": ALERT, "project": "web-shop", "severity": "info", "of": of},
                    "startsAt": began.to_string(), "endsAt": ends.to_string()})
         };
-        eventually("both beginnings to be told", PATIENCE, || async {
+        eventually("both beginnings to be told", TIMEOUT, || async {
             self.post(&others, json!([alert("known", None), alert("missed", None)])).await?;
             self.post(&[last], json!([alert("known", None)])).await?;
             self.was_told("missed", "firing").await?;
@@ -24,12 +24,12 @@ impl Promises {
         })
         .await;
         let ended = Some(jiff::Timestamp::now());
-        eventually("the end of the one that all know", PATIENCE, || async {
+        eventually("the end of the one that all know", TIMEOUT, || async {
             self.post(&[last], json!([alert("known", ended)])).await?;
             self.was_told("known", "resolved").await
         })
         .await;
-        eventually("the end of the other", PATIENCE, || async {
+        eventually("the end of the other", TIMEOUT, || async {
             self.post(&others, json!([alert("known", ended), alert("missed", ended)])).await?;
             self.was_told("missed", "resolved").await
         })
@@ -38,7 +38,8 @@ impl Promises {
 
     async fn last(&self) -> Result<usize, String> {
         for n in 1..=3 {
-            let asked = self.demo.ask(n, &format!("http://127.0.0.{n}:9093/metrics")).send().await;
+            let asked =
+                self.demo.program_get(n, &format!("http://127.0.0.{n}:9093/metrics")).send().await;
             let metrics = asked.map_err(|error| error.to_string())?.text().await;
             if metrics.is_ok_and(|text| text.contains("\nalertmanager_peer_position 2\n")) {
                 return Ok(n);
@@ -50,7 +51,7 @@ impl Promises {
     /// To the Alertmanagers of these nodes (from 1).
     async fn post(&self, nodes: &[usize], alerts: Value) -> Result<(), String> {
         for &n in nodes {
-            let asked = self.demo.ask(n, &format!("http://127.0.0.{n}:9093/api/v2/alerts"));
+            let asked = self.demo.program_get(n, &format!("http://127.0.0.{n}:9093/api/v2/alerts"));
             let (http, request) = asked.json(&alerts).build_split();
             let mut request = request.unwrap();
             *request.method_mut() = reqwest::Method::POST;

@@ -2,7 +2,7 @@
 //! write, by HTTP SD, and in `/v1` as in a Consul. Debian's build knows no Consul; `WATCHKEEP_TEST_PROMETHEUS` names
 //! a binary that does, as `scripts/prometheus` builds it.
 
-use super::PATIENCE;
+use super::TIMEOUT;
 use crate::harness::{component::Component, node::Node, wait::eventually};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
@@ -24,9 +24,9 @@ pub struct OtherPrometheus {
 impl OtherPrometheus {
     /// It looks for the targets of the scrape job `declared`. Without `with_consul` it is the bundle's program.
     pub fn start(dir: &Path, node: &Node, token: &str, with_consul: Option<&Path>) -> Self {
-        let (home, own) = (dir.join("other"), format!("{}:8420", node.plan.address));
+        let (home, own) = (dir.join("other"), format!("{}:8420", node.config.address));
         fs::create_dir_all(&home).unwrap();
-        let file = node.plan.data().join("components/prometheus/targets/declared.json");
+        let file = node.config.data().join("components/prometheus/targets/declared.json");
         let sd = json!({"url": format!("http://{own}/api/v1/sd/declared"), "refresh_interval": "1s",
             "authorization": {"credentials": token}});
         let mut configs = vec![
@@ -60,7 +60,7 @@ impl OtherPrometheus {
     pub async fn finds(&self, http: &reqwest::Client, wanted: &[&str]) {
         let wanted: BTreeSet<&str> = wanted.iter().copied().collect();
         for job in &self.jobs {
-            eventually(&format!("its targets by {job}"), PATIENCE, || async {
+            eventually(&format!("its targets by {job}"), TIMEOUT, || async {
                 let url = format!("http://{ADDRESS}/api/v1/targets?state=active");
                 let answer = http.get(url).send().await.map_err(|error| error.to_string())?;
                 let answer: Value = answer.json().await.map_err(|error| error.to_string())?;

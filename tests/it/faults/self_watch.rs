@@ -3,12 +3,11 @@
 //! rule is changed.
 
 use crate::harness::{
-    ask,
     demo::kill,
     disk::SmallDisk,
     home, needs,
-    node::{Node, PATIENCE, Plan},
-    program,
+    node::{Node, NodeConfig, TIMEOUT},
+    program, program_get,
     wait::eventually,
 };
 use axum::{Router, http::StatusCode, routing::post};
@@ -46,7 +45,7 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
     site.fires("WatchkeepCertificateEnding", r#""certificate":"public""#).await;
 
     // The node on the small disk unpacks its programs there, which would take the space that is left.
-    eventually("the programs of all nodes", PATIENCE, || async {
+    eventually("the programs of all nodes", TIMEOUT, || async {
         let status = site.get("/api/v1/status").await;
         let components = status["components"].as_array().unwrap();
         let is_whole = components.iter().filter(|it| it["name"] == "alertmanager").count() == 3;
@@ -110,7 +109,7 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
     site.fires("WatchkeepListHeld", r#""list":"hosts of cmdb""#).await;
 
     // Found by no checker, only by the running program.
-    let no_authority = site.nodes[0].plan.home.join("no-authority.pem");
+    let no_authority = site.nodes[0].config.home.join("no-authority.pem");
     fs::write(&no_authority, "no certificate").unwrap();
     site.put("projects/lab", json!({})).await;
     let target = json!({"job": "broken", "project": "lab", "targets": [format!("{NET}.9:9")]});
@@ -181,25 +180,25 @@ async fn channels(told: Arc<Mutex<Vec<Value>>>) -> String {
 
 impl Site {
     async fn start(dir: &Path) -> Self {
-        let mut plans = Plan::three(dir, NET);
+        let mut configs = NodeConfig::three(dir, NET);
         let (cert, key) = old_certificate(dir);
-        plans[0].public = format!("cert = {cert:?}\nkey = {key:?}\n");
-        let Some(disk) = SmallDisk::mount(&plans[2].data(), 2000) else {
+        configs[0].public = format!("cert = {cert:?}\nkey = {key:?}\n");
+        let Some(disk) = SmallDisk::mount(&configs[2].data(), 2000) else {
             needs::skip("permission to mount a tmpfs in a namespace");
         };
-        plans[2].command = disk.command(program());
+        configs[2].command = disk.command(program());
         let mut nodes = Vec::new();
-        for mut plan in plans {
-            plan.add_unpacked_programs();
-            nodes.push(plan.start());
+        for mut config in configs {
+            config.add_unpacked_programs();
+            nodes.push(config.start());
         }
         let mut passwords: Vec<PathBuf> =
-            nodes.iter().map(|node| node.plan.data().join("initial-admin-password")).collect();
-        passwords.push(disk.seen("initial-admin-password"));
-        let token = eventually("the first account", PATIENCE, || async {
+            nodes.iter().map(|node| node.config.data().join("initial-admin-password")).collect();
+        passwords.push(disk.path("initial-admin-password"));
+        let token = eventually("the first account", TIMEOUT, || async {
             let mut read = passwords.iter().filter_map(|file| fs::read_to_string(file).ok());
             let password = read.next().ok_or("no password")?;
-            let api = Api::new(&nodes[1].plan.url()).map_err(|error| error.to_string())?;
+            let api = Api::new(&nodes[1].config.url()).map_err(|error| error.to_string())?;
             let made = api.make_token("admin", password.trim(), "test").await;
             made.map_err(|error| error.to_string())
         })
@@ -230,7 +229,7 @@ impl Site {
     }
 
     async fn the_rules_are_there_and_say_where_they_come_from(&mut self) {
-        let group = eventually("the built-in rules", PATIENCE, || async {
+        let group = eventually("the built-in rules", TIMEOUT, || async {
             let (status, group) =
                 self.nodes[1].call(&self.token, "GET", GROUP, Value::Null).await?;
             if status == 200 { Ok(group) } else { Err(group.to_string()) }
@@ -302,9 +301,10 @@ impl Site {
     async fn scrapes(&self, job: &str) {
         eventually("a Prometheus to scrape the job", SOON, || async {
             for node in &self.nodes {
-                let address = &node.plan.address;
+                let address = &node.config.address;
                 let url = format!("http://{address}:9090/api/v1/targets?scrapePool={job}");
-                let Ok(answer) = ask(&self.http, &node.plan.data(), &url).send().await else {
+                let Ok(answer) = program_get(&self.http, &node.config.data(), &url).send().await
+                else {
                     continue;
                 };
                 let answer: Value = answer.json().await.unwrap_or_default();
@@ -325,11 +325,13 @@ impl Site {
         eventually(&format!("{rule} to fire"), SOON, || async {
             let mut seen = Vec::new();
             for node in &self.nodes {
-                let url = format!("http://{}:9090/api/v1/alerts", node.plan.address);
-                let home = node.plan.data();
-                let inside = self.disk.seen("");
+                let url = format!("http://{}:9090/api/v1/alerts", node.config.address);
+                let home = node.config.data();
+                let inside = self.disk.path("");
                 for data in [&home, &inside] {
-                    let Ok(answer) = ask(&self.http, data, &url).send().await else { continue };
+                    let Ok(answer) = program_get(&self.http, data, &url).send().await else {
+                        continue;
+                    };
                     let Ok(answer) = answer.json::<Value>().await else { continue };
                     seen.extend(answer["data"]["alerts"].as_array().into_iter().flatten().cloned());
                 }
@@ -364,7 +366,7 @@ impl Site {
 
     /// Its program is taken away, then it is ended: nothing can start it again.
     async fn remove_the_alertmanager_of(&self, n: usize) {
-        let home = self.nodes[n].plan.home.display().to_string();
+        let home = self.nodes[n].config.home.display().to_string();
         let pid = eventually("an Alertmanager", SOON, || async {
             let entries = fs::read_dir("/proc").unwrap().flatten();
             let mut pids = entries.filter_map(|it| it.file_name().to_str()?.parse::<u32>().ok());
@@ -392,7 +394,7 @@ impl Drop for Site {
     /// Programs of nodes that were killed have nobody else to end them.
     fn drop(&mut self) {
         for node in &self.nodes {
-            let home = node.plan.home.display().to_string();
+            let home = node.config.home.display().to_string();
             for entry in fs::read_dir("/proc").into_iter().flatten().flatten() {
                 let Some(pid) = entry.file_name().to_str().and_then(|name| name.parse().ok())
                 else {

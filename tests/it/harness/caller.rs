@@ -1,5 +1,5 @@
-//! Somebody who connects to the ports of a node for people, for Prometheus and for its own programs again and again,
-//! and is never to be refused.
+//! Keeps connecting to a node's ports (those for users, for Prometheus and for its own programs), to check that no
+//! connection is ever refused.
 
 use super::node::Node;
 use std::{
@@ -15,35 +15,36 @@ const PORTS: [u16; 3] = [8420, 8422, 8423];
 /// Shorter than any program takes to start.
 const PAUSE: Duration = Duration::from_millis(50);
 
-pub struct Caller {
-    over: Arc<AtomicBool>,
-    calls: Vec<JoinHandle<Vec<String>>>,
+pub struct PortProbe {
+    stop: Arc<AtomicBool>,
+    tasks: Vec<JoinHandle<Vec<String>>>,
 }
 
-impl Caller {
-    /// One for each port of each node.
+impl PortProbe {
+    /// Starts one task for each port of each node.
     pub fn start(nodes: &[Node]) -> Self {
-        let over = Arc::new(AtomicBool::new(false));
-        let places = nodes.iter().flat_map(|node| PORTS.map(|port| (&node.plan.address, port)));
-        let calls = places
-            .map(|(host, port)| tokio::spawn(call(format!("{host}:{port}"), Arc::clone(&over))))
+        let stop = Arc::new(AtomicBool::new(false));
+        let addresses =
+            nodes.iter().flat_map(|node| PORTS.map(|port| (&node.config.address, port)));
+        let tasks = addresses
+            .map(|(host, port)| tokio::spawn(probe(format!("{host}:{port}"), Arc::clone(&stop))))
             .collect();
-        Self { over, calls }
+        Self { stop, tasks }
     }
 
-    /// Ends it; what was refused, and where.
+    /// Stops probing. Returns each failed connection, with its address.
     pub async fn refused(self) -> Vec<String> {
-        self.over.store(true, Ordering::Relaxed);
-        let all = futures_util::future::join_all(self.calls).await;
-        all.into_iter().flat_map(Result::unwrap).collect()
+        self.stop.store(true, Ordering::Relaxed);
+        let results = futures_util::future::join_all(self.tasks).await;
+        results.into_iter().flat_map(Result::unwrap).collect()
     }
 }
 
-async fn call(place: String, over: Arc<AtomicBool>) -> Vec<String> {
+async fn probe(address: String, stop: Arc<AtomicBool>) -> Vec<String> {
     let mut refused = Vec::new();
-    while !over.load(Ordering::Relaxed) {
-        if let Err(error) = TcpStream::connect(&place).await {
-            refused.push(format!("{place}: {error}"));
+    while !stop.load(Ordering::Relaxed) {
+        if let Err(error) = TcpStream::connect(&address).await {
+            refused.push(format!("{address}: {error}"));
         }
         sleep(PAUSE).await;
     }

@@ -1,6 +1,6 @@
-//! A program of the bundle, run without a node around it.
+//! Runs a program from the bundle on its own, without a node.
 
-use super::{bundle, can_be_run, needs, program, unpacked};
+use super::{bundle, needs, program, unpacked, wait_until_runnable};
 use std::{
     fs,
     os::unix::fs::PermissionsExt as _,
@@ -9,14 +9,14 @@ use std::{
 };
 use watchkeep_bundle::{Installed, Library, Trust};
 
-/// An unpacked program, and what it expects at fixed places: where that is, where it looks for it.
+/// An unpacked program, with the bind mounts (source, target) for files that it expects at fixed paths.
 pub struct Component {
     pub path: PathBuf,
     binds: Vec<(PathBuf, PathBuf)>,
 }
 
 impl Component {
-    /// From the copy that all tests share.
+    /// Uses the unpacked copy that all tests share.
     pub fn of_bundle(name: &str) -> Self {
         Self::of(unpacked::component(&bundle(), name), name)
     }
@@ -30,12 +30,12 @@ impl Component {
 
     fn of(mut installed: Installed, name: &str) -> Self {
         let path = installed.programs.remove(name).unwrap();
-        can_be_run(&path);
+        wait_until_runnable(&path);
         let binds = installed.binds.into_iter().map(|bind| (bind.source, bind.target)).collect();
         Self { path, binds }
     }
 
-    /// A command for it that sees its folders where it looks for them, and nobody else does.
+    /// A command that runs the program with its bind mounts, in a private mount namespace.
     pub fn command(&self) -> Command {
         if self.binds.is_empty() {
             return Command::new(&self.path);
@@ -56,11 +56,11 @@ impl Component {
     }
 }
 
-/// A bundle with a build of an exporter, newer than any, that ends at its start.
+/// Builds a bundle with an exporter that is newer than any real one and exits at start.
 pub fn broken_exporter(dir: &Path, name: &str) -> PathBuf {
     let programs = dir.join("programs");
     fs::create_dir_all(&programs).unwrap();
-    // Its configuration it finds good, as an exporter does that a new flag keeps from starting.
+    // It passes the configuration check, like a real exporter that has dropped a flag.
     let script = "#!/bin/sh\ncase \"$*\" in *config.check*) exit 0;; esac\n\
         echo starting up\necho 'no such flag: --web.listen-address' >&2\nexit 1\n";
     let file = programs.join(name);

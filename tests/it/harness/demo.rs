@@ -1,7 +1,7 @@
-//! A running demo: three real nodes, real programs.
+//! Runs `watchkeep demo` for a test: three real nodes with real programs.
 
 use super::{
-    bundle, node::again_without_leader, nodes::await_end, processes::end_with_the_test, program,
+    bundle, node::retry_without_leader, nodes::await_end, processes::end_with_the_test, program,
     service, wait::eventually,
 };
 use rustix::process::{Pid, Signal, kill_process};
@@ -38,7 +38,7 @@ pub struct Ready {
     pub inbox_ready: bool,
 }
 
-/// Stops the demo when dropped. Its addresses are fixed, so one test has all scenarios that need it.
+/// Stops the demo when dropped. Its addresses are fixed, so all scenarios that need it share one test.
 pub struct Demo {
     child: Child,
     dir: TempDir,
@@ -47,7 +47,7 @@ pub struct Demo {
 }
 
 impl Demo {
-    /// A minimal one, in which nothing fails by itself.
+    /// Starts a minimal demo, which simulates no failures.
     pub async fn start() -> Self {
         Self::with_flags(&["--minimal"]).await
     }
@@ -77,7 +77,7 @@ impl Demo {
             .unwrap();
         let read_ready =
             || -> Option<Ready> { serde_json::from_slice(&fs::read(&ready_file).ok()?).ok() };
-        let ready = eventually("the demo to be ready", super::node::PATIENCE, || {
+        let ready = eventually("the demo to be ready", super::node::TIMEOUT, || {
             let found = match child.try_wait().unwrap() {
                 Some(status) => panic!(
                     "the demo ended with {status}:\n{}",
@@ -94,7 +94,7 @@ impl Demo {
         Self { child, dir, ready, http }
     }
 
-    /// Stops it as Ctrl-C does, and looks for files and processes of it.
+    /// Stops the demo as Ctrl-C does, and asserts that no file or process is left.
     pub fn stop_and_leave_nothing_behind(mut self) {
         self.terminate();
         let dir = self.dir.path().join("demo");
@@ -115,17 +115,17 @@ impl Demo {
         }
     }
 
-    /// Says where it is to others, as `--ready-file` does.
+    /// The file passed to `--ready-file`, from which other programs learn the demo's addresses.
     pub fn ready_file(&self) -> PathBuf {
         self.dir.path().join("ready.json")
     }
 
-    /// As the demo wrote it last.
+    /// The current content of the ready file.
     pub fn ready_now(&self) -> Ready {
         serde_json::from_slice(&fs::read(self.ready_file()).unwrap()).unwrap()
     }
 
-    /// Signed-in request to node `n` (from 0). `Err` = no answer.
+    /// An authenticated request to node `n` (from 0). Returns `Err` if there is no response.
     pub async fn call(
         &self,
         n: usize,
@@ -133,7 +133,7 @@ impl Demo {
         path: &str,
         body: Option<Value>,
     ) -> Result<(u16, Value), String> {
-        again_without_leader(|| self.call_once(n, method, path, body.as_ref())).await
+        retry_without_leader(|| self.call_once(n, method, path, body.as_ref())).await
     }
 
     async fn call_once(
@@ -149,9 +149,9 @@ impl Demo {
         if let Some(body) = body {
             request = request.json(body);
         }
-        let answer = request.send().await.map_err(|error| error.to_string())?;
-        let status = answer.status().as_u16();
-        let text = answer.text().await.map_err(|error| error.to_string())?;
+        let response = request.send().await.map_err(|error| error.to_string())?;
+        let status = response.status().as_u16();
+        let text = response.text().await.map_err(|error| error.to_string())?;
         Ok((status, serde_json::from_str(&text).unwrap_or(Value::String(text))))
     }
 
@@ -184,16 +184,16 @@ impl Demo {
         value["messages"].as_array().cloned().unwrap_or_default()
     }
 
-    /// A question to a program of node `n` (from 1), with that node's password.
-    pub fn ask(&self, n: usize, url: &str) -> reqwest::RequestBuilder {
-        super::ask(&self.http, &self.ready.nodes[n - 1].data_dir, url)
+    /// A `GET` to a program of node `n` (from 1), with that node's password.
+    pub fn program_get(&self, n: usize, url: &str) -> reqwest::RequestBuilder {
+        super::program_get(&self.http, &self.ready.nodes[n - 1].data_dir, url)
     }
 
-    /// As [`Demo::ask`], of the node whose address `url` names: 127.0.0.N.
-    pub fn ask_at(&self, url: &str) -> reqwest::RequestBuilder {
+    /// Like [`Demo::program_get`], for the node whose address (127.0.0.N) is in `url`.
+    pub fn program_get_at(&self, url: &str) -> reqwest::RequestBuilder {
         let address = url.strip_prefix("http://127.0.0.").unwrap();
         let n = address.split(':').next().unwrap().parse().unwrap();
-        self.ask(n, url)
+        self.program_get(n, url)
     }
 
     /// Rows of `/api/v1/status`'s components with this name.
@@ -208,12 +208,12 @@ impl Demo {
             .collect())
     }
 
-    /// The process id of node `n` as its own ready file says now.
+    /// The current process id of node `n`, from its own ready file.
     pub fn node_pid(&self, n: usize) -> Option<u32> {
         let home = self.ready.nodes[n].data_dir.parent()?;
         let value: Value = serde_json::from_slice(&fs::read(home.join("ready.json")).ok()?).ok()?;
         let pid = u32::try_from(value["pid"].as_u64()?).ok()?;
-        // Of a node that has ended it may be somebody else's.
+        // If the node has exited, the id may have been reused.
         let line = fs::read(format!("/proc/{pid}/cmdline")).ok()?;
         String::from_utf8_lossy(&line).contains(&home.display().to_string()).then_some(pid)
     }
@@ -228,8 +228,8 @@ impl Demo {
                 let pid: u32 = entry.file_name().to_str()?.parse().ok()?;
                 let line = fs::read(entry.path().join("cmdline")).ok()?;
                 let mut words = line.split(|byte| *byte == 0).map(String::from_utf8_lossy);
-                let is_it = words.next()?.rsplit('/').next()?.contains(program);
-                (is_it && words.any(|word| word.contains(&dir))).then_some(pid)
+                let is_program = words.next()?.rsplit('/').next()?.contains(program);
+                (is_program && words.any(|word| word.contains(&dir))).then_some(pid)
             })
             .collect()
     }

@@ -1,4 +1,4 @@
-//! A small disk of a node's own: a tmpfs in a mount namespace that ends with the test.
+//! A small disk for one node, which a test can fill: a tmpfs in a mount namespace that ends with the test.
 
 use std::{
     ffi::OsString,
@@ -14,8 +14,8 @@ pub struct SmallDisk {
 }
 
 impl SmallDisk {
-    /// Mounts one at `path`, which only processes started with [`SmallDisk::command`] see. `None`
-    /// where this machine does not let us.
+    /// Mounts a disk at `path`. Only processes started with [`SmallDisk::command`] see it. Returns `None` if this
+    /// machine does not permit the mount.
     pub fn mount(path: &Path, mebibytes: u32) -> Option<Self> {
         fs::create_dir_all(path).unwrap();
         let script = "mount -t tmpfs -o \"size=$1m,mode=711\" tmpfs \"$2\" && echo mounted && \
@@ -28,43 +28,43 @@ impl SmallDisk {
             .stderr(Stdio::null())
             .spawn()
             .ok()?;
-        let mut said = String::new();
-        let _ = BufReader::new(holder.stdout.take()?).read_line(&mut said);
+        let mut line = String::new();
+        let _ = BufReader::new(holder.stdout.take()?).read_line(&mut line);
         let disk = Self { holder, mounted_at: path.to_owned() };
-        (said == "mounted\n").then_some(disk)
+        (line == "mounted\n").then_some(disk)
     }
 
-    /// Runs `program` where the disk is seen; the process is `program` itself.
+    /// The command line that runs `program` in the disk's namespace, with no wrapper process left in between.
     pub fn command(&self, program: PathBuf) -> Vec<OsString> {
         let namespace = format!("--mount=/proc/{}/ns/mnt", self.holder.id());
         vec!["nsenter".into(), namespace.into(), "--".into(), program.into()]
     }
 
-    /// A file on it, as this process reaches it.
-    pub fn seen(&self, name: &str) -> PathBuf {
+    /// The path by which the test process reaches a file on the disk.
+    pub fn path(&self, name: &str) -> PathBuf {
         let at = self.mounted_at.strip_prefix("/").unwrap();
         Path::new(&format!("/proc/{}/root", self.holder.id())).join(at).join(name)
     }
 
-    /// Leaves no byte on it.
+    /// Fills the disk to the last byte.
     pub fn fill(&self) {
-        let mut file = File::options().create(true).append(true).open(self.seen("filler")).unwrap();
+        let mut file = File::options().create(true).append(true).open(self.path("filler")).unwrap();
         for size in [1 << 20, 1 << 12, 1] {
             let chunk = vec![0; size];
             while file.write_all(&chunk).is_ok() {}
         }
     }
 
-    /// Leaves so much of it.
+    /// Fills the disk except for `mebibytes`.
     pub fn fill_but(&self, mebibytes: u64) {
-        let file = File::options().create(true).append(true).open(self.seen("filler")).unwrap();
+        let file = File::options().create(true).append(true).open(self.path("filler")).unwrap();
         let disk = rustix::fs::fstatvfs(&file).unwrap();
         let taken = (disk.f_bavail * disk.f_frsize).saturating_sub(mebibytes << 20);
         rustix::fs::fallocate(&file, rustix::fs::FallocateFlags::empty(), 0, taken).unwrap();
     }
 
     pub fn free(&self) {
-        fs::remove_file(self.seen("filler")).unwrap();
+        fs::remove_file(self.path("filler")).unwrap();
     }
 }
 

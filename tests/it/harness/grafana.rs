@@ -1,4 +1,4 @@
-//! The program that takes Grafana's place, as a bundle.
+//! Packs the Grafana stand-in (`tests/grafana`) into a bundle.
 
 use super::program;
 use std::{
@@ -8,12 +8,12 @@ use std::{
     process::Command,
 };
 
-/// The program that takes Grafana's place, where there is one.
+/// The path of the stand-in, if it was built.
 pub fn stand_in() -> Option<PathBuf> {
     std::env::var_os("WATCHKEEP_TEST_GRAFANA").map(PathBuf::from)
 }
 
-/// A bundle with the program in the place of Grafana.
+/// Builds a bundle in which `stand_in` is the `grafana` component.
 pub fn packed(dir: &Path, stand_in: &Path) -> PathBuf {
     let (from, out) = (dir.join("release"), dir.join("grafana.wkb"));
     for part in ["bin", "conf"] {

@@ -1,6 +1,5 @@
-//! Machines of their own on one wire: each has its network, its `/etc` and its `/var/lib`, so that
-//! lines from a manual run on them as they stand. Nothing on the wire leads out, and nothing of it
-//! is left when they are dropped.
+//! Simulated machines on an isolated network. Each has its own network namespace, `/etc` and `/var/lib`, so commands
+//! from the manual run on them unchanged. The network has no route out, and nothing is left after a drop.
 
 use super::{needs, program, service};
 use rustix::thread::{LinkNameSpaceType, move_into_link_name_space};
@@ -15,7 +14,7 @@ use std::{
 };
 use tokio::runtime::{Builder, Runtime};
 
-/// The wire, in a network namespace of its own.
+/// The network that connects the machines: a bridge in its own namespace.
 pub struct Wire {
     hub: Holder,
 }
@@ -23,7 +22,7 @@ pub struct Wire {
 /// One machine on a wire.
 pub struct Machine {
     holder: Holder,
-    /// The folder that its lines are run in; nobody else's.
+    /// Its private home directory, in which its commands run.
     pub home: PathBuf,
 }
 
@@ -31,7 +30,7 @@ pub struct Machine {
 struct Holder(Child);
 
 impl Holder {
-    /// Starts one that runs `script` first; `None` where this machine does not let us.
+    /// Starts a holder that runs `script` first. Returns `None` if this machine does not permit the namespaces.
     fn start(namespaces: &[&str], script: &str, args: &[&OsStr]) -> Option<Self> {
         let script = format!("set -e\n{script}\necho up\nexec sleep infinity");
         let mut child = Command::new("unshare")
@@ -42,10 +41,10 @@ impl Holder {
             .stdout(Stdio::piped())
             .spawn()
             .ok()?;
-        let mut said = String::new();
-        let _ = BufReader::new(child.stdout.take()?).read_line(&mut said);
+        let mut line = String::new();
+        let _ = BufReader::new(child.stdout.take()?).read_line(&mut line);
         let holder = Self(child);
-        (said == "up\n").then_some(holder)
+        (line == "up\n").then_some(holder)
     }
 
     fn pid(&self) -> String {
@@ -96,7 +95,7 @@ impl Wire {
         Machine { holder, home }
     }
 
-    /// Takes the cable of a machine out, or puts it back.
+    /// Connects or disconnects a machine's network cable.
     pub fn plug(&self, name: &str, plugged: bool) {
         let state = if plugged { "up" } else { "down" };
         run("nsenter", &format!("-t {} -n ip link set {name} {state}", self.hub.pid()));
@@ -130,7 +129,7 @@ impl Machine {
         self.shell(programs, script).output().unwrap()
     }
 
-    /// Runs `script`, which must succeed; what it prints.
+    /// Runs `script`, which must succeed, and returns its standard output.
     #[track_caller]
     pub fn succeeds(&self, programs: &Path, script: &str) -> String {
         let output = self.run(programs, &format!("set -e\n{script}"));
@@ -144,7 +143,7 @@ impl Machine {
         serde_json::from_slice(&output.stdout).map_err(|_| format!("{output:?}\n{}", self.log()))
     }
 
-    /// Starts `script`, which goes on; what it says is in `log` of the home folder.
+    /// Starts `script` in the background. Its output goes to `log` in the home directory.
     pub fn start(&self, programs: &Path, script: &str) -> Running {
         let log = File::create(self.home.join("log")).unwrap();
         let mut command = self.enter(service("nsenter"), programs, &format!("exec {script}"));
@@ -156,14 +155,14 @@ impl Machine {
         fs::read_to_string(self.home.join("log")).unwrap_or_default()
     }
 
-    /// What the Prometheus of this very machine answers to a query; nothing where none runs.
-    pub fn asked(&self, programs: &Path, query: &str) -> String {
+    /// Sends a query to this machine's own Prometheus. Returns the raw response, empty if none runs.
+    pub fn prometheus_query(&self, programs: &Path, query: &str) -> String {
         let query: String = query.bytes().map(|byte| format!("%{byte:02x}")).collect();
-        self.told(programs, &format!("/api/v1/query?query={query}"))
+        self.prometheus_get(programs, &format!("/api/v1/query?query={query}"))
     }
 
-    /// What the Prometheus of this very machine has under a path; nothing where none runs.
-    pub fn told(&self, programs: &Path, path: &str) -> String {
+    /// Sends a `GET` to this machine's own Prometheus. Returns the raw response, empty if none runs.
+    pub fn prometheus_get(&self, programs: &Path, path: &str) -> String {
         let script = format!(
             r#"bash -c 'exec 3<>/dev/tcp/127.0.0.1/9090 || exit 0
             login=$(printf "watchkeep:%s" "$(cat /var/lib/watchkeep/components/web.password)" | base64 -w0)
@@ -175,7 +174,7 @@ impl Machine {
     }
 }
 
-/// Its threads are in the network of `machine`.
+/// A Tokio runtime whose threads are in the network namespace of `machine`.
 pub fn runtime_on(machine: &Machine) -> Runtime {
     let network = fs::File::open(format!("/proc/{}/ns/net", machine.pid())).unwrap();
     let enter = move || {
@@ -189,7 +188,7 @@ pub fn runtime_on(machine: &Machine) -> Runtime {
         .unwrap()
 }
 
-/// A folder in `dir` where the program under test is called `watchkeep`.
+/// Creates a folder in `dir` in which the program under test is called `watchkeep`.
 pub fn programs(dir: &Path) -> PathBuf {
     let programs = dir.join("bin");
     fs::create_dir(&programs).unwrap();
@@ -197,7 +196,7 @@ pub fn programs(dir: &Path) -> PathBuf {
     programs
 }
 
-/// A line that goes on; ended in order when dropped.
+/// A background command. Dropping it sends SIGTERM and waits.
 pub struct Running(Child);
 
 impl Running {

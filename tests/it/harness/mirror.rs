@@ -1,8 +1,8 @@
 //! A stand-in for the projects' download sites: archives in upstream's layout, made of the real programs, and a
 //! catalogue with their sums. Grafana is its stand-in, and exporters that no test bundle has are empty scripts.
 //!
-//! Over HTTP it is a mirror that breaks each first connection half way. Over HTTPS it is upstream itself, which has
-//! the sum of Thanos: the catalogue has none, as in the product.
+//! Over HTTP it is a mirror that breaks each first connection half way. Over HTTPS it plays upstream itself and
+//! serves the checksum of Thanos, which the catalogue lacks, as it does in the product.
 
 use super::{
     bundle,
@@ -88,7 +88,7 @@ impl Mirror {
         Self { content, dir, runtime: Some(runtime), _machine: machine }
     }
 
-    /// The lines of a conf file that lead to it.
+    /// The conf file lines that point a node at the mirror.
     pub fn conf(&self) -> String {
         format!(
             "[bundle]\nmirror = \"http://{ADDRESS}/files\"\ncatalogue = {:?}\n",
@@ -96,7 +96,7 @@ impl Mirror {
         )
     }
 
-    /// Variables that lead commands to it, and make them trust its certificate.
+    /// Environment variables that point commands at the mirror and make them trust its certificate.
     pub fn variables(&self) -> String {
         let dir = self.dir.display();
         format!(
@@ -109,7 +109,7 @@ impl Mirror {
         self.content.lock().unwrap().withheld = program.map(str::to_owned);
     }
 
-    /// Those that it has served.
+    /// The requests that it has served.
     pub fn requests(&self) -> Vec<MirrorRequest> {
         self.content.lock().unwrap().requests.clone()
     }
@@ -156,11 +156,11 @@ fn add(entry: &catalog::Entry, dir: &Path, content: &mut Content) {
     let mut files: Vec<_> =
         upstream.programs.iter().map(|(it, path)| (format!("{top}{path}"), source(it))).collect();
     files.extend((name == "grafana").then(|| (format!("{top}conf/defaults.ini"), script.clone())));
-    // Those of real programs are the same for every run.
-    let kept = real.as_ref().map(|real| {
+    // Archives of real programs are the same in every run, so they are cached.
+    let cached = real.as_ref().map(|real| {
         Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{}-{file_name}", real.sha256))
     });
-    let archive = kept.unwrap_or_else(|| dir.join(file_name));
+    let archive = cached.unwrap_or_else(|| dir.join(file_name));
     if !archive.exists() {
         pack(&files, &archive);
     }
@@ -199,7 +199,7 @@ fn pack(files: &[(String, PathBuf)], archive: &Path) {
     partial.persist(archive).unwrap();
 }
 
-/// Writes the authority of its certificate to `ca_file`.
+/// Writes the CA certificate to `ca_file`.
 fn tls(ca_file: &Path) -> tokio_rustls::TlsAcceptor {
     let mut ca = rcgen::CertificateParams::default();
     ca.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
@@ -214,7 +214,7 @@ fn tls(ca_file: &Path) -> tokio_rustls::TlsAcceptor {
     Arc::new(config.with_single_cert(vec![leaf.der().clone()], key.into()).unwrap()).into()
 }
 
-/// `client` is that of the mirror; none = upstream is asked.
+/// `client` is the peer's address for a request to the mirror, and `None` for one to upstream.
 async fn respond(
     stream: impl AsyncRead + AsyncWrite + Unpin,
     client: Option<IpAddr>,

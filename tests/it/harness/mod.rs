@@ -1,4 +1,4 @@
-//! What the tests of whole programs share.
+//! Shared code for the tests that run real nodes and programs.
 
 pub mod caller;
 pub mod component;
@@ -32,9 +32,9 @@ use tempfile::TempDir;
 use watchkeep_base::http_client::local_builder;
 use watchkeep_model::process::{LOGIN_FILE, LOGIN_USER};
 
-/// Settings for `watchkeep apply`. An upgrade, and the restart of another Prometheus, wait until one that was started
-/// has its state back, which takes three evaluations.
-pub const QUICK: &str = "kind: settings\nname: default\nspec:\n  prometheus: \
+/// Short intervals, for `watchkeep apply`. An upgrade, and the restart of the next Prometheus, wait until a restarted
+/// one has its state back, which takes three evaluations.
+pub const SHORT_INTERVALS: &str = "kind: settings\nname: default\nspec:\n  prometheus: \
     {scrape_interval: 2s, scrape_timeout: 2s, evaluation_interval: 2s}\n";
 
 /// The program under test: the static release binary where `scripts/test` built it, else the
@@ -59,15 +59,15 @@ pub fn is_long() -> bool {
     std::env::var_os("WATCHKEEP_TEST_LONG").is_some_and(|long| !long.is_empty())
 }
 
-/// A copy of the program under test that can be run at once. Were it written by this process, children that other tests start at
-/// this moment would hold it open, and it would be busy.
+/// Copies the program under test so that it can be run at once. It uses `cp`: if this process wrote the file,
+/// children that other tests fork at that moment would hold it open, and running it would fail with "text file busy".
 pub fn copy_program(to: &Path) {
     let copied = Command::new("cp").arg(program()).arg(to).status().unwrap();
     assert!(copied.success(), "{}", to.display());
 }
 
-/// Waits until a program that this process has written is busy no more.
-pub fn can_be_run(program: &Path) {
+/// Waits until a program that this process has written no longer fails with "text file busy".
+pub fn wait_until_runnable(program: &Path) {
     while let Err(error) = Command::new(program).arg("--version").output() {
         let is_busy = error.kind() == ErrorKind::ExecutableFileBusy;
         assert!(is_busy, "{}: {error}", program.display());
@@ -75,7 +75,7 @@ pub fn can_be_run(program: &Path) {
     }
 }
 
-/// A folder for nodes, whose programs may run as another user. From here on this process can speak TLS.
+/// A temporary folder for nodes, whose programs may run as another user. Also installs this process's TLS provider.
 pub fn home() -> TempDir {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let dir = tempfile::tempdir().unwrap();
@@ -90,14 +90,14 @@ pub fn bundle() -> PathBuf {
     path
 }
 
-/// For plain HTTP alone. Any other client reads all certificates of the machine when it is made, which takes longer
-/// than most questions.
+/// A client for plain HTTP only. Any other client loads all of the machine's certificates when it is built, which
+/// takes longer than most requests.
 pub fn http() -> reqwest::ClientBuilder {
     local_builder().no_proxy()
 }
 
-/// A question to a program of a node, with that node's password for its programs.
-pub fn ask(http: &reqwest::Client, data_dir: &Path, url: &str) -> reqwest::RequestBuilder {
+/// A `GET` to one of a node's programs, with the password that the node has set for them.
+pub fn program_get(http: &reqwest::Client, data_dir: &Path, url: &str) -> reqwest::RequestBuilder {
     let password = fs::read_to_string(data_dir.join(LOGIN_FILE)).unwrap_or_default();
     http.get(url).basic_auth(LOGIN_USER, Some(password.trim()))
 }

@@ -1,5 +1,5 @@
-//! What a test needs of the machine. A test that lacks it never passes: it panics with a message by which
-//! `scripts/test` reports it as skipped, and in CI as failed.
+//! Checks of a test's prerequisites. A test that lacks one never passes: it panics with a message that `scripts/test`
+//! reports as skipped, or in CI as failed.
 
 use std::{
     env,
@@ -48,12 +48,12 @@ pub fn root() {
 /// A program on the `PATH`, or at an absolute path.
 #[track_caller]
 pub fn installed(program: &str) {
-    let is_there = match program.contains('/') {
+    let exists = match program.contains('/') {
         true => PathBuf::from(program).is_file(),
         false => env::split_paths(&env::var_os("PATH").unwrap_or_default())
             .any(|folder| folder.join(program).is_file()),
     };
-    if !is_there {
+    if !exists {
         skip(program);
     }
 }

@@ -1,4 +1,4 @@
-//! One node as a process of its own, started the way a test says, with everything it wrote.
+//! Runs one node as a child process, with a configuration that the test chooses, and keeps its log.
 
 use super::{
     bundle, nodes::await_end, processes::end_with_the_test, program, service, unpacked,
@@ -17,13 +17,13 @@ use std::{
 use watchkeep_base::timings::{self, Timings};
 use watchkeep_demo::api::Api;
 
-/// The time-out of a wait. Starts, elections and rollouts take up to a minute on two busy cores, and so does the
-/// resending of an alert by Prometheus. A wait for a longer timer of the product has a limit of its own.
-pub const PATIENCE: Duration = Duration::from_secs(120);
+/// The default timeout of a wait. Starts, elections and rollouts take up to a minute on two busy cores, and so does
+/// the resending of an alert by Prometheus. A wait for a longer timer of the product has its own limit.
+pub const TIMEOUT: Duration = Duration::from_secs(120);
 
-/// How a node is started; the same again after it ended.
+/// How to start a node. It can be used again for a restart.
 #[derive(Clone)]
-pub struct Plan {
+pub struct NodeConfig {
     /// Holds conf, key, data and log of this node.
     pub home: PathBuf,
     /// Its own address.
@@ -34,18 +34,18 @@ pub struct Plan {
     pub public: String,
     /// More arguments of `up`.
     pub args: Vec<OsString>,
-    /// What is run: the program under test, or something that leads to it.
+    /// The program under test, or a wrapper command that runs it.
     pub command: Vec<OsString>,
     /// Timers that are shorter than the real ones, as `Timings::parse` reads them.
     pub timings: &'static str,
 }
 
 pub struct Node {
-    pub plan: Plan,
+    pub config: NodeConfig,
     child: Child,
 }
 
-impl Plan {
+impl NodeConfig {
     pub fn new(home: &Path, address: &str) -> Self {
         fs::create_dir_all(home).unwrap();
         fs::set_permissions(home, fs::Permissions::from_mode(0o755)).unwrap();
@@ -67,7 +67,7 @@ impl Plan {
         self.add_programs();
     }
 
-    /// The node finds one more bundle in its data directory, and its programs unpacked.
+    /// Puts one more bundle into the node's data directory, with its programs already unpacked.
     pub fn add_unpacked(&self, bundle: &Path) {
         unpacked::provide(bundle, &self.data());
         symlink(bundle, self.data().join(bundle.file_name().unwrap())).unwrap();
@@ -78,14 +78,14 @@ impl Plan {
         self.args = vec!["--bundle".into(), bundle().into(), "--allow-unsigned".into()];
     }
 
-    /// Three of a cluster that share a token file, on NET.1 to NET.3.
+    /// Three nodes of one cluster, on NET.1 to NET.3, that share a token file.
     pub fn three(dir: &Path, net: &str) -> [Self; 3] {
         let token = formation_token(dir, "token");
         let all: Vec<String> = (1..=3).map(|n| format!("\"{net}.{n}\"")).collect();
         [1, 2, 3].map(|n| {
-            let mut plan = Self::new(&dir.join(format!("n{n}")), &format!("{net}.{n}"));
-            plan.conf = format!("cluster = [{}]\ntoken_file = {token:?}\n", all.join(", "));
-            plan
+            let mut config = Self::new(&dir.join(format!("n{n}")), &format!("{net}.{n}"));
+            config.conf = format!("cluster = [{}]\ntoken_file = {token:?}\n", all.join(", "));
+            config
         })
     }
 
@@ -97,7 +97,7 @@ impl Plan {
         fs::read_to_string(self.home.join("log")).unwrap_or_default()
     }
 
-    /// What it wrote from byte `start` on.
+    /// The node's log from byte `start` on.
     pub fn log_since(&self, start: usize) -> String {
         self.log().get(start..).unwrap_or_default().to_owned()
     }
@@ -132,7 +132,7 @@ impl Plan {
             .stderr(log)
             .spawn()
             .unwrap();
-        Node { plan: self, child }
+        Node { config: self, child }
     }
 }
 
@@ -147,33 +147,34 @@ pub fn formation_token(dir: &Path, name: &str) -> PathBuf {
 
 /// An admin token, once one of the nodes has formed the cluster.
 pub async fn admin_token(nodes: &[&Node]) -> String {
-    eventually("the first account", PATIENCE, || async {
+    eventually("the first account", TIMEOUT, || async {
         let password = |node: &&Node| {
-            let file = node.plan.data().join("initial-admin-password");
-            Some((fs::read_to_string(file).ok()?, node.plan.url()))
+            let file = node.config.data().join("initial-admin-password");
+            Some((fs::read_to_string(file).ok()?, node.config.url()))
         };
         let (password, url) = nodes.iter().find_map(password).ok_or("no password")?;
         let api = Api::new(&url).map_err(|error| error.to_string())?;
-        let made = api.make_token("admin", password.trim(), "test").await;
-        made.map_err(|error| error.to_string())
+        let token = api.make_token("admin", password.trim(), "test").await;
+        token.map_err(|error| error.to_string())
     })
     .await
 }
 
-/// No leader was found in time, or the node has not found its cluster.
-const NOT_NOW: [&str; 2] = ["WK-2030", "WK-2031"];
+/// Error codes: no leader was found in time, or the node has not found its cluster.
+const NO_LEADER_CODES: [&str; 2] = ["WK-2030", "WK-2031"];
 
-/// Asks until the answer is another one than [`NOT_NOW`], for a minute at most.
-pub async fn again_without_leader<F>(ask: impl Fn() -> F) -> Result<(u16, Value), String>
+/// Repeats a request while it fails with one of [`NO_LEADER_CODES`], for a minute at most.
+pub async fn retry_without_leader<F>(send: impl Fn() -> F) -> Result<(u16, Value), String>
 where
     F: Future<Output = Result<(u16, Value), String>>,
 {
-    let until = Instant::now() + Duration::from_secs(60);
+    let deadline = Instant::now() + Duration::from_secs(60);
     loop {
-        let (status, answer) = ask().await?;
-        let is_late = answer["code"].as_str().is_some_and(|code| NOT_NOW.contains(&code));
-        if !is_late || Instant::now() >= until {
-            return Ok((status, answer));
+        let (status, response) = send().await?;
+        let has_no_leader =
+            response["code"].as_str().is_some_and(|code| NO_LEADER_CODES.contains(&code));
+        if !has_no_leader || Instant::now() >= deadline {
+            return Ok((status, response));
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
@@ -187,20 +188,20 @@ impl Node {
     /// Deletes the rule group that the first monitor of a pack brings, as soon as it is there.
     pub async fn delete_alerts_of_pack(&self, token: &str, pack: &str) {
         let path = format!("/api/v1/rule-groups/{pack}");
-        eventually(&path, PATIENCE, || async {
+        eventually(&path, TIMEOUT, || async {
             match self.call(token, "GET", &path, Value::Null).await? {
                 (200, _) => Ok(()),
                 (status, response) => Err(format!("{status} {response}")),
             }
         })
         .await;
-        // A request that was repeated for want of a leader finds it deleted already.
+        // If the request was retried for lack of a leader, the group may be deleted already.
         let (status, response) = self.call(token, "DELETE", &path, Value::Null).await.unwrap();
         assert!(matches!(status, 200..=299 | 404), "{status} {response}");
     }
 
-    /// Answers signed-in requests with status and body. What finds no leader is asked again for a minute: on a busy
-    /// machine one may be late.
+    /// Sends an authenticated request, and returns status and body. Retries for a minute while there is no leader,
+    /// since an election can be slow on a busy machine.
     pub async fn call(
         &self,
         token: &str,
@@ -208,10 +209,10 @@ impl Node {
         path: &str,
         body: Value,
     ) -> Result<(u16, Value), String> {
-        again_without_leader(|| self.call_once(token, method, path, &body)).await
+        retry_without_leader(|| self.call_once(token, method, path, &body)).await
     }
 
-    /// The same for clusters that can have no leader.
+    /// Like [`Node::call`] without retries, for clusters that cannot elect a leader.
     pub async fn call_once(
         &self,
         token: &str,
@@ -221,24 +222,24 @@ impl Node {
     ) -> Result<(u16, Value), String> {
         let client = crate::harness::http().timeout(Duration::from_secs(60));
         let client = client.build().unwrap();
-        let url = format!("{}{path}", self.plan.url());
+        let url = format!("{}{path}", self.config.url());
         let mut request = client.request(method.parse().unwrap(), url).bearer_auth(token);
         if !body.is_null() {
             request = request.json(body);
         }
-        let answer = request.send().await.map_err(|error| error.to_string())?;
-        let status = answer.status().as_u16();
-        let text = answer.text().await.map_err(|error| error.to_string())?;
+        let response = request.send().await.map_err(|error| error.to_string())?;
+        let status = response.status().as_u16();
+        let text = response.text().await.map_err(|error| error.to_string())?;
         Ok((status, serde_json::from_str(&text).unwrap_or(Value::String(text))))
     }
 
     /// Declares an object: `projects/shop`.
     pub async fn put(&self, token: &str, name: &str, spec: Value) {
         let (path, body) = (format!("/api/v1/{name}"), json!({ "spec": spec }));
-        eventually(&path, PATIENCE, || async {
-            let (status, answer) = self.call(token, "PUT", &path, body.clone()).await?;
-            assert!(status < 300 || status == 503, "{path}: {status} {answer}");
-            if status < 300 { Ok(()) } else { Err(answer.to_string()) }
+        eventually(&path, TIMEOUT, || async {
+            let (status, response) = self.call(token, "PUT", &path, body.clone()).await?;
+            assert!(status < 300 || status == 503, "{path}: {status} {response}");
+            if status < 300 { Ok(()) } else { Err(response.to_string()) }
         })
         .await;
     }
@@ -250,20 +251,20 @@ impl Node {
         Ok(faults.iter().filter(|fault| fault["code"] == code).cloned().collect())
     }
 
-    /// Waits until it has ended by itself.
+    /// Waits until the node exits by itself.
     pub async fn ended(&mut self) -> ExitStatus {
         let child = &mut self.child;
-        let log = &self.plan;
-        eventually("the node to end by itself", PATIENCE, || {
-            let ended = child.try_wait().unwrap().ok_or_else(|| log.log());
+        let config = &self.config;
+        eventually("the node to end by itself", TIMEOUT, || {
+            let ended = child.try_wait().unwrap().ok_or_else(|| config.log());
             async { ended }
         })
         .await
     }
 
-    /// Stops it in order and gives its plan back.
-    pub fn stop(self) -> Plan {
-        self.plan.clone()
+    /// Stops the node gracefully and returns its configuration.
+    pub fn stop(self) -> NodeConfig {
+        self.config.clone()
     }
 }
 
@@ -274,7 +275,7 @@ impl Drop for Node {
             await_end(&mut self.child);
         }
         if std::thread::panicking() {
-            eprintln!("--- log of {} ---\n{}", self.plan.address, self.plan.log());
+            eprintln!("--- log of {} ---\n{}", self.config.address, self.config.log());
         }
     }
 }

@@ -1,7 +1,7 @@
-//! Plain nodes on NET.1 and up, without components unless the first one is given a bundle.
+//! Runs a cluster of plain nodes on NET.1 and up. They have no components unless the first one is given a bundle.
 
 use super::{bundle, processes::end_with_the_test, program, service, wait::eventually};
-use crate::harness::node::PATIENCE;
+use crate::harness::node::TIMEOUT;
 use rustix::process::{Pid, Signal, kill_process};
 use std::{
     fs,
@@ -13,7 +13,7 @@ use std::{
 use tempfile::TempDir;
 use watchkeep_demo::api::Api;
 
-/// Of what a node has said, when something went wrong.
+/// How much of a node's log is printed after a failure.
 const LAST_LINES: usize = 60;
 
 pub struct Nodes {
@@ -24,12 +24,12 @@ pub struct Nodes {
 }
 
 impl Nodes {
-    /// `net` is the first three numbers of their addresses: `127.0.1`.
+    /// `net` is the first three octets of their addresses: `127.0.1`.
     pub fn start(n_nodes: u8, net: &str) -> Self {
         Self::start_with(n_nodes, net, false)
     }
 
-    /// The first node alone knows the bundle.
+    /// Only the first node is given the bundle.
     pub fn start_with_bundle_on_the_first(n_nodes: u8, net: &str) -> Self {
         Self::start_with(n_nodes, net, true)
     }
@@ -47,7 +47,7 @@ impl Nodes {
         let all: Vec<String> = (1..=n_nodes).map(|n| format!("{net}.{n}")).collect();
         let children =
             (1..=n_nodes).map(|n| start_one(dir.path(), n, &all, bundled && n == 1)).collect();
-        let http = crate::harness::http().timeout(PATIENCE).build().unwrap();
+        let http = crate::harness::http().timeout(TIMEOUT).build().unwrap();
         Self { children, dir, net: net.to_owned(), http }
     }
 
@@ -59,23 +59,22 @@ impl Nodes {
         format!("http://{}.{}:8420", self.net, n + 1)
     }
 
-    /// Waits until a node answers. It looks more often than [`eventually`], since somebody measures how long
-    /// that takes.
+    /// Waits until a node is healthy. It polls faster than [`eventually`], because benchmarks measure this wait.
     pub async fn healthy(&self, n: usize) {
         let (url, began) = (format!("{}/-/healthy", self.url(n)), Instant::now());
         loop {
-            let answer = self.http.get(&url).send().await;
-            if answer.as_ref().is_ok_and(|answer| answer.status().is_success()) {
+            let response = self.http.get(&url).send().await;
+            if response.as_ref().is_ok_and(|response| response.status().is_success()) {
                 return;
             }
-            assert!(began.elapsed() < PATIENCE, "{url} is not healthy: {answer:?}");
+            assert!(began.elapsed() < TIMEOUT, "{url} is not healthy: {response:?}");
             tokio::time::sleep(Duration::from_millis(2)).await;
         }
     }
 
     /// Waits until a write is acknowledged; returns an admin token.
     pub async fn first_write(&self) -> String {
-        eventually("the first accepted write", PATIENCE, || async {
+        eventually("the first accepted write", TIMEOUT, || async {
             let password = (1..=self.children.len())
                 .find_map(|n| {
                     fs::read_to_string(
@@ -98,7 +97,7 @@ impl Nodes {
         self.children[n].wait().unwrap();
     }
 
-    /// The control plane comes back, with the same line as before.
+    /// Restarts a control plane with the same command line.
     pub fn start_again(&mut self, n: usize) {
         self.children[n] = run(&self.dir.path().join(format!("n{}", n + 1)));
     }
@@ -159,7 +158,7 @@ impl Drop for Nodes {
                 let log = fs::read_to_string(self.dir.path().join(format!("n{n}/log")));
                 eprintln!(
                     "--- end of the log of node {n} ---\n{}",
-                    ending(&log.unwrap_or_default())
+                    log_tail(&log.unwrap_or_default())
                 );
             }
         }
@@ -168,8 +167,8 @@ impl Drop for Nodes {
     }
 }
 
-/// Asks all to end, and waits for them. Whoever was seen to end is not asked: the process id may be somebody
-/// else's by now.
+/// Sends SIGTERM to all children and waits for them. Those already reaped are skipped, since their process ids may
+/// have been reused.
 pub fn end_all(children: &mut [Child]) {
     for child in &mut *children {
         if let Ok(None) = child.try_wait() {
@@ -180,12 +179,12 @@ pub fn end_all(children: &mut [Child]) {
     children.iter_mut().for_each(await_end);
 }
 
-/// Waits for a child that was asked to end; one that does not is killed.
+/// Waits for a child that was sent SIGTERM, and kills it after the timeout.
 pub fn await_end(child: &mut Child) {
     let began = Instant::now();
     while let Ok(None) = child.try_wait() {
-        if began.elapsed() > PATIENCE {
-            eprintln!("process {} has not ended after {PATIENCE:?}, and is killed", child.id());
+        if began.elapsed() > TIMEOUT {
+            eprintln!("process {} has not ended after {TIMEOUT:?}, and is killed", child.id());
             let _ = child.kill();
             let _ = child.wait();
             return;
@@ -195,12 +194,12 @@ pub fn await_end(child: &mut Child) {
 }
 
 /// The last lines of a log.
-pub fn ending(log: &str) -> String {
+pub fn log_tail(log: &str) -> String {
     let lines: Vec<&str> = log.lines().collect();
     lines[lines.len().saturating_sub(LAST_LINES)..].join("\n")
 }
 
-/// Programs of a node that was killed have nobody else to end them.
+/// Kills the processes that run from `dir`: the programs of a killed node would otherwise run on.
 pub fn end_leftovers(dir: &Path) {
     let dir = dir.display().to_string();
     for entry in fs::read_dir("/proc").into_iter().flatten().flatten() {

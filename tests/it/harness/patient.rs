@@ -1,5 +1,4 @@
-//! Somebody who knows the addresses of all nodes and asks the next one when one does not answer: how long
-//! such a client waits at worst.
+//! A client that knows all nodes and tries the next one when a request fails. It measures its longest wait.
 
 use serde_json::json;
 use std::{
@@ -11,41 +10,41 @@ use std::{
 };
 use tokio::{task::JoinHandle, time::sleep};
 
-/// A node that says nothing for so long is not waited for.
-const TRY: Duration = Duration::from_millis(400);
+/// After this long without a response, the client tries the next node.
+const REQUEST_TIMEOUT: Duration = Duration::from_millis(400);
 /// Before the next node is tried.
-const PAUSE: Duration = Duration::from_millis(20);
+const RETRY_PAUSE: Duration = Duration::from_millis(20);
 /// Between two requests.
-const REST: Duration = Duration::from_millis(100);
+const REQUEST_INTERVAL: Duration = Duration::from_millis(100);
 
-pub struct Patient {
-    over: Arc<AtomicBool>,
-    work: JoinHandle<Duration>,
+pub struct FailoverClient {
+    stop: Arc<AtomicBool>,
+    task: JoinHandle<Duration>,
 }
 
-impl Patient {
-    /// Reads and writes in turn, at NET.1 to NET.3.
+impl FailoverClient {
+    /// Alternates between writes and reads, on NET.1 to NET.3.
     pub fn start(net: &'static str, token: &str) -> Self {
-        let over = Arc::new(AtomicBool::new(false));
-        let work = tokio::spawn(ask_on(net, token.to_owned(), Arc::clone(&over)));
-        Self { over, work }
+        let stop = Arc::new(AtomicBool::new(false));
+        let task = tokio::spawn(send_requests(net, token.to_owned(), Arc::clone(&stop)));
+        Self { stop, task }
     }
 
-    /// Ends it; its longest wait for an answer.
+    /// Stops the client, and returns its longest wait for a successful response.
     pub async fn longest(self) -> Duration {
-        self.over.store(true, Ordering::Relaxed);
-        self.work.await.unwrap()
+        self.stop.store(true, Ordering::Relaxed);
+        self.task.await.unwrap()
     }
 }
 
-async fn ask_on(net: &'static str, token: String, over: Arc<AtomicBool>) -> Duration {
-    let http = crate::harness::http().timeout(TRY).build().unwrap();
+async fn send_requests(net: &'static str, token: String, stop: Arc<AtomicBool>) -> Duration {
+    let http = crate::harness::http().timeout(REQUEST_TIMEOUT).build().unwrap();
     let mut longest = Duration::ZERO;
     for n in 0_u32.. {
-        if over.load(Ordering::Relaxed) {
+        if stop.load(Ordering::Relaxed) {
             break;
         }
-        let asked = Instant::now();
+        let began = Instant::now();
         // A new object for each write: one that is written again and again becomes a fault (WK-3031).
         let path = format!("api/v1/departments/patient-{}", n / 2);
         for node in n.. {
@@ -54,14 +53,14 @@ async fn ask_on(net: &'static str, token: String, over: Arc<AtomicBool>) -> Dura
                 0 => http.put(url).json(&json!({"spec": {"title": n.to_string()}})),
                 _ => http.get(url),
             };
-            let answer = request.bearer_auth(&token).send().await;
-            if answer.is_ok_and(|answer| answer.status().is_success()) {
+            let response = request.bearer_auth(&token).send().await;
+            if response.is_ok_and(|response| response.status().is_success()) {
                 break;
             }
-            sleep(PAUSE).await;
+            sleep(RETRY_PAUSE).await;
         }
-        longest = longest.max(asked.elapsed());
-        sleep(REST).await;
+        longest = longest.max(began.elapsed());
+        sleep(REQUEST_INTERVAL).await;
     }
     longest
 }

@@ -1,9 +1,9 @@
-//! What has to go on whatever happens to a cluster: a counter that is scraped every second, and an alert
-//! that fires all along, of which people hear once.
+//! A workload that must survive whatever happens to a cluster: a counter that is scraped every second, and an alert
+//! that fires throughout and is notified once.
 
 use super::{
-    ask,
-    node::{Node, PATIENCE},
+    node::{Node, TIMEOUT},
+    program_get,
     wait::eventually,
 };
 use axum::{Router, routing::get};
@@ -16,18 +16,18 @@ use std::{
 use tokio::net::TcpListener;
 use watchkeep_demo::inbox::{Inbox, Message};
 
-/// Its name in Prometheus.
+/// The counter's metric name.
 pub const COUNTER: &str = "steady_seconds_total";
 const ALERT: &str = "FiresAllAlong";
 
-/// Counter and inbox; both end when it is dropped.
+/// The counter's endpoint, and the inbox that receives the notifications.
 pub struct Steady {
     pub inbox: Inbox,
     pub counter: SocketAddr,
 }
 
 impl Steady {
-    /// Both listen at this address.
+    /// Starts both on `address`.
     pub async fn serve(address: IpAddr) -> Self {
         let inbox = Inbox::start(SocketAddr::new(address, 0)).await.unwrap();
         let listener = TcpListener::bind(SocketAddr::new(address, 0)).await.unwrap();
@@ -41,7 +41,7 @@ impl Steady {
         Self { inbox, counter }
     }
 
-    /// Has a cluster scrape it, judge and tell; returns once people have heard of the alert.
+    /// Declares the target, the alert rule and its route. Returns once the alert has been notified.
     pub async fn declare(&self, node: &Node, token: &str) {
         let settings = json!({
             "alertmanager": {"group_wait": "1s", "group_interval": "7s", "default_receiver": null},
@@ -65,29 +65,33 @@ impl Steady {
             ("rule-groups", "steady", json!({"project": "steady", "rules": [rule]})),
         ] {
             let path = format!("/api/v1/{kinds}/{name}");
-            eventually(&path, PATIENCE, || async {
+            eventually(&path, TIMEOUT, || async {
                 match node.call(token, "PUT", &path, json!({ "spec": spec })).await? {
                     (200..=299, _) => Ok(()),
-                    (status, answer) => Err(format!("{status} {answer}")),
+                    (status, response) => Err(format!("{status} {response}")),
                 }
             })
             .await;
         }
-        eventually("the alert to be told", PATIENCE * 2, || async {
-            if self.told() == ["firing"] { Ok(()) } else { Err(format!("{:?}", self.told())) }
+        eventually("the alert to be told", TIMEOUT * 2, || async {
+            if self.notifications() == ["firing"] {
+                Ok(())
+            } else {
+                Err(format!("{:?}", self.notifications()))
+            }
         })
         .await;
     }
 
-    /// What people were told of the alert, in order. A message that came again under its id counts once.
-    pub fn told(&self) -> Vec<String> {
+    /// The alert's status in each notification, in order. A message that was resent with the same id counts once.
+    pub fn notifications(&self) -> Vec<String> {
         let (messages, mut seen) = (self.inbox.messages(0), BTreeSet::new());
         let new = messages.iter().filter(|message| seen.insert(&message.headers["webhook-id"]));
-        new.flat_map(of_the_alert).collect()
+        new.flat_map(alert_statuses).collect()
     }
 }
 
-fn of_the_alert(message: &Message) -> Vec<String> {
+fn alert_statuses(message: &Message) -> Vec<String> {
     let alerts = message.body["data"]["alerts"].as_array().into_iter().flatten();
     let ours = alerts.filter(|alert| alert["labels"]["alertname"] == ALERT);
     ours.map(|alert| alert["status"].as_str().unwrap().to_owned()).collect()
@@ -97,49 +101,54 @@ pub fn now() -> f64 {
     SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs_f64()
 }
 
-/// When the Prometheus of a node has scraped the counter, between `from` and `until`.
+/// The times at which a node's Prometheus scraped the counter, between `from` and `until`.
 ///
 /// # Errors
-/// None answers there, or it does not know the counter.
+/// Prometheus does not respond, or does not have the counter.
 pub async fn scrapes(node: &Node, from: f64, until: f64) -> Result<Vec<f64>, String> {
     let http = crate::harness::http().build().unwrap();
-    let url = format!("http://{}:9090/api/v1/query", node.plan.address);
+    let url = format!("http://{}:9090/api/v1/query", node.config.address);
     let query = format!("{COUNTER}[{:.0}s]", (until - from).ceil());
-    let asked = ask(&http, &node.plan.data(), &url);
-    let asked = asked.query(&[("query", query), ("time", until.to_string())]);
+    let request = program_get(&http, &node.config.data(), &url);
+    let request = request.query(&[("query", query), ("time", until.to_string())]);
     let text = |error: reqwest::Error| error.to_string();
-    let answer: Value = asked.send().await.map_err(text)?.json().await.map_err(text)?;
-    times(&answer)
+    let response: Value = request.send().await.map_err(text)?.json().await.map_err(text)?;
+    times(&response)
 }
 
-/// Of the samples of the one counter in an answer to `COUNTER[…]`.
-fn times(answer: &Value) -> Result<Vec<f64>, String> {
-    let series = answer["data"]["result"].as_array().ok_or_else(|| answer.to_string())?;
-    let [one] = &series[..] else { return Err(format!("{} series: {answer}", series.len())) };
+/// The sample times in a response to `COUNTER[…]`, which must hold one series.
+fn times(response: &Value) -> Result<Vec<f64>, String> {
+    let series = response["data"]["result"].as_array().ok_or_else(|| response.to_string())?;
+    let [one] = &series[..] else { return Err(format!("{} series: {response}", series.len())) };
     let values = one["values"].as_array().into_iter().flatten();
     Ok(values.filter_map(|value| value[0].as_f64()).collect())
 }
 
-/// Sees that samples of the one counter in an answer to `COUNTER[…]` are nowhere further apart than
-/// `widest` seconds between `from` and `until`.
+/// Checks that the samples in a response to `COUNTER[…]` are at most `max_gap` seconds apart between `from` and
+/// `until`.
 ///
 /// # Errors
-/// Where they are.
-pub fn is_whole(answer: &Value, from: f64, until: f64, widest: f64) -> Result<(), String> {
-    has_no_hole(times(answer)?, from, until, widest)
+/// Lists the gaps.
+pub fn check_response_for_gaps(
+    response: &Value,
+    from: f64,
+    until: f64,
+    max_gap: f64,
+) -> Result<(), String> {
+    check_for_gaps(times(response)?, from, until, max_gap)
 }
 
-/// The same of times in order.
+/// Like [`check_response_for_gaps`], for sorted sample times.
 ///
 /// # Errors
-/// Where they are further apart.
-pub fn has_no_hole(times: Vec<f64>, from: f64, until: f64, widest: f64) -> Result<(), String> {
+/// Lists the gaps.
+pub fn check_for_gaps(times: Vec<f64>, from: f64, until: f64, max_gap: f64) -> Result<(), String> {
     let times = times.into_iter().filter(|at| (from..=until).contains(at));
     let times: Vec<f64> = [from].into_iter().chain(times).chain([until]).collect();
-    let holes: Vec<&[f64]> = times.windows(2).filter(|pair| pair[1] - pair[0] > widest).collect();
-    if holes.is_empty() {
+    let gaps: Vec<&[f64]> = times.windows(2).filter(|pair| pair[1] - pair[0] > max_gap).collect();
+    if gaps.is_empty() {
         Ok(())
     } else {
-        Err(format!("holes between {from} and {until}: {holes:?}"))
+        Err(format!("holes between {from} and {until}: {gaps:?}"))
     }
 }

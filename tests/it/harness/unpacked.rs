@@ -1,6 +1,6 @@
 //! Bundles are unpacked once for all tests: hashing and inflating one takes each node seconds of a core.
 //!
-//! The demo, `sources` and `released` start their nodes from the bundle alone.
+//! The demo, `sources` and `released` do not use this: their nodes unpack the bundle themselves.
 
 use std::{
     fs::{self, File},
@@ -11,7 +11,7 @@ use watchkeep_bundle::{Installed, Library, Trust};
 
 const BLOBS: &str = "blobs";
 const PROGRAMS: &str = "components-store";
-/// Exporters of hosts are small, and few tests run one.
+/// The components that are unpacked in advance. Exporters of hosts are small, and few tests run one.
 const ON_NODES: [&str; 6] =
     ["prometheus", "alertmanager", "node_exporter", "blackbox_exporter", "thanos", "garage"];
 
@@ -46,7 +46,7 @@ fn open(folder: &Path) -> Library {
     Library::open(folder, Trust::release_and(Vec::new(), true)).unwrap()
 }
 
-/// Filled by the first test that needs it, and anew when the bundle has changed.
+/// The cache folder of `bundle`. The first test that needs it fills it, and again after the bundle has changed.
 fn folder(bundle: &Path) -> PathBuf {
     let all = Path::new(env!("CARGO_TARGET_TMPDIR")).join("unpacked");
     fs::create_dir_all(&all).unwrap();

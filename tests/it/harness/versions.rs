@@ -1,4 +1,4 @@
-//! Another version of a program, made of the one in the bundle: there is only one of each.
+//! Makes up further versions of a program for upgrade tests, since the bundle has only one of each.
 
 use super::{bundle, unpacked::library};
 use std::{
@@ -18,23 +18,23 @@ pub fn bundled(name: &str) -> String {
     item(&library(&bundle()), name).version
 }
 
-/// Writes a bundle with `name` alone, called `version`: the same program, or `script` in its place.
-pub fn another(dir: &Path, name: &str, version: &str, script: Option<&str>) -> PathBuf {
+/// Writes a bundle with only `name`, labelled `version`: the same program, or `script` in its place.
+pub fn bundle_with_version(dir: &Path, name: &str, version: &str, script: Option<&str>) -> PathBuf {
     let library = library(&bundle());
     let installed = library.install(name).unwrap().unwrap();
     let mut files = BTreeMap::new();
     collect(&installed.dir, &installed.dir, &mut files);
-    let written = |file: &str, text: &str| {
+    let write_file = |file: &str, text: &str| {
         let path = dir.join(format!("{name}-{version}-{file}"));
         fs::write(&path, text).unwrap();
         path
     };
-    // Else its blob would be that of the other version.
-    let note = PackFile { from: written("note", version), executable: false };
+    // Without an extra file, its blob would be identical to that of the other version.
+    let note = PackFile { from: write_file("note", version), executable: false };
     files.insert("version-of-the-test".into(), note);
     let mut item = item(&library, name);
     if let Some(script) = script {
-        let program = PackFile { from: written("program", script), executable: true };
+        let program = PackFile { from: write_file("program", script), executable: true };
         files.insert(item.install.programs[name].clone(), program);
     }
     let blob = dir.join(format!("{name}-{version}.tar.gz"));
@@ -56,7 +56,7 @@ fn item(library: &Library, name: &str) -> Item {
 
 fn collect(root: &Path, dir: &Path, into: &mut BTreeMap<String, PackFile>) {
     for entry in fs::read_dir(dir).unwrap().flatten() {
-        // A link is packed as what it leads to.
+        // A symbolic link is packed as its target.
         let Ok(from) = fs::canonicalize(entry.path()) else { continue };
         let meta = fs::metadata(&from).unwrap();
         if meta.is_dir() {

@@ -1,22 +1,21 @@
-//! Conditions with deadlines instead of sleeps.
+//! Polls conditions with deadlines, so that tests need no fixed sleeps.
 
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// From the end of one look to the next at least, and at most.
-const REST: [Duration; 2] = [Duration::from_millis(100), Duration::from_secs(1)];
+/// The shortest and the longest pause between two polls.
+const POLL_PAUSE: [Duration; 2] = [Duration::from_millis(100), Duration::from_secs(1)];
 
 /// A longer wait is logged, so that the output of a test shows where its time went.
-const NOTABLE: Duration = Duration::from_secs(2);
+const LOG_THRESHOLD: Duration = Duration::from_secs(2);
 
-/// Whoever looks for long, by a program of its own say, keeps the machine from what is waited for: two thirds of the
-/// time belong to that.
-async fn rest_after(look: Instant) {
-    tokio::time::sleep((look.elapsed() * 2).clamp(REST[0], REST[1])).await;
+/// Pauses for twice as long as the poll took. An expensive poll, such as one that runs a program, would otherwise
+/// take the processor from what the test is waiting for.
+async fn pause_after(poll_start: Instant) {
+    tokio::time::sleep((poll_start.elapsed() * 2).clamp(POLL_PAUSE[0], POLL_PAUSE[1])).await;
 }
 
-/// Looks until `condition` gives something; panics with `what` and the last complaint at the
-/// deadline.
+/// Polls until `condition` returns `Ok`. At the deadline, panics with `what` and the last error.
 pub async fn eventually<T, F>(what: &str, limit: Duration, mut condition: impl FnMut() -> F) -> T
 where
     F: Future<Output = Result<T, String>>,
@@ -24,33 +23,33 @@ where
     let began = Instant::now();
     let deadline = began + limit;
     loop {
-        let look = Instant::now();
+        let poll_start = Instant::now();
         match condition().await {
             Ok(found) => {
-                if began.elapsed() >= NOTABLE {
+                if began.elapsed() >= LOG_THRESHOLD {
                     eprintln!("{:.0?} of {limit:?} for {what}", began.elapsed());
                 }
                 return found;
             }
-            Err(complaint) if Instant::now() >= deadline => {
-                panic!("waited {limit:?} for {what}: {complaint}")
+            Err(error) if Instant::now() >= deadline => {
+                panic!("waited {limit:?} for {what}: {error}")
             }
-            Err(_) => rest_after(look).await,
+            Err(_) => pause_after(poll_start).await,
         }
     }
 }
 
-/// Watches for `span` that `condition` never complains.
+/// Polls for `span`, and panics if `condition` ever returns an error.
 pub async fn always<F>(what: &str, span: Duration, mut condition: impl FnMut() -> F)
 where
     F: Future<Output = Result<(), String>>,
 {
     let end = Instant::now() + span;
     while Instant::now() < end {
-        let look = Instant::now();
-        if let Err(complaint) = condition().await {
-            panic!("{what} did not hold: {complaint}");
+        let poll_start = Instant::now();
+        if let Err(error) = condition().await {
+            panic!("{what} did not hold: {error}");
         }
-        rest_after(look).await;
+        pause_after(poll_start).await;
     }
 }

@@ -1,9 +1,9 @@
-//! What Alertmanager posts.
+//! Builds the webhook payload that Alertmanager posts.
 
 use serde_json::{Value, json};
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// One alert of now, which is `firing` or `resolved`; `link` leads to what it watches.
+/// A payload with one alert that starts now. `status` is `firing` or `resolved`, and `link` its generator URL.
 pub fn webhook(receiver: &str, name: &str, status: &str, link: &str) -> Value {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap();
     let now = jiff::Timestamp::from_second(i64::try_from(since.as_secs()).unwrap()).unwrap();

@@ -1,7 +1,7 @@
-//! Somebody who writes all along: what was acknowledged must be there in the end.
+//! Writes in the background during a test, and then checks that no acknowledged write was lost.
 
 use super::{
-    node::{Node, PATIENCE},
+    node::{Node, TIMEOUT},
     wait::eventually,
 };
 use serde_json::{Value, json};
@@ -18,28 +18,28 @@ use tokio::task::JoinHandle;
 /// Writes through one node after the other until it is stopped.
 pub struct Writer {
     stop: Arc<AtomicBool>,
-    work: Vec<JoinHandle<BTreeSet<String>>>,
+    tasks: Vec<JoinHandle<BTreeSet<String>>>,
 }
 
-/// One at a time.
+/// A client that sends one write at a time.
 struct Client {
     http: reqwest::Client,
     net: &'static str,
     token: String,
-    /// Which of them.
+    /// Distinguishes the clients' object names.
     number: u32,
     pause: Duration,
     stop: Arc<AtomicBool>,
 }
 
 impl Writer {
-    /// To the nodes on NET.1 to NET.3.
+    /// One client, which writes to the nodes on NET.1 to NET.3.
     pub fn start(net: &'static str, token: &str) -> Self {
-        Self::crowd(net, token, 1, Duration::from_millis(100))
+        Self::start_many(net, token, 1, Duration::from_millis(100))
     }
 
-    /// So many at once, each with a pause after every write.
-    pub fn crowd(net: &'static str, token: &str, n_clients: u32, pause: Duration) -> Self {
+    /// `n_clients` concurrent clients, each of which pauses after every write.
+    pub fn start_many(net: &'static str, token: &str, n_clients: u32, pause: Duration) -> Self {
         let stop = Arc::new(AtomicBool::new(false));
         let http = crate::harness::http().timeout(Duration::from_secs(10)).build();
         let http = http.unwrap();
@@ -47,11 +47,11 @@ impl Writer {
             let (http, token, stop) = (http.clone(), token.to_owned(), Arc::clone(&stop));
             tokio::spawn(Client { http, net, token, number, pause, stop }.write())
         };
-        let work = (0..n_clients).map(client).collect();
-        Self { stop, work }
+        let tasks = (0..n_clients).map(client).collect();
+        Self { stop, tasks }
     }
 
-    /// Stops, and sees every acknowledged write on each of these nodes.
+    /// Stops writing, and waits until each of `nodes` has every acknowledged write.
     pub async fn stop_and_find_all<'a>(
         self,
         nodes: impl IntoIterator<Item = &'a Node>,
@@ -59,14 +59,14 @@ impl Writer {
     ) {
         self.stop.store(true, Ordering::Relaxed);
         let mut written = BTreeSet::new();
-        for client in self.work {
+        for client in self.tasks {
             written.extend(client.await.unwrap());
         }
         assert!(written.len() > 20, "only {} writes", written.len());
         for node in nodes {
-            eventually("every acknowledged write on every node", PATIENCE, || async {
-                let there = departments(node, token).await?;
-                let lost: Vec<_> = written.difference(&there).collect();
+            eventually("every acknowledged write on every node", TIMEOUT, || async {
+                let stored = departments(node, token).await?;
+                let lost: Vec<_> = written.difference(&stored).collect();
                 if lost.is_empty() { Ok(()) } else { Err(format!("{lost:?}")) }
             })
             .await;
@@ -75,7 +75,7 @@ impl Writer {
 }
 
 impl Client {
-    /// Returns what was acknowledged.
+    /// Returns the names of the acknowledged writes.
     async fn write(self) -> BTreeSet<String> {
         let mut acknowledged = BTreeSet::new();
         for n in 0_u32.. {
@@ -86,8 +86,8 @@ impl Client {
             let node = (self.number + n) % 3 + 1;
             let url = format!("http://{}.{node}:8420/api/v1/departments/{name}", self.net);
             let body = json!({"spec": {"title": name}});
-            let answer = self.http.put(url).bearer_auth(&self.token).json(&body).send().await;
-            if answer.is_ok_and(|answer| answer.status().is_success()) {
+            let response = self.http.put(url).bearer_auth(&self.token).json(&body).send().await;
+            if response.is_ok_and(|response| response.status().is_success()) {
                 acknowledged.insert(name);
             }
             tokio::time::sleep(self.pause).await;

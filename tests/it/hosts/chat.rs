@@ -1,6 +1,6 @@
 //! A chat on the first node that gets all alerts of a site, and what else the stories about such a site ask.
 
-use super::site::{PATIENCE, Site, run};
+use super::site::{Site, TIMEOUT, run};
 use crate::harness::{
     machine::{Machine, runtime_on},
     wait::eventually,
@@ -54,7 +54,7 @@ impl Chat {
 
     /// Waits until the messages about alerts whose names begin with `prefix` are these. Panics at any other.
     pub async fn receives(&self, prefix: &str, expected: &[&str]) {
-        eventually("the messages", PATIENCE, || async {
+        eventually("the messages", TIMEOUT, || async {
             let alerts = self.alerts();
             let line = |it: &Value| {
                 let parts = [&it["labels"]["alertname"], &it["labels"]["instance"], &it["status"]];
@@ -72,7 +72,7 @@ impl Chat {
 /// Waits for a node that can check the documents.
 pub async fn apply(site: &Site, documents: &str) {
     fs::write(site.node.home.join("site.yaml"), documents).unwrap();
-    eventually("the documents to be taken", PATIENCE, || async {
+    eventually("the documents to be taken", TIMEOUT, || async {
         let output = site.node.run(&site.programs, "watchkeep apply -f site.yaml");
         if output.status.success() { Ok(()) } else { Err(format!("{output:?}")) }
     })
@@ -81,7 +81,7 @@ pub async fn apply(site: &Site, documents: &str) {
 
 /// The value of `query` in the Prometheus of this node.
 pub fn value(site: &Site, node: &Machine, query: &str) -> Result<String, String> {
-    let response = node.asked(&site.programs, query);
+    let response = node.prometheus_query(&site.programs, query);
     let body = response.lines().last().and_then(|it| serde_json::from_str::<Value>(it).ok());
     let value = body.and_then(|it| Some(it["data"]["result"][0]["value"][1].as_str()?.to_owned()));
     value.ok_or(response)
@@ -89,7 +89,7 @@ pub fn value(site: &Site, node: &Machine, query: &str) -> Result<String, String>
 
 /// Waits until `query` has this value in every replica.
 pub async fn replicas_have(site: &Site, query: &str, expected: &str) {
-    eventually(query, PATIENCE, || async {
+    eventually(query, TIMEOUT, || async {
         let values: Vec<_> = site.nodes().iter().map(|node| value(site, node, query)).collect();
         let agreeing = values.iter().filter(|it| it.as_deref() == Ok(expected)).count();
         if agreeing == values.len().min(2) { Ok(()) } else { Err(format!("{values:?}")) }
@@ -99,7 +99,7 @@ pub async fn replicas_have(site: &Site, query: &str, expected: &str) {
 
 /// Waits until the monitor of this name has this `state: reason`.
 pub async fn monitor_is(site: &Site, name: &str, expected: &str) {
-    eventually(expected, PATIENCE, || async {
+    eventually(expected, TIMEOUT, || async {
         let list = run(&site.node, &site.programs, "watchkeep monitor list --output json");
         let list: Value = serde_json::from_str(&list).map_err(|error| error.to_string())?;
         let found = list["items"].as_array().into_iter().flatten().find(|it| it["name"] == name);

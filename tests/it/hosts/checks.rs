@@ -1,6 +1,6 @@
 //! A host's own checks, with Debian's monitoring plugins and logrotate, and its containers, with a stand-in engine.
 
-use super::site::{PATIENCE, Site, run};
+use super::site::{Site, TIMEOUT, run};
 use crate::harness::{machine::runtime_on, needs, wait::eventually};
 use axum::{Json, Router, routing::get};
 use serde_json::{Value, json};
@@ -71,7 +71,7 @@ spec:
 "#;
 
 async fn monitors_are(site: &Site, expected: &[(&str, &str, &str)]) {
-    eventually("the states of the checks", PATIENCE, || async {
+    eventually("the states of the checks", TIMEOUT, || async {
         let list = run(&site.node, &site.programs, "watchkeep monitor list --output json");
         let list: Value = serde_json::from_str(&list).unwrap();
         for (name, state, reason) in expected {
@@ -93,7 +93,7 @@ async fn monitors_are(site: &Site, expected: &[(&str, &str, &str)]) {
 
 /// Waits until the messages about one check have exactly these states, each with `text` in its summary.
 async fn messages_are(chat: &Inbox, check: &str, text: &str, expected: &[&str]) {
-    eventually("the messages", PATIENCE, || async {
+    eventually("the messages", TIMEOUT, || async {
         let messages = chat.messages(0);
         let alerts =
             messages.iter().filter_map(|it| it.body["data"]["alerts"].as_array()).flatten();
@@ -162,12 +162,14 @@ async fn checks(site: &Site, chat: &Inbox) {
     on_node("watchkeep get rule-group check | sed 's/for: [13]m/for: 0s/' | watchkeep apply -f -");
     monitors_are(site, &CHECKS.map(|(name, _, state, reason)| (name, state, reason))).await;
     assert!(
-        site.node.asked(&site.programs, "check_user > 0").contains("user-db1"),
+        site.node.prometheus_query(&site.programs, "check_user > 0").contains("user-db1"),
         "it ran as root"
     );
-    assert!(site.node.asked(&site.programs, "check_user == 0").contains("root-db1"));
+    assert!(site.node.prometheus_query(&site.programs, "check_user == 0").contains("root-db1"));
     assert!(
-        site.node.asked(&site.programs, r#"check_value_bytes{label="/"}"#).contains("disk-db1")
+        site.node
+            .prometheus_query(&site.programs, r#"check_value_bytes{label="/"}"#)
+            .contains("disk-db1")
     );
     let left: usize = on_host("pgrep -c -xf 'sleep 987' || true").trim().parse().unwrap();
     assert!(left <= 2, "{left} processes of the plugin that hangs");

@@ -1,6 +1,6 @@
 //! A host dies and returns: what the command line shows, and what the real Alertmanager holds back.
 
-use super::site::{PATIENCE, Site, run};
+use super::site::{Site, TIMEOUT, run};
 use crate::harness::wait::eventually;
 use serde_json::Value;
 use std::fs;
@@ -16,7 +16,7 @@ spec:
 ";
 
 async fn listed_as(site: &Site, state: &str) -> Value {
-    eventually("the host's state", PATIENCE, || async {
+    eventually("the host's state", TIMEOUT, || async {
         let host = site.seen("web1")?;
         if host["state"] == state { Ok(host) } else { Err(host.to_string()) }
     })
@@ -25,7 +25,7 @@ async fn listed_as(site: &Site, state: &str) -> Value {
 
 /// Waits until the alerts about hosts are these, as `name state`.
 async fn alerts_are(site: &Site, expected: &[&str]) {
-    eventually("the alerts", PATIENCE, || async {
+    eventually("the alerts", TIMEOUT, || async {
         let list = run(&site.node, &site.programs, "watchkeep alert list --output json");
         let list: Value = serde_json::from_str(&list).map_err(|error| error.to_string())?;
         let line = |alert: &Value| {
@@ -61,7 +61,7 @@ async fn a_dead_host_is_listed_as_down_and_its_warnings_are_held_back() {
     site.power_off(&web1);
     let host = listed_as(&site, "down").await;
     let since: jiff::Timestamp = host["down_since"].as_str().unwrap().parse().unwrap();
-    assert!(since.duration_until(jiff::Timestamp::now()).unsigned_abs() < PATIENCE, "{host}");
+    assert!(since.duration_until(jiff::Timestamp::now()).unsigned_abs() < TIMEOUT, "{host}");
     let table = on_node("watchkeep host list");
     assert!(table.contains("down since"), "{table}");
     alerts_are(&site, &["Elsewhere firing", "HostDown firing", "OnDead inhibited"]).await;

@@ -2,7 +2,7 @@
 //! again, and a version that does not work. With the real sshd.
 //! Minutes, and gigabytes of memory.
 
-use super::site::{PATIENCE, Site, run};
+use super::site::{Site, TIMEOUT, run};
 use crate::harness::{
     component::broken_exporter,
     machine::Machine,
@@ -47,11 +47,11 @@ async fn one_action_reaches_twenty_hosts_and_each_heals_alone() {
     let add = "watchkeep host add --accept-new-keys --parallel 4 --ssh";
     run(&site.node, &site.programs, &format!("{add} {}", targets.join(" ")));
     println!("{HOSTS} hosts after {:.0?}", began.elapsed());
-    eventually("all hosts to be scraped", PATIENCE, || seen(&site, "up == 1", HOSTS)).await;
+    eventually("all hosts to be scraped", TIMEOUT, || seen(&site, "up == 1", HOSTS)).await;
 
     fs::write(site.node.home.join("exporters.yaml"), EXPORTERS).unwrap();
     run(&site.node, &site.programs, "watchkeep apply -f exporters.yaml");
-    let last = eventually("all exporters to run", PATIENCE, || async { last_start(&site) }).await;
+    let last = eventually("all exporters to run", TIMEOUT, || async { last_start(&site) }).await;
     let since = || Duration::from_millis(UnixMs(now_unix_ms()).since(last));
     let left = IN_LISTS.saturating_sub(since());
     eventually("all targets in both lists", left, || async { in_both_lists(&site) }).await;
@@ -106,7 +106,7 @@ fn nodes(site: &Site) -> impl Iterator<Item = &Machine> {
 /// Whether both Prometheus list every exporter of every host.
 fn in_both_lists(site: &Site) -> Result<(), String> {
     let counts = nodes(site).filter_map(|node| {
-        let answer = node.told(&site.programs, "/api/v1/targets?state=active");
+        let answer = node.prometheus_get(&site.programs, "/api/v1/targets?state=active");
         let (_, body) = answer.split_once("\r\n\r\n")?;
         let body: Value = serde_json::from_str(body).ok()?;
         let targets = body["data"]["activeTargets"].as_array()?;
@@ -120,7 +120,8 @@ fn in_both_lists(site: &Site) -> Result<(), String> {
 async fn seen(site: &Site, condition: &str, wanted: usize) -> Result<(), String> {
     let condition = condition.replace("up", "up{instance=~\"h[0-9]+\"}");
     let counts = nodes(site).filter_map(|node| {
-        let answer = node.asked(&site.programs, &format!("count({condition}) or vector(0)"));
+        let answer =
+            node.prometheus_query(&site.programs, &format!("count({condition}) or vector(0)"));
         let (_, body) = answer.split_once("\r\n\r\n")?;
         let body: Value = serde_json::from_str(body).ok()?;
         body["data"]["result"][0]["value"][1].as_str()?.parse().ok()
@@ -147,12 +148,12 @@ async fn heals(site: &Site, host: &Machine, name: &str) {
     let token = "watchkeep token new --name portal --role viewer";
     run(&site.node, &site.programs, &format!("echo \"Authorization: Bearer $({token})\" >viewer"));
     let down = async |n| {
-        eventually("it to be down", PATIENCE, || seen(site, "up == 0", n)).await;
-        eventually("the portal to say so", PATIENCE, || down_in_the_portal(site, Some(name))).await;
+        eventually("it to be down", TIMEOUT, || seen(site, "up == 0", n)).await;
+        eventually("the portal to say so", TIMEOUT, || down_in_the_portal(site, Some(name))).await;
     };
     let well = async || {
-        eventually("all to be well", PATIENCE, || seen(site, "up == 1", 3 * HOSTS)).await;
-        eventually("the portal to say so", PATIENCE, || down_in_the_portal(site, None)).await;
+        eventually("all to be well", TIMEOUT, || seen(site, "up == 1", 3 * HOSTS)).await;
+        eventually("the portal to say so", TIMEOUT, || down_in_the_portal(site, None)).await;
     };
     let before = site.exporter(host, "redis_exporter").unwrap();
     site.plug(name, false);
@@ -179,7 +180,7 @@ async fn a_broken_version_stops_at_the_first_host(site: &Site, hosts: &[Machine]
     let bundle = broken_exporter(&site.node.home, "redis_exporter");
     let import = format!("watchkeep bundle import {} --allow-unsigned", bundle.display());
     run(&site.node, &site.programs, &import);
-    eventually("it to be taken back", 2 * PATIENCE, || async {
+    eventually("it to be taken back", 2 * TIMEOUT, || async {
         // It says with its exit code that there are faults.
         let status = site.node.run(&site.programs, "watchkeep status --output json").stdout;
         let status: Value = serde_json::from_slice(&status).map_err(|error| error.to_string())?;
@@ -195,7 +196,7 @@ async fn a_broken_version_stops_at_the_first_host(site: &Site, hosts: &[Machine]
         host.run(&site.programs, library).status.success()
     });
     assert_eq!(had.count(), 1, "one host is a twentieth of them");
-    eventually("all to run the version before", PATIENCE, || async { last_start(site) }).await;
+    eventually("all to run the version before", TIMEOUT, || async { last_start(site) }).await;
     always("the version before", Duration::from_secs(20), || async {
         let hosts = site.hosts()?;
         let version = |host: &Value| host["observed"]["exporters"]["redis"]["version"].to_string();

@@ -14,7 +14,7 @@ mod site;
 mod windows;
 
 use crate::harness::{machine::Machine, program, wait::eventually};
-use site::{PATIENCE, Site, run};
+use site::{Site, TIMEOUT, run};
 use std::{fs, io::Write as _};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -39,13 +39,13 @@ async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
 
     let said = run(&db1, &site.programs, &format!("{line} --token-file host.token"));
     assert!(said.contains("db1 is now a host"), "{said}");
-    eventually("the host to say what it is", PATIENCE, || async {
+    eventually("the host to say what it is", TIMEOUT, || async {
         let host = site.seen("db1")?;
         let kernel = host["observed"]["kernel"].as_str().unwrap_or_default();
         if kernel.is_empty() { Err(host.to_string() + &db1.log()) } else { Ok(()) }
     })
     .await;
-    eventually("its exporter to run", PATIENCE, || async { site.exporter(&db1, "node_exporter") })
+    eventually("its exporter to run", TIMEOUT, || async { site.exporter(&db1, "node_exporter") })
         .await;
 
     // Again, and without a token: it is a host already, and what it runs goes on.
@@ -58,7 +58,7 @@ async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
     fs::File::options().append(true).open(&newer).unwrap().write_all(b"newer").unwrap();
     run(&site.node, &site.programs, "watchkeep upgrade newer");
     let wanted = run(&site.node, &site.programs, "sha256sum <newer");
-    eventually("the agent to follow its node", PATIENCE, || async {
+    eventually("the agent to follow its node", TIMEOUT, || async {
         let installed = run(&db1, &site.programs, "sha256sum </usr/local/bin/watchkeep");
         let log = || run(&db1, &site.programs, "cat /run/agent.log");
         if installed == wanted { Ok(()) } else { Err(log()) }
@@ -69,7 +69,7 @@ async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
     // Killed, it leaves what it runs alone, and has it again before it opens its port.
     run(&db1, &site.programs, "kill -9 $(cat /run/watchkeep-agent.pid)");
     run(&db1, &site.programs, "systemctl restart watchkeep-agent");
-    eventually("the agent to be back", PATIENCE, || async {
+    eventually("the agent to be back", TIMEOUT, || async {
         let port = db1.run(&site.programs, "bash -c '</dev/tcp/127.0.0.1/8422'");
         if port.status.success() { Ok(()) } else { Err(format!("{port:?}")) }
     })
@@ -81,7 +81,7 @@ async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
     site.power_off(&db1);
     site.exporter(&db1, "node_exporter").unwrap_err();
     run(&db1, &site.programs, "systemctl restart watchkeep-agent");
-    eventually("its exporter to run again", PATIENCE, || async {
+    eventually("its exporter to run again", TIMEOUT, || async {
         site.exporter(&db1, "node_exporter")
     })
     .await;
@@ -121,7 +121,7 @@ async fn many_machines_become_hosts_over_ssh_and_each_has_its_line() {
         assert!(line.contains(word) && line.contains(text), "{line}");
     }
     for host in &hosts {
-        eventually("its exporter to run", PATIENCE, || async {
+        eventually("its exporter to run", TIMEOUT, || async {
             site.exporter(host, "node_exporter")
         })
         .await;
@@ -140,10 +140,10 @@ async fn a_deployment_brings_an_exporter_and_takes_it_back(site: &Site, [db2, db
         format!("{{kind: exporter, name: cache, spec: {{program: {PROGRAM}, hosts: [db2]}}}}");
     fs::write(site.node.home.join("cache.yaml"), declared).unwrap();
     run(&site.node, &site.programs, "watchkeep apply -f cache.yaml");
-    let first = eventually("it to run", PATIENCE, || async { site.exporter(db2, PROGRAM) }).await;
+    let first = eventually("it to run", TIMEOUT, || async { site.exporter(db2, PROGRAM) }).await;
 
     let deploy = "watchkeep deploy cache";
-    eventually("nothing to be in the way", PATIENCE, || async {
+    eventually("nothing to be in the way", TIMEOUT, || async {
         let plan = site.node.run(&site.programs, &format!("{deploy} --host db3 --dry-run"));
         if plan.status.success() { Ok(()) } else { Err(format!("{plan:?}")) }
     })
@@ -151,7 +151,7 @@ async fn a_deployment_brings_an_exporter_and_takes_it_back(site: &Site, [db2, db
     assert!(run(&site.node, &site.programs, deploy).contains("not being deployed"));
 
     run(&site.node, &site.programs, &format!("{deploy} --host db3"));
-    eventually("the deployment to be done", PATIENCE, || async {
+    eventually("the deployment to be done", TIMEOUT, || async {
         let progress = run(&site.node, &site.programs, deploy);
         if progress.starts_with("done: 1 of 1") { Ok(()) } else { Err(progress) }
     })
@@ -159,7 +159,7 @@ async fn a_deployment_brings_an_exporter_and_takes_it_back(site: &Site, [db2, db
     site.exporter(db3, PROGRAM).unwrap();
 
     run(&site.node, &site.programs, &format!("{deploy} --undo"));
-    eventually("it to leave", PATIENCE, || async {
+    eventually("it to leave", TIMEOUT, || async {
         site.exporter(db3, PROGRAM).map_or(Ok(()), Err)
     })
     .await;
@@ -194,7 +194,7 @@ fn set_probes(site: &Site, setting: &str) {
 
 /// The exporter is said to be in this state, with `word` in what it says.
 async fn probes_are(site: &Site, host: &Machine, state: &str, word: &str) {
-    eventually(state, PATIENCE, || async {
+    eventually(state, TIMEOUT, || async {
         let seen = site.seen("db4")?;
         let probes = &seen["observed"]["exporters"]["probes"];
         let said = format!("{} {}", probes["error"], probes["log"]);
@@ -221,14 +221,14 @@ async fn a_bad_disk_is_named(site: &Site, host: &Machine, place: &str) {
         let pid = site.exporter(host, "blackbox_exporter").unwrap();
         run(host, &site.programs, &fault);
         set_probes(site, setting);
-        eventually(named, PATIENCE, || async {
+        eventually(named, TIMEOUT, || async {
             let wrong = site.seen("db4")?["observed"]["wrong"].to_string();
             if wrong.contains(named) { Ok(()) } else { Err(wrong + &host.log()) }
         })
         .await;
         assert_eq!(site.exporter(host, "blackbox_exporter").unwrap(), pid);
         run(host, &site.programs, &end);
-        eventually("it to follow its plan again", PATIENCE, || async {
+        eventually("it to follow its plan again", TIMEOUT, || async {
             let wrong = site.seen("db4")?["observed"]["wrong"].to_string();
             let now = site.exporter(host, "blackbox_exporter")?;
             if now != pid && !wrong.contains(named) { Ok(()) } else { Err(wrong) }
@@ -254,8 +254,8 @@ async fn a_declared_exporter_runs_where_it_was_wanted_and_says_how_it_does() {
     let on_node = r#"up{exporter="cache",instance="cache",job="redis_exporter"}"#;
     let beside = r#"up{exporter="cache",instance="db4",job="redis_exporter"}"#;
     for up in [up, on_node, beside] {
-        eventually("its numbers", PATIENCE, || async {
-            let seen = site.node.asked(&site.programs, up);
+        eventually("its numbers", TIMEOUT, || async {
+            let seen = site.node.prometheus_query(&site.programs, up);
             if seen.ends_with("\"1\"]}]}}") { Ok(()) } else { Err(seen + &site.node.log()) }
         })
         .await;
@@ -270,7 +270,7 @@ async fn a_declared_exporter_runs_where_it_was_wanted_and_says_how_it_does() {
     assert!(!site.seen("db4").unwrap().to_string().contains("canary-9"));
     set_probes(&site, "timeout: 5s");
     probes_are(&site, &db4, "running", "").await;
-    eventually("its first scrape to be known", PATIENCE, || async {
+    eventually("its first scrape to be known", TIMEOUT, || async {
         let host = site.seen("db4")?;
         let probes = &host["observed"]["exporters"]["probes"];
         if probes["first_scrape"].is_string() { Ok(()) } else { Err(host.to_string()) }
@@ -292,7 +292,7 @@ async fn a_declared_exporter_runs_where_it_was_wanted_and_says_how_it_does() {
     for (machine, program) in
         [(&db4, "blackbox_exporter"), (&db4, "redis_exporter"), (&site.node, "redis_exporter")]
     {
-        eventually("it to leave", PATIENCE, || async {
+        eventually("it to leave", TIMEOUT, || async {
             match site.exporter(machine, program) {
                 Ok(pid) => Err(pid),
                 Err(_) => Ok(()),

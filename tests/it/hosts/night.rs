@@ -1,7 +1,7 @@
 //! One bad night with real programs and real timers: a node joins, a disk under `/mnt` fills, a host with three
 //! exporters dies and returns, and the phone is off. The chat gets exactly the messages that a person would want.
 
-use super::site::{NOTIFIED, PATIENCE, Site, run};
+use super::site::{NOTIFIED, Site, TIMEOUT, run};
 use crate::harness::{
     bundle,
     machine::runtime_on,
@@ -109,8 +109,8 @@ async fn night(site: &Site, chat: &Inbox, phone: &Faulty) {
         "watchkeep up --advertise 10.0.0.2 --cluster 10.0.0.1,10.0.0.2 --token-file node.token";
     let _joined = second
         .start(&site.programs, &format!("{join} --allow-unsigned --bundle {}", bundle().display()));
-    eventually("the new node to scrape three exporters of the host", PATIENCE, || async {
-        let response = second.asked(&site.programs, r#"sum(up{instance="web1"}) == 3"#);
+    eventually("the new node to scrape three exporters of the host", TIMEOUT, || async {
+        let response = second.prometheus_query(&site.programs, r#"sum(up{instance="web1"}) == 3"#);
         if response.contains(r#""3"]"#) { Ok(()) } else { Err(response + &second.log()) }
     })
     .await;

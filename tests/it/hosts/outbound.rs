@@ -2,7 +2,7 @@
 
 use super::{
     chat::{Chat, apply, monitor_is, replicas_have, value},
-    site::{PATIENCE, Site, run},
+    site::{Site, TIMEOUT, run},
 };
 use crate::harness::{
     machine::{Machine, Running},
@@ -57,7 +57,7 @@ async fn build_office(site: &Site) -> Office {
     desk.succeeds(&site.programs, "ip route add default via 10.0.1.1");
     fs::write(router.home.join("proxy.conf"), PROXY).unwrap();
     let proxy = start_proxy(site, &router);
-    eventually("the proxy", PATIENCE, || async {
+    eventually("the proxy", TIMEOUT, || async {
         let listening = run(&router, &site.programs, "ss -Hltn sport = 8888");
         if listening.is_empty() { Err(router.log()) } else { Ok(()) }
     })
@@ -82,7 +82,7 @@ async fn enrol(site: &Site, office: &Office) {
     let refused = office
         .vault
         .start(&site.programs, &format!("{} {proxied}", install.replace(" install", "")));
-    eventually("the proxy's refusal", PATIENCE, || async {
+    eventually("the proxy's refusal", TIMEOUT, || async {
         let log = office.vault.log();
         assert!(!log.contains("canary"), "{log}");
         if log.contains("it needs the right login in --proxy-login-file") {
@@ -101,13 +101,13 @@ async fn enrol(site: &Site, office: &Office) {
 async fn restart_a_node(site: &Site) {
     let nodes = site.nodes();
     let at = nodes.iter().rposition(|node| value(site, node, HOSTS_UP).is_ok()).unwrap();
-    eventually("the impatient rule", PATIENCE, || async {
-        let rules = nodes[at].told(&site.programs, "/api/v1/rules?rule_name[]=HostDown");
+    eventually("the impatient rule", TIMEOUT, || async {
+        let rules = nodes[at].prometheus_get(&site.programs, "/api/v1/rules?rule_name[]=HostDown");
         if rules.contains(r#""duration":4,"#) { Ok(()) } else { Err(rules) }
     })
     .await;
     site.kill_node(at);
-    eventually("a false alert in its Prometheus", PATIENCE, || async {
+    eventually("a false alert in its Prometheus", TIMEOUT, || async {
         let firing =
             r#"count(count_over_time(ALERTS{alertname="HostDown",alertstate="firing"}[1m]) >= 3)"#;
         value(site, nodes[at], firing)

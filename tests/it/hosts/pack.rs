@@ -1,7 +1,7 @@
 //! A pack and an exporter that the binary does not know: from `pack new` over a signed bundle to a host, and on to
 //! the pack's next version. The exporter is Redis', under another name.
 
-use super::site::{PATIENCE, Site, run};
+use super::site::{Site, TIMEOUT, run};
 use crate::harness::{component::Component, needs, wait::eventually};
 use serde_json::Value;
 use std::fs;
@@ -18,7 +18,7 @@ fn edit(site: &Site, file: &str, old: &str, new: &str) {
 
 /// Waits until the line of the pack in `pack list` begins with these words.
 async fn is_listed(site: &Site, words: &[&str]) {
-    eventually("the pack in the list", PATIENCE, || async {
+    eventually("the pack in the list", TIMEOUT, || async {
         let list = run(&site.node, &site.programs, "watchkeep pack list");
         let is_it =
             |line: &str| line.split_whitespace().take(words.len()).eq(words.iter().copied());
@@ -28,7 +28,7 @@ async fn is_listed(site: &Site, words: &[&str]) {
 }
 
 async fn monitor_is(site: &Site, state: &str, reason: &str) {
-    eventually(state, PATIENCE, || async {
+    eventually(state, TIMEOUT, || async {
         let list = run(&site.node, &site.programs, "watchkeep monitor list --output json");
         let list: Value = serde_json::from_str(&list).unwrap();
         let mut items = list["items"].as_array().unwrap().iter();

@@ -2,7 +2,7 @@
 
 use super::{
     chat::{Chat, monitor_is, replicas_have, value},
-    site::{PATIENCE, Site, run},
+    site::{Site, TIMEOUT, run},
 };
 use crate::harness::{
     bundle,
@@ -141,7 +141,7 @@ async fn pushed_series_reach_both_replicas_in_their_project_and_silence_is_notif
         "SenderSilent script resolved",
     ];
     chat.receives("Sender", &all).await;
-    eventually("its series to be counted", PATIENCE, || async {
+    eventually("its series to be counted", TIMEOUT, || async {
         value(&site, &site.node, "watchkeep_sender_series > 100")
     })
     .await;

@@ -1,9 +1,9 @@
 //! One node and machines around it. What stands in for the service manager and for ssh are scripts that
 //! do the same between namespaces.
 
-pub use crate::harness::node::PATIENCE;
+pub use crate::harness::node::TIMEOUT;
 use crate::harness::{
-    QUICK, bundle, copy_program,
+    SHORT_INTERVALS, bundle, copy_program,
     demo::kill,
     machine::{Machine, Running, Wire},
     program,
@@ -182,15 +182,15 @@ impl Site {
         };
         let running = Mutex::new(nodes.iter().zip(&all).map(start).collect());
         let node = nodes.remove(0);
-        eventually("the node to answer", PATIENCE, || async {
+        eventually("the node to answer", TIMEOUT, || async {
             match node.run(&programs, "watchkeep host list").status.success() {
                 true => Ok(()),
                 false => Err(node.log()),
             }
         })
         .await;
-        fs::write(node.home.join("quick.yaml"), QUICK).unwrap();
-        eventually("the settings to be taken", PATIENCE, || async {
+        fs::write(node.home.join("quick.yaml"), SHORT_INTERVALS).unwrap();
+        eventually("the settings to be taken", TIMEOUT, || async {
             let done = node.run(&programs, "watchkeep apply -f quick.yaml");
             if done.status.success() { Ok(()) } else { Err(format!("{done:?}")) }
         })

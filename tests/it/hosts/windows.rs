@@ -1,6 +1,6 @@
 //! The line for Windows, run by PowerShell for Linux against a real node. `msiexec` and the exporter are stand-ins.
 
-use super::site::{PATIENCE, Site, run};
+use super::site::{Site, TIMEOUT, run};
 use crate::harness::{machine::Machine, needs, wait::eventually};
 use serde_json::{Value, json};
 use std::{fs, os::unix::fs::PermissionsExt as _};
@@ -126,7 +126,7 @@ async fn one_line_installs_the_exporter_and_registers_the_machine() {
     fs::write(windows.machine.home.join("exporter.py"), EXPORTER).unwrap();
     let _exporter = windows.machine.start(&site.programs, "python3 exporter.py");
     let expected = json!([["files1", "machine", "up", {"cpu": 1.0, "memory": 0.25, "disk": 0.5}]]);
-    eventually("it to be a machine that is up", PATIENCE, || async {
+    eventually("it to be a machine that is up", TIMEOUT, || async {
         let shown = |it: &Value| json!([it["name"], it["type"], it["state"], it["usage"]]);
         let found: Value = monitors(&site, "shop").iter().map(shown).collect();
         if found == expected { Ok(()) } else { Err(found.to_string()) }

@@ -3,7 +3,7 @@
 
 use super::machines::{Machine, Machines};
 use crate::harness::{
-    node::{PATIENCE, formation_token},
+    node::{TIMEOUT, formation_token},
     wait::eventually,
 };
 use rustix::process::Signal;
@@ -15,12 +15,12 @@ fn department(name: &str) -> String {
 
 async fn put(machine: &Machine, name: &str) {
     let what = format!("{name} to be written");
-    eventually(&what, PATIENCE, || async { machine.apply(&department(name)) }).await;
+    eventually(&what, TIMEOUT, || async { machine.apply(&department(name)) }).await;
 }
 
 async fn has(machine: &Machine, name: &str) {
     let what = format!("{name} to arrive");
-    eventually(&what, PATIENCE, || async {
+    eventually(&what, TIMEOUT, || async {
         let got = machine.run(&["get", "department", name]);
         if got.status.success() { Ok(()) } else { Err(machine.log()) }
     })
@@ -39,7 +39,7 @@ fn nodes(machine: &Machine) -> Result<Vec<[String; 2]>, String> {
 }
 
 async fn are_at(machine: &Machine, wanted: &[&str]) {
-    eventually(&format!("nodes at {wanted:?}"), PATIENCE, || async {
+    eventually(&format!("nodes at {wanted:?}"), TIMEOUT, || async {
         let nodes = nodes(machine)?;
         let silent = nodes.iter().any(|[_, state]| state == "silent");
         let there: Vec<&str> = nodes.iter().map(|[address, _]| address.as_str()).collect();
@@ -116,7 +116,7 @@ async fn nodes_find_each_other_although_nobody_says_an_address() {
 async fn an_address_that_nobody_reaches_is_named(one: &Machine, two: &mut Machine) {
     two.signal(Signal::TERM);
     two.up(&["--advertise", "10.88.0.99"]);
-    eventually("the status to name it", PATIENCE, || async {
+    eventually("the status to name it", TIMEOUT, || async {
         let faults = unreached(one)?;
         let named = faults.iter().any(|it| it.contains("10.88.0.99:8421") && it.contains("node/"));
         let unwell = nodes(one)?.iter().any(|[_, state]| state == "degraded");
@@ -124,7 +124,7 @@ async fn an_address_that_nobody_reaches_is_named(one: &Machine, two: &mut Machin
     })
     .await;
     // Asked itself, it does not send people to the machines that are well.
-    eventually("it to know that it is its own address", PATIENCE, || async {
+    eventually("it to know that it is its own address", TIMEOUT, || async {
         let status = two.ask(&["status"])?;
         let faults = status["faults"].as_array().ok_or_else(|| status.to_string())?;
         let said = |code: &str| faults.iter().any(|fault| fault["code"] == code);
@@ -134,7 +134,7 @@ async fn an_address_that_nobody_reaches_is_named(one: &Machine, two: &mut Machin
     two.signal(Signal::TERM);
     two.up(&["--advertise", "10.88.0.22"]);
     put(two, "found").await;
-    eventually("the status to be content", PATIENCE, || async {
+    eventually("the status to be content", TIMEOUT, || async {
         let faults = unreached(one)?;
         if faults.is_empty() { Ok(()) } else { Err(faults.join("\n")) }
     })

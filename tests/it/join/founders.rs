@@ -5,11 +5,11 @@ use super::*;
 /// Three machines that found a cluster.
 async fn founded(net: &'static str) -> (Story, [Node; 3]) {
     let dir = home();
-    let plans = Plan::three(dir.path(), net).map(|mut plan| {
-        plan.conf.push_str(FAST);
-        plan
+    let configs = NodeConfig::three(dir.path(), net).map(|mut config| {
+        config.conf.push_str(FAST);
+        config
     });
-    let nodes = plans.map(Plan::start);
+    let nodes = configs.map(NodeConfig::start);
     let admin = admin_token(&nodes.each_ref()).await;
     (Story { dir, net, admin }, nodes)
 }
@@ -21,9 +21,9 @@ async fn a_founder_that_lost_its_disk_comes_back_with_the_formation_token() {
     story.voters(&one, &[1, 2, 3]).await;
     story.put(&one, "before").await;
     let old = story.id(&one, 3).await;
-    let plan = three.stop();
-    fs::remove_dir_all(plan.data()).unwrap();
-    let back = plan.start();
+    let config = three.stop();
+    fs::remove_dir_all(config.data()).unwrap();
+    let back = config.start();
     story.says(&back, "it is replaced once it counts as dead").await;
     story.replaced(&one, 3, &old).await;
     story.voters(&one, &[1, 2, 3]).await;
@@ -35,9 +35,9 @@ async fn a_founder_that_lost_its_disk_comes_back_with_the_formation_token() {
         .await
         .unwrap();
     assert_eq!(status, 204);
-    let plan = back.stop();
-    fs::remove_dir_all(plan.data()).unwrap();
-    let refused = plan.start();
+    let config = back.stop();
+    fs::remove_dir_all(config.data()).unwrap();
+    let refused = config.start();
     story.says(&refused, "unknown or revoked").await;
 }
 
@@ -55,8 +55,8 @@ async fn leaders_killed_while_a_machine_joins_change_nothing_about_its_end() {
         let doomed = &mut nodes[leader];
         kill_process(doomed.pid(), Signal::KILL).unwrap();
         doomed.ended().await;
-        let plan = doomed.plan.clone();
-        nodes[leader] = plan.start();
+        let config = doomed.config.clone();
+        nodes[leader] = config.start();
     }
     story.voters(&nodes[0], &[1, 2, 3, 4]).await;
     story.put(&nodes[3], "after").await;

@@ -2,7 +2,7 @@
 
 use crate::harness::{
     home,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     wait::eventually,
 };
 use rustix::process::{Signal, kill_process};
@@ -17,7 +17,7 @@ fn has_id(line: &str) -> bool {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_dead_machine_takes_a_line_and_not_the_log() {
     let dir = home();
-    let [one, two, mut dead] = Plan::three(dir.path(), "127.0.59").map(Plan::start);
+    let [one, two, mut dead] = NodeConfig::three(dir.path(), "127.0.59").map(NodeConfig::start);
     let admin = admin_token(&[&one, &two, &dead]).await;
     let silent = async |by: &Node| {
         let (_, status) = by.call(&admin, "GET", "/api/v1/status", Value::Null).await?;
@@ -25,17 +25,17 @@ async fn a_dead_machine_takes_a_line_and_not_the_log() {
         let of = |state: &str| nodes.iter().filter(|node| node["state"] == state).count();
         Ok::<_, String>((nodes.len(), of("silent")))
     };
-    eventually("three nodes that hear of each other", PATIENCE, || async {
+    eventually("three nodes that hear of each other", TIMEOUT, || async {
         match silent(&one).await? {
             (3, 0) => Ok(()),
             other => Err(format!("{other:?}")),
         }
     })
     .await;
-    let before = [&one, &two].map(|node| node.plan.log().len());
+    let before = [&one, &two].map(|node| node.config.log().len());
     kill_process(dead.pid(), Signal::KILL).unwrap();
     dead.ended().await;
-    eventually("its silence to be noticed", PATIENCE, || async {
+    eventually("its silence to be noticed", TIMEOUT, || async {
         match silent(&one).await? {
             (3, 1) => Ok(()),
             other => Err(format!("{other:?}")),
@@ -45,7 +45,7 @@ async fn a_dead_machine_takes_a_line_and_not_the_log() {
     // A span to look at, at the pace of one heartbeat in 250 ms: a line for each would be forty.
     tokio::time::sleep(Duration::from_secs(10)).await;
     for (node, before) in [&one, &two].into_iter().zip(before) {
-        let said = node.plan.log_since(before);
+        let said = node.config.log_since(before);
         let lines: Vec<&str> = said.lines().collect();
         assert!(lines.len() <= 12, "{} lines of one machine:\n{said}", lines.len());
         assert!(!lines.iter().any(|line| has_id(line)), "a name, not a number:\n{said}");

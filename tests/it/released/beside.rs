@@ -7,11 +7,11 @@
 
 use super::{RELEASES, open_folder};
 use crate::harness::{
-    ask, is_long, needs,
-    node::{Node, PATIENCE, Plan, admin_token},
+    is_long, needs,
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     nodes::end_leftovers,
-    program,
-    steady::{Steady, has_no_hole, now, scrapes},
+    program, program_get,
+    steady::{Steady, check_for_gaps, now, scrapes},
     wait::eventually,
     writer::Writer,
 };
@@ -84,10 +84,10 @@ pub(super) fn unpack(release: &Path, dir: &Path) -> PathBuf {
 
 async fn upgrade_and_return(dir: &Path, old: &Path, net: &'static str) {
     let steady = Steady::serve(format!("{net}.9").parse().unwrap()).await;
-    let nodes = Plan::three(dir, net).map(|mut plan| {
-        plan.add_programs();
-        plan.command = vec![old.into()];
-        plan.start()
+    let nodes = NodeConfig::three(dir, net).map(|mut config| {
+        config.add_programs();
+        config.command = vec![old.into()];
+        config.start()
     });
     let token = admin_token(&nodes.each_ref()).await;
     let mut trio = Trio { nodes: nodes.into_iter().map(Some).collect(), token, steady };
@@ -102,7 +102,7 @@ async fn upgrade_and_return(dir: &Path, old: &Path, net: &'static str) {
         trio.keeps_the_way_back(n, level).await;
     }
     let until = trio.scrapes_twice().await;
-    has_no_hole(trio.scrapes(from, until).await, from, until, WIDEST).unwrap();
+    check_for_gaps(trio.scrapes(from, until).await, from, until, WIDEST).unwrap();
     for (n, what) in [(1, "one back"), (0, "one still new"), (2, "all back")] {
         trio.goes_on_with(old.to_owned(), n, what).await;
         if let Some(now) = trio.level(n).await {
@@ -161,7 +161,7 @@ impl Trio {
             ),
         ] {
             let path = format!("/api/v1/{plural}/{name}");
-            eventually(&path, PATIENCE, || async {
+            eventually(&path, TIMEOUT, || async {
                 match node.call(&self.token, "PUT", &path, json!({ "spec": spec })).await? {
                     (200..=299, _) => Ok(()),
                     (status, answer) => Err(format!("{status} {answer}")),
@@ -170,7 +170,7 @@ impl Trio {
             .await;
         }
         // Prometheus tells again after a minute what it could tell nobody at its start.
-        eventually("the alert to be told", 2 * PATIENCE, || async {
+        eventually("the alert to be told", 2 * TIMEOUT, || async {
             if self.told("firing") > 0 {
                 Ok(())
             } else {
@@ -191,7 +191,7 @@ impl Trio {
 
     /// Waits until both Prometheus scrape the counter; says when that was.
     async fn scrapes_twice(&self) -> f64 {
-        eventually("both Prometheus to scrape the counter", PATIENCE, || async {
+        eventually("both Prometheus to scrape the counter", TIMEOUT, || async {
             let at = now();
             let asked = self.nodes.iter().flatten().map(|node| scrapes(node, at - WIDEST, at));
             let answers = futures_util::future::join_all(asked).await;
@@ -222,15 +222,15 @@ impl Trio {
             kill_process(node.pid(), Signal::USR2).unwrap();
             node.ended().await;
         }
-        let mut plan = node.stop();
-        plan.command = vec![binary.into()];
-        let node = plan.start();
-        let http = crate::harness::http().timeout(PATIENCE).build().unwrap();
-        let alertmanager = format!("http://{}:9093/api/v2/alerts", node.plan.address);
+        let mut config = node.stop();
+        config.command = vec![binary.into()];
+        let node = config.start();
+        let http = crate::harness::http().timeout(TIMEOUT).build().unwrap();
+        let alertmanager = format!("http://{}:9093/api/v2/alerts", node.config.address);
         // One that was started anew is told again within a minute. Who takes the next one earlier leaves nobody who
         // knows.
-        eventually("its Alertmanager to know the alert again", 2 * PATIENCE, || async {
-            let asked = ask(&http, &node.plan.data(), &alertmanager).send().await;
+        eventually("its Alertmanager to know the alert again", 2 * TIMEOUT, || async {
+            let asked = program_get(&http, &node.config.data(), &alertmanager).send().await;
             let said = asked.map_err(|error| error.to_string())?.text().await;
             let said = said.map_err(|error| error.to_string())?;
             if said.contains(ALERT) { Ok(()) } else { Err(said) }
@@ -242,7 +242,7 @@ impl Trio {
     /// Every node sees every node and its programs well, `alert`, and no state apart.
     async fn runs(&self, what: &str, alert: &str) {
         for node in self.nodes.iter().flatten() {
-            eventually(&format!("{what}: {}", node.plan.address), 2 * PATIENCE, || async {
+            eventually(&format!("{what}: {}", node.config.address), 2 * TIMEOUT, || async {
                 let (_, status) =
                     node.call(&self.token, "GET", "/api/v1/status", Value::Null).await?;
                 let ready = |list: &str| {

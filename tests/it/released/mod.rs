@@ -8,7 +8,7 @@ mod open_alerts;
 
 use crate::harness::{
     needs,
-    node::{Node, PATIENCE, Plan},
+    node::{Node, NodeConfig, TIMEOUT},
     program,
     wait::eventually,
 };
@@ -48,36 +48,36 @@ impl Release {
 
 /// A node that nobody reaches but over its socket: a notification that is still to be sent in the
 /// data names an address where another test may listen.
-fn alone(home: &Path) -> Plan {
+fn alone(home: &Path) -> NodeConfig {
     needs::installed("ip");
-    let mut plan = Plan::new(home, "127.0.0.1");
+    let mut config = NodeConfig::new(home, "127.0.0.1");
     let user: &[&str] =
         if rustix::process::geteuid().is_root() { &[] } else { &["--user", "--map-root-user"] };
     let inside = ["--net", "--", "sh", "-c", "ip link set lo up; exec \"$0\" \"$@\""];
     let words = ["unshare"].iter().chain(user).chain(&inside);
-    plan.command = words.map(Into::into).chain([program().into()]).collect();
-    plan.conf = "profile = \"fast\"\n".to_owned();
-    plan
+    config.command = words.map(Into::into).chain([program().into()]).collect();
+    config.conf = "profile = \"fast\"\n".to_owned();
+    config
 }
 
 /// What a command of today's binary prints.
-fn said(plan: &Plan, words: &[&str]) -> Result<String, String> {
-    let run = Command::new(program()).args(words).arg("--data-dir").arg(plan.data()).output();
+fn said(config: &NodeConfig, words: &[&str]) -> Result<String, String> {
+    let run = Command::new(program()).args(words).arg("--data-dir").arg(config.data()).output();
     let run = run.unwrap();
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
     if run.status.success() { Ok(text(&run.stdout)) } else { Err(text(&run.stderr)) }
 }
 
-fn json(plan: &Plan, words: &[&str]) -> Result<Value, String> {
-    let text = said(plan, &[words, &["--output", "json"]].concat())?;
+fn json(config: &NodeConfig, words: &[&str]) -> Result<Value, String> {
+    let text = said(config, &[words, &["--output", "json"]].concat())?;
     serde_json::from_str(&text).map_err(|error| format!("{error}: {text}"))
 }
 
 /// The newest release may have the same built-in rules as this binary, so a change cannot be waited for.
-fn has_current_rules(plan: &Plan) -> Result<(), String> {
+fn has_current_rules(config: &NodeConfig) -> Result<(), String> {
     let shipped =
         include_str!("../../../src/admission/built_in/rules.yml").matches("- alert: ").count();
-    let stored = json(plan, &["get", "rule-group", GROUP])?;
+    let stored = json(config, &["get", "rule-group", GROUP])?;
     let RuleGroup { rules, .. } = serde_json::from_value(stored["spec"].clone()).unwrap();
     let current =
         rules.iter().filter(|it| BuiltIn::of(GROUP, it) == Some(BuiltIn::Original)).count();
@@ -88,9 +88,9 @@ async fn has_what_was_exported(node: &Node, file: &Path) {
     let before = fs::read_to_string(file).unwrap();
     let is_built_in = |object: &&str| object.contains("\n  origin: watchkeep\n");
     // Soon after its start the leader updates the built-in rules and the packs, in one write.
-    let now = eventually("the built-in rules of this binary", PATIENCE, || async {
-        has_current_rules(&node.plan)?;
-        said(&node.plan, &["export"])
+    let now = eventually("the built-in rules of this binary", TIMEOUT, || async {
+        has_current_rules(&node.config)?;
+        said(&node.config, &["export"])
     })
     .await;
     let comparable = |object: &str| match object.split_once("\nspec:") {
@@ -134,15 +134,15 @@ async fn opens_data_directory(release: &Release) {
     let started = now();
     let node = alone(&home).start();
     has_what_was_exported(&node, &release.file("export-of-node.yaml")).await;
-    let audit = said(&node.plan, &["audit", "verify"]).unwrap();
+    let audit = said(&node.config, &["audit", "verify"]).unwrap();
     assert!(audit.contains("verified, from 1;"), "{audit}");
-    let receipts = json(&node.plan, &["receipts"]).unwrap();
+    let receipts = json(&node.config, &["receipts"]).unwrap();
     // Deliveries that waited in the data have expired by now, and their failures cause new notices.
     let is_stored = |it: &&Value| UnixMs::parse(it["at"].as_str().unwrap()).unwrap() < started;
     let receipts = receipts["items"].as_array().unwrap().iter().filter(is_stored).count();
     assert_eq!(receipts, release.n_receipts, "what became of notifications is kept");
 
-    let level = json(&node.plan, &["members", "level"]).unwrap();
+    let level = json(&node.config, &["members", "level"]).unwrap();
     assert_eq!(level["level"], release.level, "the way back is open: {level}");
     if release.level < FEATURE_LEVEL {
         confirms_the_next_level(&node).await;
@@ -151,18 +151,18 @@ async fn opens_data_directory(release: &Release) {
     }
     let again = node.stop().start();
     has_what_was_exported(&again, &release.file("export-of-node.yaml")).await;
-    assert_eq!(json(&again.plan, &["members", "level"]).unwrap()["level"], FEATURE_LEVEL);
+    assert_eq!(json(&again.config, &["members", "level"]).unwrap()["level"], FEATURE_LEVEL);
 }
 
 async fn confirms_the_next_level(node: &Node) {
-    eventually("the node to hear of itself", PATIENCE, || async {
-        match json(&node.plan, &["members", "level"])? {
+    eventually("the node to hear of itself", TIMEOUT, || async {
+        match json(&node.config, &["members", "level"])? {
             level if level["next"]["behind"].as_array().is_some_and(Vec::is_empty) => Ok(()),
             level => Err(level.to_string()),
         }
     })
     .await;
-    let after = json(&node.plan, &["members", "level", "confirm"]).unwrap();
+    let after = json(&node.config, &["members", "level", "confirm"]).unwrap();
     assert_eq!((&after["level"], &after["next"]), (&FEATURE_LEVEL.into(), &Value::Null), "{after}");
 }
 
@@ -176,7 +176,7 @@ async fn a_released_snapshot_is_restored_whole() {
 
 async fn restores_snapshot(release: &Release) {
     let dir = open_folder();
-    let plan = alone(&dir.path().join("n1"));
+    let config = alone(&dir.path().join("n1"));
     let passphrase: PathBuf = dir.path().join("passphrase");
     fs::copy(release.file("passphrase"), &passphrase).unwrap();
     fs::set_permissions(&passphrase, fs::Permissions::from_mode(0o600)).unwrap();
@@ -186,13 +186,13 @@ async fn restores_snapshot(release: &Release) {
         .arg("--passphrase-file")
         .arg(&passphrase)
         .arg("--key-file")
-        .arg(plan.home.join("secret.key"))
+        .arg(config.home.join("secret.key"))
         .arg("--data-dir")
-        .arg(plan.data())
+        .arg(config.data())
         .output()
         .unwrap();
     assert!(restored.status.success(), "{}", String::from_utf8_lossy(&restored.stderr));
-    has_what_was_exported(&plan.start(), &release.file("export-of-cluster.yaml")).await;
+    has_what_was_exported(&config.start(), &release.file("export-of-cluster.yaml")).await;
 }
 
 fn open_folder() -> tempfile::TempDir {

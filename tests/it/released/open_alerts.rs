@@ -4,7 +4,7 @@
 use super::{beside::unpack, open_folder};
 use crate::harness::{
     needs,
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     program,
     wait::{always, eventually},
 };
@@ -88,10 +88,10 @@ impl Site {
         let router =
             Router::new().route("/metrics", get(async move || served.lock().unwrap().clone()));
         tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });
-        let mut plan = Plan::new(dir, &format!("{NET}.1"));
-        plan.add_programs();
-        plan.command = vec![binary.into()];
-        let node = plan.start();
+        let mut config = NodeConfig::new(dir, &format!("{NET}.1"));
+        config.add_programs();
+        config.command = vec![binary.into()];
+        let node = config.start();
         let token = admin_token(&[&node]).await;
         let settings = json!({
             "outgoing": {"allow": [inbox.addr.to_string()]},
@@ -124,8 +124,8 @@ impl Site {
 
     /// With its programs.
     fn restart(self, binary: &Path) -> Self {
-        let plan = Plan { command: vec![binary.into()], ..self.node.stop() };
-        Self { node: plan.start(), ..self }
+        let config = NodeConfig { command: vec![binary.into()], ..self.node.stop() };
+        Self { node: config.start(), ..self }
     }
 
     fn set_broken(&self, parts: &[&str]) {
@@ -134,7 +134,7 @@ impl Site {
     }
 
     async fn call(&self, method: &str, path: &str, body: Value) -> Value {
-        eventually(path, PATIENCE, || async {
+        eventually(path, TIMEOUT, || async {
             match self
                 .node
                 .call(&self.token, method, &format!("/api/v1/{path}"), body.clone())
@@ -166,7 +166,7 @@ impl Site {
     }
 
     async fn has_state(&self, part: &str, state: &str) {
-        eventually(&format!("{part} to be {state}"), PATIENCE, || async {
+        eventually(&format!("{part} to be {state}"), TIMEOUT, || async {
             let alert = self.alert(part).await;
             if alert["state"] == state { Ok(()) } else { Err(alert.to_string()) }
         })
@@ -174,7 +174,7 @@ impl Site {
     }
 
     async fn history_has(&self, state: &str, count: usize) {
-        eventually("the history", PATIENCE, || async {
+        eventually("the history", TIMEOUT, || async {
             let page = self
                 .call("GET", &format!("alert-history?alert=Broken&state={state}"), Value::Null)
                 .await;
@@ -189,7 +189,7 @@ impl Site {
 
     async fn expect(&mut self, messages: &[&str]) {
         self.expected.extend(messages.iter().map(ToString::to_string));
-        eventually(&messages.join(", "), PATIENCE, || async { self.compare() }).await;
+        eventually(&messages.join(", "), TIMEOUT, || async { self.compare() }).await;
     }
 
     async fn stays_quiet(&self) {

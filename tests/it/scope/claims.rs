@@ -3,7 +3,7 @@
 //! also under jobs that honour an exporter's labels or relabel by themselves.
 
 use super::server::Server;
-use crate::harness::{component::Component, node::PATIENCE, wait::eventually};
+use crate::harness::{component::Component, node::TIMEOUT, wait::eventually};
 use axum::{Router, routing::get};
 use serde_json::{Value, json};
 use std::{
@@ -146,7 +146,7 @@ async fn no_exporter_and_no_job_makes_series_another_projects() {
     let config = rendered(&state, dir.path());
     let program = Component::of_bundle("prometheus");
     let server = &Server::prometheus(&program, &[("prometheus.yml", &config)]).await;
-    let series = eventually("every target to be scraped", PATIENCE, || async {
+    let series = eventually("every target to be scraped", TIMEOUT, || async {
         let form = [("match[]", r#"{__name__=~"stolen|up"}"#.to_owned())];
         let answer = server.ask("/api/v1/series", &form).await;
         let series = answer["data"].as_array().cloned().unwrap_or_default();

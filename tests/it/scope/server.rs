@@ -1,7 +1,7 @@
 //! A real program with an HTTP API: Prometheus with given series or targets, Alertmanager.
 
 use super::wire::{self, Series};
-use crate::harness::{component::Component, node::PATIENCE, wait::eventually};
+use crate::harness::{component::Component, node::TIMEOUT, wait::eventually};
 use serde_json::Value;
 use std::{
     fs,
@@ -83,7 +83,7 @@ impl Server {
     }
 
     async fn ready(&self) {
-        eventually("the program to be ready", PATIENCE, || async {
+        eventually("the program to be ready", TIMEOUT, || async {
             let asked = self.client.get(format!("{}/-/ready", self.url)).send().await;
             let log = || fs::read_to_string(self.dir.path().join("log")).unwrap_or_default();
             match asked {

@@ -2,7 +2,7 @@
 //! alerts, targets and metadata of Prometheus, alerts, groups and silences of Alertmanager.
 
 use super::server::Server;
-use crate::harness::{component::Component, node::PATIENCE, wait::eventually};
+use crate::harness::{component::Component, node::TIMEOUT, wait::eventually};
 use axum::{Router, routing::get};
 use serde_json::{Value, json};
 use watchkeep_render::{ALERTMANAGER, ComponentKind, PROMETHEUS};
@@ -75,7 +75,7 @@ async fn prometheus_shows_rules_alerts_targets_and_metadata_of_the_scope() {
     let see = |path: &'static str, query: &'static str| async move {
         see(server, &PROMETHEUS, path, query).await.unwrap()["data"].clone()
     };
-    eventually("both exporters to be scraped and rules to be run", PATIENCE, || async {
+    eventually("both exporters to be scraped and rules to be run", TIMEOUT, || async {
         let (_, alerts) = server.raw("/api/v1/alerts", None).await;
         let (_, metadata) = server.raw("/api/v1/metadata?metric=canary", None).await;
         let own = see("/api/v1/metadata", "metric=shared").await;

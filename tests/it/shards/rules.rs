@@ -5,7 +5,7 @@ use super::{NOBODY, Site, written};
 use crate::harness::{
     demo::kill,
     home, needs,
-    node::PATIENCE,
+    node::TIMEOUT,
     processes::pids,
     wait::{always, eventually},
 };
@@ -24,9 +24,9 @@ async fn sums_and_absence_fire_and_resolve_once_with_a_node_or_a_shard_missing()
     let inbox = Inbox::start(format!("{NET}.9:0").parse().unwrap()).await.unwrap();
     let site = Site::start(dir.path(), NET).await;
     let base = written(&dir.path().join("base.yaml"), &base(&inbox));
-    eventually("three shards to be accepted", PATIENCE, || async { site.applies(&base) }).await;
+    eventually("three shards to be accepted", TIMEOUT, || async { site.applies(&base) }).await;
     let rules = written(&dir.path().join("rules.yaml"), &rules());
-    let refusal = eventually("a refusal without Thanos", PATIENCE, || async {
+    let refusal = eventually("a refusal without Thanos", TIMEOUT, || async {
         site.applies(&rules).err().filter(|it| it.contains("WK-1032")).ok_or(String::new())
     });
     assert!(refusal.await.contains("Thanos lifts this"));
@@ -49,7 +49,7 @@ async fn sums_and_absence_fire_and_resolve_once_with_a_node_or_a_shard_missing()
 
     site.set_fault(n, true).await;
     let mut expected: Vec<String> = ALERTS.map(|name| format!("{name} firing")).into();
-    eventually("both to fire", PATIENCE, || async { notified(&inbox, &expected) }).await;
+    eventually("both to fire", TIMEOUT, || async { notified(&inbox, &expected) }).await;
     site.rules_are(n, "ok", "firing").await;
     site.lists_alerts(n).await;
 
@@ -63,7 +63,7 @@ async fn sums_and_absence_fire_and_resolve_once_with_a_node_or_a_shard_missing()
 
     site.set_fault(n, false).await;
     expected.extend(ALERTS.map(|name| format!("{name} resolved")));
-    eventually("both to resolve", PATIENCE, || async { notified(&inbox, &expected) }).await;
+    eventually("both to resolve", TIMEOUT, || async { notified(&inbox, &expected) }).await;
     site.has_history(n).await;
     notified(&inbox, &expected).unwrap();
 }
@@ -136,7 +136,7 @@ impl Site {
     async fn has_scraped_all(&self, n: usize) {
         let query = r#"count(count_over_time(up{job=~"probe|batch"}[1m]) >= 5)"#;
         let query = utf8_percent_encode(query, NON_ALPHANUMERIC);
-        eventually("all targets", PATIENCE, || async {
+        eventually("all targets", TIMEOUT, || async {
             let response = self.asks(n, &format!("/prometheus/api/v1/query?query={query}")).await?;
             let is_it = response["data"]["result"][0]["value"][1] == "12";
             if is_it { Ok(()) } else { Err(response.to_string()) }
@@ -146,7 +146,7 @@ impl Site {
 
     /// The two nodes where a program is ready.
     async fn nodes_with(&self, n: usize, program: &str) -> Vec<usize> {
-        eventually(program, PATIENCE, || async {
+        eventually(program, TIMEOUT, || async {
             let status = self.asks(n, "/api/v1/status").await?;
             let all = status["components"].as_array().into_iter().flatten();
             let ready: Vec<&Value> =
@@ -164,7 +164,7 @@ impl Site {
 
     /// Both alerting rules, in Watchkeep's list and in that of Prometheus.
     async fn rules_are(&self, n: usize, health: &str, state: &str) {
-        eventually(&format!("rules that are {health} and {state}"), PATIENCE, || async {
+        eventually(&format!("rules that are {health} and {state}"), TIMEOUT, || async {
             let own = self.asks(n, "/api/v1/observed/rules?project=shop").await?;
             let proxied = self.asks(n, "/prometheus/api/v1/rules").await?;
             let groups = proxied["data"]["groups"].as_array().into_iter().flatten();
@@ -204,9 +204,9 @@ impl Site {
 
     /// Kills a Prometheus, and takes its port so that it cannot start.
     async fn keeps_down(&self, n: usize, shard: Shard) -> TcpListener {
-        let home = self.nodes[n].plan.data().join("components").join(shard.prometheus());
+        let home = self.nodes[n].config.data().join("components").join(shard.prometheus());
         let address = format!("{NET}.{}:{}", n + 1, shard.ports(&Ports::default()).prometheus);
-        eventually("the port of the shard", PATIENCE, || async {
+        eventually("the port of the shard", TIMEOUT, || async {
             pids(&home, "prometheus").into_iter().for_each(kill);
             TcpListener::bind(&address).map_err(|error| error.to_string())
         })
@@ -214,7 +214,7 @@ impl Site {
     }
 
     async fn has_fault(&self, n: usize, shard: Option<Shard>) {
-        eventually("the fault of a missing shard to come or go", PATIENCE, || async {
+        eventually("the fault of a missing shard to come or go", TIMEOUT, || async {
             let faults = self.nodes[n].faults(&self.admin, "WK-3052").await?;
             let text = Value::from(faults).to_string();
             let is_right = shard.map_or(text == "[]", |it| text.contains(it.prometheus()));
@@ -225,7 +225,7 @@ impl Site {
 
     async fn has_history(&self, n: usize) {
         for name in ALERTS {
-            eventually("the history", PATIENCE, || async {
+            eventually("the history", TIMEOUT, || async {
                 let page = self.asks(n, &format!("/api/v1/alert-history?alert={name}")).await?;
                 let states = page["items"].as_array().into_iter().flatten().map(|it| &it["state"]);
                 let states: Vec<&Value> = states.filter(|it| *it != "pending").collect();

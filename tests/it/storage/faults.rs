@@ -1,7 +1,9 @@
 //! What goes wrong with long-term storage: each is named where people look, and stops nothing else.
 
 use super::{AGE_S, Site, before, give_to_prometheus, made};
-use crate::harness::{ask, demo::kill, node::PATIENCE, processes::pids_of_part, wait::eventually};
+use crate::harness::{
+    demo::kill, node::TIMEOUT, processes::pids_of_part, program_get, wait::eventually,
+};
 use serde_json::{Value, json};
 use std::{
     fs,
@@ -13,10 +15,10 @@ use std::{
 impl Site {
     /// The program that wants it says so, and all others work.
     pub(super) async fn names_a_port_that_is_taken(&self, settings: &Value) {
-        let taken = TcpListener::bind((self.node.plan.address.as_str(), 10906)).unwrap();
+        let taken = TcpListener::bind((self.node.config.address.as_str(), 10906)).unwrap();
         let settings = json!({"spec": settings});
         self.asks("PUT", "/api/v1/settings/default", settings).await.unwrap();
-        eventually("Store to say that its port is taken", PATIENCE, || async {
+        eventually("Store to say that its port is taken", TIMEOUT, || async {
             let status = self.asks("GET", "/api/v1/status", Value::Null).await?;
             let all = || status["components"].as_array().into_iter().flatten();
             let is_ready =
@@ -40,8 +42,8 @@ impl Site {
         let block = made(self.dir.path(), before(AGE_S));
         fs::rename(&block, folder.join(block.file_name().unwrap())).unwrap();
         // It looks for new blocks every five minutes, and at its start.
-        pids_of_part(&self.node.plan.home, "thanos", "store").into_iter().for_each(kill);
-        eventually("Store to count the block of somebody else", PATIENCE, || async {
+        pids_of_part(&self.node.config.home, "thanos", "store").into_iter().for_each(kill);
+        eventually("Store to count the block of somebody else", TIMEOUT, || async {
             let state = self.asks("GET", "/api/v1/storage", Value::Null).await?;
             let store = &state["stores"][0];
             let is_told = store["left_out"] == 1 && store["blocks"] == 1;
@@ -81,8 +83,8 @@ impl Site {
             fs::write(&file, meta.to_string()).unwrap();
         }
         // It looks every five minutes, and at its start.
-        pids_of_part(&self.node.plan.home, "thanos", "compact").into_iter().for_each(kill);
-        eventually("Compact to have halted, and why", PATIENCE, || async {
+        pids_of_part(&self.node.config.home, "thanos", "compact").into_iter().for_each(kill);
+        eventually("Compact to have halted, and why", TIMEOUT, || async {
             let state = self.asks("GET", "/api/v1/storage", Value::Null).await?;
             let compact = &state["compact"];
             let why = compact["error"].as_str().unwrap_or_default();
@@ -95,9 +97,9 @@ impl Site {
 
     async fn fires(&self, alert: &str) {
         let http = crate::harness::http().build().unwrap();
-        let url = format!("http://{}:9090/api/v1/alerts", self.node.plan.address);
-        eventually(&format!("{alert} to fire"), PATIENCE, || async {
-            let asked = ask(&http, &self.node.plan.data(), &url).send().await;
+        let url = format!("http://{}:9090/api/v1/alerts", self.node.config.address);
+        eventually(&format!("{alert} to fire"), TIMEOUT, || async {
+            let asked = program_get(&http, &self.node.config.data(), &url).send().await;
             let answer = asked.map_err(|error| error.to_string())?.text().await;
             let answer = answer.map_err(|error| error.to_string())?;
             if answer.contains(alert) { Ok(()) } else { Err(answer) }
@@ -109,7 +111,7 @@ impl Site {
     pub(super) async fn says_that_the_bucket_is_gone(&self, host: &str) -> PathBuf {
         let block = give_to_prometheus(&self.node, &made(self.dir.path(), before(AGE_S / 2)));
         self.tries_again();
-        eventually("the page to say who does not answer", PATIENCE, || async {
+        eventually("the page to say who does not answer", TIMEOUT, || async {
             let state = self.asks("GET", "/api/v1/storage", Value::Null).await?;
             let is_told = |program: &Value| program["error"].to_string().contains(host);
             let all = is_told(&state["uploads"][0]) && is_told(&state["compact"]);
@@ -119,7 +121,7 @@ impl Site {
         for alert in ["WatchkeepUploadsFailing", "WatchkeepCompactFailing"] {
             self.fires(alert).await;
         }
-        eventually("graphs to go on", PATIENCE, || async {
+        eventually("graphs to go on", TIMEOUT, || async {
             let path = "/prometheus/api/v1/query?query=up";
             let answer = self.asks("GET", path, Value::Null).await?;
             if answer["data"]["result"][0].is_object() { Ok(()) } else { Err(answer.to_string()) }
@@ -131,7 +133,7 @@ impl Site {
     /// Not that it does not answer any more.
     pub(super) async fn says_that_the_key_is_refused(&self, host: &str) {
         self.tries_again();
-        eventually("the page to say that the key is refused", PATIENCE, || async {
+        eventually("the page to say that the key is refused", TIMEOUT, || async {
             let state = self.asks("GET", "/api/v1/storage", Value::Null).await?;
             let why = state["uploads"][0]["error"].as_str().unwrap_or_default();
             let is_it = why.contains("check exists") && !why.contains(host);
@@ -143,7 +145,7 @@ impl Site {
     /// Uploads do so twice a minute, Compact every five minutes, and both at their start.
     fn tries_again(&self) {
         for part in ["sidecar", "compact"] {
-            pids_of_part(&self.node.plan.home, "thanos", part).into_iter().for_each(kill);
+            pids_of_part(&self.node.config.home, "thanos", part).into_iter().for_each(kill);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Three nodes that stop and start, and requests to whichever of them runs.
 
 use crate::harness::{
-    node::{Node, PATIENCE, Plan, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     nodes::end_leftovers,
     program,
     wait::eventually,
@@ -11,7 +11,7 @@ use std::{path::Path, time::Duration};
 use tokio::process::Command;
 
 pub struct Cluster {
-    pub plans: [Plan; 3],
+    pub configs: [NodeConfig; 3],
     nodes: [Option<Node>; 3],
     token: String,
     http: reqwest::Client,
@@ -21,12 +21,12 @@ pub struct Cluster {
 
 impl Cluster {
     pub async fn form(dir: &Path, net: &str) -> Self {
-        let mut plans = Plan::three(dir, net);
-        plans.iter_mut().for_each(Plan::add_unpacked_programs);
-        let nodes = plans.clone().map(Plan::start);
+        let mut configs = NodeConfig::three(dir, net);
+        configs.iter_mut().for_each(NodeConfig::add_unpacked_programs);
+        let nodes = configs.clone().map(NodeConfig::start);
         let token = admin_token(&nodes.each_ref()).await;
         let http = crate::harness::http().timeout(Duration::from_secs(30)).build().unwrap();
-        Self { plans, nodes: nodes.map(Some), token, http, stops: 0 }
+        Self { configs, nodes: nodes.map(Some), token, http, stops: 0 }
     }
 
     /// With their programs.
@@ -37,7 +37,7 @@ impl Cluster {
             let node = self.nodes[index].take().unwrap();
             tokio::task::spawn_blocking(move || {
                 if is_power_cut {
-                    end_leftovers(&node.plan.home);
+                    end_leftovers(&node.config.home);
                 }
                 end_leftovers(&node.stop().home);
             })
@@ -48,13 +48,13 @@ impl Cluster {
     /// Returns once they have a leader.
     pub async fn start(&mut self, which: &[usize]) {
         for &index in which {
-            self.nodes[index] = Some(self.plans[index].clone().start());
+            self.nodes[index] = Some(self.configs[index].clone().start());
         }
         for &index in which {
-            eventually("a node to be back", PATIENCE, || async {
+            eventually("a node to be back", TIMEOUT, || async {
                 let path = "/api/v1/projects?consistency=strong";
                 let (status, body) =
-                    self.send(&self.plans[index], "GET", path, &Value::Null).await?;
+                    self.send(&self.configs[index], "GET", path, &Value::Null).await?;
                 if status == 200 { Ok(()) } else { Err(body.to_string()) }
             })
             .await;
@@ -63,12 +63,12 @@ impl Cluster {
 
     async fn send(
         &self,
-        plan: &Plan,
+        config: &NodeConfig,
         method: &str,
         path: &str,
         body: &Value,
     ) -> Result<(u16, Value), String> {
-        let request = self.http.request(method.parse().unwrap(), format!("{}{path}", plan.url()));
+        let request = self.http.request(method.parse().unwrap(), format!("{}{path}", config.url()));
         let request =
             if path.starts_with("/api/") { request.bearer_auth(&self.token) } else { request };
         let request = if body.is_null() { request } else { request.json(body) };
@@ -78,9 +78,9 @@ impl Cluster {
 
     /// Repeats the request while the cluster is unavailable.
     pub async fn request(&self, method: &str, path: &str, body: Value) -> (u16, Value) {
-        let plan = &self.nodes.iter().flatten().next().expect("a node runs").plan;
-        eventually("a response", PATIENCE, || async {
-            match self.send(plan, method, path, &body).await? {
+        let config = &self.nodes.iter().flatten().next().expect("a node runs").config;
+        eventually("a response", TIMEOUT, || async {
+            match self.send(config, method, path, &body).await? {
                 (503, body) => Err(body.to_string()),
                 response => Ok(response),
             }
@@ -111,9 +111,9 @@ impl Cluster {
 
     /// Runs a command on the first node, and returns its output.
     pub async fn cli(&self, line: &str) -> Vec<u8> {
-        eventually(line, PATIENCE, || async {
+        eventually(line, TIMEOUT, || async {
             let mut command = Command::new(program());
-            command.arg("--data-dir").arg(self.plans[0].data()).args(line.split(' '));
+            command.arg("--data-dir").arg(self.configs[0].data()).args(line.split(' '));
             let output = command.output().await.unwrap();
             if output.status.success() { Ok(output.stdout) } else { Err(format!("{output:?}")) }
         })

@@ -1,7 +1,7 @@
 //! The monitors of a story as objects of the cluster, and its actions as requests.
 
 use super::{agent, cluster::Cluster, inbox};
-use crate::harness::{node::PATIENCE, wait::eventually};
+use crate::harness::{node::TIMEOUT, wait::eventually};
 use serde_json::{Value, json};
 use watchkeep_base::clock::now;
 use watchkeep_demo::inbox::Inbox;
@@ -89,7 +89,7 @@ impl<'a> Estate<'a> {
                 estate.act(cluster, Action::Recover(monitor)).await;
             }
         }
-        estate.ids = eventually("all monitors to be up", PATIENCE, || estate.ids(cluster)).await;
+        estate.ids = eventually("all monitors to be up", TIMEOUT, || estate.ids(cluster)).await;
         estate
     }
 

@@ -1,6 +1,6 @@
 //! Our own end and restart: children go on, and are found again, and nobody else is.
 
-use super::{PATIENCE, Place, eventually, idle, kill, ready, script, status, text};
+use super::{Place, TIMEOUT, eventually, idle, kill, ready, script, status, text};
 use std::path::Path;
 use watchkeep_model::observed::ProcessState;
 use watchkeep_model::process::ProcessSpec;
@@ -241,7 +241,7 @@ async fn a_launcher_whose_starter_died_before_the_orders_ends_by_itself() {
         exe: super::launcher(),
         args: vec!["component-exec".into()],
         stdin: 4000u32.to_le_bytes().to_vec(),
-        timeout: PATIENCE,
+        timeout: TIMEOUT,
         ..super::shell("")
     };
     let output = super::runner().run(run).await.unwrap();

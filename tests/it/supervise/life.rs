@@ -1,6 +1,6 @@
 //! The life of a process: start, readiness, failure, stop.
 
-use super::{PATIENCE, Place, eventually, idle, kill, ready, script, status, text};
+use super::{Place, TIMEOUT, eventually, idle, kill, ready, script, status, text};
 use crate::harness::needs;
 use std::time::Duration;
 use watchkeep_model::observed::{ProcessState, ProcessStatus};
@@ -329,7 +329,7 @@ async fn root_runs_a_child_as_somebody_else() {
     ready(&supervisor, "a").await;
     let log = supervisor.log_path("a");
     eventually("its user id", || text(&log) == "65534\n").await;
-    tokio::time::timeout(PATIENCE, supervisor.stop_all()).await.unwrap().unwrap();
+    tokio::time::timeout(TIMEOUT, supervisor.stop_all()).await.unwrap().unwrap();
 }
 
 #[tokio::test]

@@ -4,7 +4,7 @@ mod adoption;
 mod binds;
 mod life;
 
-use crate::harness::node::PATIENCE;
+use crate::harness::node::TIMEOUT;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -32,7 +32,7 @@ fn shell(script: &str) -> RunOnce {
         cwd: "/".into(),
         binds: vec![],
         run_as: None,
-        timeout: PATIENCE,
+        timeout: TIMEOUT,
         stdin: vec![],
     }
 }
@@ -49,8 +49,8 @@ fn script(name: &str, script: &str) -> ProcessSpec {
         binds: vec![],
         memory_limit_bytes: None,
         ready: Probe::None,
-        start_timeout: PATIENCE,
-        stop_grace: PATIENCE,
+        start_timeout: TIMEOUT,
+        stop_grace: TIMEOUT,
         order: 0,
         generation: String::new(),
         start_args: vec![],
@@ -141,7 +141,7 @@ async fn status(
     let mut statuses = supervisor.statuses();
     let wanted = statuses.wait_for(|statuses| statuses.get(name).is_some_and(&is_wanted));
     let found =
-        tokio::time::timeout(PATIENCE, wanted).await.map(|found| found.unwrap()[name].clone());
+        tokio::time::timeout(TIMEOUT, wanted).await.map(|found| found.unwrap()[name].clone());
     found.unwrap_or_else(|_| {
         panic!("{name} never was as wanted: {:?}", supervisor.statuses().borrow())
     })
@@ -159,7 +159,7 @@ async fn eventually(what: &str, is_so: impl Fn() -> bool) {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     };
-    tokio::time::timeout(PATIENCE, so).await.unwrap_or_else(|_| panic!("never: {what}"));
+    tokio::time::timeout(TIMEOUT, so).await.unwrap_or_else(|_| panic!("never: {what}"));
 }
 
 /// Text of a file; empty when there is none.
