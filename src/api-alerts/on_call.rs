@@ -136,19 +136,19 @@ async fn on_call_list(
     let rotation = |object: &Resource| {
         let schedule = on_call::read(&state, object.name.as_str())?;
         let Rotation { title, project, .. } = object.spec()?;
-        let now = schedule.turn(at);
-        let listed = schedule.days(first.unwrap_or_else(|| schedule.date(at)), days);
+        let now = schedule.shift_at(at);
+        let listed_days = schedule.days(first.unwrap_or_else(|| schedule.date(at)), days);
         let gaps = schedule.gaps(at, UnixMs(at.0.saturating_add(GAPS_AHEAD_MS)));
         Some(OnCallRotation {
             name: object.name.to_string(),
             title: if title.is_empty() { object.name.to_string() } else { title.clone() },
             project: project.clone().unwrap_or_default(),
-            next: now.until.map(|until| shift_view(&state, &schedule.turn(until))),
+            next: now.until.map(|until| shift_view(&state, &schedule.shift_at(until))),
             now: shift_view(&state, &now),
             unreachable: on_call::unreachable(&deps.unconfined_state(), object.name.as_str(), at)
                 .is_some(),
             gaps: gaps.into_iter().map(TimeWindow::from).collect(),
-            days: listed.map(|it| day_view(&state, &schedule, &it)).collect(),
+            days: listed_days.map(|it| day_view(&state, &schedule, &it)).collect(),
         })
     };
     let items = state.of(Kind::Rotation).filter_map(rotation).collect();

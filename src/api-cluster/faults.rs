@@ -16,6 +16,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Role(RoleName::Operator), routes!(dismiss_fault))
 }
 
+/// The request body: which object's fault to dismiss.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Dismissed {
@@ -33,10 +34,10 @@ async fn dismiss_fault(
     Path(code): Path<String>,
     Json(body): Json<Dismissed>,
 ) -> Result<StatusCode, Problem> {
-    let (standing, settled) = kept_fault::all(&deps.store)?;
+    let (active, resolved) = kept_fault::all(&deps.store)?;
     let is_requested =
         |fault: &kept_fault::KeptFault| fault.code == code && fault.object == body.object;
-    if !standing.iter().chain(&settled).any(is_requested) {
+    if !active.iter().chain(&resolved).any(is_requested) {
         return Err(Problem::missing(format!("fault {code} on {} to dismiss", body.object)));
     }
     let change = kept_fault::remove(&code, &body.object);

@@ -144,7 +144,7 @@ fn own_process() -> Vec<Family> {
 
 /// Covers both pulled and pushed lists: `source/cmdb`, `targets of cmdb`.
 fn held_lists(store: &Store) -> Family {
-    let faults = kept_fault::all(store).map(|(standing, _)| standing).unwrap_or_default();
+    let faults = kept_fault::all(store).map(|(active, _)| active).unwrap_or_default();
     let held = faults.into_iter().filter(|fault| fault.code == HELD);
     Family {
         name: "watchkeep_list_held",

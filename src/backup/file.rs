@@ -1,7 +1,8 @@
-//! The file of a backup, and its name.
+//! The format and the names of backup files.
 //!
-//! Its plain text is `WKB1`, the cluster's data key (length u16, base64), then a snapshot file of the store. That never
-//! exists outside the memory of a node and the store's own folder.
+//! A backup is encrypted with a passphrase. The plaintext is `WKB1`, the cluster's data key (a u16 length, then
+//! base64), and a snapshot file of the store. Unencrypted data exists only in a node's memory and in the store's own
+//! directory.
 
 use data_encoding::HEXLOWER;
 use sha2::{Digest as _, Sha256};
@@ -16,11 +17,11 @@ use watchkeep_base::{
 };
 use watchkeep_model::UnixMs;
 
-/// First bytes of the plain text.
+/// The first bytes of the plaintext.
 pub const MAGIC: &[u8; 4] = b"WKB1";
 /// Shorter passphrases can be guessed.
 pub const SHORTEST_PASSPHRASE: usize = 12;
-const ENDING: &str = ".wkbackup";
+const EXTENSION: &str = ".wkbackup";
 
 /// Writes a backup. Blocking.
 ///
@@ -41,10 +42,10 @@ pub fn seal(
     sealer.finish().map(drop)
 }
 
-/// Decrypts all of it, as a restore would. Blocking.
+/// Checks a backup by decrypting the whole file, as a restore would. Blocking.
 ///
 /// # Errors
-/// It is damaged or incomplete, or has another passphrase.
+/// The file is damaged or incomplete, or the passphrase is wrong.
 pub fn verify(path: &Path, passphrase: &Secret<String>) -> io::Result<()> {
     let mut opener = Opener::new(BufReader::new(File::open(path)?), passphrase)?;
     io::copy(&mut opener, &mut io::sink()).map(drop)
@@ -64,26 +65,26 @@ pub fn sha256(path: &Path) -> io::Result<String> {
     }
 }
 
-/// What the names of a cluster's backups begin with. A restored cluster has another id, and so never removes the backups
-/// that it came from.
+/// The prefix of the names of a cluster's backups. A restored cluster has a new id, so it never removes the backups
+/// of the cluster that it was restored from.
 #[must_use]
 pub fn prefix(cluster_id: &str) -> String {
     format!("watchkeep-{}-", cluster_id.get(..8).unwrap_or(cluster_id))
 }
 
-/// `watchkeep-091e4aab-20261227T030000.123Z.wkbackup`: those of one cluster sort by time.
+/// A backup's file name, such as `watchkeep-091e4aab-20261227T030000.123Z.wkbackup`. One cluster's names sort by time.
 #[must_use]
 pub fn name(cluster_id: &str, at: UnixMs) -> String {
     let time = at.to_string().replace(['-', ':'], "");
     let seconds = time.split(['.', 'Z']).next().unwrap_or_default();
-    format!("{}{seconds}.{:03}Z{ENDING}", prefix(cluster_id), at.0 % 1000)
+    format!("{}{seconds}.{:03}Z{EXTENSION}", prefix(cluster_id), at.0 % 1000)
 }
 
 /// The cluster and the time in a name that [`name`] has made.
 #[must_use]
 pub fn parts(name: &str) -> Option<(&str, &str)> {
     let (cluster, time) =
-        name.strip_prefix("watchkeep-")?.strip_suffix(ENDING)?.rsplit_once('-')?;
+        name.strip_prefix("watchkeep-")?.strip_suffix(EXTENSION)?.rsplit_once('-')?;
     let is_time =
         time.len() == 20 && time.bytes().all(|it| it.is_ascii_digit() || b"T.Z".contains(&it));
     (is_time && !cluster.contains('/')).then_some((cluster, time))

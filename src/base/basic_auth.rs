@@ -1,5 +1,5 @@
-//! HTTP basic authentication, both ends of it: what a client sends, and what a server keeps to
-//! recognise it. Neither prints the password.
+//! HTTP basic authentication: the header that a client sends, and the password hash that a server checks it against.
+//! Neither reveals the password when it is logged.
 
 use super::redact::Secret;
 use data_encoding::BASE64;
@@ -15,8 +15,8 @@ const COST: u32 = 4;
 /// the password has bytes that no header may have.
 #[must_use]
 pub fn header(user: &str, password: &Secret<String>) -> Option<HeaderValue> {
-    let both = Zeroizing::new(format!("{user}:{}", password.expose()));
-    let text = Zeroizing::new(format!("Basic {}", BASE64.encode(both.as_bytes())));
+    let credentials = Zeroizing::new(format!("{user}:{}", password.expose()));
+    let text = Zeroizing::new(format!("Basic {}", BASE64.encode(credentials.as_bytes())));
     let mut value = HeaderValue::from_str(&text).ok()?;
     value.set_sensitive(true);
     Some(value)
@@ -52,7 +52,7 @@ mod tests {
     }
 
     #[test]
-    fn a_header_is_what_the_standard_says_and_does_not_print() {
+    fn headers_have_the_standard_format_and_are_hidden_from_debug_output() {
         let value = header("aladdin", &password()).unwrap();
         assert_eq!(value, "Basic YWxhZGRpbjpvcGVuIHNlc2FtZQ==");
         assert_eq!(format!("{value:?}"), "Sensitive");
@@ -61,7 +61,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hash_is_the_same_each_time_and_that_of_this_password_alone() {
+    fn the_hash_is_deterministic_and_verifies_only_its_password() {
         let hashed = hash(&password()).unwrap();
         assert_eq!(Some(&hashed), hash(&password()).as_ref());
         assert!(hashed.starts_with("$2b$04$"), "{hashed}");

@@ -13,7 +13,7 @@ use watchkeep_model::metric::{MetricFacts, MetricKind};
 use watchkeep_task::{RoundResult, Task};
 
 /// The refresh interval while no new metrics appear.
-pub const EVERY: Duration = Duration::from_secs(60);
+pub const MAX_INTERVAL: Duration = Duration::from_secs(60);
 /// Used until Prometheus responds, and after new metrics, since more tend to follow.
 const MIN_INTERVAL: Duration = Duration::from_secs(5);
 const TIMEOUT: Duration = Duration::from_secs(15);
@@ -47,28 +47,28 @@ impl Metadata {
     }
 
     /// Replaces all metrics, so those of a replica that did not respond are dropped.
-    fn put(&self, metrics: BTreeMap<String, Metric>) {
+    fn replace(&self, metrics: BTreeMap<String, Metric>) {
         *self.metrics.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(metrics);
     }
 
     /// Queries all replicas. Nothing changes if none responds.
     pub async fn refresh(&self, prometheus: &dyn Prometheus) -> RefreshOutcome {
-        let described = QueryRequest::get("/api/v1/metadata?limit_per_metric=1");
-        let named = QueryRequest::get("/api/v1/label/__name__/values");
-        let (described, named) = tokio::join!(
-            each::<BTreeMap<String, Vec<MetricMetadata>>>(prometheus, &described, TIMEOUT),
-            each::<Vec<String>>(prometheus, &named, TIMEOUT),
+        let with_metadata = QueryRequest::get("/api/v1/metadata?limit_per_metric=1");
+        let names = QueryRequest::get("/api/v1/label/__name__/values");
+        let (with_metadata, names) = tokio::join!(
+            each::<BTreeMap<String, Vec<MetricMetadata>>>(prometheus, &with_metadata, TIMEOUT),
+            each::<Vec<String>>(prometheus, &names, TIMEOUT),
         );
-        let described: Vec<_> =
-            described.into_iter().filter_map(|(_, response)| response.ok()).collect();
-        let named: Vec<_> = named.into_iter().filter_map(|(_, response)| response.ok()).collect();
-        if described.is_empty() && named.is_empty() {
+        let with_metadata: Vec<_> =
+            with_metadata.into_iter().filter_map(|(_, response)| response.ok()).collect();
+        let names: Vec<_> = names.into_iter().filter_map(|(_, response)| response.ok()).collect();
+        if with_metadata.is_empty() && names.is_empty() {
             return RefreshOutcome::NoResponse;
         }
-        let metrics = union(described, named);
+        let metrics = union(with_metadata, names);
         let known = self.all();
         let grew = metrics.keys().any(|name| !known.contains_key(name));
-        self.put(metrics);
+        self.replace(metrics);
         if grew { RefreshOutcome::Grew } else { RefreshOutcome::Same }
     }
 }
@@ -83,13 +83,13 @@ impl Task for MetadataRefresh {
     type State = Duration;
     const STARTS_AT_ONCE: bool = true;
 
-    async fn wait(&mut self, pause: &mut Duration) {
-        tokio::time::sleep(*pause).await;
+    async fn wait(&mut self, interval: &mut Duration) {
+        tokio::time::sleep(*interval).await;
     }
 
-    async fn round(&mut self, pause: &mut Duration) -> RoundResult {
-        *pause = match self.metadata.refresh(&*self.prometheus).await {
-            RefreshOutcome::Same => (*pause * 2).clamp(MIN_INTERVAL * 2, EVERY),
+    async fn round(&mut self, interval: &mut Duration) -> RoundResult {
+        *interval = match self.metadata.refresh(&*self.prometheus).await {
+            RefreshOutcome::Same => (*interval * 2).clamp(MIN_INTERVAL * 2, MAX_INTERVAL),
             RefreshOutcome::Grew | RefreshOutcome::NoResponse => MIN_INTERVAL,
         };
         Ok(())
@@ -99,16 +99,16 @@ impl Task for MetadataRefresh {
 /// Merges the metrics that have metadata with those of which only the name is known.
 #[must_use]
 pub fn union(
-    described: Vec<BTreeMap<String, Vec<MetricMetadata>>>,
-    named: Vec<Vec<String>>,
+    with_metadata: Vec<BTreeMap<String, Vec<MetricMetadata>>>,
+    names: Vec<Vec<String>>,
 ) -> BTreeMap<String, Metric> {
     let mut metrics: BTreeMap<String, Metric> = BTreeMap::new();
-    for (name, mut entries) in described.into_iter().flatten() {
+    for (name, mut entries) in with_metadata.into_iter().flatten() {
         if metrics.len() < MAX_METRICS && !entries.is_empty() {
             metrics.entry(name).or_insert_with(|| entries.swap_remove(0).into());
         }
     }
-    for name in named.into_iter().flatten() {
+    for name in names.into_iter().flatten() {
         if metrics.len() < MAX_METRICS {
             metrics.entry(name).or_default();
         }

@@ -1,4 +1,4 @@
-//! Reads back what was filled into a template.
+//! Extracts the values that were substituted into a template from the resulting text.
 
 /// The parts of `text` between its `literals`; there is one more literal than parts. Each part is as long as possible,
 /// from the left, since an address may contain the slash that follows it.
@@ -23,7 +23,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn another_text_has_no_parts() {
+    fn parts_are_captured_only_from_text_that_matches_the_template() {
         assert_eq!(
             capture(&["", "/", "?mode=", ""], "db:1/shop?mode=off"),
             Some(vec!["db:1", "shop", "off"])
@@ -42,7 +42,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn the_parts_fill_the_template_to_the_same_text(
+        fn filling_the_template_with_the_captured_parts_restores_the_text(
             literals in proptest::collection::vec("[a/界]{0,2}", 1..5),
             parts in proptest::collection::vec("[ab/界]{0,4}", 4),
         ) {

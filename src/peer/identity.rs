@@ -1,9 +1,9 @@
-//! What a node keeps on disk about itself:
+//! The files in which a node stores its identity:
 //!
 //! ```text
-//! DATA/node.json        {node_id, cluster_id}     minted with the data directory
+//! DATA/node.json        {node_id, cluster_id}     created with the data directory
 //! DATA/formation.json   {record, committed}       see `formation`
-//! DATA/tls/*.pem        certificate and key in one file, 0600, replaced as one
+//! DATA/tls/*.pem        certificate and key in one file, 0600, replaced atomically
 //! ```
 //!
 //! The node id is never reused: a wiped machine comes back as a new node.
@@ -46,9 +46,9 @@ pub enum IdentityError {
     Foreign {
         /// The data directory.
         dir: PathBuf,
-        /// In node.json.
+        /// The cluster id in node.json.
         found: String,
-        /// The value in the formation record.
+        /// The cluster id in the formation record.
         wanted: String,
     },
     /// The system gave no randomness.
@@ -64,12 +64,12 @@ struct NodeFile {
     node_id: NodeId,
     #[serde(default)]
     cluster_id: Option<String>,
-    /// Why it is no member any more.
+    /// Why the node was removed from the cluster, if it was.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     removed: Option<String>,
 }
 
-/// The files, all blocking. Cheap to clone; only `node_id` is cached.
+/// Access to the identity files. All methods block. Cheap to clone; only `node_id` is cached.
 #[derive(Debug, Clone)]
 pub struct NodeDir {
     dir: PathBuf,
@@ -77,10 +77,10 @@ pub struct NodeDir {
 }
 
 impl NodeDir {
-    /// Opens the data directory, or makes it (0700) and mints the node id.
+    /// Opens the data directory, or creates it (0700) and generates the node id.
     ///
     /// # Errors
-    /// [`IdentityError::Lost`] when node.json alone is missing, and file errors.
+    /// [`IdentityError::Lost`] if the directory has data but no node.json, and file errors.
     pub fn open(dir: &Path) -> Result<Self, IdentityError> {
         let failed = |source| IdentityError::File { path: dir.to_owned(), source };
         fs::DirBuilder::new().recursive(true).mode(0o700).create(dir).map_err(failed)?;
@@ -137,7 +137,7 @@ impl NodeDir {
         }
     }
 
-    /// Notes that the cluster has removed this node: it never comes back under this id.
+    /// Records that the cluster has removed this node. It can never rejoin under this id.
     ///
     /// # Errors
     /// node.json cannot be read or written.
@@ -147,7 +147,7 @@ impl NodeDir {
         write_json(&self.dir.join("node.json"), &file)
     }
 
-    /// Why this node is no member any more, if it was removed.
+    /// Why this node was removed from the cluster; `None` if it was not.
     ///
     /// # Errors
     /// node.json cannot be read.
@@ -176,8 +176,8 @@ impl NodeDir {
         write_json(&path, record)
     }
 
-    /// The certificate in `tls/NAME.pem`, made or renewed when it is missing, damaged, for other
-    /// names or past two thirds of its life.
+    /// The certificate in `tls/NAME.pem`. A new one is issued if it is missing, damaged, for other names, or past two
+    /// thirds of its lifetime.
     ///
     /// # Errors
     /// The certificate cannot be made or written.
@@ -198,7 +198,7 @@ impl NodeDir {
 /// supervised programs that run as another user; that needs permission to change the file's group.
 ///
 /// # Errors
-/// The certificate cannot be made, written or handed over.
+/// The certificate cannot be issued or written, or the file's group cannot be changed.
 pub fn ensure_certificate(
     path: &Path,
     role: &Role,
@@ -220,7 +220,7 @@ pub fn ensure_certificate(
 /// Writes a secret file: 0600, or 0640 for the group of `reader`. Blocking.
 ///
 /// # Errors
-/// It cannot be written, or given to that group.
+/// The file cannot be written, or its group cannot be changed.
 pub fn write_for(path: &Path, bytes: &[u8], reader: Option<RunAs>) -> io::Result<()> {
     let Some(reader) = reader else { return atomic_file::write(path, bytes, 0o600) };
     // Set the owner before renaming, so that a reader never finds a file that it may not read.
@@ -285,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lost_node_file_beside_data_is_never_minted_again() {
+    fn a_directory_with_data_but_no_node_file_is_refused() {
         let dir = tempfile::tempdir().unwrap();
         atomic_file::write(&dir.path().join("state.redb"), b"", 0o600).unwrap();
         assert!(matches!(NodeDir::open(dir.path()), Err(IdentityError::Lost { .. })));

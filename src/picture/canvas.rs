@@ -1,5 +1,5 @@
-//! A white canvas with a few inks. Each pixel stores one ink and its coverage in fifteen steps, so all possible
-//! colours fit one palette, and the image stays small.
+//! Draws anti-aliased lines on a white canvas and encodes it as PNG. Each pixel stores one ink (a colour) and its
+//! coverage in fifteen steps, so all possible colours fit one palette, and the image stays small.
 
 use std::{f64::consts::SQRT_2, io, ops::Range};
 
@@ -66,44 +66,46 @@ impl Canvas {
         if from.0 > to.0 {
             (from, to) = (to, from);
         }
-        let (longest, broadest) = if is_steep { (HEIGHT, WIDTH) } else { (WIDTH, HEIGHT) };
+        let (along_size, across_size) = if is_steep { (HEIGHT, WIDTH) } else { (WIDTH, HEIGHT) };
         // How far a diagonal line extends from its middle, measured along the second axis.
         let reach = width / 2.0 * SQRT_2 + 1.0;
-        for along in pixels(from.0 - reach, to.0 + reach, longest) {
+        for along in pixels(from.0 - reach, to.0 + reach, along_size) {
             let middle = from.1 + fraction(centre(along) - from.0, to.0 - from.0) * (to.1 - from.1);
-            for across in pixels(middle - reach, middle + reach, broadest) {
-                let away = distance((centre(along), centre(across)), from, to);
+            for across in pixels(middle - reach, middle + reach, across_size) {
+                let distance_to_line = distance((centre(along), centre(across)), from, to);
                 let (x, y) = if is_steep { (across, along) } else { (along, across) };
-                self.cover(x, y, width / 2.0 + 0.5 - away, ink);
+                self.cover(x, y, width / 2.0 + 0.5 - distance_to_line, ink);
             }
         }
     }
 
-    /// Covers `part` of a pixel, from 0 to 1. An ink that already covers more of it stays.
-    fn cover(&mut self, x: usize, y: usize, part: f64, ink: Ink) {
-        let part = steps(part.clamp(0.0, 1.0) * f64::from(FULL));
+    /// Paints a pixel with `coverage` from 0 to 1, unless an ink other than the grid's already covers more of it.
+    fn cover(&mut self, x: usize, y: usize, coverage: f64, ink: Ink) {
+        let coverage = round_to_step(coverage.clamp(0.0, 1.0) * f64::from(FULL));
         let Some(pixel) = self.pixels.get_mut(y * WIDTH + x) else { return };
-        let is_free = *pixel >> 4 == Ink::GRID.0;
-        if part > 0 && (is_free || part >= (*pixel & FULL)) {
-            *pixel = (ink.0 << 4) | part;
+        let is_background = *pixel >> 4 == Ink::GRID.0;
+        if coverage > 0 && (is_background || coverage >= (*pixel & FULL)) {
+            *pixel = (ink.0 << 4) | coverage;
         }
     }
 
     /// The image as PNG.
     pub(super) fn png(&self) -> io::Result<Vec<u8>> {
-        let mixed = |colour: [u8; 3], part: u8| {
-            colour.map(|light| {
-                let light = u16::from(light) * u16::from(part) + 255 * u16::from(FULL - part);
-                u8::try_from(light / u16::from(FULL)).unwrap_or(u8::MAX)
+        let blend_with_white = |colour: [u8; 3], coverage: u8| {
+            colour.map(|channel| {
+                let channel =
+                    u16::from(channel) * u16::from(coverage) + 255 * u16::from(FULL - coverage);
+                u8::try_from(channel / u16::from(FULL)).unwrap_or(u8::MAX)
             })
         };
-        let palette = COLOURS.into_iter().flat_map(|it| (0..=FULL).map(move |n| mixed(it, n)));
+        let palette =
+            COLOURS.into_iter().flat_map(|it| (0..=FULL).map(move |n| blend_with_white(it, n)));
         let side = |pixels: usize| u32::try_from(pixels).map_err(io::Error::other);
         let mut file = Vec::new();
         let mut encoder = png::Encoder::new(&mut file, side(WIDTH)?, side(HEIGHT)?);
         encoder.set_color(png::ColorType::Indexed);
         encoder.set_palette(palette.flatten().collect::<Vec<u8>>());
-        // Filters predict shades, which the indexes of a palette are not.
+        // PNG filters predict a pixel's value from its neighbours, which does not help to compress palette indexes.
         encoder.set_filter(png::Filter::NoFilter);
         let mut writer = encoder.write_header()?;
         writer.write_image_data(&self.pixels)?;
@@ -115,8 +117,8 @@ impl Canvas {
 /// The pixels between two coordinates, up to `end`.
 fn pixels(from: f64, to: f64, end: usize) -> Range<usize> {
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "they saturate")]
-    let place = |at: f64| (at as usize).min(end);
-    place(from.floor())..place(to.ceil())
+    let clamp = |at: f64| (at as usize).min(end);
+    clamp(from.floor())..clamp(to.ceil())
 }
 
 #[expect(clippy::cast_precision_loss, reason = "no canvas is that large")]
@@ -125,8 +127,8 @@ fn centre(pixel: usize) -> f64 {
 }
 
 #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "from 0 to 15")]
-fn steps(part: f64) -> u8 {
-    part.round() as u8
+fn round_to_step(coverage: f64) -> u8 {
+    coverage.round() as u8
 }
 
 /// `offset` as a fraction of `length`, clamped to 0..=1.

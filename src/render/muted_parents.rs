@@ -1,4 +1,8 @@
-//! The parents whose alert would reach nobody at an instant, although other projects are behind them. Pure.
+//! Finds the dependency parents that must not inhibit the alerts of other projects at a given time. Pure.
+//!
+//! A parent is a monitor that others depend on, such as a router. While it is down, its one alert inhibits theirs.
+//! Alertmanager does that even if the parent's alert is muted, so one project's silence could hide another project's
+//! outage. `dependencies::inhibitions` therefore limits the parents found here to their own project.
 
 use super::{
     dependencies::{SEVERITY, ancestors, with_parents},
@@ -16,8 +20,10 @@ use watchkeep_model::{
     spec::{Silence, SilenceMatcher},
 };
 
-/// Returns their ids. An alert reaches nobody in a maintenance, under a silence, in muted hours, without a route, or
-/// while such an alert of its own project inhibits it.
+/// The ids of the parents that have dependants in other projects and whose alert would notify nobody at `at`.
+///
+/// An alert notifies nobody if a maintenance window, a silence or muted hours cover it, or if it has no route. The
+/// same goes for a parent with a muted ancestor in its own project, because the ancestor's alert inhibits its alert.
 #[must_use]
 pub fn muted_parents(state: &DeclaredState, at: UnixMs) -> BTreeSet<String> {
     if state.of(Kind::Dependency).all(|it| it.spec["project"].is_string()) {
@@ -28,25 +34,25 @@ pub fn muted_parents(state: &DeclaredState, at: UnixMs) -> BTreeSet<String> {
     let is_muted = |parent: &Parent<'_>| {
         let labels = alert_labels(parent.monitor);
         windows.covering(&labels).is_some()
-            || silences.iter().any(|it| it.matchers.iter().all(|it| may_hold(it, &labels)))
+            || silences.iter().any(|it| it.matchers.iter().all(|it| could_match(it, &labels)))
             || routing::explain(state, &tree, &labels, at).is_ok_and(|it| it.notifies_nobody())
     };
     let find = |all: &[Parent<'_>]| {
-        let is_affected = |parent: &&Parent<'_>| {
-            let is_own = |other: &Monitor| other.project() == parent.monitor.project();
-            let mut above = ancestors(parent, all).filter(|it| is_own(it.monitor));
-            !parent.inhibited.iter().all(|it| is_own(it))
-                && (is_muted(parent) || above.any(is_muted))
+        let must_be_limited = |parent: &&Parent<'_>| {
+            let is_same_project = |other: &Monitor| other.project() == parent.monitor.project();
+            let mut own_ancestors = ancestors(parent, all).filter(|it| is_same_project(it.monitor));
+            !parent.inhibited.iter().all(|it| is_same_project(it))
+                && (is_muted(parent) || own_ancestors.any(is_muted))
         };
-        all.iter().filter(is_affected).map(|it| it.monitor.id.clone()).collect()
+        all.iter().filter(must_be_limited).map(|it| it.monitor.id.clone()).collect()
     };
     with_parents(state, find).unwrap_or_default()
 }
 
 fn alert_labels(parent: &Monitor) -> Labels {
     let mut labels = parent.labels.clone();
-    let own = [("alertname", ALERT), ("severity", SEVERITY), (PARENT_LABEL, &parent.id)];
-    labels.extend(own.map(|(name, value)| (name.to_owned(), value.to_owned())));
+    let alert_identity = [("alertname", ALERT), ("severity", SEVERITY), (PARENT_LABEL, &parent.id)];
+    labels.extend(alert_identity.map(|(name, value)| (name.to_owned(), value.to_owned())));
     labels
 }
 
@@ -58,9 +64,10 @@ fn active_silences(state: &DeclaredState, at: UnixMs) -> Vec<&Silence> {
     state.specs().filter(is_active).collect()
 }
 
-/// Relabelling and external labels add labels that are unknown here. A matcher on one counts as matching, since a
-/// second message is better than none.
-fn may_hold(matcher: &SilenceMatcher, labels: &Labels) -> bool {
+/// Whether a silence's matcher could match the alert. Relabelling and external labels add labels that are unknown
+/// here, and a matcher on one of those is assumed to match. If that is wrong, the parent counts as muted and other
+/// projects get their own alerts as well as the parent's. The opposite mistake would leave them with no alert.
+fn could_match(matcher: &SilenceMatcher, labels: &Labels) -> bool {
     let name = matcher.name.as_str();
     let test =
         Matcher::new(name, Op::of(matcher.is_equal, matcher.is_regex), &*matcher.value).test();
@@ -75,7 +82,7 @@ mod tests {
     use serde_json::{Value, json};
     use watchkeep_model::{fixture, matcher, monitor};
 
-    /// The bank's `vault` and the shop's `web` are behind the shop's `edge`, which is behind its `core`.
+    /// The bank's `vault` and the shop's `web` depend on the shop's `edge`, which depends on the shop's `core`.
     fn site(kind: Kind, spec: Value) -> DeclaredState {
         let mut state = fixture::empty();
         fixture::put(&mut state, Kind::Receiver, "ops", json!({}));
@@ -104,19 +111,21 @@ mod tests {
     fn inhibitors(state: &DeclaredState, child: &str, hour: u8) -> String {
         let at = UnixMs::parse(&format!("2030-01-01T{hour}:30:00Z")).unwrap();
         let (all, rules) = (monitor::all(state), inhibitions(state, &muted_parents(state, at)));
-        let holds = |texts: &[String], labels: &Labels| {
+        let all_match = |texts: &[String], labels: &Labels| {
             let matchers: Vec<_> = texts.iter().map(|it| Matcher::parse(it).unwrap()).collect();
             matcher::all_hold(&matcher::tests(&matchers).unwrap(), labels)
         };
         let target = &all.iter().find(|it| it.name == child).unwrap().labels;
         let inhibits = |parent: &&Monitor| {
-            rules.iter().any(|rule| holds(&rule.0, &alert_labels(parent)) && holds(&rule.1, target))
+            rules
+                .iter()
+                .any(|rule| all_match(&rule.0, &alert_labels(parent)) && all_match(&rule.1, target))
         };
         all.iter().filter(inhibits).map(|it| it.name.as_str()).collect::<Vec<_>>().join(" ")
     }
 
     #[test]
-    fn a_parent_whose_alert_reaches_nobody_inhibits_only_its_own_project() {
+    fn a_muted_parent_inhibits_only_its_own_project() {
         let window = |name: &str| {
             let spec = json!({"project": "shop", "monitors": [name], "starts": "2030-01-01T11:00", "duration": "1h"});
             (Kind::Maintenance, spec)

@@ -106,10 +106,11 @@ impl ScheduledMessages {
         };
         let Some(push) = push else { return Ok(()) };
         let push = Push { sender: self.sender.to_string(), key: Some(key.to_owned()), ..push };
-        // The keys stay the same when the product gets another name.
-        match self.pushes.push_of(PRODUCT, &push).await {
+        // Scope the key to `PRODUCT` and not to the sender, so that rebranding the site does not send a message twice.
+        match self.pushes.push_with_key_scope(PRODUCT, &push).await {
             // An earlier leader has sent it, and the data has changed since.
             Ok(_) | Err(PushError::Reused) => Ok(()),
+            // The receiver does not exist or has no destination. Retrying would not help, so the message is skipped.
             Err(error @ (PushError::Missing(_) | PushError::Nobody(_))) => {
                 tracing::warn!(%error, key, "a summary or report is left out");
                 Ok(())

@@ -84,7 +84,7 @@ impl Owner {
     /// not exist, and for kinds without optional ownership.
     #[must_use]
     pub fn may_use(&self, state: &DeclaredState, kind: Kind, name: &str) -> bool {
-        if !is_owned_by_choice(kind) {
+        if !has_optional_owner(kind) {
             return true;
         }
         let Some(owner) = Self::of_declared(state, kind, name) else { return true };
@@ -97,7 +97,7 @@ impl Owner {
 
 /// Whether an object of this kind belongs to a project only if its `project` field is set.
 #[must_use]
-pub const fn is_owned_by_choice(kind: Kind) -> bool {
+pub const fn has_optional_owner(kind: Kind) -> bool {
     matches!(
         kind,
         Kind::Secret | Kind::Channel | Kind::Rotation | Kind::Receiver | Kind::TimeInterval
@@ -115,7 +115,7 @@ pub const fn is_for_everybody(kind: Kind) -> bool {
 #[must_use]
 pub fn misused(kind: Kind, name: &str, spec: &Value, state: &DeclaredState) -> Vec<Reference> {
     let mut found = references(kind, spec);
-    found.retain(|reference| is_owned_by_choice(reference.kind));
+    found.retain(|reference| has_optional_owner(reference.kind));
     if !found.is_empty() {
         let owner = Owner::of(kind, name, spec, state);
         found.retain(|reference| !owner.may_use(state, reference.kind, &reference.name));

@@ -196,7 +196,7 @@ impl Child {
                 });
             }
         }
-        if health.is_settled(now) {
+        if health.is_stable(now) {
             // It has been healthy long enough to forget earlier failures.
             self.back_off.reset();
             self.failing = None;

@@ -5,7 +5,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// This many failed probes in a row make a ready program unhealthy.
-const MAX_MISSES: u32 = 3;
+const MAX_FAILURES: u32 = 3;
 
 /// The effect of one probe result.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -24,7 +24,7 @@ pub(super) struct Health {
     timing: Timing,
     is_ready: bool,
     was_ready: bool,
-    n_misses: u32,
+    n_failures: u32,
     pub(super) next_probe: Instant,
     /// When it counts as stuck, unless it has been ready by then.
     pub(super) start_deadline: Instant,
@@ -37,7 +37,7 @@ impl Health {
             timing,
             is_ready: false,
             was_ready: false,
-            n_misses: 0,
+            n_failures: 0,
             next_probe: now,
             start_deadline: now + start_timeout,
             ready_since: None,
@@ -48,21 +48,21 @@ impl Health {
         self.was_ready
     }
 
-    /// Ready without a break for the healthy period.
-    pub(super) fn is_settled(&self, now: Instant) -> bool {
+    /// Whether it has been ready without a break for `healthy_after`, which resets the restart backoff.
+    pub(super) fn is_stable(&self, now: Instant) -> bool {
         self.ready_since.is_some_and(|since| now - since >= self.timing.healthy_after)
     }
 
-    pub(super) fn record_probe(&mut self, is_good: bool, now: Instant) -> Verdict {
-        let verdict = if is_good { self.hit(now) } else { self.miss() };
+    pub(super) fn record_probe(&mut self, succeeded: bool, now: Instant) -> Verdict {
+        let verdict = if succeeded { self.record_success(now) } else { self.record_failure() };
         let interval =
             if self.is_ready { self.timing.probe_ready } else { self.timing.probe_starting };
         self.next_probe = now + interval;
         verdict
     }
 
-    fn hit(&mut self, now: Instant) -> Verdict {
-        self.n_misses = 0;
+    fn record_success(&mut self, now: Instant) -> Verdict {
+        self.n_failures = 0;
         if self.is_ready {
             return Verdict::Same;
         }
@@ -72,9 +72,9 @@ impl Health {
         Verdict::Ready
     }
 
-    fn miss(&mut self) -> Verdict {
-        self.n_misses += 1;
-        if !self.is_ready || self.n_misses < MAX_MISSES {
+    fn record_failure(&mut self) -> Verdict {
+        self.n_failures += 1;
+        if !self.is_ready || self.n_failures < MAX_FAILURES {
             return Verdict::Same;
         }
         self.is_ready = false;
@@ -105,18 +105,18 @@ mod tests {
     }
 
     #[test]
-    fn only_an_unbroken_period_counts_as_healthy() {
+    fn a_process_is_stable_only_after_an_unbroken_ready_period() {
         let timing = Timing::default();
         let begin = Instant::now();
         let mut health = Health::new(timing, begin, Duration::from_secs(1));
         health.record_probe(true, begin);
         let later = begin + timing.healthy_after;
-        assert!(!health.is_settled(later - Duration::from_millis(1)));
-        assert!(health.is_settled(later));
-        for _ in 0..MAX_MISSES {
+        assert!(!health.is_stable(later - Duration::from_millis(1)));
+        assert!(health.is_stable(later));
+        for _ in 0..MAX_FAILURES {
             health.record_probe(false, later);
         }
         health.record_probe(true, later);
-        assert!(!health.is_settled(later));
+        assert!(!health.is_stable(later));
     }
 }

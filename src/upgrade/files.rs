@@ -163,7 +163,7 @@ impl Files {
     }
 
     /// Stores the running program; returns its checksum and size in bytes.
-    pub fn keep_own(&self) -> io::Result<(String, u64)> {
+    pub fn store_running_program(&self) -> io::Result<(String, u64)> {
         let (sha256, size) = sum::of_reader(&mut File::open(OWN)?)?;
         let metadata = fs::metadata(self.create_path(&sha256)?);
         if !metadata.is_ok_and(|metadata| metadata.len() == size) {
@@ -198,7 +198,7 @@ impl Files {
         }
     }
 
-    /// Several nodes may run the same file.
+    /// The path of a staged binary. It includes the owner, because several nodes may run the same installed file.
     fn staged(&self, staged: Staged) -> io::Result<PathBuf> {
         let installed = installed()?;
         let mut name = OsString::from(".");
@@ -234,9 +234,9 @@ pub fn installed() -> io::Result<PathBuf> {
     })
 }
 
-/// Whether `path` is the same inode that this process runs.
+/// Whether `path` is the file (the same inode) that this process is running.
 #[must_use]
-pub fn is_own(path: &Path) -> bool {
+pub fn is_running_program(path: &Path) -> bool {
     let file = |path: &Path| fs::metadata(path).map(|it| (it.dev(), it.ino())).ok();
     file(path).is_some_and(|found| file(Path::new(OWN)) == Some(found))
 }

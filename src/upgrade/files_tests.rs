@@ -54,10 +54,10 @@ fn a_staged_binary_is_executable_and_a_damaged_one_is_removed() {
 fn the_own_program_is_kept_once() {
     let dir = tempfile::tempdir().unwrap();
     let files = Files::new(dir.path(), NodeId(1));
-    let (sha256, size) = files.keep_own().unwrap();
-    assert_eq!(files.keep_own().unwrap(), (sha256.clone(), size));
+    let (sha256, size) = files.store_running_program().unwrap();
+    assert_eq!(files.store_running_program().unwrap(), (sha256.clone(), size));
     assert_eq!(fs::metadata(files.path(&sha256)).unwrap().len(), size);
-    assert!(is_own(&installed().unwrap()) && !is_own(&files.path(&sha256)));
+    assert!(is_running_program(&installed().unwrap()) && !is_running_program(&files.path(&sha256)));
 }
 
 #[test]

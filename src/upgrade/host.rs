@@ -60,7 +60,7 @@ impl AgentUpgrade {
 
     fn pause(&self) -> Duration {
         let probation = Probation::read(&self.data_dir);
-        if probation.is_some_and(|probation| files::is_own(&probation.staged)) {
+        if probation.is_some_and(|probation| files::is_running_program(&probation.staged)) {
             return PROBATION_INTERVAL;
         }
         let jitter = random::next_u64() % u64::try_from(INTERVAL.as_millis()).unwrap_or(1);

@@ -125,7 +125,7 @@ impl Intake {
     pub async fn own(&self) -> io::Result<Build> {
         let files = self.files.clone();
         let kept = spawn_blocking(move || {
-            let (sha256, size) = files.keep_own()?;
+            let (sha256, size) = files.store_running_program()?;
             if let Some(stored) = files.metadata(&sha256) {
                 return Ok(stored.build);
             }

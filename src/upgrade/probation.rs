@@ -86,10 +86,10 @@ impl Probation {
 
     /// Which binary this process is. Blocking: may read the whole file.
     pub fn runs(&self) -> io::Result<Runs> {
-        if files::is_own(&self.staged) {
+        if files::is_running_program(&self.staged) {
             return Ok(Runs::New);
         }
-        let may_be_new = !self.staged.exists() && files::is_own(&self.installed);
+        let may_be_new = !self.staged.exists() && files::is_running_program(&self.installed);
         let is_new = may_be_new && sum::of_reader(&mut File::open(OWN)?)?.0 == self.sha256;
         Ok(if is_new { Runs::Installed } else { Runs::Old })
     }

@@ -120,7 +120,7 @@ impl NodeUpgrade {
         }
         // For example by a package. A rollback must restart the binary that is running now.
         let program = files::installed()?;
-        if !files::is_own(&program) {
+        if !files::is_running_program(&program) {
             let program = program.display();
             return Ok(Err(format!(
                 "{program} was replaced by other means: restart this node first"
@@ -138,7 +138,7 @@ impl NodeUpgrade {
         };
         // Secure the space for a rollback before the first node restarts.
         let files = self.files.clone();
-        if let Err(error) = spawn_blocking(move || files.keep_own()).await? {
+        if let Err(error) = spawn_blocking(move || files.store_running_program()).await? {
             return Ok(Err(format!("it cannot keep the present binary for the way back: {error}")));
         }
         let probed = probe::run_probe(&staged, &probe::own_command_line()).await;

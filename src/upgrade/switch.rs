@@ -84,7 +84,9 @@ impl NodeUpgrade {
         };
         let files = self.files.clone();
         // For this node's own rollback.
-        spawn_blocking(move || files.keep_own()).await?.context("cannot keep the old binary")?;
+        spawn_blocking(move || files.store_running_program())
+            .await?
+            .context("cannot keep the old binary")?;
         let tries = before.map_or(0, |before| before.tries) + 1;
         let probation = Probation {
             plan: plan.id.clone(),

@@ -83,7 +83,7 @@ pub trait Notify: Send + Sync + 'static {
         by: &str,
     ) -> BoxFuture<'_, Result<Vec<TestResult>, TestError>>;
 
-    /// The write that sets a secret's value in the name of `by`.
+    /// Builds the write that sets a secret's value, and records the user `by` as its author.
     ///
     /// # Errors
     /// There is no such secret, or the value cannot be stored.
@@ -94,8 +94,8 @@ pub trait Notify: Send + Sync + 'static {
         by: &str,
     ) -> Result<(Precondition, Change), SecretError>;
 
-    /// The change that gives a secret its first value in the name of `by`. It belongs in the write that declares the
-    /// secret at the time `at`.
+    /// Builds the change that gives a new secret its first value, and records the user `by` as its author. It must be
+    /// part of the write that declares the secret at the time `at`.
     fn first_secret(
         &self,
         secret: &Declared,
@@ -125,10 +125,10 @@ pub trait Installer: Send + Sync + 'static {
     /// The public port's key, for curl's `--pinnedpubkey`; `None` without TLS.
     fn pin(&self) -> Option<String>;
 
-    /// The same for PowerShell, which cannot get at the key's bytes: SHA-256 of the certificate, in Base64.
+    /// The pin for PowerShell, which cannot read the key's bytes: the SHA-256 of the certificate, in Base64.
     fn certificate_pin(&self) -> Option<String>;
 
-    /// The installer of `windows_exporter`; `None` while no bundle has brought it.
+    /// Opens the installer of `windows_exporter`; `None` if no bundle on this node contains it.
     fn for_windows(&self) -> BoxFuture<'_, std::io::Result<Option<Program>>>;
 }
 
@@ -150,7 +150,7 @@ pub struct Deps {
     pub metrics: Arc<dyn Fn() -> String + Send + Sync>,
     /// SHA-256 over the CA's public key, as in tokens.
     pub ca_hash: Arc<dyn Fn() -> String + Send + Sync>,
-    /// Seals what the store keeps or a browser carries.
+    /// Encrypts sensitive data before it is written to the store or sent to a browser.
     pub data_key: DataKey,
     /// Decrypts a declared secret. Its error is shown to users.
     pub secret_value: SecretValue,

@@ -65,7 +65,7 @@ pub struct Timeouts {
     /// The timeout for each of: the first byte, the TLS handshake, a request's header.
     pub head: Duration,
     /// The timeout for the whole body of an unauthenticated request.
-    pub open_body: Duration,
+    pub anonymous_body: Duration,
     /// Between two chunks of a body.
     pub body: Duration,
     /// Between two requests on a connection.
@@ -79,7 +79,7 @@ impl Default for Timeouts {
         let seconds = Duration::from_secs;
         Self {
             head: seconds(15),
-            open_body: seconds(10),
+            anonymous_body: seconds(10),
             body: seconds(30),
             idle: seconds(60),
             write: seconds(60),
@@ -207,7 +207,7 @@ pub(crate) async fn serve_stream<S, M>(
         let guard = requests.begin();
         let mut request = request.map(|body| with_chunk_timeout(Body::new(body), timeouts.body));
         mark(request.extensions_mut());
-        request.extensions_mut().insert(AnonymousBodyTimeout(timeouts.open_body));
+        request.extensions_mut().insert(AnonymousBodyTimeout(timeouts.anonymous_body));
         let version = request.version();
         let response = router.clone().oneshot(request);
         async move { response.await.map(|response| with_guard(response, version, guard)) }

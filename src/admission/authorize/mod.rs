@@ -213,7 +213,7 @@ impl<'a> Batch<'a> {
         }
         // Only the role counts: a lower role that was granted this kind is still not trusted with any address.
         if key.kind == Kind::Target && !identity.access.within(RoleName::Operator).is_all() {
-            let of_author = || Confinement::of(self.state, &own_projects(Kind::Target, identity));
+            let of_author = || Confinement::new(self.state, &own_projects(Kind::Target, identity));
             invalid.extend(self.confinement.get_or_init(of_author).check(&put.declared));
         }
         // Results of such a group keep the labels of any project, so even a confined rule in it

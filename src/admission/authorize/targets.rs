@@ -39,16 +39,16 @@ enum Address {
 }
 
 impl<'a> Confinement<'a> {
-    /// `own` = the projects whose targets the author may change.
-    pub(super) fn of(state: &'a DeclaredState, own: &Projects) -> Self {
+    /// `own_projects` are the projects whose targets the author may change.
+    pub(super) fn new(state: &'a DeclaredState, own_projects: &Projects) -> Self {
         let others = state.of(Kind::Target).filter(|target| {
-            target.spec["project"].as_str().is_some_and(|project| !own.holds(project))
+            target.spec["project"].as_str().is_some_and(|project| !own_projects.holds(project))
         });
         let taken =
             others.flat_map(|target| addresses(&target.spec)).filter_map(normalize).collect();
         let members = state.members.values().flat_map(|member| {
-            let of_url = parts(&member.url).map(|(host, _)| host);
-            of_url.into_iter().chain([member.name.to_ascii_lowercase()])
+            let url_host = parts(&member.url).map(|(host, _)| host);
+            url_host.into_iter().chain([member.name.to_ascii_lowercase()])
         });
         Self { state, guard: Guard::of(state), members: members.collect(), taken }
     }
@@ -61,13 +61,20 @@ impl<'a> Confinement<'a> {
                 .all(|field| stored.spec[*field] == declared.spec[*field])
         });
         let before = stored.map_or(&Value::Null, |stored| &stored.spec);
-        let at = |place: String| format!("{}/{}/spec/{place}", declared.kind, declared.name);
+        let field_path =
+            |field: String| format!("{}/{}/spec/{field}", declared.kind, declared.name);
         let mut errors = Vec::new();
         for (name, value) in declared.spec["labels"].as_object().into_iter().flatten() {
-            let steers = name.starts_with("__") || name == "instance" || name == "job";
-            if steers && before["labels"][name] != *value {
+            // Labels that begin with `__` change the scrape request. `instance` and `job` could make the series pass for
+            // those of another target.
+            let is_reserved = name.starts_with("__") || name == "instance" || name == "job";
+            if is_reserved && before["labels"][name] != *value {
                 let message = format!("`{name}` decides what is scraped, or who seems to respond");
-                errors.push(ProblemItem::new(at(format!("labels/{name}")), "WK-1028", message));
+                errors.push(ProblemItem::new(
+                    field_path(format!("labels/{name}")),
+                    "WK-1028",
+                    message,
+                ));
             }
         }
         let known: BTreeSet<&str> = addresses(before).collect();
@@ -78,28 +85,32 @@ impl<'a> Confinement<'a> {
             if let Err((code, message)) =
                 self.check_address(address, declared.spec["check"].is_object())
             {
-                errors.push(ProblemItem::new(at(format!("targets/{position}")), code, message));
+                errors.push(ProblemItem::new(
+                    field_path(format!("targets/{position}")),
+                    code,
+                    message,
+                ));
             }
         }
         errors
     }
 
     fn check_address(&self, address: &str, has_check: bool) -> Result<(), (&'static str, String)> {
-        let inside = |reason: &str| Err(("WK-1028", reason.to_owned()));
+        let refuse = |reason: &str| Err(("WK-1028", reason.to_owned()));
         let Some((host, port)) = parts(address) else {
-            return inside("it is unclear where this leads; write it like web-1:9100");
+            return refuse("it is unclear where this leads; write it like web-1:9100");
         };
-        let ours = is_loopback(&host) || self.members.contains(&host);
+        let is_cluster_machine = is_loopback(&host) || self.members.contains(&host);
         match numeric(&host) {
             Some(ip) => {
                 if let Err(refused) = self.guard.check(SocketAddr::new(ip, port)) {
-                    return inside(&refused.to_string());
+                    return refuse(&refused.to_string());
                 }
             }
-            None if ours => return inside("it is one of the cluster's own machines"),
+            None if is_cluster_machine => return refuse("it is one of the cluster's own machines"),
             // `127.1`, `2130706433`, `0x7f.1`: some resolvers read them as addresses.
             None if ends_in_number(&host) => {
-                return inside("write the address with four decimal numbers");
+                return refuse("write the address with four decimal numbers");
             }
             None => {}
         }
@@ -143,11 +154,11 @@ mod tests {
     }
 
     fn errors(state: &DeclaredState, it: &Declared) -> Vec<(String, String)> {
-        let confinement = Confinement::of(state, &Projects::only(["shop"]));
+        let confinement = Confinement::new(state, &Projects::only(["shop"]));
         confinement.check(it).into_iter().map(|error| (error.path, error.code)).collect()
     }
 
-    fn of(state: &DeclaredState, address: &str) -> Vec<String> {
+    fn error_codes(state: &DeclaredState, address: &str) -> Vec<String> {
         let spec = json!({"job": "node", "project": "shop", "targets": [address]});
         errors(state, &declared("new", spec)).into_iter().map(|(_, code)| code).collect()
     }
@@ -158,7 +169,7 @@ mod tests {
         let allow = json!({"outgoing": {"allow": ["127.0.0.1:9999"]}});
         fixture::put(&mut state, Kind::Settings, "default", allow);
         let member = state.members.values().next().unwrap().clone();
-        for inside in [
+        for forbidden in [
             "127.0.0.1:9090",
             "127.9.9.9:9999",
             "0.0.0.0:9090",
@@ -186,16 +197,16 @@ mod tests {
             &format!("{}:9100", member.address),
             &format!("{}:9100", member.name.to_uppercase()),
         ] {
-            assert_eq!(of(&state, inside), ["WK-1028"], "{inside}");
+            assert_eq!(error_codes(&state, forbidden), ["WK-1028"], "{forbidden}");
         }
-        for outside in [
+        for allowed in [
             "web-1:9100",
             "10.1.2.3:9100",
             "[2001:db8::1]:9100",
             "https://shop.example/a?b=c",
             "127.0.0.1:9999",
         ] {
-            assert_eq!(of(&state, outside), Vec::<String>::new(), "{outside}");
+            assert_eq!(error_codes(&state, allowed), Vec::<String>::new(), "{allowed}");
         }
     }
 
@@ -206,18 +217,18 @@ mod tests {
         fixture::put(&mut state, Kind::Target, "theirs", theirs);
         let own = json!({"job": "node", "project": "shop", "targets": ["till:9100"]});
         fixture::put(&mut state, Kind::Target, "own", own);
-        let reading = json!({"job": "node", "project": "shop", "targets": ["http://vault:9100/metrics"], "check": {"contains": "x"}});
-        assert_eq!(errors(&state, &declared("new", reading))[0].1, "WK-1029");
+        let body_check = json!({"job": "node", "project": "shop", "targets": ["http://vault:9100/metrics"], "check": {"contains": "x"}});
+        assert_eq!(errors(&state, &declared("new", body_check))[0].1, "WK-1029");
         for taken in ["vault:9100", "VAULT.:9100", "[2001:DB8:0::1]:9100"] {
-            assert_eq!(of(&state, taken), ["WK-1029"], "{taken}");
+            assert_eq!(error_codes(&state, taken), ["WK-1029"], "{taken}");
         }
         for free in ["vault:9101", "till:9100"] {
-            assert_eq!(of(&state, free), Vec::<String>::new(), "{free}");
+            assert_eq!(error_codes(&state, free), Vec::<String>::new(), "{free}");
         }
     }
 
     #[test]
-    fn steering_labels_are_refused_unless_already_stored() {
+    fn reserved_labels_are_refused_unless_already_stored() {
         let mut state = fixture::cluster(1);
         let labels = json!({"__metrics_path__": "/m", "rack": "a"});
         let spec = |labels: &Value| json!({"job": "node", "project": "shop", "targets": ["127.0.0.1:80"], "labels": labels});
@@ -230,9 +241,9 @@ mod tests {
         let found = errors(&state, &declared("old", spec(&other)));
         assert_eq!(found, [refused("labels/__metrics_path__")]);
         let mut moved = spec(&labels);
-        let mut posting = spec(&labels);
-        posting["check"] = json!({"method": "POST"});
-        assert!(errors(&state, &declared("old", posting)).contains(&refused("targets/0")));
+        let mut with_post_check = spec(&labels);
+        with_post_check["check"] = json!({"method": "POST"});
+        assert!(errors(&state, &declared("old", with_post_check)).contains(&refused("targets/0")));
         moved["job"] = json!("other");
         let found = errors(&state, &declared("old", moved));
         assert_eq!(found, [refused("labels/__metrics_path__"), refused("targets/0")]);

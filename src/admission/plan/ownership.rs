@@ -1,5 +1,7 @@
-//! Only a project may use its own objects. This binds admins too: otherwise that project's members would
-//! decide where another project's messages or passwords go.
+//! Checks that no object refers to a secret, channel, receiver or the like that belongs to another project.
+//!
+//! The rule applies to admins too. Otherwise the members of the owning project could edit the object, and so decide
+//! where another project's messages or passwords go.
 
 use super::{
     super::{code::Code, field_error::FieldError, request::Put},
@@ -14,7 +16,7 @@ use watchkeep_model::{
 };
 use watchkeep_scope::{Owner, owner};
 
-/// The references of a put to objects that it may not use in `candidate`.
+/// The references in `put` to objects that it may not use. `candidate` is the state as it would be after the request.
 pub(super) fn misuses(put: &Put, candidate: &DeclaredState) -> Vec<Reference> {
     let declared = &put.declared;
     owner::misused(declared.kind, declared.name.as_str(), &declared.spec, candidate)
@@ -37,8 +39,8 @@ pub(super) fn error(put: &Put, reference: &Reference) -> FieldError {
     error
 }
 
-/// The puts that change an object's owner so that existing references to it become invalid, with the
-/// errors.
+/// Finds the puts that move an object to another project while objects that may then no longer use it still refer to
+/// it. Returns the errors by the key of the moved object.
 pub(super) fn broken_references(
     puts: &[&Put],
     before: &DeclaredState,
@@ -47,7 +49,7 @@ pub(super) fn broken_references(
     let moved = puts.iter().map(|put| put.key()).filter(|key| {
         let owner = |state| Owner::of_declared(state, key.kind, key.name.as_str());
         // A new object counts as a change of owner too, because a reference may have outlived an old one.
-        owner::is_owned_by_choice(key.kind) && owner(before) != owner(candidate)
+        owner::has_optional_owner(key.kind) && owner(before) != owner(candidate)
     });
     let moved: BTreeSet<Key> = moved.collect();
     let mut broken_references: BTreeMap<Key, Vec<FieldError>> = BTreeMap::new();
@@ -56,8 +58,8 @@ pub(super) fn broken_references(
     }
     for resource in Kind::ALL.iter().flat_map(|kind| candidate.of(*kind)) {
         // Most objects refer to none of these, so skip the ownership check for them.
-        let refers = references(resource.kind, &resource.spec);
-        if !refers.iter().filter_map(Reference::key).any(|key| moved.contains(&key)) {
+        let outgoing = references(resource.kind, &resource.spec);
+        if !outgoing.iter().filter_map(Reference::key).any(|key| moved.contains(&key)) {
             continue;
         }
         let name = resource.name.as_str();

@@ -79,7 +79,7 @@ impl Recipients {
             return;
         };
         let schedule = on_call::read(state, rotation);
-        let shift = schedule.as_ref().map(|schedule| schedule.turn(at));
+        let shift = schedule.as_ref().map(|schedule| schedule.shift_at(at));
         let shift = shift.filter(|shift| shift.contact == person.name);
         self.on_call = Some(OnCall {
             rotation: rotation.to_owned(),

@@ -119,7 +119,7 @@ fn on_call_fault(state: &DeclaredState, rotation: &Resource) -> Option<FaultLine
 
 /// The faults that stay until somebody acts on them.
 fn kept_faults(deps: &Deps) -> impl Iterator<Item = FaultLine> {
-    let kept = kept_fault::all(&deps.store).map(|(standing, _)| standing);
+    let kept = kept_fault::all(&deps.store).map(|(active, _)| active);
     kept.unwrap_or_default().into_iter().map(|fault| FaultLine {
         node: None,
         code: fault.code,

@@ -29,12 +29,14 @@ pub(super) fn attempt(folder: &Path, user: Option<RunAs>) -> Vec<StorageStep> {
     }
     let began = Instant::now();
     let read = fs::read(&file).map_err(why);
-    let read = read.and_then(|it| ensure(it == TEXT.as_bytes(), "it gives back something else"));
+    let read = read.and_then(|it| {
+        ensure(it == TEXT.as_bytes(), "the test file was read back with different content")
+    });
     if log.note(Read, began, read) {
         let began = Instant::now();
         let listed = fs::read_dir(folder).map_err(why).and_then(|entries| {
             let is_there = entries.flatten().any(|entry| entry.file_name() == name.as_str());
-            ensure(is_there, "it does not list it")
+            ensure(is_there, "the test file is missing from the listing")
         });
         log.note(List, began, listed);
     }

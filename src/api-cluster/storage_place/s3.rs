@@ -1,4 +1,4 @@
-//! Tests a bucket.
+//! Checks that an S3 bucket is usable: writes, reads, lists and deletes a test file, and reports each step.
 
 use super::{
     StepLog, StorageStep,
@@ -17,9 +17,9 @@ pub(super) fn access(deps: &Deps, place: &S3Place) -> Result<Access, ReadSecretE
 }
 
 pub(super) async fn attempt(deps: &Deps, place: &S3Place) -> Vec<StorageStep> {
-    let (mut log, began) = (StepLog::default(), Instant::now());
+    let (mut log, started) = (StepLog::default(), Instant::now());
     let access = access(deps, place);
-    log.note(Secret, began, access.as_ref().map(drop));
+    log.note(Secret, started, access.as_ref().map(drop));
     match access {
         Ok(access) => attempt_with(deps, access, log).await,
         Err(_) => log.0,
@@ -32,28 +32,34 @@ pub(super) async fn attempt_with(
     access: Access,
     mut log: StepLog,
 ) -> Vec<StorageStep> {
-    let began = Instant::now();
+    let started = Instant::now();
     let bucket = match Bucket::new(access, &deps.lookup) {
         Ok(bucket) => bucket,
-        Err(why) => {
-            log.note(Write, began, Err(why));
+        Err(error) => {
+            log.note(Write, started, Err(error));
             return log.0;
         }
     };
-    let name = name();
-    let written = bucket.put_text(&name, TEXT).await;
-    if !log.note(Write, began, written) {
+    let file_name = name();
+    let written = bucket.put_text(&file_name, TEXT).await;
+    if !log.note(Write, started, written) {
         return log.0;
     }
-    let began = Instant::now();
-    let read = bucket.get_text(&name).await.map_err(|error| error.to_string());
-    let read = read.and_then(|body| ensure(body == TEXT, "it gives back something else"));
-    if log.note(Read, began, read) {
-        let began = Instant::now();
-        let listed = bucket.is_listed(&name).await.map_err(|error| error.to_string());
-        log.note(List, began, listed.and_then(|listed| ensure(listed, "it does not list it")));
+    let started = Instant::now();
+    let read = bucket.get_text(&file_name).await.map_err(|error| error.to_string());
+    let read = read.and_then(|body| {
+        ensure(body == TEXT, "the test file was read back with different content")
+    });
+    if log.note(Read, started, read) {
+        let started = Instant::now();
+        let listed = bucket.is_listed(&file_name).await.map_err(|error| error.to_string());
+        log.note(
+            List,
+            started,
+            listed.and_then(|listed| ensure(listed, "the test file is missing from the listing")),
+        );
     }
-    let began = Instant::now();
-    log.note(Delete, began, bucket.delete(&name).await);
+    let started = Instant::now();
+    log.note(Delete, started, bucket.delete(&file_name).await);
     log.0
 }

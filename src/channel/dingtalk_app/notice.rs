@@ -63,11 +63,11 @@ impl ApiResponse {
     /// The effective error code, and its description.
     fn fault(&self) -> (i64, String) {
         let nested = parse_code(&self.sub_code).filter(|_| self.errcode == 88);
-        let (code, words) = match nested {
+        let (code, description) = match nested {
             Some(code) => (code, &self.sub_msg),
             None => (self.errcode, &self.errmsg),
         };
-        (code, format!("DingTalk {code}: {words}"))
+        (code, format!("DingTalk {code}: {description}"))
     }
 }
 

@@ -48,10 +48,10 @@ fn violated_setting(errmsg: &str) -> Cause {
         (["timestamp", "过期"], Cause::Clock),
         (["sign", "签名"], Cause::Signature),
     ];
-    let has_any = |words: [&str; 2]| words.iter().any(|word| errmsg.contains(word));
+    let has_any = |keywords: [&str; 2]| keywords.iter().any(|word| errmsg.contains(word));
     settings
         .into_iter()
-        .find(|(words, _)| has_any(*words))
+        .find(|(keywords, _)| has_any(*keywords))
         .map_or(Cause::Refused, |(_, cause)| cause)
 }
 

@@ -24,10 +24,10 @@ pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
     if reply.status.is_success() {
         return response.id.map(|_| SendResult::accepted(Class::Delivered, "delivered"));
     }
-    let words = response.message?;
+    let description = response.message?;
     let code = response.code.unwrap_or_default();
     let classified = classify_vendor(reply);
-    let failure = classified.with_detail(format!("Discord {code}: {words}"));
+    let failure = classified.with_detail(format!("Discord {code}: {description}"));
     let seconds = response.retry_after.and_then(|s| Duration::try_from_secs_f64(s).ok());
     Some(match (reply.status.as_u16(), code) {
         (429, _) => {

@@ -85,14 +85,14 @@ async fn a_program_reads_the_message_and_gets_no_arguments() {
 
 #[tokio::test]
 async fn the_exit_code_determines_the_outcome() {
-    for (script, class, cause, words) in [
+    for (script, class, cause, expected_text) in [
         ("exit 75", Class::Retry, Cause::Busy, "exit code 75"),
         ("echo no such number >&2; exit 3", Class::Rejected, Cause::Refused, "3: no such number"),
         ("kill -9 $$", Class::Unknown, Cause::NoAnswer, "ended by a signal"),
     ] {
         let outcome = sent_to(script).await;
         assert_eq!((outcome.class, outcome.cause), (class, Some(cause)), "{script}: {outcome:?}");
-        assert!(outcome.reason.contains(words), "{script}: {outcome:?}");
+        assert!(outcome.reason.contains(expected_text), "{script}: {outcome:?}");
     }
 }
 

@@ -14,7 +14,7 @@ use serde::Deserialize;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::UnixMs;
 
-/// There are two formats; old bots send only the second.
+/// Feishu responds with `code` and `msg`, or with `StatusCode` and `StatusMessage`. Old bots send only the latter.
 #[derive(Deserialize)]
 struct ApiResponse {
     code: Option<i64>,
@@ -29,12 +29,14 @@ struct ApiResponse {
 pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
     let response: ApiResponse = serde_json::from_slice(&reply.body).ok()?;
     let code = response.code.or(response.status_code)?;
-    let words = response.msg.or(response.status_message).unwrap_or_default();
-    let detail = format!("Feishu {code}: {words}");
+    let message = response.msg.or(response.status_message).unwrap_or_default();
+    let detail = format!("Feishu {code}: {message}");
     let refused = |cause| SendResult::failed(Class::Rejected, cause, detail.as_str());
     Some(match code {
         0 => SendResult::accepted(Class::Delivered, "delivered"),
-        9_499 if !is_rate_limit(code, &words) => SendResult::TooLong(Outcome::unrecognized(detail)),
+        9_499 if !is_rate_limit(code, &message) => {
+            SendResult::TooLong(Outcome::unrecognized(detail))
+        }
         // The card is invalid, mostly because it mentions an unknown user.
         11_246 => SendResult::BadMention(Outcome::unrecognized(detail)),
         // One code for a wrong secret and a wrong clock.
@@ -43,7 +45,7 @@ pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
         19_022 => refused(Cause::Sender),
         19_024 => refused(Cause::Keyword),
         19_001 => refused(Cause::Gone),
-        _ => temporary(reply, code, &words),
+        _ => temporary(reply, code, &message),
     })
 }
 
@@ -78,11 +80,11 @@ mod tests {
 
     #[test]
     fn errors_are_classified_whatever_the_status() {
-        for good in [
+        for success in [
             r#"{"code":0,"msg":"success","data":{},"Extra":null,"StatusCode":0,"StatusMessage":"success"}"#,
             r#"{"Extra":null,"StatusCode":0,"StatusMessage":"success"}"#,
         ] {
-            assert_eq!(classified(200, good, None).unwrap().outcome().class, Class::Delivered);
+            assert_eq!(classified(200, success, None).unwrap().outcome().class, Class::Delivered);
         }
         for (status, code, class) in [
             (200, 19_021, Class::Rejected),
@@ -101,14 +103,14 @@ mod tests {
             let waits = outcome.wait_ms.is_some_and(|ms| (5_000..=60_000).contains(&ms));
             assert_eq!(waits, class == Class::Limited, "{outcome:?}");
         }
-        let long = r#"{"code":9499,"msg":"Bad Request","data":{}}"#;
-        assert!(matches!(classified(400, long, None), Some(SendResult::TooLong(_))));
-        let fast = r#"{"code":9499,"msg":"too many request","data":{}}"#;
-        assert_eq!(classified(400, fast, None).unwrap().outcome().class, Class::Limited);
+        let too_long = r#"{"code":9499,"msg":"Bad Request","data":{}}"#;
+        assert!(matches!(classified(400, too_long, None), Some(SendResult::TooLong(_))));
+        let too_many = r#"{"code":9499,"msg":"too many request","data":{}}"#;
+        assert_eq!(classified(400, too_many, None).unwrap().outcome().class, Class::Limited);
         let limit = r#"{"code":99991400,"msg":"request trigger frequency limit"}"#;
         assert_eq!(classified(400, limit, Some("7")).unwrap().outcome().wait_ms, Some(7_000));
-        for foreign in ["<html>sign in</html>", "", r#"{"code":0"#, r#"{"ok":true}"#] {
-            assert_eq!(classified(200, foreign, None), None, "{foreign}");
+        for not_feishu in ["<html>sign in</html>", "", r#"{"code":0"#, r#"{"ok":true}"#] {
+            assert_eq!(classified(200, not_feishu, None), None, "{not_feishu}");
         }
     }
 }

@@ -64,9 +64,9 @@ impl From<SmtpError> for Failure {
 
 /// The first server has accepted the mail; we know nothing of its further delivery.
 pub(super) fn accepted(response: &Response) -> Outcome {
-    let words: Vec<&str> = response.message().collect();
+    let lines: Vec<&str> = response.message().collect();
     let accepted =
-        outcome(Class::Accepted, format!("the mail server accepted it: {}", words.join(" ")));
+        outcome(Class::Accepted, format!("the mail server accepted it: {}", lines.join(" ")));
     Outcome { status: response.code().to_string().parse().ok(), ..accepted }
 }
 
@@ -112,11 +112,11 @@ fn classify_smtp_error(
     error: &SmtpError,
     content_sent: bool,
 ) -> Outcome {
-    let words = root(error);
+    let error_text = root(error);
     let Some(code) = error.status().and_then(|code| code.to_string().parse::<u16>().ok()) else {
-        return without_code(error, words, content_sent);
+        return without_code(error, error_text, content_sent);
     };
-    let lower = words.to_ascii_lowercase();
+    let lower = error_text.to_ascii_lowercase();
     let has = |phrases: &[&str]| phrases.iter().any(|phrase| lower.contains(phrase));
     let account = "the mail server rejected the account or its password";
     let (class, cause, summary) = match code {
@@ -135,31 +135,31 @@ fn classify_smtp_error(
         552 if cause == Cause::Refused => (Class::Rejected, Cause::TooLong, summary),
         _ => (Class::Retry, Cause::Refused, summary),
     };
-    let failed = outcome(class, format!("{summary}: {words} (SMTP {code})"))
-        .because(cause, format!("SMTP {code}: {words}"));
+    let failed = outcome(class, format!("{summary}: {error_text} (SMTP {code})"))
+        .because(cause, format!("SMTP {code}: {error_text}"));
     let wait_ms = (class == Class::Limited).then_some(MINUTE_MS);
     Outcome { status: Some(code), wait_ms, ..failed }
 }
 
 /// The exchange broke, or a response could not be read.
-fn without_code(error: &SmtpError, words: String, content_sent: bool) -> Outcome {
+fn without_code(error: &SmtpError, error_text: String, content_sent: bool) -> Outcome {
     if content_sent {
-        outcome(Class::Unknown, format!("{words}; the mail may have been accepted"))
-            .because(Cause::NoAnswer, words)
+        outcome(Class::Unknown, format!("{error_text}; the mail may have been accepted"))
+            .because(Cause::NoAnswer, error_text)
     } else if find::<Utf8Error>(error).is_some() {
         // The library drops such a response, and its code with it.
         Outcome::unrecognized(
             "the mail server's response is not in UTF-8; QQ Mail responds so if the password is not \
              the account's authorisation code",
         )
-    } else if words.contains("HandshakeFailure") {
+    } else if error_text.contains("HandshakeFailure") {
         let what = "the mail server has no TLS cipher in common with Watchkeep: it may offer only RSA \
                     key exchange, which is not supported; send through a relay such as Postfix";
         outcome(Class::Retry, what).because(Cause::Settings, what)
     } else if error.is_client() {
-        outcome(Class::Rejected, words.as_str()).because(Cause::Refused, words)
+        outcome(Class::Rejected, error_text.as_str()).because(Cause::Refused, error_text)
     } else {
-        no_connection(&words)
+        no_connection(&error_text)
     }
 }
 

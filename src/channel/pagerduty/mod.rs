@@ -142,8 +142,8 @@ impl Dialect for Pagerduty {
                 .then(|| SendResult::accepted(Class::Accepted, "the event was accepted"));
         }
         let classified = classify_vendor(reply);
-        let words = errors.join(", ");
-        let failure = classified.with_detail(format!("PagerDuty: {message} {words}"));
+        let error_list = errors.join(", ");
+        let failure = classified.with_detail(format!("PagerDuty: {message} {error_list}"));
         Some(if status == "invalid event" {
             SendResult::TooLong(Outcome { class: Class::Rejected, ..failure })
         } else {

@@ -51,7 +51,7 @@ pub(super) fn classify(body: &[u8]) -> Option<SendResult> {
             let wait_ms = parameters.retry_after.unwrap_or(WAIT_S).saturating_mul(1_000);
             SendResult::limited(wait_ms.min(3_600_000), detail)
         }
-        400 if GARBLED.iter().any(|words| description.contains(words)) => {
+        400 if GARBLED.iter().any(|phrase| description.contains(phrase)) => {
             SendResult::Garbled(refused(Cause::Refused))
         }
         400 if description.contains("too long") => SendResult::TooLong(refused(Cause::TooLong)),
@@ -75,9 +75,9 @@ mod tests {
 
     #[test]
     fn a_refusal_says_what_to_do_next() {
-        let classified = |code: u16, words: &str, parameters: &str| {
+        let classified = |code: u16, description: &str, parameters: &str| {
             let body = format!(
-                r#"{{"ok":false,"error_code":{code},"description":"{words}","parameters":{parameters}}}"#
+                r#"{{"ok":false,"error_code":{code},"description":"{description}","parameters":{parameters}}}"#
             );
             classify(body.as_bytes()).unwrap()
         };
@@ -88,13 +88,13 @@ mod tests {
         assert_eq!(classified(429, "slow", "{}").outcome().wait_ms, Some(30_000));
         let moved = classified(400, "group chat was upgraded", r#"{"migrate_to_chat_id":-100777}"#);
         assert!(matches!(moved, SendResult::Moved(to, _) if to == "-100777"));
-        for words in [
+        for description in [
             "can't parse entities: x",
             "BUTTON_URL_INVALID",
             "inline keyboard button URL 'http://wk' is invalid: Wrong HTTP URL",
         ] {
-            let garbled = classified(400, &format!("Bad Request: {words}"), "{}");
-            assert!(matches!(garbled, SendResult::Garbled(_)), "{words}");
+            let garbled = classified(400, &format!("Bad Request: {description}"), "{}");
+            assert!(matches!(garbled, SendResult::Garbled(_)), "{description}");
         }
         let long = classified(400, "Bad Request: message is too long", "{}");
         assert!(matches!(long, SendResult::TooLong(_)));

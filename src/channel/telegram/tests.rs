@@ -103,8 +103,8 @@ async fn a_message_is_a_caption_unless_it_is_long_or_the_chat_forbids_pictures()
     assert_eq!(shown[0]["reply_markup"]["inline_keyboard"][0][0]["text"], "Acknowledge");
     assert!(shown[1]["text"].as_str().unwrap().encode_utf16().count() > 1_024);
     assert_eq!(bot.n_calls(), 2);
-    let words = channel(&bot, json!({"chat": TEXT_ONLY_CHAT.to_string()}));
-    assert_eq!(words.send(&full).await.class, Class::Delivered);
+    let text_only = channel(&bot, json!({"chat": TEXT_ONLY_CHAT.to_string()}));
+    assert_eq!(text_only.send(&full).await.class, Class::Delivered);
     assert!(bot.shown()[2]["text"].is_string());
     assert_eq!(bot.n_calls(), 4, "once with and once without");
 }

@@ -175,7 +175,7 @@ async fn foreign_and_broken_responses_are_classified_for_every_kind() {
 async fn nothing_is_sent_if_the_secret_is_not_an_allowed_url() {
     let server = Faulty::start(vec![FakeResponse::status(200, "ok")]).await;
     let spec = json!({"type": "slack", "address_secret": "address"});
-    for (value, words) in [
+    for (value, expected_text) in [
         ("hunter2-is-a-password", "is not an address"),
         ("ftp://files.example/hunter2-is-a-password", "is not an address"),
         ("https://", "is not an address"),
@@ -184,7 +184,7 @@ async fn nothing_is_sent_if_the_secret_is_not_an_allowed_url() {
         let outcome = open.send(&message(vec![alert("X", "")])).await;
         assert_eq!(outcome.class, Class::Rejected);
         assert!(
-            outcome.reason.contains(words) && !outcome.reason.contains("hunter2"),
+            outcome.reason.contains(expected_text) && !outcome.reason.contains("hunter2"),
             "{outcome:?}"
         );
     }
@@ -350,14 +350,16 @@ async fn a_certificate_from_the_sites_ca_is_trusted() {
 async fn an_expired_or_mismatched_certificate_is_rejected_with_its_reason() {
     let mut ended = named("127.0.0.1");
     ended.not_after = rcgen::date_time_ymd(2001, 1, 1);
-    for (server, words) in [(ended, "expired"), (named("chat.example"), "not valid for name")] {
+    for (server, expected_text) in
+        [(ended, "expired"), (named("chat.example"), "not valid for name")]
+    {
         let (address, ca) = https_server(server).await;
         let outgoing = json!({"allow": [address.to_string()], "ca": ca});
         let message = message(vec![alert("DiskFull", "critical")]);
         let outcome = hook(&format!("https://{address}/hook"), outgoing).send(&message).await;
         let expected = (Class::Retry, Some(Cause::Certificate));
         assert_eq!((outcome.class, outcome.cause), expected, "{outcome:?}");
-        assert!(outcome.reason.contains(words), "{outcome:?}");
+        assert!(outcome.reason.contains(expected_text), "{outcome:?}");
     }
 }
 
@@ -379,7 +381,7 @@ async fn a_certificate_of_the_future_is_blamed_on_the_own_clock() {
 async fn why_a_server_refuses_the_handshake_is_passed_on() {
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     let _ = rustls::crypto::ring::default_provider().install_default();
-    for (number, words) in [(70, "ProtocolVersion"), (116, "CertificateRequired")] {
+    for (number, expected_text) in [(70, "ProtocolVersion"), (116, "CertificateRequired")] {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         tokio::spawn(async move {
@@ -392,7 +394,7 @@ async fn why_a_server_refuses_the_handshake_is_passed_on() {
         let message = message(vec![alert("DiskFull", "critical")]);
         let outcome = hook(&format!("https://{address}/hook"), outgoing).send(&message).await;
         assert_eq!(outcome.class, Class::Retry, "{outcome:?}");
-        assert!(outcome.reason.contains(words), "{outcome:?}");
+        assert!(outcome.reason.contains(expected_text), "{outcome:?}");
     }
 }
 

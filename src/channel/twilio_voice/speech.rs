@@ -1,4 +1,4 @@
-//! What a call says: the worst alert in sentences, and how many others there are.
+//! The text that a phone call reads out: the most severe alert, and how many others there are.
 
 use crate::{
     alert::Status,
@@ -10,10 +10,10 @@ use crate::{
 };
 use watchkeep_model::language::Language;
 
-/// Longest sentence, in characters.
-const SENTENCE: usize = 120;
+/// Longer sentences are shortened.
+const MAX_SENTENCE_CHARS: usize = 120;
 
-/// Plain text, without the last full stop.
+/// The sentences to read out, as plain text without their final full stops.
 pub(super) fn sentences(message: &Message, language: Language) -> Vec<String> {
     let data = &message.data;
     let Some(alert) = worst(message) else { return Vec::new() };
@@ -36,9 +36,11 @@ pub(super) fn sentences(message: &Message, language: Language) -> Vec<String> {
         (Language::Zh, Some(host)) => format!("{host} 上的 {name}"),
         (_, host) => words::on(language, name, host.unwrap_or_default()),
     };
-    let is_current = !is_resolved || host(alert).is_none();
-    let n_same = data.alerts.iter().filter(|other| other.status == alert.status).count() as u64;
-    let others = match (language, n_same - 1 + data.omitted + data.truncated_alerts) {
+    // The summary describes the problem as ongoing. A resolved alert needs it only if no host says what it is about.
+    let includes_summary = !is_resolved || host(alert).is_none();
+    let n_same_status =
+        data.alerts.iter().filter(|other| other.status == alert.status).count() as u64;
+    let others = match (language, n_same_status - 1 + data.omitted + data.truncated_alerts) {
         (_, 0) => None,
         (Language::En, 1) => Some("And 1 more alert".to_owned()),
         (Language::En, n) => Some(format!("And {n} more alerts")),
@@ -48,10 +50,10 @@ pub(super) fn sentences(message: &Message, language: Language) -> Vec<String> {
         Some(opening),
         Some(subject),
         summary(alert)
-            .filter(|_| is_current)
+            .filter(|_| includes_summary)
             .map(|text| text.trim_end_matches(['.', '。']).to_owned()),
         others,
         headline::escalation(data, language),
     ];
-    sentences.into_iter().flatten().map(|text| shorten(&text, SENTENCE)).collect()
+    sentences.into_iter().flatten().map(|text| shorten(&text, MAX_SENTENCE_CHARS)).collect()
 }

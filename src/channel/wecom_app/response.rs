@@ -34,11 +34,11 @@ impl ApiResponse {
     /// The code and its description, without the hint for WeCom's support. If our IP address is not allowed, the
     /// address is kept, since the administrator needs it for the allowlist.
     fn detail(&self) -> String {
-        let (words, hint) = self.errmsg.split_once(", hint:").unwrap_or((&self.errmsg, ""));
+        let (description, hint) = self.errmsg.split_once(", hint:").unwrap_or((&self.errmsg, ""));
         let from = hint.split_once("from ip: ").and_then(|(_, from)| from.split(',').next());
         match from.filter(|_| self.errcode == 60_020) {
-            Some(address) => format!("WeCom {}: {words}, from {address}", self.errcode),
-            None => format!("WeCom {}: {words}", self.errcode),
+            Some(address) => format!("WeCom {}: {description}, from {address}", self.errcode),
+            None => format!("WeCom {}: {description}", self.errcode),
         }
     }
 

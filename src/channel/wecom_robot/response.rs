@@ -21,8 +21,8 @@ struct ApiResponse {
 pub(super) fn classify(body: &[u8]) -> Option<SendResult> {
     let ApiResponse { errcode, errmsg } = serde_json::from_slice(body).ok()?;
     // The hint is for WeCom's support, and contains our IP address.
-    let words = errmsg.split(", hint:").next().unwrap_or_default();
-    let detail = format!("WeCom {errcode}: {words}");
+    let description = errmsg.split(", hint:").next().unwrap_or_default();
+    let detail = format!("WeCom {errcode}: {description}");
     Some(match errcode {
         0 => SendResult::accepted(Class::Delivered, "delivered"),
         -1 | 45_033 => SendResult::failed(Class::Retry, Cause::Busy, detail),

@@ -22,11 +22,11 @@ use watchkeep_model::{
 use watchkeep_observe::rules::observed::ExternalLabels;
 use watchkeep_render::routing::Matching;
 
-/// What decides the labels of a rule's alerts.
+/// The parts of an alerting rule that determine the labels of its alerts.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct AlertingRule {
     pub expr: String,
-    /// Those of the rule and its group, with `alertname`.
+    /// The labels of the rule and its group, with `alertname`.
     pub labels: Labels,
     /// Empty for a rule of all projects.
     pub project: String,
@@ -38,7 +38,7 @@ pub struct AlertingRule {
 pub struct Audience {
     /// Empty for series without a project; `None` for a rule of all projects that has no series.
     pub project: Option<String>,
-    /// Their names; empty = nobody.
+    /// The receivers' names; empty if nobody is notified.
     pub receivers: Vec<String>,
     /// The labels of one such alert, as far as routes depend on them.
     pub labels: Labels,
@@ -61,31 +61,35 @@ impl AlertingRule {
         self.project.is_empty() || self.read_all_projects
     }
 
-    /// By project. Without series, the rule's own labels decide.
+    /// Who is notified of the rule's alerts for `series`, sorted by project. If there are no series, the alert is
+    /// routed by the rule's own labels.
     pub(crate) fn audiences(
         &self,
         state: &DeclaredState,
         matching: &Matching<'_>,
         series: &[Labels],
     ) -> Vec<Audience> {
-        let (own, external) = (state.project_labels(&self.project), ExternalLabels::of(state));
-        let is_open = series.is_empty() && self.project.is_empty();
-        let none = [Labels::new()];
+        let (project_labels, external) =
+            (state.project_labels(&self.project), ExternalLabels::of(state));
+        let is_project_unknown = series.is_empty() && self.project.is_empty();
+        let no_series = [Labels::new()];
         let mut found = BTreeMap::new();
-        for series in if series.is_empty() { &none } else { series } {
+        for series in if series.is_empty() { &no_series } else { series } {
             let mut labels = external.0.clone();
             labels.extend(series.clone());
-            let is_own = series.get("project").is_none_or(|project| *project == self.project);
+            let is_own_series =
+                series.get("project").is_none_or(|project| *project == self.project);
             labels.extend(self.labels.clone());
-            if !self.project.is_empty() && (is_own || !self.read_all_projects) {
-                labels.extend(own.clone());
+            if !self.project.is_empty() && (is_own_series || !self.read_all_projects) {
+                labels.extend(project_labels.clone());
             }
             let is_unknown = |name: &str| match labels.get(name) {
                 Some(value) => value.contains("{{"),
-                None => is_open && DIMENSIONS.contains(&name),
+                None => is_project_unknown && DIMENSIONS.contains(&name),
             };
             let receivers = matching.possible_receivers(&labels, &is_unknown);
-            let project = labels.get("project").cloned().or_else(|| (!is_open).then(String::new));
+            let project =
+                labels.get("project").cloned().or_else(|| (!is_project_unknown).then(String::new));
             found.entry((project, receivers)).or_insert(labels);
         }
         let audience = |((project, receivers), labels): ((_, Vec<&str>), _)| Audience {

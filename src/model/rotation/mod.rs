@@ -207,7 +207,7 @@ impl Rotation {
 
     /// Who is on call at `at`, and for how long.
     #[must_use]
-    pub fn turn(&self, at: UnixMs) -> OnCallShift<'_> {
+    pub fn shift_at(&self, at: UnixMs) -> OnCallShift<'_> {
         let contact = self.contact(at);
         let mut changes = self.changes(at, UnixMs(at.0.saturating_add(HORIZON_MS)));
         OnCallShift { contact, until: changes.find(|change| self.contact(*change) != contact) }

@@ -19,13 +19,13 @@ fn at(text: &str) -> UnixMs {
 fn on_call(more: &Value, expected: &[(&str, &str)]) {
     let rotation = rotation(more).unwrap();
     for (instant, contact) in expected {
-        assert_eq!(rotation.turn(at(instant)).contact, *contact, "{instant}");
+        assert_eq!(rotation.shift_at(at(instant)).contact, *contact, "{instant}");
     }
 }
 
 /// Berlin is UTC+1, from 29 March to 25 October 2026 UTC+2.
 #[test]
-fn turns_are_handed_over_at_that_very_second() {
+fn shifts_change_exactly_at_the_handover() {
     let weeks = [
         ("2026-01-05T07:59:59.999Z", "cho"),
         ("2026-01-05T08:00:00Z", "ann"),
@@ -108,8 +108,8 @@ fn a_day_is_taken_over_and_who_is_away_is_passed_over() {
             "2026-01-08 ann for ann",
         ]
     );
-    let turn = rotation.turn(at("2026-01-13T12:00:00Z"));
-    assert_eq!(turn, OnCallShift { contact: "cho", until: Some(at("2026-01-14T08:00:00Z")) });
+    let shift = rotation.shift_at(at("2026-01-13T12:00:00Z"));
+    assert_eq!(shift, OnCallShift { contact: "cho", until: Some(at("2026-01-14T08:00:00Z")) });
 }
 
 #[test]
@@ -158,7 +158,7 @@ fn a_swap_by_the_hour_may_cross_midnight_and_fill_a_gap() {
         ("ann", window("07T02", "07T09")),
     ];
     assert_eq!(rotation.shifts(january("06T09"), january("07T09")), shifts);
-    assert_eq!(rotation.turn(january("06T12")).until, Some(january("06T18")));
+    assert_eq!(rotation.shift_at(january("06T12")).until, Some(january("06T18")));
     assert_eq!(rotation.gaps(january("05T09"), january("13T09")), [window("10T17", "12T09")]);
     assert!(rotation.order(january("11T12")).is_empty());
 }
@@ -166,7 +166,10 @@ fn a_swap_by_the_hour_may_cross_midnight_and_fill_a_gap() {
 #[test]
 fn one_person_is_on_call_without_an_end() {
     let alone = rotation(&json!({"contacts": ["ann"]})).unwrap();
-    assert_eq!(alone.turn(at("2026-01-15T12:00:00Z")), OnCallShift { contact: "ann", until: None });
+    assert_eq!(
+        alone.shift_at(at("2026-01-15T12:00:00Z")),
+        OnCallShift { contact: "ann", until: None }
+    );
 }
 
 #[test]
@@ -228,11 +231,11 @@ proptest! {
         prop_assert_eq!(holding.len(), 1);
         let order = rotation.order(now);
         prop_assert_eq!(order[0].contact, holding[0].contact);
-        let turn = rotation.turn(now);
-        prop_assert_eq!(turn.contact, holding[0].contact);
-        if let Some(until) = turn.until {
+        let shift = rotation.shift_at(now);
+        prop_assert_eq!(shift.contact, holding[0].contact);
+        if let Some(until) = shift.until {
             prop_assert!(until >= holding[0].until);
-            prop_assert_ne!(rotation.turn(until).contact, turn.contact);
+            prop_assert_ne!(rotation.shift_at(until).contact, shift.contact);
         }
         let mut names: Vec<&str> = order.iter().map(|candidate| candidate.contact).collect();
         names.sort_unstable();

@@ -1,4 +1,4 @@
-//! Rules and their tests.
+//! The specs of rule groups and of their unit tests.
 
 use crate::label::Labels;
 use schemars::JsonSchema;
@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RuleGroup {
-    /// Display name; the group's own name where it came from a rule file and is no object name.
+    /// Display name. For a group imported from a rule file, its original name if that is not a valid object name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
     /// Name of the project that owns it. Its rules read that project's series only, and their results
@@ -83,6 +83,6 @@ pub struct RuleTest {
     /// Prometheus duration; promtool's default is 1 m.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub evaluation_interval: Option<String>,
-    /// promtool's own, at least one.
+    /// The test cases, in the format of `tests` in a promtool test file; at least one.
     pub tests: Vec<Map<String, Value>>,
 }

@@ -21,16 +21,16 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-/// Entries in flight. A lower limit makes them larger, a higher one lets writes leave sooner.
+/// Log entries in flight. With a lower limit the batches are larger; with a higher one writes wait less.
 const MAX_IN_FLIGHT: usize = 2;
 /// The most writes in one entry.
 const MAX_WRITES: usize = 64;
 /// An entry stops growing at this size.
 const MAX_BYTES: usize = 256 << 10;
-/// The reason recorded for an entry whose writes have different ones.
-const MIXED: &str = "send deliveries";
+/// The reason recorded for an entry whose writes give different reasons.
+const MIXED_REASON: &str = "send deliveries";
 
-/// One write.
+/// A write that waits to be committed.
 struct PendingWrite {
     why: &'static str,
     conditions: Vec<Precondition>,
@@ -46,9 +46,9 @@ pub(crate) struct GroupCommit(mpsc::Sender<PendingWrite>);
 impl GroupCommit {
     /// Must be called within a runtime; ends when all clones are gone.
     pub(crate) fn new(cluster: Arc<dyn Cluster>) -> Self {
-        let (lane, inbox) = mpsc::channel(2 * MAX_WRITES);
+        let (sender, inbox) = mpsc::channel(2 * MAX_WRITES);
         tokio::spawn(run(cluster, inbox));
-        Self(lane)
+        Self(sender)
     }
 
     /// Like [`Cluster::write`], but only for rows.
@@ -91,7 +91,7 @@ async fn next(
     }
 }
 
-/// `first` and what waits behind it; what would touch the same rows is put aside for the next entry.
+/// Batches `first` with the writes queued after it. A write that conflicts with the batch is deferred to the next one.
 fn gather(
     first: PendingWrite,
     deferred: &mut VecDeque<PendingWrite>,
@@ -100,17 +100,19 @@ fn gather(
     let mut touched = Touched::default();
     touched.add(&first);
     let mut entry = vec![first];
-    let mut before = std::mem::take(deferred);
+    let mut deferred_earlier = std::mem::take(deferred);
     while entry.len() < MAX_WRITES && touched.bytes < MAX_BYTES {
-        let Some(next) = before.pop_front().or_else(|| inbox.try_recv().ok()) else { break };
-        if touched.is_free_for(&next) {
+        let Some(next) = deferred_earlier.pop_front().or_else(|| inbox.try_recv().ok()) else {
+            break;
+        };
+        if touched.is_compatible_with(&next) {
             touched.add(&next);
             entry.push(next);
         } else {
             deferred.push_back(next);
         }
     }
-    deferred.append(&mut before);
+    deferred.append(&mut deferred_earlier);
     entry
 }
 
@@ -123,13 +125,13 @@ struct Touched {
 }
 
 impl Touched {
-    fn is_free_for(&self, next: &PendingWrite) -> bool {
-        let is_same = |row: (Space, &Bytes), rows: &HashSet<(Space, Bytes)>| {
+    fn is_compatible_with(&self, next: &PendingWrite) -> bool {
+        let contains = |row: (Space, &Bytes), rows: &HashSet<(Space, Bytes)>| {
             rows.contains(&(row.0, row.1.clone()))
         };
-        read(next).all(|row| !is_same(row, &self.changed))
+        read(next).all(|row| !contains(row, &self.changed))
             && changed(next).all(|(space, key, _)| {
-                !is_same((space, key), &self.changed) && !is_same((space, key), &self.read)
+                !contains((space, key), &self.changed) && !contains((space, key), &self.read)
             })
     }
 
@@ -160,30 +162,33 @@ fn changed(pending: &PendingWrite) -> impl Iterator<Item = (Space, &Bytes, usize
 
 async fn commit(cluster: &dyn Cluster, mut entry: Vec<PendingWrite>) {
     if entry.len() == 1
-        && let Some(one) = entry.pop()
+        && let Some(pending) = entry.pop()
     {
-        return commit_singly(cluster, one).await;
+        return commit_singly(cluster, pending).await;
     }
-    let why = entry.iter().map(|one| one.why).reduce(|a, b| if a == b { a } else { MIXED });
-    let deadline = entry.iter().map(|one| one.deadline).max().unwrap_or_default();
-    let conditions = entry.iter().flat_map(|one| one.conditions.iter().cloned()).collect();
-    let changes = entry.iter().flat_map(|one| one.changes.iter().cloned()).collect();
-    match cluster.write(why.unwrap_or(MIXED), conditions, changes, deadline).await {
+    let why = entry
+        .iter()
+        .map(|pending| pending.why)
+        .reduce(|a, b| if a == b { a } else { MIXED_REASON });
+    let deadline = entry.iter().map(|pending| pending.deadline).max().unwrap_or_default();
+    let conditions = entry.iter().flat_map(|pending| pending.conditions.iter().cloned()).collect();
+    let changes = entry.iter().flat_map(|pending| pending.changes.iter().cloned()).collect();
+    match cluster.write(why.unwrap_or(MIXED_REASON), conditions, changes, deadline).await {
         // One of the writes caused this, and nothing has changed.
         Err(WriteError::Precondition(_) | WriteError::Refused(_) | WriteError::TooNew { .. }) => {
-            join_all(entry.into_iter().map(|one| commit_singly(cluster, one))).await;
+            join_all(entry.into_iter().map(|pending| commit_singly(cluster, pending))).await;
         }
         result => {
-            for one in entry {
+            for pending in entry {
                 // The caller may have given up.
-                let _ = one.done.send(result.clone());
+                let _ = pending.done.send(result.clone());
             }
         }
     }
 }
 
-async fn commit_singly(cluster: &dyn Cluster, one: PendingWrite) {
-    let PendingWrite { why, conditions, changes, deadline, done } = one;
+async fn commit_singly(cluster: &dyn Cluster, pending: PendingWrite) {
+    let PendingWrite { why, conditions, changes, deadline, done } = pending;
     let _ = done.send(cluster.write(why, conditions, changes, deadline).await);
 }
 
@@ -200,16 +205,16 @@ mod tests {
         Change::PutRow(Space::Delivery, key.into(), value.into())
     }
 
-    fn is_as(key: &'static str, revision: Option<Revision>) -> Precondition {
+    fn has_revision(key: &'static str, revision: Option<Revision>) -> Precondition {
         Precondition::Row(Space::Delivery, key.into(), revision)
     }
 
     /// A cluster that counts its entries.
-    fn counted() -> (Arc<Shared>, Arc<AtomicUsize>) {
+    fn counting_cluster() -> (Arc<Shared>, Arc<AtomicUsize>) {
         let (shared, entries) = (Shared::new(Declared::new()), Arc::new(AtomicUsize::new(0)));
-        let counted = entries.clone();
+        let counter = entries.clone();
         *shared.before_write.lock().unwrap() = Some(Box::new(move |_| {
-            counted.fetch_add(1, Ordering::Relaxed);
+            counter.fetch_add(1, Ordering::Relaxed);
             Ok(())
         }));
         (shared, entries)
@@ -217,13 +222,13 @@ mod tests {
 
     #[tokio::test]
     async fn concurrent_writes_become_a_few_log_entries() {
-        let (shared, entries) = counted();
-        let together = GroupCommit::new(Memory::node(&shared, 1));
+        let (shared, entries) = counting_cluster();
+        let group_commit = GroupCommit::new(Memory::node(&shared, 1));
         let row = |n: u32| {
             let key = Bytes::copy_from_slice(&n.to_be_bytes());
             let condition = Precondition::Row(Space::Delivery, key.clone(), None);
             let change = Change::PutRow(Space::Delivery, key, "x".into());
-            together.write("test", vec![condition], vec![change], WAIT)
+            group_commit.write("test", vec![condition], vec![change], WAIT)
         };
         let written = join_all((0..200).map(row)).await;
         assert!(written.iter().all(Result::is_ok), "{written:?}");
@@ -233,11 +238,11 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_condition_that_does_not_hold_fails_its_own_write_alone() {
-        let (shared, _) = counted();
-        let together = GroupCommit::new(Memory::node(&shared, 1));
+    async fn a_failed_precondition_fails_only_its_own_write() {
+        let (shared, _) = counting_cluster();
+        let group_commit = GroupCommit::new(Memory::node(&shared, 1));
         let write = |key, revision| {
-            together.write("test", vec![is_as(key, revision)], vec![put(key, "x")], WAIT)
+            group_commit.write("test", vec![has_revision(key, revision)], vec![put(key, "x")], WAIT)
         };
         let written =
             join_all([write("a", None), write("b", Some(Revision(9))), write("c", None)]).await;
@@ -246,11 +251,12 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn of_two_who_want_the_same_row_one_writes_it() {
-        let (shared, _) = counted();
-        let together = GroupCommit::new(Memory::node(&shared, 1));
-        let write =
-            |value| together.write("test", vec![is_as("a", None)], vec![put("a", value)], WAIT);
+    async fn only_one_of_several_concurrent_inserts_of_a_row_succeeds() {
+        let (shared, _) = counting_cluster();
+        let group_commit = GroupCommit::new(Memory::node(&shared, 1));
+        let write = |value| {
+            group_commit.write("test", vec![has_revision("a", None)], vec![put("a", value)], WAIT)
+        };
         let written = join_all((0..8).map(|_| write("x"))).await;
         assert_eq!(written.iter().filter(|it| it.is_ok()).count(), 1, "{written:?}");
     }

@@ -115,11 +115,11 @@ impl Pushes {
     /// # Errors
     /// Nothing was stored, except possibly with [`PushError::Unavailable`]. Retrying with the same key is safe.
     pub async fn push(&self, push: &Push) -> Result<Pushed, PushError> {
-        self.push_of(&push.sender, push).await
+        self.push_with_key_scope(&push.sender, push).await
     }
 
     /// Like [`Self::push`], for a sender whose name may change. Keys are scoped to `owner`.
-    pub async fn push_of(&self, owner: &str, push: &Push) -> Result<Pushed, PushError> {
+    pub async fn push_with_key_scope(&self, owner: &str, push: &Push) -> Result<Pushed, PushError> {
         let (state, now) = (self.cluster.state(), UnixMs(now_unix_ms()));
         if state.get(Kind::Receiver, &push.receiver).is_none() {
             return Err(PushError::Missing(push.receiver.clone()));

@@ -40,7 +40,7 @@ pub(super) const PAGES: &[Page] = &[
         "WK-2023",
         "Request from another site",
         "A change with a session cookie must come from the portal's own pages: header `X-WK-Request: 1`, and an Origin of our own. This keeps other sites from acting in your name.",
-        "Programs use `Authorization: Bearer` instead of the cookie and need neither header. Behind a reverse proxy, pass the Host header on unchanged; one that ends TLS is listed in `[public] trusted_proxies` and sends X-Forwarded-Proto.",
+        "Programs use `Authorization: Bearer` instead of the cookie and need neither header. Behind a reverse proxy, pass the Host header on unchanged. A proxy that terminates TLS must be listed in `[public] trusted_proxies` and must send X-Forwarded-Proto.",
     )
     .zh(
         "请求来自其他网站",

@@ -1,4 +1,5 @@
-//! Tests which target the node's `blackbox_exporter` is sent, with relabelling by the real promtool.
+//! Tests the `target` parameter that Prometheus sends to `blackbox_exporter`. Newer versions of the exporter decode it
+//! twice, so for the node's own exporter the rendered relabelling encodes it once more. The real promtool applies it.
 
 use super::checkers::{install, real};
 use crate::{
@@ -12,8 +13,8 @@ use watchkeep_model::{Kind, NodeId};
 const PLAIN: &str = "https://shop.example/";
 const SIGNED: &str = "https://shop.example/a%2Fb?q=c+d%20e&sig=%26";
 
-/// `instance` → the parameter `target`, with this version of the exporter and this address of the prober.
-fn probed(version: &str, prober: &str) -> BTreeMap<String, String> {
+/// Maps each target's `instance` to its `target` parameter, for this exporter version and this prober address.
+fn target_parameters(version: &str, prober: &str) -> BTreeMap<String, String> {
     let mut state = fixture::cluster(1);
     let steps = json!([
         {"source_labels": ["__address__"], "target_label": "__param_target"},
@@ -35,7 +36,7 @@ fn probed(version: &str, prober: &str) -> BTreeMap<String, String> {
     let has_login = config["scrape_configs"][1]["basic_auth"].is_object();
     assert_eq!(has_login, prober == "blackbox_exporter", "{config}");
     let mut check = prometheus.checks[0].run_once(&prometheus.config_dir);
-    // promtool always waits for the whole time.
+    // promtool always waits for the full timeout.
     let command = ["check", "service-discovery", "--timeout=3s", file.to_str().unwrap(), "http"];
     check.args = command.map(str::to_owned).to_vec();
     let output = run(&check);
@@ -51,11 +52,11 @@ fn expected(signed: &str) -> BTreeMap<String, String> {
 #[test]
 fn an_exporter_that_decodes_the_target_twice_gets_it_encoded_twice() {
     let encoded = "https://shop.example/a%252Fb?q=c%2Bd%2520e&sig=%2526";
-    assert_eq!(probed("0.29.1", "blackbox_exporter"), expected(encoded));
+    assert_eq!(target_parameters("0.29.1", "blackbox_exporter"), expected(encoded));
 }
 
 #[test]
-fn an_older_exporter_and_one_elsewhere_get_the_target_as_it_is() {
-    assert_eq!(probed("0.28.0-2", "blackbox_exporter"), expected(SIGNED));
-    assert_eq!(probed("0.29.1", "prober.example:9115"), expected(SIGNED));
+fn an_older_or_external_exporter_gets_the_target_unchanged() {
+    assert_eq!(target_parameters("0.28.0-2", "blackbox_exporter"), expected(SIGNED));
+    assert_eq!(target_parameters("0.29.1", "prober.example:9115"), expected(SIGNED));
 }

@@ -1,4 +1,4 @@
-//! The audit: no change without a record, no record without a change, and one chain.
+//! Tests the audit log: every change has a record, a write that changes nothing has none, and the hash chain is intact.
 
 use super::{DEADLINE, command, guarded, name, project, put, put_row};
 use crate::{
@@ -40,17 +40,17 @@ async fn write(store: &Store, changes: Vec<Change>) -> u64 {
 }
 
 #[tokio::test]
-async fn a_change_and_its_record_are_written_together_with_what_really_changed() {
+async fn a_record_is_written_with_its_change_and_lists_only_changed_objects() {
     let dir = tempfile::tempdir().unwrap();
     let store = single(dir.path()).await;
     let first = write(&store, vec![put("a", "A"), note("one")]).await;
     let second = write(&store, vec![put("a", "B"), put("b", "B"), note("two")]).await;
     let third = write(&store, vec![Change::Delete(project("a")), put("b", "B"), note("3")]).await;
-    // Equal puts and deletes of nothing are no change, and a condition that fails is none.
+    // Neither an identical put, nor a delete of a missing object, nor a failed precondition is recorded.
     write(&store, vec![put("b", "B"), Change::Delete(project("a")), note("nothing")]).await;
     let refused = guarded(vec![Precondition::Exists(project("a"))], vec![put("b", "C"), note("x")]);
     assert!(matches!(store.write(refused, DEADLINE).await, Err(WriteError::Precondition(_))));
-    // A note about no object is always recorded.
+    // A note in a write that touches no declared object is always recorded.
     write(&store, vec![put_row("k", b"v"), note("row")]).await;
 
     let all = records(&store);
@@ -63,7 +63,7 @@ async fn a_change_and_its_record_are_written_together_with_what_really_changed()
     assert_eq!(all[2].objects[0].after, None, "deleted");
     assert_eq!((all[2].n_objects, all[3].n_objects), (1, 0));
 
-    // The chain goes on where it was after a restart.
+    // The chain continues after a restart.
     store.close().await.unwrap();
     let store = single(dir.path()).await;
     write(&store, vec![put("c", "C"), note("after")]).await;
@@ -73,7 +73,7 @@ async fn a_change_and_its_record_are_written_together_with_what_really_changed()
 }
 
 #[tokio::test]
-async fn notes_are_dropped_below_the_audit_level_and_every_change_is_recorded_from_it_on() {
+async fn auditing_starts_at_feature_level_two() {
     let dir = tempfile::tempdir().unwrap();
     let store = single(dir.path()).await;
     write(&store, vec![meta(1)]).await;

@@ -1,4 +1,4 @@
-//! Logs and snapshots that are behind the state when a node starts.
+//! Tests starting a node whose Raft log or snapshot is older than its applied state.
 
 use super::{
     crash::{file, log_id},
@@ -25,7 +25,7 @@ use watchkeep_base::atomic_file;
 use watchkeep_model::NodeId;
 
 const NODE: NodeId = NodeId(1);
-const LAGGARD: NodeId = NodeId(2);
+const JOINER: NodeId = NodeId(2);
 
 /// A node's two disks, which survive a restart.
 #[derive(Clone, Default)]
@@ -86,20 +86,20 @@ async fn assert_serves_and_catches_up_a_new_node(storage: Storage, dir: &Path) {
     let store = Store::of(open::start(NODE, storage, transport, tuning).await.unwrap());
     network.serve(NODE, store.service());
     let mut raft = store.raft();
-    let leads = raft.wait_for(|status| status.is_leader);
-    timeout(PATIENCE, leads).await.expect("a leader in time").unwrap();
+    let elected = raft.wait_for(|status| status.is_leader);
+    timeout(PATIENCE, elected).await.expect("a leader in time").unwrap();
     let write = super::command(vec![super::put("b", "after")]);
     let index = store.write(write, PATIENCE).await.unwrap().index;
-    let laggard = member(dir, LAGGARD, &network).await;
-    store.add_learner(LAGGARD).await.unwrap();
-    assert!(laggard.wait_applied(index, PATIENCE).await, "the laggard is brought up");
-    let (mine, its) = (store.state(), laggard.state());
-    assert_eq!(mine.resources, its.resources);
-    laggard.close().await.unwrap();
+    let joiner = member(dir, JOINER, &network).await;
+    store.add_learner(JOINER).await.unwrap();
+    assert!(joiner.wait_applied(index, PATIENCE).await, "the new node catches up");
+    let (leader_state, joiner_state) = (store.state(), joiner.state());
+    assert_eq!(leader_state.resources, joiner_state.resources);
+    joiner.close().await.unwrap();
     store.close().await.unwrap();
 }
 
-/// The disks of a stopped node with these entries, by term, in its log and in its state.
+/// The disks of a stopped node. `logged` is in its log and `applied` in its state, each as (term, indexes).
 async fn stopped_node(
     logged: (u64, Range<u64>),
     applied: &[(u64, Range<u64>)],
@@ -143,7 +143,7 @@ async fn entries_of_a_deposed_leader_do_not_prevent_a_start() {
 }
 
 #[tokio::test]
-async fn a_log_that_is_ahead_of_the_state_stays_as_it_is() {
+async fn a_log_that_is_ahead_of_the_state_is_left_unchanged() {
     let (disks, dir) = stopped_node((1, 0..15), &[(1, 1..10)]).await;
     let mut storage = disks.open(dir.path());
     let log = storage.log.get_log_state().await.unwrap();
@@ -153,7 +153,7 @@ async fn a_log_that_is_ahead_of_the_state_stays_as_it_is() {
 }
 
 #[tokio::test]
-async fn a_lost_snapshot_is_made_again_when_the_log_no_longer_has_what_it_held() {
+async fn a_damaged_snapshot_is_rebuilt_if_the_log_has_been_purged() {
     let (disks, dir) = stopped_node((1, 0..20), &[(1, 1..18)]).await;
     let mut storage = disks.open(dir.path());
     storage.machine.build_snapshot().await.unwrap();

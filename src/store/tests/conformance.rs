@@ -1,4 +1,4 @@
-//! openraft's own suite over our log file and state machine, in real files.
+//! Runs openraft's storage test suite against our log store and state machine, on real files.
 
 use crate::{
     Options, Profile, log_store::LogStore, open::Storage, state_machine::StateMachine, types::Types,
@@ -24,6 +24,6 @@ impl StoreBuilder<Types, LogStore, StateMachine, tempfile::TempDir> for Builder 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn our_files_pass_the_suite_of_openraft() {
+async fn the_storage_passes_the_openraft_suite() {
     Suite::test_all(Builder).await.unwrap();
 }

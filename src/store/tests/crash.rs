@@ -1,4 +1,4 @@
-//! Power cuts at every write of both files: what was acknowledged is there, whole.
+//! Simulates a power cut at every write to the log and state files, and checks that all acknowledged data survives.
 
 use super::{
     command,
@@ -159,8 +159,8 @@ async fn the_log_holds_every_acknowledged_vote_and_entry_after_a_power_cut_at_an
     log.close().await;
     for seed in 1..=2 {
         for cut in first..=disk.ops() {
-            let mut chance = Xorshift(seed * 1_000_003 + cut as u64);
-            let image = disk.after_power_cut(cut, &mut chance);
+            let mut rng = Xorshift(seed * 1_000_003 + cut as u64);
+            let image = disk.after_power_cut(cut, &mut rng);
             let (mut log, _writer) =
                 LogStore::start(file(Disk::with(image)), None, &Work::Threads).unwrap();
             let found = Model::read(&mut log).await;
@@ -198,7 +198,7 @@ async fn a_full_disk_is_reported_and_nothing_after_it_is_acknowledged() {
 }
 
 #[tokio::test]
-async fn the_state_file_is_at_one_whole_batch_and_never_behind_a_sync_after_a_power_cut() {
+async fn after_a_power_cut_the_state_has_only_whole_batches_and_all_synced_ones() {
     let disk = Disk::default();
     let state = file(disk.clone());
     let (applier, _, _) = Applier::start(state.clone(), &Work::Threads).unwrap();
@@ -222,8 +222,8 @@ async fn the_state_file_is_at_one_whole_batch_and_never_behind_a_sync_after_a_po
     applier.close().await;
     for seed in 1..=2 {
         for cut in first..=disk.ops() {
-            let mut chance = Xorshift(seed * 7_919 + cut as u64);
-            let state = file(Disk::with(disk.after_power_cut(cut, &mut chance)));
+            let mut rng = Xorshift(seed * 7_919 + cut as u64);
+            let state = file(Disk::with(disk.after_power_cut(cut, &mut rng)));
             let (applier, ..) = Applier::start(state.clone(), &Work::Threads).unwrap();
             let found = dump(&state);
             let at = dumps.iter().position(|dump| *dump == found);
@@ -236,7 +236,7 @@ async fn the_state_file_is_at_one_whole_batch_and_never_behind_a_sync_after_a_po
 }
 
 #[tokio::test]
-async fn a_node_whose_log_cannot_be_written_says_so_and_refuses_writes() {
+async fn a_node_whose_log_cannot_be_written_reports_the_failure_and_refuses_writes() {
     let (disk, dir) = (Disk::default(), tempfile::tempdir().unwrap());
     let (state, log) = (file(Disk::default()), file(disk.clone()));
     let storage = Storage::over(state, log, dir.path().to_owned(), Work::Threads).unwrap();
@@ -258,10 +258,10 @@ async fn a_node_whose_log_cannot_be_written_says_so_and_refuses_writes() {
     store.close().await.unwrap();
 }
 
-/// Runs two rounds of writes and puts the copy of `name` from between them back.
-async fn with_older(name: &str) -> (tempfile::TempDir, Store) {
+/// Runs two rounds of writes, then replaces the file `name` with its copy from after the first round and reopens.
+async fn with_outdated_file(name: &str) -> (tempfile::TempDir, Store) {
     let dir = tempfile::tempdir().unwrap();
-    let (path, aside) = (dir.path().join(name), dir.path().join("aside"));
+    let (path, copy_path) = (dir.path().join(name), dir.path().join("aside"));
     for round in ["first", "second"] {
         let store = single(dir.path()).await;
         for n in 0..20 {
@@ -270,26 +270,26 @@ async fn with_older(name: &str) -> (tempfile::TempDir, Store) {
         }
         store.close().await.unwrap();
         if round == "first" {
-            std::fs::copy(&path, &aside).unwrap();
+            std::fs::copy(&path, &copy_path).unwrap();
         }
     }
-    std::fs::rename(&aside, &path).unwrap();
+    std::fs::rename(&copy_path, &path).unwrap();
     let store = single(dir.path()).await;
     store.barrier(PATIENCE).await.unwrap();
     (dir, store)
 }
 
 #[tokio::test]
-async fn a_state_file_that_lost_its_newest_batches_is_made_up_for_by_the_log() {
-    let (dir, store) = with_older("state.redb").await;
+async fn an_outdated_state_file_catches_up_from_the_log() {
+    let (dir, store) = with_outdated_file("state.redb").await;
     assert_eq!(store.state().of(Kind::Project).count(), 40);
     store.close().await.unwrap();
     drop(dir);
 }
 
 #[tokio::test]
-async fn a_log_that_lost_what_the_state_has_goes_on_behind_it() {
-    let (dir, store) = with_older("raft-log.redb").await;
+async fn an_outdated_log_continues_after_the_applied_state() {
+    let (dir, store) = with_outdated_file("raft-log.redb").await;
     assert_eq!(store.state().of(Kind::Project).count(), 40);
     store.write(command(vec![put("third", "T")]), PATIENCE).await.unwrap();
     store.close().await.unwrap();

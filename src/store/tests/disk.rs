@@ -20,7 +20,7 @@ struct Inner {
     fails_from: Option<usize>,
 }
 
-/// What redb does to its disk.
+/// An operation of redb on its disk.
 #[derive(Debug, Clone)]
 pub(super) enum Op {
     Write(usize, Vec<u8>),
@@ -44,12 +44,12 @@ impl Op {
     }
 
     /// Performs an unsynced operation as a power cut might: fully, torn at a sector, or not at all.
-    pub(super) fn perform_unsynced(&self, data: &mut Vec<u8>, chance: &mut Xorshift) {
-        match (self, chance.below(4)) {
+    pub(super) fn perform_unsynced(&self, data: &mut Vec<u8>, rng: &mut Xorshift) {
+        match (self, rng.below(4)) {
             (_, 0) => {}
             (Self::Write(offset, bytes), 1) => {
                 let sectors = bytes.len().div_ceil(SECTOR);
-                let kept = (chance.below(sectors + 1) * SECTOR).min(bytes.len());
+                let kept = (rng.below(sectors + 1) * SECTOR).min(bytes.len());
                 Self::Write(*offset, bytes[..kept].to_vec()).perform(data);
             }
             (op, _) => op.perform(data),
@@ -74,8 +74,8 @@ impl Disk {
         inner.fails_from = Some(inner.ops.len());
     }
 
-    /// What could be on the disk when the power goes after `n` operations.
-    pub(super) fn after_power_cut(&self, n: usize, chance: &mut Xorshift) -> Vec<u8> {
+    /// One possible content of the disk after a power cut that follows the first `n` operations.
+    pub(super) fn after_power_cut(&self, n: usize, rng: &mut Xorshift) -> Vec<u8> {
         let inner = self.0.lock().unwrap();
         let ops = &inner.ops[..n];
         let synced = ops.iter().rposition(|op| matches!(op, Op::Sync)).unwrap_or(0);
@@ -84,7 +84,7 @@ impl Disk {
             op.perform(&mut data);
         }
         for op in &ops[synced..] {
-            op.perform_unsynced(&mut data, chance);
+            op.perform_unsynced(&mut data, rng);
         }
         data
     }

@@ -1,5 +1,5 @@
-//! The bytes of version 1, as stored on disk and sent between versions. A change here
-//! breaks a mixed cluster: add optional fields instead, or a new version beside this one.
+//! Pins the version 1 encodings that are stored on disk and sent between nodes. Changing them breaks a cluster of
+//! mixed versions: add optional fields instead, or a new version beside this one.
 
 use super::{crash::log_id, name, project, put_row};
 use crate::{
@@ -63,7 +63,7 @@ fn a_log_entry_with_a_command_keeps_its_bytes() {
 }
 
 #[test]
-fn an_audited_command_keeps_its_bytes_and_is_of_a_version_that_older_binaries_stop_at() {
+fn an_audited_command_keeps_its_bytes_and_is_marked_as_version_two() {
     let note = Note::done(UnixMs(5), "ann", Verb::SignIn).about("user/ann");
     let changes = vec![(&note).into(), Change::PruneAudit(7)];
     let command = Command { preconditions: vec![], changes, ..example() };

@@ -40,30 +40,30 @@ impl Group {
         &self.stores[usize::try_from(id - 1).unwrap()]
     }
 
-    /// Waits for a leader among `of`.
-    async fn leader(&self, of: &[u64]) -> u64 {
-        let leads = of.iter().map(async |id| {
+    /// Waits for a leader among `candidates`.
+    async fn leader(&self, candidates: &[u64]) -> u64 {
+        let elections = candidates.iter().map(async |id| {
             self.store(*id).raft().wait_for(|status| status.is_leader).await.unwrap();
             *id
         });
-        let first = futures_util::future::select_all(leads.map(Box::pin));
+        let first = futures_util::future::select_all(elections.map(Box::pin));
         timeout(PATIENCE, first).await.expect("a leader in time").0
     }
 
     /// Retries the change on the current leader until it has taken effect.
-    async fn change(&self, of: &[u64], add: &[u64], remove: &[u64]) {
-        let wanted = |voters: &BTreeSet<NodeId>| {
+    async fn change(&self, candidates: &[u64], add: &[u64], remove: &[u64]) {
+        let is_applied = |voters: &BTreeSet<NodeId>| {
             ids(add).is_subset(voters) && ids(remove).is_disjoint(voters)
         };
         let done = async {
             loop {
-                let leader = self.store(self.leader(of).await);
-                let seen = leader.membership();
-                if wanted(&seen.voters) && !seen.joint {
+                let leader = self.store(self.leader(candidates).await);
+                let membership = leader.membership();
+                if is_applied(&membership.voters) && !membership.joint {
                     return;
                 }
                 let change = VoterChange { add: ids(add), remove: ids(remove) };
-                let _ = leader.change_voters(&seen, &change).await;
+                let _ = leader.change_voters(&membership, &change).await;
             }
         };
         timeout(PATIENCE, done).await.expect("the change comes about");
@@ -85,9 +85,9 @@ impl Group {
         timeout(PATIENCE, caught_up).await.expect("the learner catches up");
     }
 
-    async fn write(&self, through: u64, key: &str) {
+    async fn write(&self, via: u64, key: &str) {
         let write = command(vec![put_row(key, b"v")]);
-        self.store(through).write(write, DEADLINE).await.unwrap();
+        self.store(via).write(write, DEADLINE).await.unwrap();
     }
 
     async fn close(self) {
@@ -98,7 +98,7 @@ impl Group {
 }
 
 #[tokio::test]
-async fn one_grows_to_three_and_five_and_shrinks_again_without_losing_a_write() {
+async fn a_cluster_grows_from_one_to_five_nodes_and_shrinks_without_losing_a_write() {
     let group = Group::start(5, 1).await;
     group.write(1, "alone").await;
     for node in [2, 3] {
@@ -115,8 +115,8 @@ async fn one_grows_to_three_and_five_and_shrinks_again_without_losing_a_write() 
     group.write(5, "five").await;
     group.change(&[1, 2, 3, 4, 5], &[], &[1, 2]).await;
     group.write(3, "shrunk").await;
-    let seen = group.store(group.leader(&[3, 4, 5]).await).membership();
-    assert_eq!((seen.voters, seen.learners), (ids(&[3, 4, 5]), ids(&[])));
+    let membership = group.store(group.leader(&[3, 4, 5]).await).membership();
+    assert_eq!((membership.voters, membership.learners), (ids(&[3, 4, 5]), ids(&[])));
     for key in ["alone", "three", "five", "shrunk"] {
         assert!(group.store(5).row(Space::Lease, key.as_bytes()).unwrap().is_some(), "{key}");
     }
@@ -128,17 +128,17 @@ async fn only_one_of_two_concurrent_changes_takes_effect() {
     let group = Group::start(4, 3).await;
     let leader = group.leader(&[1, 2, 3]).await;
     group.add_learner_and_wait(leader, 4).await;
-    let seen = group.store(leader).membership();
+    let membership = group.store(leader).membership();
     let add = VoterChange { add: ids(&[4]), ..VoterChange::default() };
     let victim = (1..=3).find(|id| *id != leader).unwrap();
     let remove = VoterChange { remove: ids(&[victim]), ..VoterChange::default() };
-    group.store(leader).change_voters(&seen, &add).await.unwrap();
-    let late = group.store(leader).change_voters(&seen, &remove).await;
+    group.store(leader).change_voters(&membership, &add).await.unwrap();
+    let late = group.store(leader).change_voters(&membership, &remove).await;
     assert!(matches!(late, Err(MembershipError::Refused(_))), "{late:?}");
     assert_eq!(group.store(leader).membership().voters, ids(&[1, 2, 3, 4]));
-    let nobody = VoterChange { remove: ids(&[1, 2, 3, 4]), ..VoterChange::default() };
-    let seen = group.store(leader).membership();
-    let refused = group.store(leader).change_voters(&seen, &nobody);
+    let remove_all = VoterChange { remove: ids(&[1, 2, 3, 4]), ..VoterChange::default() };
+    let membership = group.store(leader).membership();
+    let refused = group.store(leader).change_voters(&membership, &remove_all);
     assert!(matches!(refused.await, Err(MembershipError::Refused(_))));
     group.close().await;
 }
@@ -157,8 +157,8 @@ async fn a_dead_voter_is_swapped_in_one_change_and_never_votes_again() {
     group.write(4, "swapped").await;
     // It restarts with its old disk. The others do not replicate to it and ignore its votes.
     let index = usize::try_from(dead - 1).unwrap();
-    let back = fast_member(group.dir.path(), NodeId(dead), &group.network).await;
-    group.stores[index] = back;
+    let restarted = fast_member(group.dir.path(), NodeId(dead), &group.network).await;
+    group.stores[index] = restarted;
     let term = group.store(leader).raft().borrow().term;
     // Keep writing for longer than its election timeout.
     for n in 0..20 {
@@ -171,15 +171,16 @@ async fn a_dead_voter_is_swapped_in_one_change_and_never_votes_again() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_leader_killed_amid_a_change_leaves_one_that_its_successor_finishes() {
+async fn the_next_leader_finishes_a_change_that_a_killed_leader_began() {
     let mut group = Group::start(5, 3).await;
     let leader = group.leader(&[1, 2, 3]).await;
     for node in [4, 5] {
         group.add_learner_and_wait(leader, node).await;
     }
-    let (doomed, seen) = (group.store(leader).clone(), group.store(leader).membership());
+    let (old_leader, membership) = (group.store(leader).clone(), group.store(leader).membership());
     let change = VoterChange { add: ids(&[4, 5]), ..VoterChange::default() };
-    let changing = tokio::spawn(async move { doomed.change_voters(&seen, &change).await });
+    let changing =
+        tokio::spawn(async move { old_leader.change_voters(&membership, &change).await });
     group.network.remove(NodeId(leader));
     group.store(leader).close().await.unwrap();
     let _ = changing.await.unwrap();
@@ -189,23 +190,23 @@ async fn a_leader_killed_amid_a_change_leaves_one_that_its_successor_finishes() 
     let index = usize::try_from(leader - 1).unwrap();
     group.stores[index] = member(group.dir.path(), NodeId(leader), &group.network).await;
     let mut raft = group.store(leader).raft();
-    let knows = raft.wait_for(|status| status.voters.len() == 5);
-    timeout(PATIENCE, knows).await.unwrap().unwrap();
+    let sees_five_voters = raft.wait_for(|status| status.voters.len() == 5);
+    timeout(PATIENCE, sees_five_voters).await.unwrap().unwrap();
     group.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn writes_go_on_while_leadership_is_handed_over_again_and_again() {
+async fn writes_continue_during_repeated_leadership_transfers() {
     let group = Group::start(3, 3).await;
     group.leader(&[1, 2, 3]).await;
     let stop = tokio_util::sync::CancellationToken::new();
     let writers: Vec<_> = (1..=3)
-        .map(|through| {
-            let (store, stop) = (group.store(through).clone(), stop.clone());
+        .map(|via| {
+            let (store, stop) = (group.store(via).clone(), stop.clone());
             tokio::spawn(async move {
                 let mut n = 0_u64;
                 while !stop.is_cancelled() {
-                    let write = command(vec![put_row(&format!("{through}-{n}"), b"v")]);
+                    let write = command(vec![put_row(&format!("{via}-{n}"), b"v")]);
                     store.write(write, DEADLINE).await.unwrap();
                     n += 1;
                 }
@@ -220,13 +221,13 @@ async fn writes_go_on_while_leadership_is_handed_over_again_and_again() {
     }
     stop.cancel();
     assert!(group.network.calls("raft/transfer") >= 5);
-    for (through, writer) in (1..).zip(writers) {
+    for (via, writer) in (1..).zip(writers) {
         let n: u64 = writer.await.unwrap();
         assert!(n > 0);
         let store = group.store(1);
         store.barrier(DEADLINE).await.unwrap();
         for n in 0..n {
-            let key = format!("{through}-{n}");
+            let key = format!("{via}-{n}");
             assert!(store.row(Space::Lease, key.as_bytes()).unwrap().is_some(), "lost {key}");
         }
     }
@@ -239,20 +240,24 @@ async fn a_removal_by_an_isolated_leader_never_takes_effect() {
     let cut_off = group.leader(&[1, 2, 3]).await;
     let others: Vec<u64> = (1..=3).filter(|id| *id != cut_off).collect();
     group.network.isolate(NodeId(cut_off), &[NodeId(others[0]), NodeId(others[1])]);
-    let (store, seen) = (group.store(cut_off).clone(), group.store(cut_off).membership());
+    let (store, membership) = (group.store(cut_off).clone(), group.store(cut_off).membership());
     let change = VoterChange { remove: ids(&others[..1]), ..VoterChange::default() };
-    let removing = tokio::spawn(async move { store.change_voters(&seen, &change).await });
+    let removing = tokio::spawn(async move { store.change_voters(&membership, &change).await });
     group.leader(&others).await;
     group.write(others[0], "meanwhile").await;
     group.network.heal();
-    let end = timeout(PATIENCE, removing).await.expect("an answer in time").unwrap();
-    assert!(end.is_err(), "it had no quorum: {end:?}");
-    let back = group.store(cut_off);
-    back.barrier(DEADLINE).await.unwrap();
-    assert!(back.row(Space::Lease, b"meanwhile").unwrap().is_some());
+    let result = timeout(PATIENCE, removing).await.expect("an answer in time").unwrap();
+    assert!(result.is_err(), "it had no quorum: {result:?}");
+    let rejoined = group.store(cut_off);
+    rejoined.barrier(DEADLINE).await.unwrap();
+    assert!(rejoined.row(Space::Lease, b"meanwhile").unwrap().is_some());
     for id in 1..=3 {
-        let seen = group.store(id).membership();
-        assert_eq!((seen.voters, seen.joint), (ids(&[1, 2, 3]), false), "as node {id} sees it");
+        let membership = group.store(id).membership();
+        assert_eq!(
+            (membership.voters, membership.joint),
+            (ids(&[1, 2, 3]), false),
+            "as node {id} sees it"
+        );
     }
     group.close().await;
 }
@@ -263,9 +268,9 @@ async fn a_removal_that_loses_its_quorum_midway_waits_for_it_and_is_then_finishe
     let leader = group.leader(&[1, 2, 3]).await;
     group.write(leader, "before").await;
     let dead: Vec<u64> = (1..=3).filter(|id| *id != leader).collect();
-    let (store, seen) = (group.store(leader).clone(), group.store(leader).membership());
+    let (store, membership) = (group.store(leader).clone(), group.store(leader).membership());
     let change = VoterChange { remove: ids(&dead[..1]), ..VoterChange::default() };
-    let removing = tokio::spawn(async move { store.change_voters(&seen, &change).await });
+    let removing = tokio::spawn(async move { store.change_voters(&membership, &change).await });
     for id in &dead {
         group.network.remove(NodeId(*id));
         group.store(*id).close().await.unwrap();
@@ -275,17 +280,17 @@ async fn a_removal_that_loses_its_quorum_midway_waits_for_it_and_is_then_finishe
     let refused = group.store(leader).write(alone, Duration::from_millis(500)).await;
     assert!(refused.is_err(), "one of three takes no write: {refused:?}");
     for id in &dead {
-        let back = member(group.dir.path(), NodeId(*id), &group.network).await;
-        group.stores[usize::try_from(id - 1).unwrap()] = back;
+        let restarted = member(group.dir.path(), NodeId(*id), &group.network).await;
+        group.stores[usize::try_from(id - 1).unwrap()] = restarted;
     }
     let _ = timeout(PATIENCE, removing).await.expect("an answer in time").unwrap();
-    let stays = [leader, dead[1]];
-    group.change(&stays, &[], &dead[..1]).await;
+    let remaining = [leader, dead[1]];
+    group.change(&remaining, &[], &dead[..1]).await;
     group.write(dead[1], "after").await;
-    for id in stays {
+    for id in remaining {
         let store = group.store(id);
         store.barrier(DEADLINE).await.unwrap();
-        assert_eq!(store.membership().voters, ids(&stays));
+        assert_eq!(store.membership().voters, ids(&remaining));
         for key in ["before", "after"] {
             assert!(store.row(Space::Lease, key.as_bytes()).unwrap().is_some(), "{key} at {id}");
         }

@@ -1,4 +1,4 @@
-//! The store as its users see it.
+//! Tests of the store as a whole, and the helpers that they share.
 
 mod audit;
 mod backup;

@@ -1,4 +1,4 @@
-//! One voter: what a write does, and what is there after it.
+//! Tests writes, preconditions, history and subscriptions on a single-node store.
 
 use super::{DEADLINE, command, guarded, name, project, put, put_row};
 use crate::{
@@ -37,7 +37,7 @@ async fn a_put_is_seen_in_state_history_and_after_reopening() {
 }
 
 #[tokio::test]
-async fn a_leader_that_restarts_never_goes_on_in_its_old_term() {
+async fn a_restarted_leader_starts_a_new_term() {
     let dir = tempfile::tempdir().unwrap();
     let mut last = 0;
     for _ in 0..3 {
@@ -51,7 +51,7 @@ async fn a_leader_that_restarts_never_goes_on_in_its_old_term() {
 }
 
 #[tokio::test]
-async fn an_equal_put_changes_nothing_and_a_delete_of_nothing_is_no_error() {
+async fn an_identical_put_and_a_delete_of_a_missing_object_change_nothing() {
     let dir = tempfile::tempdir().unwrap();
     let store = single(dir.path()).await;
     let first = store.write(command(vec![put("a", "A")]), DEADLINE).await.unwrap();
@@ -69,7 +69,7 @@ async fn an_equal_put_changes_nothing_and_a_delete_of_nothing_is_no_error() {
 }
 
 #[tokio::test]
-async fn a_repeated_request_answers_with_the_first_outcome_also_after_reopening() {
+async fn a_repeated_request_returns_the_first_outcome_even_after_reopening() {
     let dir = tempfile::tempdir().unwrap();
     let store = single(dir.path()).await;
     let request = command(vec![put("a", "A")]);
@@ -84,7 +84,7 @@ async fn a_repeated_request_answers_with_the_first_outcome_also_after_reopening(
 }
 
 #[tokio::test]
-async fn a_failed_precondition_changes_nothing_and_says_what_is_there() {
+async fn a_failed_precondition_changes_nothing_and_reports_the_current_revision() {
     let dir = tempfile::tempdir().unwrap();
     let store = single(dir.path()).await;
     let written =
@@ -176,7 +176,7 @@ async fn meta_data_reaches_the_state_and_malformed_rows_are_refused() {
 }
 
 #[tokio::test]
-async fn a_command_of_several_mebibytes_takes_effect_whole_and_once() {
+async fn a_command_of_several_mebibytes_is_applied_atomically_and_once() {
     let dir = tempfile::tempdir().unwrap();
     let store = single(dir.path()).await;
     let text = "x".repeat(100 << 10);
@@ -226,7 +226,7 @@ async fn the_watch_delivers_each_change_once_from_any_point_on() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn many_writers_share_few_syncs() {
+async fn concurrent_writes_share_disk_syncs() {
     const WRITERS: usize = 200;
     let dir = tempfile::tempdir().unwrap();
     let store = single(dir.path()).await;
@@ -248,7 +248,7 @@ async fn many_writers_share_few_syncs() {
 }
 
 #[tokio::test]
-async fn a_file_of_another_node_and_half_a_directory_are_refused_with_advice() {
+async fn opening_explains_a_locked_foreign_or_missing_file() {
     let dir = tempfile::tempdir().unwrap();
     let store = single(dir.path()).await;
     store.write(command(vec![put("a", "A")]), DEADLINE).await.unwrap();
@@ -270,13 +270,13 @@ async fn a_file_of_another_node_and_half_a_directory_are_refused_with_advice() {
     let (_, reason) = open(2).await;
     assert!(reason.contains("belongs to node 1, this is node 2"), "{reason}");
     for missing in ["raft-log.redb", "state.redb"] {
-        let (path, aside) = (dir.path().join(missing), dir.path().join("aside"));
-        std::fs::rename(&path, &aside).unwrap();
+        let (path, moved_to) = (dir.path().join(missing), dir.path().join("aside"));
+        std::fs::rename(&path, &moved_to).unwrap();
         let (file, reason) = open(1).await;
         assert_eq!(file, missing);
         assert!(reason.contains("is missing although"), "{reason}");
         assert!(!path.exists(), "{missing} must not be made anew");
-        std::fs::rename(&aside, &path).unwrap();
+        std::fs::rename(&moved_to, &path).unwrap();
     }
     let store = single(dir.path()).await;
     assert_eq!(store.state().get(Kind::Project, "a").unwrap().name, name("a"));

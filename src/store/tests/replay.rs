@@ -1,5 +1,5 @@
-//! The same commands give the same state: one by one, in batches, after reopening, and after a
-//! snapshot with the tail on top.
+//! Tests that the same commands give the same state, whether they are applied one by one, in batches, across
+//! restarts, or on top of a snapshot.
 
 use super::{command, crash::log_id, project, put};
 use crate::{
@@ -26,7 +26,7 @@ use watchkeep_model::{
 
 type Dump = BTreeMap<(u8, Vec<u8>), Vec<u8>>;
 
-/// Every replicated row, how far the file is, and the hash of how it came there.
+/// Every replicated row, the last applied log position, and the state hash.
 pub(super) fn dump(file: &File) -> Dump {
     let txn = file.read().unwrap();
     let mut all = Dump::new();
@@ -63,7 +63,7 @@ fn items(commands: &[Command], from: usize) -> Vec<Item> {
     (from..commands.len()).map(|n| item(n as u64 + 1, &commands[n])).collect()
 }
 
-/// State in memory and on disk, and that both say the same.
+/// The state in memory and a dump of the file. Asserts that they agree.
 fn result(storage: &Storage) -> (DeclaredState, Dump) {
     let state = DeclaredState::clone(&storage.view.state());
     let (_, loaded) = crate::view::load(&storage.file).unwrap();
@@ -147,14 +147,14 @@ async fn compare(commands: &[Command], size: usize, cut: usize) {
     source.applier.apply(items(&commands[..cut], 0)).await.unwrap();
     source.applier.sync().await.unwrap();
     let (meta, snapshot) = snapshot::build(&source.file, &source.snapshots).unwrap();
-    // What was there before must be gone without trace.
+    // Installing the snapshot must remove the target's earlier state completely.
     let mut target = storage(&dir.path().join("target"));
     let other = command(vec![put("old", "T"), put("a", "old")]);
     target.applier.apply(vec![item(1, &other)]).await.unwrap();
-    let arrived = snapshot::incoming(&target.snapshots).unwrap();
-    fs::copy(&snapshot.0, &arrived).unwrap();
-    assert_eq!(snapshot::check(&arrived, &target.file).unwrap(), meta);
-    target.machine.install_snapshot(&meta, snapshot::SnapshotFile(arrived)).await.unwrap();
+    let received = snapshot::incoming(&target.snapshots).unwrap();
+    fs::copy(&snapshot.0, &received).unwrap();
+    assert_eq!(snapshot::check(&received, &target.file).unwrap(), meta);
+    target.machine.install_snapshot(&meta, snapshot::SnapshotFile(received)).await.unwrap();
     target.applier.apply(items(commands, cut)).await.unwrap();
     assert_eq!(result(&target), expected, "snapshot after {cut} of {}", commands.len());
     for storage in [batches, source, target] {
@@ -166,7 +166,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(24))]
 
     #[test]
-    fn batches_reopening_and_snapshots_do_not_change_what_commands_come_to(
+    fn batching_reopening_and_snapshots_do_not_change_the_resulting_state(
         commands in prop::collection::vec(any_command(), 2..30),
         size in 1..10_usize,
         cut in 0.0..1.0_f64,
@@ -201,15 +201,15 @@ async fn a_damaged_or_foreign_snapshot_is_refused() {
     target.applier.apply(vec![item(1, &meta_row("bb"))]).await.unwrap();
     source.applier.sync().await.unwrap();
     let (_, file) = snapshot::build(&source.file, &source.snapshots).unwrap();
-    let sound = fs::read(&file.0).unwrap();
+    let intact = fs::read(&file.0).unwrap();
 
     let foreign = snapshot::check(&file.0, &target.file).unwrap_err().to_string();
     assert!(foreign.contains("of cluster aa, not ours"), "{foreign}");
 
     let path = dir.path().join("damaged");
-    let mut flipped = sound.clone();
-    flipped[sound.len() / 2] ^= 1;
-    for damaged in [&flipped[..], &sound[..sound.len() - 1], &sound[..20], &[]] {
+    let mut flipped = intact.clone();
+    flipped[intact.len() / 2] ^= 1;
+    for damaged in [&flipped[..], &intact[..intact.len() - 1], &intact[..20], &[]] {
         fs::File::create(&path).and_then(|mut f| io_write(&mut f, damaged)).unwrap();
         let error = snapshot::check(&path, &source.file).unwrap_err().to_string();
         assert!(error.contains("snapshot refused"), "{error}");
@@ -223,7 +223,7 @@ fn io_write(file: &mut fs::File, bytes: &[u8]) -> std::io::Result<()> {
 }
 
 #[tokio::test]
-async fn two_snapshots_are_kept_leftovers_go_and_a_damaged_newest_is_passed_over() {
+async fn two_snapshots_are_kept_temporary_files_removed_and_a_damaged_one_skipped() {
     let dir = tempfile::tempdir().unwrap();
     let store = storage(dir.path());
     let mut built: Vec<SnapshotMeta> = Vec::new();

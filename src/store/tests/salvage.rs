@@ -38,7 +38,7 @@ async fn create_stopped_node(dir: &Path) {
 }
 
 #[tokio::test]
-async fn the_end_of_the_log_is_kept_or_dropped_as_asked_and_the_files_stay_as_they_were() {
+async fn the_uncommitted_tail_is_kept_or_dropped_without_changing_the_original_files() {
     let dir = tempfile::tempdir().unwrap();
     create_stopped_node(dir.path()).await;
     let bytes =
@@ -46,16 +46,16 @@ async fn the_end_of_the_log_is_kept_or_dropped_as_asked_and_the_files_stay_as_th
     let before = bytes();
     for (tail, end) in [(Tail::Kept, 29), (Tail::Dropped, 24)] {
         let scratch = tempfile::tempdir().unwrap();
-        let kept = salvage(dir.path(), scratch.path(), NODE, tail).await.unwrap();
-        assert_eq!((kept.last, kept.committed, kept.uncertain()), ((3, 29), 24, 5));
-        let meta = snapshot::meta(&kept.snapshot).unwrap();
+        let salvaged = salvage(dir.path(), scratch.path(), NODE, tail).await.unwrap();
+        assert_eq!((salvaged.last, salvaged.committed, salvaged.uncertain()), ((3, 29), 24, 5));
+        let meta = snapshot::meta(&salvaged.snapshot).unwrap();
         assert_eq!(meta.last_log_id, Some(log_id(3, end)), "{tail:?}");
     }
     assert!(bytes() == before, "only the copy has changed");
 }
 
 #[tokio::test]
-async fn files_of_another_node_or_none_at_all_are_refused() {
+async fn missing_files_and_those_of_another_node_are_refused() {
     let (dir, scratch) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let missing = salvage(dir.path(), scratch.path(), NODE, Tail::Kept).await.unwrap_err();
     assert!(missing.to_string().contains("state.redb"), "{missing}");

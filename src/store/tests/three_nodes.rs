@@ -1,4 +1,4 @@
-//! Three voters over a network in memory that can be cut.
+//! Tests a cluster of three voters on an in-memory network that can be partitioned.
 
 use super::{DEADLINE, command, guarded, project, put, put_row};
 use crate::{
@@ -34,15 +34,15 @@ impl Cluster {
         Self { dir, network, stores }
     }
 
-    /// Waits until a node other than `except` leads, and says which.
+    /// Waits until a node other than `except` is the leader, and returns its index.
     async fn leader(&self, except: Option<usize>) -> usize {
-        let leads = self.stores.iter().enumerate().filter(|(n, _)| Some(*n) != except).map(
+        let elections = self.stores.iter().enumerate().filter(|(n, _)| Some(*n) != except).map(
             async |(n, store)| {
                 store.raft().wait_for(|status| status.is_leader).await.unwrap();
                 n
             },
         );
-        let first = futures_util::future::select_all(leads.map(Box::pin));
+        let first = futures_util::future::select_all(elections.map(Box::pin));
         timeout(PATIENCE, first).await.expect("a leader in time").0
     }
 
@@ -69,7 +69,7 @@ fn title(store: &Store, name: &str) -> Option<String> {
 }
 
 #[tokio::test]
-async fn three_form_one_cluster_from_the_same_call_and_a_second_call_is_harmless() {
+async fn three_nodes_initialize_one_cluster_and_initializing_again_is_harmless() {
     let cluster = Cluster::start(3).await;
     let leader = IDS[cluster.leader(None).await];
     for store in &cluster.stores {
@@ -195,12 +195,12 @@ async fn an_isolated_leader_acknowledges_nothing_and_no_acknowledged_write_is_lo
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn writes_through_every_node_survive_each_leader_going_away_in_turn() {
+async fn writes_through_every_node_survive_repeated_loss_of_the_leader() {
     let mut cluster = Cluster::start(3).await;
     let mut acknowledged = Vec::new();
     for round in 0..3 {
         let leader = cluster.leader(None).await;
-        let gone = IDS[leader];
+        let stopped = IDS[leader];
         let writers: Vec<_> = (0..3)
             .flat_map(|via| (0..10).map(move |n| (via, format!("{round}-{via}-{n}"))))
             .map(|(via, key)| {
@@ -211,7 +211,7 @@ async fn writes_through_every_node_survive_each_leader_going_away_in_turn() {
                 })
             })
             .collect();
-        cluster.network.remove(gone);
+        cluster.network.remove(stopped);
         cluster.stores[leader].close().await.unwrap();
         for writer in writers {
             match writer.await.unwrap() {
@@ -220,7 +220,7 @@ async fn writes_through_every_node_survive_each_leader_going_away_in_turn() {
                 (key, Err(other)) => panic!("{key}: {other}"),
             }
         }
-        cluster.stores[leader] = member(cluster.dir.path(), gone, &cluster.network).await;
+        cluster.stores[leader] = member(cluster.dir.path(), stopped, &cluster.network).await;
     }
     assert!(acknowledged.len() >= 60, "writes through the living nodes are acknowledged");
     for store in &cluster.stores {
@@ -233,7 +233,7 @@ async fn writes_through_every_node_survive_each_leader_going_away_in_turn() {
 }
 
 #[tokio::test]
-async fn leadership_is_handed_over_on_request_and_writes_go_on() {
+async fn leadership_is_transferred_on_request_and_writes_continue() {
     let cluster = Cluster::start(3).await;
     let old = cluster.leader(None).await;
     cluster.stores[old].write(command(vec![put("a", "1")]), DEADLINE).await.unwrap();
@@ -248,7 +248,7 @@ async fn leadership_is_handed_over_on_request_and_writes_go_on() {
 }
 
 #[tokio::test]
-async fn a_blank_member_catches_up_by_snapshot_and_the_tail_and_its_watch_says_resync() {
+async fn an_empty_member_catches_up_from_a_snapshot_and_its_subscriber_gets_a_resync() {
     let mut cluster = Cluster::start(2).await;
     let leader = cluster.leader(None).await;
     let mut written = BTreeSet::new();
@@ -286,7 +286,7 @@ async fn a_blank_member_catches_up_by_snapshot_and_the_tail_and_its_watch_says_r
     cluster.close().await;
 }
 
-/// Every write above the last event is delivered next, or a resync says that it is not.
+/// Asserts that the events skip no write unless a resync event covers it.
 async fn assert_no_silent_gap(events: &mut Receiver<Event>, written: &BTreeSet<u64>) {
     let (mut at, mut resyncs) = (0, 0);
     while at < *written.last().unwrap() {

@@ -43,7 +43,7 @@ async fn an_accepted_mail_quotes_the_servers_response() {
 
 #[tokio::test]
 async fn a_refusal_is_final_only_if_it_is_known_to_be_permanent() {
-    for (rules, class, status, words) in [
+    for (rules, class, status, expected_text) in [
         (&[("GREETING", "421 too busy")], Class::Retry, 421, "the mail server is closing"),
         (&[("MAIL", "451 greylisted")], Class::Retry, 451, "rejected the mail"),
         (&[("RCPT", "450 mailbox busy")], Class::Retry, 450, "rejected the recipient"),
@@ -67,7 +67,7 @@ async fn a_refusal_is_final_only_if_it_is_known_to_be_permanent() {
             (class, Some(status)),
             "{rules:?}: {outcome:?}"
         );
-        assert!(outcome.reason.contains(words), "{rules:?}: {}", outcome.reason);
+        assert!(outcome.reason.contains(expected_text), "{rules:?}: {}", outcome.reason);
         assert_eq!(outcome.is_soft_refusal(), class == Class::Retry && status >= 500, "{rules:?}");
     }
 }
@@ -153,7 +153,7 @@ async fn a_channel_without_a_recipient_says_so() {
 
 #[tokio::test]
 async fn an_address_beyond_ascii_needs_a_server_that_takes_it() {
-    for (rules, class, words) in [
+    for (rules, class, expected_text) in [
         (&[("EHLO", "250-x\r\n250 8BITMIME")], Class::Rejected, "does not support addresses"),
         (&[("EHLO", "250-x\r\n250-SMTPUTF8\r\n250 8BITMIME")], Class::Accepted, "accepted it"),
     ] {
@@ -161,7 +161,7 @@ async fn an_address_beyond_ascii_needs_a_server_that_takes_it() {
         let mail = channel("localhost", server.address, json!({}));
         let outcome = mail.send(&message("值守@example.org")).await;
         assert_eq!(outcome.class, class, "{outcome:?}");
-        assert!(outcome.reason.contains(words), "{outcome:?}");
+        assert!(outcome.reason.contains(expected_text), "{outcome:?}");
         let is_sent = server.received().iter().any(|line| line.starts_with("MAIL"));
         assert_eq!(is_sent, class == Class::Accepted);
     }
@@ -214,7 +214,7 @@ async fn a_response_in_gbk_and_a_handshake_without_common_ciphers_name_their_cau
     let gbk = b"535 Error: \xc7\xeb\xca\xb9\xd3\xc3\xca\xda\xc8\xa8\xc2\xeb\r\n";
     // The fatal TLS alert `handshake_failure`.
     let no_cipher = [21, 3, 3, 0, 2, 2, 40];
-    for (tls, greeting, response, words) in [
+    for (tls, greeting, response, expected_text) in [
         ("none", "220 mail.test\r\n", gbk.to_vec(), "authorisation code"),
         ("tls", "", no_cipher.to_vec(), "through a relay"),
     ] {
@@ -230,7 +230,7 @@ async fn a_response_in_gbk_and_a_handshake_without_common_ciphers_name_their_cau
         });
         let mail = channel("localhost", address, json!({ "tls": tls }));
         let outcome = mail.send(&message("ops@example.org")).await;
-        assert!(outcome.detail.contains(words), "{outcome:?}");
+        assert!(outcome.detail.contains(expected_text), "{outcome:?}");
         assert_ne!(outcome.cause, Some(Cause::NoConnection));
     }
 }

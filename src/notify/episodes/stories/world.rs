@@ -1,4 +1,5 @@
-//! The monitors of a story, and what is declared for them.
+//! The simulated site on which a story runs. A story is a test scenario: a sequence of actions such as failing,
+//! silencing or removing a monitor. This file tracks each monitor's state and keeps the declared objects in step.
 
 use super::{DELAY, GROUP_INTERVAL, GROUP_WAIT, STEP};
 use crate::testing::Shared;
@@ -56,12 +57,12 @@ impl<'s> World<'s> {
             declared.put(Kind::Receiver, project, json!({"channels": ["hook"]}));
             declared.put(Kind::Receiver, &step, json!({"channels": ["hook"]}));
             let steps = json!([{"after": seconds(STEP), "receiver": step}]);
-            let line =
+            let escalation_rule =
                 json!({"matchers": ["escalates=\"true\""], "receiver": project, "steps": steps});
             declared.put(
                 Kind::Policy,
                 project,
-                json!({"projects": [project], "receiver": project, "lines": [line]}),
+                json!({"projects": [project], "receiver": project, "lines": [escalation_rule]}),
             );
         }
         let monitors = vec![MonitorState::default(); story.monitors.len()];
@@ -115,7 +116,8 @@ impl<'s> World<'s> {
         self.declare(monitor);
     }
 
-    /// A maintenance is declared as the silence that it becomes.
+    /// Declares or removes the monitor's target, threshold and silence to match its state. Every suppression is
+    /// declared as a silence, including a maintenance window, which the product turns into a silence too.
     fn declare(&self, monitor: usize) {
         let (state, name) = (&self.monitors[monitor], format!("m{monitor}"));
         let labels = self.labels(monitor, state.revision);
@@ -124,11 +126,12 @@ impl<'s> World<'s> {
             true => declared.put(kind, &name, spec),
             false => declared.remove(kind, &name),
         };
-        let own = json!({"revision": labels["revision"], "escalates": labels["escalates"]});
+        let target_labels =
+            json!({"revision": labels["revision"], "escalates": labels["escalates"]});
         set(
             Kind::Target,
             !state.is_removed,
-            json!({"job": "story", "project": labels["project"], "targets": [name], "labels": own}),
+            json!({"job": "story", "project": labels["project"], "targets": [name], "labels": target_labels}),
         );
         let matcher = format!("instance=\"{name}\"");
         set(

@@ -15,7 +15,7 @@ const FAKED_SYNCS: usize = 8;
 /// How a node process ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum End {
-    /// The process is killed: what it had given to the kernel is there.
+    /// The process is killed: all its writes survive, synced or not.
     Killed,
     /// Power is lost: any part of the unsynced data may survive.
     PowerCut,
@@ -102,10 +102,10 @@ pub(super) struct Disk {
 #[derive(Debug)]
 struct Content {
     /// As the process sees it.
-    seen: Vec<u8>,
+    current: Vec<u8>,
     /// As of the last sync.
     synced: Vec<u8>,
-    since: Vec<Op>,
+    unsynced: Vec<Op>,
     /// A lying disk's volatile cache, with one element per sync.
     cached: VecDeque<Vec<Op>>,
     lies: bool,
@@ -113,52 +113,52 @@ struct Content {
 
 impl Disk {
     pub(super) fn with(data: Vec<u8>, power: &Power, lies: bool) -> Self {
-        let (seen, since, cached) = (data.clone(), Vec::new(), VecDeque::new());
-        let content = Content { seen, synced: data, since, cached, lies };
+        let (current, unsynced, cached) = (data.clone(), Vec::new(), VecDeque::new());
+        let content = Content { current, synced: data, unsynced, cached, lies };
         Self { power: power.clone(), content: Arc::new(Mutex::new(content)) }
     }
 
     /// The file's content after the process has ended.
-    pub(super) fn left(&self, end: End, chance: &mut Xorshift) -> Vec<u8> {
+    pub(super) fn content_after(&self, end: End, rng: &mut Xorshift) -> Vec<u8> {
         let content = self.content.lock().unwrap();
         if end == End::Killed {
-            return content.seen.clone();
+            return content.current.clone();
         }
         let mut data = content.synced.clone();
         if content.lies {
             return data;
         }
-        for op in &content.since {
-            op.perform_unsynced(&mut data, chance);
+        for op in &content.unsynced {
+            op.perform_unsynced(&mut data, rng);
         }
         data
     }
 
     fn change(&self, op: Op) -> io::Result<()> {
-        let spent = self.power.count_write();
+        let result = self.power.count_write();
         let mut content = self.content.lock().unwrap();
-        if spent.is_ok() {
-            op.perform(&mut content.seen);
+        if result.is_ok() {
+            op.perform(&mut content.current);
         }
         // The operation during which the power failed may have reached the disk too.
-        if spent.is_ok() || self.power.is_off() {
-            content.since.push(op);
+        if result.is_ok() || self.power.is_off() {
+            content.unsynced.push(op);
         }
-        spent
+        result
     }
 }
 
 impl StorageBackend for Disk {
     fn len(&self) -> io::Result<u64> {
         self.power.check()?;
-        Ok(self.content.lock().unwrap().seen.len() as u64)
+        Ok(self.content.lock().unwrap().current.len() as u64)
     }
 
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
         self.power.check()?;
         let content = self.content.lock().unwrap();
         let offset = usize::try_from(offset).unwrap();
-        let bytes = content.seen.get(offset..offset + out.len());
+        let bytes = content.current.get(offset..offset + out.len());
         out.copy_from_slice(bytes.ok_or(io::ErrorKind::UnexpectedEof)?);
         Ok(())
     }
@@ -170,8 +170,8 @@ impl StorageBackend for Disk {
     fn sync_data(&self) -> io::Result<()> {
         self.power.count_write()?;
         let mut content = self.content.lock().unwrap();
-        let Content { synced, since, cached, lies, .. } = &mut *content;
-        cached.push_back(std::mem::take(since));
+        let Content { synced, unsynced, cached, lies, .. } = &mut *content;
+        cached.push_back(std::mem::take(unsynced));
         let held = if *lies { FAKED_SYNCS } else { 0 };
         while cached.len() > held {
             for op in cached.pop_front().into_iter().flatten() {

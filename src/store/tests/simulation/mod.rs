@@ -1,7 +1,9 @@
-//! Whole clusters in simulated time, on one thread, decided by a seed: our log store, state
-//! machine and network adapter under the real Raft, over redb files in memory that crash, and a
-//! network that delays, loses, reorders and cuts. `WATCHKEEP_SIM_SEEDS` says how many seeds,
-//! `WATCHKEEP_SIM_FIRST` which is the first, `WATCHKEEP_SIM_LINES` how much of a failed run is shown.
+//! Deterministic simulation of whole clusters, on one thread and in simulated time. It runs our log store, state
+//! machine and network adapter under the real Raft, on in-memory redb files that crash and a network that delays,
+//! drops and reorders messages and is partitioned.
+//!
+//! A seed determines each run. `WATCHKEEP_SIM_SEEDS` sets the number of seeds, `WATCHKEEP_SIM_FIRST` the first seed,
+//! and `WATCHKEEP_SIM_LINES` how many trace lines of a failed run are printed.
 
 #[path = "../../../../tests/chaos/check/mod.rs"]
 #[allow(unreachable_pub, missing_docs, dead_code, reason = "shared with the fault harness")]
@@ -36,18 +38,18 @@ use std::{
 
 const N_SEEDS: u64 = 200;
 /// Lines of a failed run that are shown.
-const SHOWN: u64 = 150;
+const N_TRACE_LINES: u64 = 150;
 
-fn from_environment(name: &str, otherwise: u64) -> u64 {
-    std::env::var(name).map_or(otherwise, |text| text.parse().expect("a number"))
+fn from_environment(name: &str, default_value: u64) -> u64 {
+    std::env::var(name).map_or(default_value, |text| text.parse().expect("a number"))
 }
 
-/// The outcome of each seed from `first` on, several at a time, until `enough`.
+/// Runs `n` seeds from `first` on, in parallel. Stops early once `should_stop` accepts an outcome.
 fn run_all(
     first: u64,
     n: u64,
     disks_lie: bool,
-    enough: impl Fn(&Outcome) -> bool + Sync,
+    should_stop: impl Fn(&Outcome) -> bool + Sync,
 ) -> BTreeMap<u64, Outcome> {
     let next = AtomicU64::new(first);
     let outcomes = Mutex::new(BTreeMap::new());
@@ -67,7 +69,7 @@ fn run_all(
                         let violations = vec![format!("panicked: {why:?}")];
                         Outcome { violations, ..Outcome::default() }
                     });
-                    if enough(&outcome) {
+                    if should_stop(&outcome) {
                         next.store(first + n, Ordering::Relaxed);
                     }
                     if outcome.violations.is_empty() {
@@ -99,7 +101,7 @@ fn summary(outcomes: &BTreeMap<u64, Outcome>, began: Instant) -> String {
 }
 
 #[test]
-fn no_promise_is_broken_whatever_goes_wrong() {
+fn invariants_hold_under_random_faults() {
     let first = from_environment("WATCHKEEP_SIM_FIRST", 1);
     let n = from_environment("WATCHKEEP_SIM_SEEDS", N_SEEDS);
     let began = Instant::now();
@@ -107,7 +109,7 @@ fn no_promise_is_broken_whatever_goes_wrong() {
     println!("{}", summary(&outcomes, began));
     for (seed, outcome) in &outcomes {
         if !outcome.violations.is_empty() {
-            let shown = from_environment("WATCHKEEP_SIM_LINES", SHOWN);
+            let shown = from_environment("WATCHKEEP_SIM_LINES", N_TRACE_LINES);
             let from = outcome.trace.len().saturating_sub(usize::try_from(shown).unwrap());
             println!("{}", outcome.trace[from..].join("\n"));
             panic!("seed {seed} (WATCHKEEP_SIM_FIRST={seed} WATCHKEEP_SIM_SEEDS=1): {:#?}", {
@@ -139,7 +141,7 @@ fn the_same_seed_gives_the_same_trace() {
 }
 
 #[test]
-fn disks_that_lie_about_their_syncs_are_found_out() {
+fn the_simulation_detects_disks_that_fake_their_syncs() {
     let began = Instant::now();
     let outcomes = run_all(1, N_SEEDS, true, |outcome| !outcome.violations.is_empty());
     println!("{}", summary(&outcomes, began));

@@ -16,7 +16,7 @@ use std::{
 use tokio::time::{Instant, sleep};
 use watchkeep_model::NodeId;
 
-/// What happened how often, for the summary.
+/// How often each kind of fault was injected, for the summary.
 pub(super) type Count = Arc<Mutex<std::collections::BTreeMap<&'static str, u64>>>;
 
 fn count(counts: &Count, what: &'static str) {
@@ -126,21 +126,21 @@ pub(super) async fn membership_changes(
     }
 }
 
-/// Makes `node` one step more or less of a member.
+/// Moves `node` one step along the cycle non-member, learner, voter, non-member, or finishes a pending change.
 async fn change_members(world: &World, node: &Node, store: &crate::Store) {
-    let seen = store.membership();
+    let membership = store.membership();
     let one = BTreeSet::from([node.id]);
-    let done = if seen.joint {
-        store.change_voters(&seen, &VoterChange::default()).await
-    } else if seen.learners.contains(&node.id) {
+    let done = if membership.joint {
+        store.change_voters(&membership, &VoterChange::default()).await
+    } else if membership.learners.contains(&node.id) {
         let change = VoterChange { add: one, ..VoterChange::default() };
-        store.change_voters(&seen, &change).await
-    } else if seen.voters.contains(&node.id) {
-        if seen.voters.len() <= 2 {
+        store.change_voters(&membership, &change).await
+    } else if membership.voters.contains(&node.id) {
+        if membership.voters.len() <= 2 {
             return;
         }
         let change = VoterChange { remove: one, ..VoterChange::default() };
-        store.change_voters(&seen, &change).await
+        store.change_voters(&membership, &change).await
     } else {
         store.add_learner(node.id).await
     };

@@ -142,9 +142,11 @@ impl Node {
         };
         incarnation.power.cut();
         world.trace.note(format_args!("{} ends its life {}: {end:?}", self.id, incarnation.n));
-        let mut chance = Xorshift(self.fork().next() | 1);
-        let (state, log) =
-            (incarnation.state.left(end, &mut chance), incarnation.log.left(end, &mut chance));
+        let mut rng = Xorshift(self.fork().next() | 1);
+        let (state, log) = (
+            incarnation.state.content_after(end, &mut rng),
+            incarnation.log.content_after(end, &mut rng),
+        );
         {
             let mut current = self.current.lock().unwrap();
             (current.state, current.log) = (state, log);

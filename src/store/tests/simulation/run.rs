@@ -33,7 +33,7 @@ const RECOVERY: Duration = Duration::from_secs(15);
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Plan {
     pub(super) seed: u64,
-    /// The disks say that they have synced, and have not.
+    /// The disks acknowledge syncs without performing them.
     pub(super) disks_lie: bool,
 }
 
@@ -46,7 +46,7 @@ pub(super) struct Outcome {
     pub(super) n_answered: usize,
     pub(super) n_leaders: usize,
     pub(super) faults: BTreeMap<&'static str, u64>,
-    /// All that happened.
+    /// The log of all events.
     pub(super) trace: Vec<String>,
 }
 

@@ -1,4 +1,4 @@
-//! What happened, line by line: the same seed must give the same lines.
+//! The event log of a simulation run. The same seed must give the same lines.
 
 use sha2::{Digest as _, Sha256};
 use std::{
