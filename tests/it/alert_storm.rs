@@ -1,6 +1,6 @@
-//! Five hundred alerts within a minute, for groups whose robots take twenty messages. Amid them the leader is
-//! killed, and amid five hundred more it is cut off. Each group hears of every alert by name, and of one a second
-//! time only where a message was under way.
+//! Five hundred alerts within a minute, sent to chat robots that accept twenty messages a minute. The leader is
+//! killed during one storm and cut off during a second. Each chat must get every alert by name, and may get one twice
+//! only if a message was in flight.
 
 use crate::{
     harness::{wait::eventually, webhook::webhook},
@@ -15,18 +15,18 @@ use tokio::time::Instant;
 use watchkeep_channel::testing::dingtalk::{Requirements, Robot, SECRET, TOKEN, text};
 
 const ALERTS: usize = 500;
-/// In which they all come in.
+/// The time over which a storm's alerts arrive.
 const SPAN: Duration = Duration::from_secs(25);
 const DEAD: Duration = Duration::from_secs(5);
 /// Long enough for a node to take alerts into its spool.
 const CUT: Duration = Duration::from_secs(15);
-/// What digests have no room for within one minute comes in the next.
+/// Alerts that do not fit into the digests of one minute are sent in the next.
 const TIMEOUT: Duration = Duration::from_secs(480);
-/// Of each storm.
+/// Chat groups for each storm.
 const GROUPS: usize = 2;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn every_alert_of_a_storm_is_told_though_the_leader_dies_or_is_cut_off() {
+async fn every_alert_of_a_storm_is_notified_though_the_leader_dies_or_is_cut_off() {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let mut machines = Machines::start(None).await;
     let mut robots = Vec::new();
@@ -35,7 +35,7 @@ async fn every_alert_of_a_storm_is_told_though_the_leader_dies_or_is_cut_off() {
     }
     let (killed, cut) = robots.split_at(GROUPS);
     declare(&machines, &[("killed", killed), ("cut", cut)]).await;
-    let asked_by = machines.asked_by();
+    let endpoints = machines.endpoints();
 
     let fault = async {
         // In the middle of the storm.
@@ -43,13 +43,13 @@ async fn every_alert_of_a_storm_is_told_though_the_leader_dies_or_is_cut_off() {
         let leader = machines.leader().await;
         machines.kill(leader, DEAD).await;
     };
-    tokio::join!(storm(&asked_by, "killed"), fault);
+    tokio::join!(storm(&endpoints, "killed"), fault);
     machines.agree().await;
     let fault = async {
         tokio::time::sleep(SPAN / 2).await;
         machines.cut_off(machines.leader().await, CUT).await;
     };
-    tokio::join!(storm(&asked_by, "cut"), fault);
+    tokio::join!(storm(&endpoints, "cut"), fault);
     machines.agree().await;
 
     for (receiver, robots) in [("killed", killed), ("cut", cut)] {
@@ -57,16 +57,19 @@ async fn every_alert_of_a_storm_is_told_though_the_leader_dies_or_is_cut_off() {
             let channel = format!("{receiver}-{n}");
             eventually("every alert to be told by name", TIMEOUT, || async {
                 assert!(!robot.was_flooded(), "{channel} was sent more than it hears");
-                let told = told(robot, receiver);
-                let is_missing = |alert: &String| !told.iter().any(|names| names.contains(alert));
+                let messages = named_alerts(robot, receiver);
+                let is_missing =
+                    |alert: &String| !messages.iter().any(|names| names.contains(alert));
                 let missing: Vec<_> = names(receiver).filter(is_missing).collect();
                 if missing.is_empty() { Ok(()) } else { Err(format!("{channel}: {missing:?}")) }
             })
             .await;
-            let (n_messages, n_again) = repeated(&told(robot, receiver));
+            let (n_messages, n_repeats) = repeated(&named_alerts(robot, receiver));
             let n_uncertain = uncertain(&machines, &channel).await;
-            println!("{channel}: {n_messages} messages, {n_again} again, {n_uncertain} uncertain");
-            assert!(n_again <= n_uncertain, "{channel} heard something twice without need");
+            println!(
+                "{channel}: {n_messages} messages, {n_repeats} again, {n_uncertain} uncertain"
+            );
+            assert!(n_repeats <= n_uncertain, "{channel} heard something twice without need");
             assert!(n_messages < ALERTS / 4, "{channel} heard most of it singly");
         }
     }
@@ -97,12 +100,12 @@ async fn declare(machines: &Machines, storms: &[(&str, &[Robot])]) {
     }
 }
 
-/// Letters and figures alone: nothing of it is markup, and none is a part of another one.
+/// Alert names of letters and digits only, so that none is taken for markup or is a substring of another.
 fn names(receiver: &str) -> impl Iterator<Item = String> {
     (0..ALERTS).map(move |n| format!("{receiver}{n:03}"))
 }
 
-/// Posts them one after the other, each until a node has taken it, as Alertmanagers do.
+/// Posts the alerts one after the other, retrying each until a node accepts it, as Alertmanager does.
 async fn storm((token, urls): &(String, [String; N_MACHINES]), receiver: &str) {
     let http = crate::harness::http().timeout(Duration::from_secs(8));
     let http = http.connect_timeout(Duration::from_secs(1)).build().unwrap();
@@ -118,8 +121,8 @@ async fn storm((token, urls): &(String, [String; N_MACHINES]), receiver: &str) {
                 node = (node + 1) % N_MACHINES;
                 let request = http.post(url).bearer_auth(token).json(&body);
                 async move {
-                    let answer = request.send().await.map_err(|error| error.to_string())?;
-                    let status = answer.status();
+                    let response = request.send().await.map_err(|error| error.to_string())?;
+                    let status = response.status();
                     if status.is_success() { Ok(()) } else { Err(status.to_string()) }
                 }
             })
@@ -130,7 +133,7 @@ async fn storm((token, urls): &(String, [String; N_MACHINES]), receiver: &str) {
 }
 
 /// The alerts that each message names, in order.
-fn told(robot: &Robot, receiver: &str) -> Vec<BTreeSet<String>> {
+fn named_alerts(robot: &Robot, receiver: &str) -> Vec<BTreeSet<String>> {
     let shown = robot.shown();
     let named = shown.iter().map(|message| {
         let text = text(message);
@@ -139,18 +142,18 @@ fn told(robot: &Robot, receiver: &str) -> Vec<BTreeSet<String>> {
     named.collect()
 }
 
-/// Messages, and those of them that say again what an earlier one said.
-fn repeated(told: &[BTreeSet<String>]) -> (usize, usize) {
+/// Counts all messages, and those that repeat an alert from an earlier message.
+fn repeated(messages: &[BTreeSet<String>]) -> (usize, usize) {
     let mut known = BTreeSet::<String>::new();
-    let is_again = |names: &&BTreeSet<String>| {
-        let is_again = names.iter().any(|name| known.contains(name));
+    let is_repeat = |names: &&BTreeSet<String>| {
+        let is_repeat = names.iter().any(|name| known.contains(name));
         known.extend((*names).clone());
-        is_again
+        is_repeat
     };
-    (told.len(), told.iter().filter(is_again).count())
+    (messages.len(), messages.iter().filter(is_repeat).count())
 }
 
-/// Attempts over a channel of which nobody knows how they ended.
+/// Counts a channel's delivery attempts whose outcome is unknown.
 async fn uncertain(machines: &Machines, channel: &str) -> usize {
     let (mut outcomes, mut before) = (BTreeMap::<String, usize>::new(), String::new());
     loop {

@@ -1,5 +1,5 @@
-//! A rule for all projects on a real Prometheus: who it says is notified is who gets the message, a developer sees
-//! their part of it, and the report names the machine.
+//! A rule for all projects, on a real Prometheus. The receivers that are listed for it are those that get the
+//! message, a developer sees only their part of it, and the report names the machine.
 
 use crate::harness::{
     home,
@@ -45,7 +45,7 @@ async fn a_rule_for_all_projects_names_who_is_notified_in_each() {
     let message = site.received("MemoryShort").await;
     assert!(message.contains("web-3") && !message.contains("lab-1"), "{message}");
     let alerts =
-        site.until(&site.token, "/api/v1/alerts?q=MemoryShort", |it| it["total"] == 2).await;
+        site.get_until(&site.token, "/api/v1/alerts?q=MemoryShort", |it| it["total"] == 2).await;
     for alert in alerts["items"].as_array().unwrap() {
         let (name, receivers) = if alert["project"] == "shop" {
             ("web-3", json!(["ops"]))
@@ -62,7 +62,7 @@ async fn a_rule_for_all_projects_names_who_is_notified_in_each() {
     site.the_overview_counts_only_rules_that_notify_nobody().await;
 }
 
-/// Metrics of a machine, and an inbox.
+/// Serves a machine's metrics, and an inbox for webhooks.
 async fn serve(inbox: Arc<Mutex<Vec<Value>>>) -> SocketAddr {
     let receive = move |Json(body): Json<Value>| async move { inbox.lock().unwrap().push(body) };
     let router =
@@ -74,7 +74,7 @@ async fn serve(inbox: Arc<Mutex<Vec<Value>>>) -> SocketAddr {
 }
 
 /// Receivers and projects of each audience.
-fn brief(audiences: &Value) -> Value {
+fn summarise(audiences: &Value) -> Value {
     let all = audiences.as_array().unwrap().iter();
     all.map(|it| json!([it["receivers"], it["projects"]])).collect()
 }
@@ -114,12 +114,12 @@ impl Site {
         self.node.put(&self.token, "rule-groups/quiet", json!({ "rules": rules })).await;
         let list = self.get(&self.token, "/api/v1/observed/rules?group=quiet&sort=name").await;
         let [gone, only_lab, quiet] = [0, 1, 2].map(|at| &list["items"][at]);
-        assert_eq!(brief(&quiet["audiences"]), json!([[[], ["lab"]], [["Ops"], ["shop"]]]));
+        assert_eq!(summarise(&quiet["audiences"]), json!([[[], ["lab"]], [["Ops"], ["shop"]]]));
         assert_eq!(
             (&quiet["receivers_words"], &only_lab["receivers_words"]),
             (&json!("Ops"), &json!(""))
         );
-        assert_eq!(brief(&gone["audiences"]), json!([[["Ops"], ["shop"]]]));
+        assert_eq!(summarise(&gone["audiences"]), json!([[["Ops"], ["shop"]]]));
         let draft = json!({"alert": "Quiet", "expr": QUIET});
         let form = self.post(&self.token, "/api/v1/rules/audiences", draft).await;
         assert_eq!(form["items"], quiet["audiences"]);
@@ -148,11 +148,11 @@ impl Site {
 
     async fn a_developer_sees_their_part(&self) {
         let new = json!({"name": "dev", "role": "developer", "scope": ["project=\"shop\""]});
-        let made = self.post(&self.token, "/api/v1/tokens", new).await;
-        let developer = made["token"].as_str().unwrap();
+        let created = self.post(&self.token, "/api/v1/tokens", new).await;
+        let developer = created["token"].as_str().unwrap();
         let rules = "/api/v1/observed/rules?sort=name";
         let of_both = |page: &Value| page["items"][0]["fired_7d"] == 2;
-        self.until(&self.token, &format!("{rules}&group=firing"), of_both).await;
+        self.get_until(&self.token, &format!("{rules}&group=firing"), of_both).await;
         let list = self.get(developer, rules).await;
         let names: Vec<&Value> =
             list["items"].as_array().unwrap().iter().map(|it| &it["rule"]).collect();
@@ -160,7 +160,7 @@ impl Site {
         let firing = &list["items"][1];
         assert_eq!((&firing["n_active"], &firing["fired_7d"]), (&json!(1), &json!(1)));
         assert_eq!(firing["shared"]["expr"], FIRING);
-        assert_eq!(brief(&firing["audiences"]), json!([[["Ops"], ["shop"]]]));
+        assert_eq!(summarise(&firing["audiences"]), json!([[["Ops"], ["shop"]]]));
         assert!(
             !list.to_string().contains("\"lab\"") && !list.to_string().contains("lab-1"),
             "{list}"
@@ -191,7 +191,7 @@ impl Site {
         .await
     }
 
-    async fn until(&self, token: &str, path: &str, holds: impl Fn(&Value) -> bool) -> Value {
+    async fn get_until(&self, token: &str, path: &str, holds: impl Fn(&Value) -> bool) -> Value {
         eventually(path, TIMEOUT, || async {
             let body = self.get(token, path).await;
             if holds(&body) { Ok(body) } else { Err(body.to_string()) }

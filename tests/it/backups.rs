@@ -1,4 +1,5 @@
-//! Backups on a schedule, by the lines of the manual: all nodes are lost, and the last backup is enough.
+//! Scheduled backups, with the commands from the manual: all nodes are lost, and the last backup restores the
+//! cluster.
 
 use crate::{
     harness::{
@@ -14,15 +15,15 @@ use std::{fs, path::Path};
 
 const FOLDER: &str = "/var/lib/watchkeep/backups";
 
-async fn once<T>(
+async fn poll_command<T>(
     machine: &Machine,
     programs: &Path,
     words: &str,
-    found: impl Fn(&Value) -> Option<T>,
+    extract: impl Fn(&Value) -> Option<T>,
 ) -> T {
     eventually(words, TIMEOUT, || async {
         let output = machine.json(programs, words)?;
-        found(&output).ok_or_else(|| format!("{output:#}"))
+        extract(&output).ok_or_else(|| format!("{output:#}"))
     })
     .await
 }
@@ -40,7 +41,7 @@ async fn all_nodes_are_lost_and_the_last_scheduled_backup_brings_the_cluster_and
     }
     let up = "watchkeep up --cluster 10.0.0.1,10.0.0.2,10.0.0.3 --token-file token";
     let mut nodes: [Running; 3] = [&one, &two, &three].map(|machine| machine.start(programs, up));
-    once(&one, programs, "get user", |users| users["items"].get(0).map(drop)).await;
+    poll_command(&one, programs, "get user", |users| users["items"].get(0).map(drop)).await;
     let token = host.home.join("host.token");
     one.succeeds(
         programs,
@@ -49,14 +50,14 @@ async fn all_nodes_are_lost_and_the_last_scheduled_backup_brings_the_cluster_and
     let agent = host.start(programs, "watchkeep agent --server 10.0.0.1 --token-file host.token");
     let reported =
         |hosts: &Value| Some(hosts.pointer("/items/0/observed/at")?.as_str()?.to_owned());
-    once(&one, programs, "get host", reported).await;
+    poll_command(&one, programs, "get host", reported).await;
 
     a_folder_that_is_missing_is_a_fault_until_it_is_there(&one, &two, programs).await;
     one.succeeds(
         programs,
         "watchkeep settings unset backups.directory; watchkeep settings set backups.keep=2",
     );
-    once(&two, programs, "snapshot list", |list| {
+    poll_command(&two, programs, "snapshot list", |list| {
         list["items"].get(0).filter(|_| list["place"] == "nodes").map(drop)
     })
     .await;
@@ -73,23 +74,27 @@ async fn all_nodes_are_lost_and_the_last_scheduled_backup_brings_the_cluster_and
     three.succeeds(programs, &format!("cp -r {FOLDER} {}", new.home.display()));
     new.succeeds(programs, lines_with("snapshot restore").lines().next().unwrap());
     let _node = new.start(programs, "watchkeep up");
-    once(&new, programs, "get project latest", |project| {
+    poll_command(&new, programs, "get project latest", |project| {
         (project["name"] == "latest").then_some(())
     })
     .await;
     drop(agent);
     let stopped = watchkeep_base::clock::now().to_string();
     let _agent = host.start(programs, "watchkeep agent --server 10.0.0.4");
-    once(&new, programs, "get host", |hosts| reported(hosts).filter(|at| *at > stopped)).await;
+    poll_command(&new, programs, "get host", |hosts| reported(hosts).filter(|at| *at > stopped))
+        .await;
     eventually("a certificate of the new cluster", TIMEOUT, || async {
         if host.log().contains("certificate was renewed") { Ok(()) } else { Err(host.log()) }
     })
     .await;
-    // The schedule goes on, and claims none of the old cluster's files.
+    // The schedule continues, and lists none of the old cluster's files.
     let names = |list: &Value| {
         (list["items"][0]["nodes"] == json!(["10.0.0.4"])).then(|| list["items"].clone())
     };
-    assert_eq!(once(&new, programs, "snapshot list", names).await.as_array().unwrap().len(), 1);
+    assert_eq!(
+        poll_command(&new, programs, "snapshot list", names).await.as_array().unwrap().len(),
+        1
+    );
 }
 
 async fn a_folder_that_is_missing_is_a_fault_until_it_is_there(
@@ -105,7 +110,7 @@ async fn a_folder_that_is_missing_is_a_fault_until_it_is_there(
     );
     one.succeeds(programs, &schedule);
     let has_fault = |status: &Value| status["faults"].to_string().contains("WK-3070");
-    once(two, programs, "status", |status| has_fault(status).then_some(())).await;
+    poll_command(two, programs, "status", |status| has_fault(status).then_some(())).await;
     let refusal = one.run(programs, "watchkeep snapshot now");
     assert!(String::from_utf8_lossy(&refusal.stderr).contains("create or mount it"), "{refusal:?}");
     fs::create_dir(&folder).unwrap();

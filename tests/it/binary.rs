@@ -1,14 +1,14 @@
-//! One command brings a new binary, or new programs, to all nodes: process ids, ports and programs stay, also
-//! when somebody dies in the middle; and a binary that does not get healthy is taken back.
+//! Upgrades. One command brings a new binary, or new programs, to all nodes. Process ids, ports and running programs
+//! are kept, even if a node dies half way. A binary that does not become healthy is rolled back.
 
 mod often;
 
 use crate::harness::{
-    caller::PortProbe,
+    client::FailoverClient,
     copy_program,
     demo::kill,
     node::{Node, NodeConfig, TIMEOUT, admin_token},
-    patient::FailoverClient,
+    probe::PortProbe,
     processes::pids,
     program, versions,
     wait::eventually,
@@ -31,39 +31,39 @@ use std::{
 
 const NET: &str = "127.0.63";
 const PROGRAMS: [&str; 4] = ["prometheus", "alertmanager", "node_exporter", "blackbox_exporter"];
-/// Three nodes, one after the other, each with a start.
-const UPGRADE: Duration = Duration::from_mins(5);
-/// A binary that does not get healthy is taken back within 30 s; as much again for a slow machine.
-const AWAY: Duration = Duration::from_secs(60);
+/// The timeout for an upgrade, in which three nodes restart one after the other.
+const UPGRADE_TIMEOUT: Duration = Duration::from_mins(5);
+/// An unhealthy binary is rolled back within 30 s. This allows twice that for a slow machine.
+const MAX_DOWNTIME: Duration = Duration::from_secs(60);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn one_command_upgrades_all_nodes_and_what_does_not_do_is_taken_back() {
+async fn one_command_upgrades_all_nodes_and_a_bad_binary_is_rolled_back() {
     let dir = tempfile::tempdir().unwrap();
-    let story = Story::start(dir.path(), NET).await;
-    story.evaluates_often().await;
-    story.all_get_the_new_one_in_place().await;
-    story.one_that_hangs_or_dies_is_taken_back(AWAY).await;
+    let cluster = Cluster::start(dir.path(), NET).await;
+    cluster.shorten_intervals().await;
+    cluster.all_nodes_upgrade_in_place().await;
+    cluster.a_binary_that_hangs_or_dies_is_rolled_back(MAX_DOWNTIME).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_upgrade_is_rehearsed_brings_programs_too_and_goes_back_after_a_kill() {
     let dir = tempfile::tempdir().unwrap();
-    let mut story = Story::start(dir.path(), "127.0.60").await;
-    story.evaluates_often().await;
-    story.a_rehearsal_changes_nothing().await;
-    story.takes_a_bundle_of_programs().await;
-    story.upgraded(&[&story.newer()]);
-    story.is_whole().await;
-    story.a_rehearsal_of_the_way_back_changes_nothing().await;
-    story.the_way_back_goes_on_after_a_kill().await;
+    let mut cluster = Cluster::start(dir.path(), "127.0.60").await;
+    cluster.shorten_intervals().await;
+    cluster.a_rehearsal_changes_nothing().await;
+    cluster.takes_a_bundle_of_programs().await;
+    cluster.upgrade_ok(&[&cluster.newer()]);
+    cluster.wait_until_healthy().await;
+    cluster.a_rehearsal_of_a_rollback_changes_nothing().await;
+    cluster.a_rollback_continues_after_a_kill().await;
 }
 
-/// Each node has a binary that can be replaced, and runs where scripts of the test may lie.
+/// Gives a node its own replaceable binary, and runs it in `dir`, where the test can put scripts.
 fn with_own_binary(mut config: NodeConfig, dir: &Path) -> NodeConfig {
     let binary = installed(&config);
     copy_program(&binary);
-    let there = "cd \"$0\" && exec \"$@\"";
-    config.command = vec!["sh".into(), "-c".into(), there.into(), dir.into(), binary.into()];
+    let cd_script = "cd \"$0\" && exec \"$@\"";
+    config.command = vec!["sh".into(), "-c".into(), cd_script.into(), dir.into(), binary.into()];
     // An upgrade waits until each Alertmanager has its alerts, and no Alertmanager is restarted here.
     config.timings = "alerts_resent=5";
     config.add_unpacked_programs();
@@ -75,25 +75,25 @@ fn installed(config: &NodeConfig) -> PathBuf {
 }
 
 /// Tells the binaries of a test apart, in a fraction of the time of a hash.
-fn sum_of(file: &Path) -> (u32, u64) {
+fn checksum(file: &Path) -> (u32, u64) {
     let mut reader = flate2::CrcReader::new(File::open(file).unwrap());
     let length = std::io::copy(&mut reader, &mut std::io::sink()).unwrap();
     (reader.crc().sum(), length)
 }
 
-struct Story {
+struct Cluster {
     net: &'static str,
     dir: PathBuf,
     nodes: Vec<Node>,
     token: String,
     /// Dropped last.
-    _left: Left,
+    _leftovers: Leftovers,
 }
 
-/// Ends the nodes that the test has not started itself: those that were brought back.
-struct Left(Vec<PathBuf>);
+/// On drop, stops the nodes that are not children of the test: those that a rollback restarted.
+struct Leftovers(Vec<PathBuf>);
 
-impl Drop for Left {
+impl Drop for Leftovers {
     fn drop(&mut self) {
         let end = Instant::now() + TIMEOUT;
         let running = || self.0.iter().flat_map(|home| pids(home, "watchkeep")).collect::<Vec<_>>();
@@ -107,28 +107,29 @@ impl Drop for Left {
     }
 }
 
-impl Story {
+impl Cluster {
     /// Three nodes on NET.1 to NET.3 with all their programs.
     async fn start(dir: &Path, net: &'static str) -> Self {
         let _ = rustls::crypto::ring::default_provider().install_default();
         fs::set_permissions(dir, fs::Permissions::from_mode(0o755)).unwrap();
         let configs = NodeConfig::three(dir, net).map(|config| with_own_binary(config, dir));
-        let left = Left(configs.iter().map(|config| config.home.clone()).collect());
+        let leftovers = Leftovers(configs.iter().map(|config| config.home.clone()).collect());
         let nodes: Vec<Node> = configs.into_iter().map(NodeConfig::start).collect();
         let token = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
-        let story = Self { net, dir: dir.to_owned(), nodes, token, _left: left };
-        story.is_whole().await;
-        story
+        let cluster = Self { net, dir: dir.to_owned(), nodes, token, _leftovers: leftovers };
+        cluster.wait_until_healthy().await;
+        cluster
     }
 
-    /// A Prometheus has its state again after some scrapes and evaluations, and every step waits for that.
-    async fn evaluates_often(&self) {
+    /// Shortens the intervals. A restarted Prometheus needs a few scrapes and evaluations to get its state back, and
+    /// every step waits for that.
+    async fn shorten_intervals(&self) {
         let often =
             json!({"scrape_interval": "5s", "scrape_timeout": "4s", "evaluation_interval": "2s"});
         self.nodes[0].put(&self.token, "settings/default", json!({ "prometheus": often })).await;
     }
 
-    /// `watchkeep upgrade`, with whichever node answers.
+    /// Runs `watchkeep upgrade` against whichever node responds.
     fn upgrade(&self, args: &[&str]) -> Output {
         let servers: Vec<String> = self.nodes.iter().map(|node| node.config.url()).collect();
         let mut command = Command::new(program());
@@ -137,11 +138,11 @@ impl Story {
         command.output().unwrap()
     }
 
-    fn upgraded(&self, args: &[&str]) -> String {
+    fn upgrade_ok(&self, args: &[&str]) -> String {
         let run = self.upgrade(args);
-        let said = String::from_utf8_lossy(&run.stderr).into_owned();
-        assert!(run.status.success(), "{args:?}: {said}");
-        said
+        let stderr = String::from_utf8_lossy(&run.stderr).into_owned();
+        assert!(run.status.success(), "{args:?}: {stderr}");
+        stderr
     }
 
     async fn state(&self) -> Result<Value, String> {
@@ -155,8 +156,8 @@ impl Story {
         Err(last)
     }
 
-    /// Every node sees every node and its programs well.
-    async fn is_whole(&self) {
+    /// Waits until every node reports all nodes and programs as healthy.
+    async fn wait_until_healthy(&self) {
         for node in &self.nodes {
             eventually("all to be well", 2 * TIMEOUT, || async {
                 let (_, status) =
@@ -166,13 +167,13 @@ impl Story {
                     (all.clone().filter(|it| it["state"] == "ready").count(), all.count())
                 };
                 let nodes = status["nodes"].as_array().into_iter().flatten();
-                let there = nodes.filter(|it| it["state"] == "ready" || it["state"] == "degraded");
+                let up = nodes.filter(|it| it["state"] == "ready" || it["state"] == "degraded");
                 let faults = status["faults"].as_array().into_iter().flatten();
-                // It stays until somebody has read it.
+                // This fault stays until a user has read it.
                 let others = faults.filter(|it| it["code"] != "WK-3034").count();
                 // Two Prometheus, and three of each other program.
-                let whole = (there.count(), others, ready("components")) == (3, 0, (11, 11));
-                if whole { Ok(()) } else { Err(status.to_string()) }
+                let is_healthy = (up.count(), others, ready("components")) == (3, 0, (11, 11));
+                if is_healthy { Ok(()) } else { Err(status.to_string()) }
             })
             .await;
         }
@@ -183,18 +184,18 @@ impl Story {
         self.nodes.iter().map(of).collect()
     }
 
-    /// The process of every node is that of the file with this sum, in its place.
-    fn all_run(&self, sum: &(u32, u64)) {
+    /// Asserts that every node runs the binary with this checksum, and has it installed.
+    fn assert_all_run(&self, sum: &(u32, u64)) {
         for node in &self.nodes {
             let running = pids(&node.config.home, "watchkeep");
             assert_eq!(running.len(), 1, "{running:?}");
             let runs = PathBuf::from(format!("/proc/{}/exe", running[0]));
-            assert_eq!(sum_of(&runs), *sum, "{}", node.config.log());
-            assert_eq!(sum_of(&installed(&node.config)), *sum, "it would start another one");
+            assert_eq!(checksum(&runs), *sum, "{}", node.config.log());
+            assert_eq!(checksum(&installed(&node.config)), *sum, "it would start another one");
         }
     }
 
-    /// The same program with other bytes, so that it can be told from the one before.
+    /// A copy of the program with a few bytes appended, so that its checksum differs.
     fn newer(&self) -> String {
         let path = self.dir.join("newer");
         fs::copy(program(), &path).unwrap();
@@ -203,62 +204,62 @@ impl Story {
     }
 
     async fn a_rehearsal_changes_nothing(&self) {
-        let said = self.upgraded(&[&self.newer(), "--rehearse"]);
-        assert!(said.contains("can run on every node"), "{said}");
-        self.all_run(&sum_of(&program()));
+        let stderr = self.upgrade_ok(&[&self.newer(), "--rehearse"]);
+        assert!(stderr.contains("can run on every node"), "{stderr}");
+        self.assert_all_run(&checksum(&program()));
     }
 
-    async fn a_rehearsal_of_the_way_back_changes_nothing(&self) {
-        let said = self.upgraded(&["--back", "--rehearse"]);
-        assert!(said.contains("can run on every node"), "{said}");
-        self.all_run(&sum_of(Path::new(&self.newer())));
+    async fn a_rehearsal_of_a_rollback_changes_nothing(&self) {
+        let stderr = self.upgrade_ok(&["--back", "--rehearse"]);
+        assert!(stderr.contains("can run on every node"), "{stderr}");
+        self.assert_all_run(&checksum(Path::new(&self.newer())));
         let state = self.state().await.unwrap();
         assert!(state["back"].is_object(), "{state}");
     }
 
-    async fn all_get_the_new_one_in_place(&self) {
+    async fn all_nodes_upgrade_in_place(&self) {
         let (programs, newer) = (self.programs(), self.newer());
         let processes = self.processes();
         let writer = Writer::start(self.net, &self.token);
-        let patient = FailoverClient::start(self.net, &self.token);
-        let caller = PortProbe::start(&self.nodes);
-        self.upgraded(&[&newer]);
-        self.is_whole().await;
-        assert_eq!(caller.refused().await, [""; 0]);
-        let longest = patient.longest().await;
+        let client = FailoverClient::start(self.net, &self.token);
+        let probe = PortProbe::start(&self.nodes);
+        self.upgrade_ok(&[&newer]);
+        self.wait_until_healthy().await;
+        assert_eq!(probe.refused().await, [""; 0]);
+        let longest = client.longest().await;
         println!("somebody who knows all nodes waited for {longest:?} at most");
         writer.stop_and_find_all(&self.nodes, &self.token).await;
-        self.all_run(&sum_of(Path::new(&newer)));
+        self.assert_all_run(&checksum(Path::new(&newer)));
         assert_eq!(self.processes(), processes, "another process");
         assert_eq!(self.programs(), programs, "programs were restarted");
     }
 
-    /// Of the nodes.
+    /// The process ids of the nodes themselves.
     fn processes(&self) -> Vec<Vec<u32>> {
         self.nodes.iter().map(|node| pids(&node.config.home, "watchkeep")).collect()
     }
 
-    async fn the_way_back_goes_on_after_a_kill(&mut self) {
+    async fn a_rollback_continues_after_a_kill(&mut self) {
         let under_way = |node: &Node| node.config.data().join("run/trial.json").exists();
-        self.goes_back_although_one_dies(|nodes| nodes.iter().position(under_way)).await;
-        self.all_run(&sum_of(&program()));
+        self.roll_back_with_a_kill(|nodes| nodes.iter().position(under_way)).await;
+        self.assert_all_run(&checksum(&program()));
     }
 
-    /// All return to the binary from before. The first node that `dies` names is killed and starts again.
-    async fn goes_back_although_one_dies(&mut self, dies: impl Fn(&[Node]) -> Option<usize>) {
+    /// Rolls all nodes back to the previous binary. The first node that `dies` returns is killed and restarted.
+    async fn roll_back_with_a_kill(&mut self, dies: impl Fn(&[Node]) -> Option<usize>) {
         let programs = self.programs();
         let before = self.state().await.unwrap()["plan"]["since"].clone();
-        self.upgraded(&["--back", "--no-wait"]);
-        let n = eventually("the moment to die", UPGRADE, || async {
+        self.upgrade_ok(&["--back", "--no-wait"]);
+        let n = eventually("the moment to die", UPGRADE_TIMEOUT, || async {
             dies(&self.nodes).ok_or_else(|| "not yet".to_owned())
         })
         .await;
         let node = self.nodes.remove(n);
-        // It may be one that was brought back, and no child of this test.
+        // It may have been restarted by a rollback, and so not be a child of this test.
         pids(&node.config.home, "watchkeep").into_iter().for_each(kill);
         // As systemd does.
         self.nodes.insert(n, node.stop().start());
-        eventually("all to be back", UPGRADE, || async {
+        eventually("all to be back", UPGRADE_TIMEOUT, || async {
             let state = self.state().await?;
             if state["plan"]["since"] == before {
                 return Err("a node that has just started knows the last plan".to_owned());
@@ -267,46 +268,47 @@ impl Story {
             if state["plan"]["state"] == "done" { Ok(()) } else { Err(state.to_string()) }
         })
         .await;
-        self.is_whole().await;
+        self.wait_until_healthy().await;
         assert_eq!(self.programs(), programs, "programs were restarted");
     }
 
     async fn takes_a_bundle_of_programs(&self) {
         let newer = versions::bundle_with_version(&self.dir, "prometheus", "3.5.90", None);
-        let said = self.upgraded(&[newer.to_str().unwrap()]);
-        assert!(said.contains("all programs run in the new version"), "{said}");
+        let stderr = self.upgrade_ok(&[newer.to_str().unwrap()]);
+        assert!(stderr.contains("all programs run in the new version"), "{stderr}");
         let (_, status) =
             self.nodes[0].call(&self.token, "GET", "/api/v1/status", Value::Null).await.unwrap();
         let all = status["components"].as_array().unwrap().iter();
         let versions: Vec<&Value> =
             all.filter(|it| it["name"] == "prometheus").map(|it| &it["version"]).collect();
         assert_eq!(versions, ["3.5.90", "3.5.90"]);
-        self.is_whole().await;
+        self.wait_until_healthy().await;
     }
 
-    /// A shell runs the file that its first argument names: it answers like a Watchkeep that can take
-    /// over, and is none. No node is away for longer than `most`.
-    async fn one_that_hangs_or_dies_is_taken_back(&self, most: Duration) {
-        let runs = sum_of(&installed(&self.nodes[0].config));
+    /// The bad binary is a shell, which runs the script that its first argument names. It passes the self-check but
+    /// never serves. No node may be down for longer than `max_downtime`.
+    async fn a_binary_that_hangs_or_dies_is_rolled_back(&self, max_downtime: Duration) {
+        let runs = checksum(&installed(&self.nodes[0].config));
         let bad = self.dir.join("bad");
         fs::copy(fs::canonicalize("/bin/sh").unwrap(), &bad).unwrap();
-        let said = Command::new(program()).arg("self-check").output().unwrap().stdout;
-        let mut said: Value = serde_json::from_slice(&said).unwrap();
-        said["version"] = "99.0.0".into();
-        fs::write(self.dir.join("self-check"), format!("echo '{said}'\n")).unwrap();
-        for (does, named) in [("exec sleep 1000\n", "healthy"), ("exit 1\n", "ended 3 times")] {
-            fs::write(self.dir.join("up"), does).unwrap();
+        let self_check = Command::new(program()).arg("self-check").output().unwrap().stdout;
+        let mut self_check: Value = serde_json::from_slice(&self_check).unwrap();
+        self_check["version"] = "99.0.0".into();
+        fs::write(self.dir.join("self-check"), format!("echo '{self_check}'\n")).unwrap();
+        for (script, expected) in [("exec sleep 1000\n", "healthy"), ("exit 1\n", "ended 3 times")]
+        {
+            fs::write(self.dir.join("up"), script).unwrap();
             let programs = self.programs();
-            let silence = Silence::watch(&self.nodes);
+            let downtime = Downtime::watch(&self.nodes);
             let run = self.upgrade(&[bad.to_str().unwrap()]);
-            let said = String::from_utf8_lossy(&run.stderr).into_owned();
-            assert_eq!(run.status.code(), Some(1), "{said}");
-            assert!(said.contains(named), "{said}");
-            self.is_whole().await;
-            let longest = silence.end().await;
+            let stderr = String::from_utf8_lossy(&run.stderr).into_owned();
+            assert_eq!(run.status.code(), Some(1), "{stderr}");
+            assert!(stderr.contains(expected), "{stderr}");
+            self.wait_until_healthy().await;
+            let longest = downtime.end().await;
             println!("a node was away for {longest:?} at most");
-            assert!(longest < most, "a node was away for {longest:?}");
-            self.all_run(&runs);
+            assert!(longest < max_downtime, "a node was away for {longest:?}");
+            self.assert_all_run(&runs);
             assert_eq!(self.programs(), programs, "programs were restarted");
             let state = self.state().await.unwrap();
             assert_eq!(state["plan"]["state"], "stopped", "{state}");
@@ -317,38 +319,38 @@ impl Story {
     }
 }
 
-/// For how long a node has given no answer.
-struct Silence {
-    over: Arc<AtomicBool>,
-    looking: Vec<tokio::task::JoinHandle<Duration>>,
+/// Measures the longest time for which any node has not responded.
+struct Downtime {
+    stop: Arc<AtomicBool>,
+    tasks: Vec<tokio::task::JoinHandle<Duration>>,
 }
 
-impl Silence {
+impl Downtime {
     fn watch(nodes: &[Node]) -> Self {
-        let over = Arc::new(AtomicBool::new(false));
-        let look = |node: &Node| {
+        let stop = Arc::new(AtomicBool::new(false));
+        let spawn_poller = |node: &Node| {
             let url = format!("{}/-/healthy", node.config.url());
-            tokio::spawn(longest(url, Arc::clone(&over)))
+            tokio::spawn(longest(url, Arc::clone(&stop)))
         };
-        Self { looking: nodes.iter().map(look).collect(), over }
+        Self { tasks: nodes.iter().map(spawn_poller).collect(), stop }
     }
 
     async fn end(self) -> Duration {
-        self.over.store(true, Ordering::Relaxed);
-        let all = futures_util::future::join_all(self.looking).await;
+        self.stop.store(true, Ordering::Relaxed);
+        let all = futures_util::future::join_all(self.tasks).await;
         all.into_iter().map(Result::unwrap).max().unwrap()
     }
 }
 
-async fn longest(url: String, over: Arc<AtomicBool>) -> Duration {
+async fn longest(url: String, stop: Arc<AtomicBool>) -> Duration {
     let http = crate::harness::http().timeout(Duration::from_secs(2)).build();
     let http = http.unwrap();
-    let (mut heard, mut longest) = (Instant::now(), Duration::ZERO);
-    while !over.load(Ordering::Relaxed) {
-        if http.get(&url).send().await.is_ok_and(|answer| answer.status().is_success()) {
-            heard = Instant::now();
+    let (mut last_success, mut longest) = (Instant::now(), Duration::ZERO);
+    while !stop.load(Ordering::Relaxed) {
+        if http.get(&url).send().await.is_ok_and(|response| response.status().is_success()) {
+            last_success = Instant::now();
         }
-        longest = longest.max(heard.elapsed());
+        longest = longest.max(last_success.elapsed());
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     longest

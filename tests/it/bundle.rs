@@ -14,7 +14,7 @@ use watchkeep_bundle::{
 use watchkeep_model::process::{RunOnce, RunOutput};
 use watchkeep_supervise::Runner;
 
-/// Downloads survive from run to run: they are named by their sums.
+/// Downloads are named by their checksums, so they are kept between runs.
 fn cache() -> PathBuf {
     let named = std::env::var_os("WATCHKEEP_CACHE").map(PathBuf::from);
     named.unwrap_or_else(|| PathBuf::from(env!("CARGO_TARGET_TMPDIR"))).join("downloads")
@@ -64,14 +64,15 @@ async fn run(installed: &Installed, program: &str, args: &[&str], cwd: &Path) ->
 async fn a_bundle_of_debian_packages_is_built_signed_carried_installed_and_runs() {
     let dir = tempfile::tempdir().unwrap();
     let bundle = dir.path().join("debian.wkb");
-    let said = Mutex::new(Vec::new());
-    let say = |line: &str| {
+    let lines = Mutex::new(Vec::new());
+    let progress = |line: &str| {
         println!("{line}");
-        said.lock().unwrap().push(line.to_owned());
+        lines.lock().unwrap().push(line.to_owned());
     };
-    let manifest = build(request(Origin::Debian(debian()), bundle.clone()), &say).await.unwrap();
+    let manifest =
+        build(request(Origin::Debian(debian()), bundle.clone()), &progress).await.unwrap();
     assert_eq!(manifest.items.len(), 12);
-    assert!(said.lock().unwrap().iter().any(|line| line.starts_with("using Debian ")));
+    assert!(lines.lock().unwrap().iter().any(|line| line.starts_with("using Debian ")));
 
     let key = SecretKey::generate().unwrap();
     Bundle::inspect(&bundle).unwrap().sign_to(&key, &bundle).unwrap();
@@ -87,14 +88,14 @@ async fn a_bundle_of_debian_packages_is_built_signed_carried_installed_and_runs(
             assert_eq!(output.code, Some(0), "{program}: {output:?}");
             let text = output.stdout + &output.stderr;
             let version = item.version.split(['+', '-']).next().unwrap();
-            // That of Redis has a sentence of its own.
-            let said = match program.as_str() {
+            // The Redis exporter words its version differently.
+            let expected = match program.as_str() {
                 "redis_exporter" => format!("Redis Metrics Exporter {version}"),
-                // Debian's knows only its revision.
+                // Debian's build prints only its revision.
                 "process_exporter" => format!("revision: {}", item.version),
                 program => format!("{program}, version {version}"),
             };
-            assert!(text.contains(&said), "{program}: {text}");
+            assert!(text.contains(&expected), "{program}: {text}");
         }
     }
     plain_programs_on_a_disk_make_the_same_components(&library, dir.path()).await;
@@ -152,7 +153,7 @@ async fn an_index_that_was_altered_or_is_out_of_date_is_refused() {
     };
     let error = attempt(text.to_vec(), "sample", false).await;
     assert!(error.to_string().contains("--allow-stale-index"), "{error}");
-    // Good and allowed: the next thing is missed, an index that this mirror does not really have.
+    // The index is valid and allowed, so the build fails a step later, at a package list that this mirror lacks.
     let error = attempt(text.to_vec(), "sample", true).await;
     assert!(matches!(error, BundleError::WrongSum { .. } | BundleError::Fetch { .. }), "{error}");
     let error = attempt(text.to_vec(), "other", true).await;
@@ -178,8 +179,8 @@ async fn watchkeep(dir: &Path, args: &[&str]) -> RunOutput {
     watchkeep_supervise::run_once(run).await.unwrap()
 }
 
-/// A folder with one program, a key pair, and a bundle of the one signed with the other.
-async fn workshop() -> tempfile::TempDir {
+/// A folder with one program, a key pair, and a signed bundle of that program.
+async fn signed_bundle() -> tempfile::TempDir {
     let dir = tempfile::tempdir().unwrap();
     std::fs::create_dir(dir.path().join("programs")).unwrap();
     let program = dir.path().join("programs/node_exporter");
@@ -209,14 +210,14 @@ async fn workshop() -> tempfile::TempDir {
 
 #[tokio::test]
 async fn the_command_line_tells_a_good_bundle_from_every_bad_one() {
-    let dir = workshop().await;
+    let dir = signed_bundle().await;
     let verify = async |args: &[&str]| {
         let output = watchkeep(dir.path(), &[&["bundle", "verify"], args].concat()).await;
         (output.code.unwrap(), output.stdout + &output.stderr)
     };
     assert_eq!(verify(&["b.wkb", "--trust", "k.pub"]).await.0, 0);
-    let (code, said) = verify(&["b.wkb"]).await;
-    assert!(code == 3 && said.contains("not trusted"), "{code} {said}");
+    let (code, printed) = verify(&["b.wkb"]).await;
+    assert!(code == 3 && printed.contains("not trusted"), "{code} {printed}");
     assert_eq!(verify(&["absent.wkb"]).await.0, 1);
     assert_eq!(verify(&["b.wkb", "--trust", "wkpub1.00"]).await.0, 1);
 
@@ -224,14 +225,14 @@ async fn the_command_line_tells_a_good_bundle_from_every_bad_one() {
     let middle = bytes.len() / 2;
     bytes[middle] ^= 1;
     watchkeep_base::atomic_file::write(&dir.path().join("bad.wkb"), &bytes, 0o644).unwrap();
-    let (code, said) = verify(&["bad.wkb", "--trust", "k.pub"]).await;
-    assert!(code == 3 && said.contains("undamaged copy"), "{code} {said}");
+    let (code, printed) = verify(&["bad.wkb", "--trust", "k.pub"]).await;
+    assert!(code == 3 && printed.contains("undamaged copy"), "{code} {printed}");
 
     // A key is never overwritten, and never shown.
     let again = watchkeep(dir.path(), &["bundle", "keygen", "--out", "k"]).await;
     assert_eq!(again.code, Some(1), "{again:?}");
     let secret = std::fs::read_to_string(dir.path().join("k")).unwrap();
-    assert!(!format!("{again:?}{said}").contains(secret.trim()));
+    assert!(!format!("{again:?}{printed}").contains(secret.trim()));
     use std::os::unix::fs::PermissionsExt;
     let mode = std::fs::metadata(dir.path().join("k")).unwrap().permissions().mode();
     assert_eq!(mode & 0o777, 0o600);
@@ -239,7 +240,7 @@ async fn the_command_line_tells_a_good_bundle_from_every_bad_one() {
 
 #[tokio::test]
 async fn a_bundle_is_imported_listed_compared_exported_and_pruned() {
-    let dir = workshop().await;
+    let dir = signed_bundle().await;
     let bundle = async |args: &[&str]| {
         watchkeep(dir.path(), &[&["bundle", "--output", "json"], args].concat()).await
     };
@@ -265,7 +266,7 @@ async fn a_bundle_is_imported_listed_compared_exported_and_pruned() {
 
 #[tokio::test]
 async fn a_program_with_a_bundle_inside_still_runs() {
-    let dir = workshop().await;
+    let dir = signed_bundle().await;
     let program = ["/bin/true", "/usr/bin/true"].map(PathBuf::from);
     let program = program.iter().find(|path| path.exists()).unwrap().display().to_string();
     let embed = ["bundle", "embed", "b.wkb", "--binary", &program, "--out", "full"];

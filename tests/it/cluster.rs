@@ -1,5 +1,5 @@
-//! Three real nodes with real Prometheus, Alertmanager and exporters: what the product promises,
-//! shown on one running demo, in order. The scenarios of `tenants` and `safety` share it.
+//! The product's main promises, on three real nodes with real Prometheus, Alertmanager and exporters. The scenarios
+//! run in order on one demo, which those of `tenants` and `safety` share.
 
 mod killed;
 mod missed;
@@ -29,15 +29,15 @@ async fn three_nodes_keep_the_promises() {
         .await;
         safety::changes_that_break_something_undo_themselves(&promises.demo).await;
     });
-    promises.who_would_be_told_is_who_was_told().await;
-    promises.an_imported_rule_for_all_hosts_tells_the_people_of_each().await;
+    promises.the_explained_receiver_is_the_notified_one().await;
+    promises.an_imported_rule_for_all_hosts_notifies_the_people_of_each().await;
     promises.an_alertmanager_that_missed_a_beginning_does_not_swallow_the_end().await;
-    promises.any_node_answers_the_query_entry().await;
-    promises.a_new_token_counts_at_every_node_at_once().await;
+    promises.any_node_serves_queries().await;
+    promises.a_new_token_is_valid_on_every_node_at_once().await;
     promises.a_rule_with_a_syntax_error_is_refused_with_its_position().await;
-    promises.changes_undo_themselves(false).await;
+    promises.set_automatic_undo(false).await;
     promises.what_only_prometheus_refuses_is_rolled_back_and_shown().await;
-    promises.changes_undo_themselves(true).await;
+    promises.set_automatic_undo(true).await;
     promises.a_killed_control_plane_leaves_its_programs_and_finds_them_again().await;
     promises.no_acknowledged_write_is_lost_while_nodes_are_killed().await;
     promises.demo.stop_and_leave_nothing_behind();
@@ -52,16 +52,16 @@ impl Promises {
         let replicas = self.demo.components(0, "prometheus").await.unwrap();
         assert_eq!(replicas.len(), 2, "{replicas:?}");
         let wanted = [("payments", "retail", "sam-ortiz"), ("web-shop", "retail", "li-na")];
-        // A scrape on a busy machine may take longer than it may: the next one counts.
+        // A scrape can time out on a busy machine; then the next one counts.
         eventually("both Prometheus to see both hosts up", TIMEOUT, || async {
             let mut n_right = 0;
             for n in 1..=3 {
                 let query = "up%7Bjob%3D%22node%22%7D%20%3D%3D%201";
                 let url = format!("http://127.0.0.{n}:9090/api/v1/query?query={query}");
-                let Ok(answer) = self.demo.program_get(n, &url).send().await else { continue };
-                let answer: Value = answer.json().await.map_err(|error| error.to_string())?;
+                let Ok(response) = self.demo.program_get(n, &url).send().await else { continue };
+                let response: Value = response.json().await.map_err(|error| error.to_string())?;
                 let series =
-                    answer["data"]["result"].as_array().ok_or_else(|| answer.to_string())?;
+                    response["data"]["result"].as_array().ok_or_else(|| response.to_string())?;
                 let of = |series: &Value| {
                     let text =
                         |label: &str| series["metric"][label].as_str().unwrap_or("-").to_owned();
@@ -70,7 +70,7 @@ impl Promises {
                 let seen: BTreeSet<_> = series.iter().map(of).collect();
                 let wanted = wanted.map(|(a, b, c)| (a.to_owned(), b.to_owned(), c.to_owned()));
                 if seen != BTreeSet::from(wanted) {
-                    return Err(answer.to_string());
+                    return Err(response.to_string());
                 }
                 n_right += 1;
             }
@@ -105,13 +105,13 @@ impl Promises {
             Ok(())
         })
         .await;
-        // Longer than two group intervals of the demo and all turns of the three Alertmanagers.
+        // Longer than two group intervals of the demo plus the peer waits of all three Alertmanagers.
         always("exactly one notification of the firing alert", Duration::from_secs(35), || async {
-            let about: Vec<Value> = self.notifications("DemoHostIsUp").await;
-            if about.len() == 1 {
+            let messages: Vec<Value> = self.notifications("DemoHostIsUp").await;
+            if messages.len() == 1 {
                 Ok(())
             } else {
-                Err(format!("{} messages: {about:?}", about.len()))
+                Err(format!("{} messages: {messages:?}", messages.len()))
             }
         })
         .await;
@@ -123,14 +123,14 @@ impl Promises {
         );
     }
 
-    async fn who_would_be_told_is_who_was_told(&self) {
+    async fn the_explained_receiver_is_the_notified_one(&self) {
         let labels =
             json!({"alertname": "DemoHostIsUp", "project": "web-shop", "severity": "info"});
-        let question = json!({ "labels": labels });
+        let request = json!({ "labels": labels });
         let explain = "/api/v1/routes/explain";
-        let (status, answer) = self.demo.call(2, "POST", explain, Some(question)).await.unwrap();
-        assert_eq!(status, 200, "{answer}");
-        assert_eq!(answer["words"], "policy Retail → receiver team-retail");
+        let (status, response) = self.demo.call(2, "POST", explain, Some(request)).await.unwrap();
+        assert_eq!(status, 200, "{response}");
+        assert_eq!(response["words"], "policy Retail → receiver team-retail");
         let receipts = self.demo.get(0, "/api/v1/receipts").await.unwrap();
         let receivers: BTreeSet<&str> = receipts["items"]
             .as_array()
@@ -142,11 +142,12 @@ impl Promises {
         assert_eq!(receivers, BTreeSet::from(["team-retail"]), "{receipts}");
     }
 
-    /// Also where an admin imports it into one project.
-    async fn an_imported_rule_for_all_hosts_tells_the_people_of_each(&self) {
+    /// This holds even if an admin imports the rule into one project.
+    async fn an_imported_rule_for_all_hosts_notifies_the_people_of_each(&self) {
         let spec = json!({"project": "payments", "receiver": "team-platform", "order": 1});
-        let (status, answer) = self.demo.put(0, "routes", "payments", "route", spec).await.unwrap();
-        assert!(status < 300, "{status} {answer}");
+        let (status, response) =
+            self.demo.put(0, "routes", "payments", "route", spec).await.unwrap();
+        assert!(status < 300, "{status} {response}");
         let rules = "groups:\n- name: hosts\n  rules:\n  - alert: EveryHost\n    \
                      expr: up{job=\"node\"} == 1\n    labels: {severity: info}\n";
         let content = base64::engine::general_purpose::STANDARD.encode(rules);
@@ -160,35 +161,38 @@ impl Promises {
         }
         let wanted = [("payments", "platform"), ("web-shop", "retail")];
         eventually("the people of both hosts to be told", TIMEOUT, || async {
-            let mut told = Vec::new();
+            let mut notified = Vec::new();
             for message in self.notifications("EveryHost").await {
                 let alerts = message["body"]["data"]["alerts"].as_array().into_iter().flatten();
                 let text = |value: &Value| value.as_str().unwrap_or("-").to_owned();
                 let projects = alerts.map(|alert| text(&alert["labels"]["project"]));
-                told.extend(projects.map(|project| (project, text(&message["receiver"]))));
+                notified.extend(projects.map(|project| (project, text(&message["receiver"]))));
             }
-            told.sort();
-            let told: Vec<_> = told.iter().map(|(of, to)| (of.as_str(), to.as_str())).collect();
-            if told == wanted { Ok(()) } else { Err(format!("{told:?}")) }
+            notified.sort();
+            let notified: Vec<_> =
+                notified.iter().map(|(of, to)| (of.as_str(), to.as_str())).collect();
+            if notified == wanted { Ok(()) } else { Err(format!("{notified:?}")) }
         })
         .await;
     }
 
-    async fn a_new_token_counts_at_every_node_at_once(&self) {
+    async fn a_new_token_is_valid_on_every_node_at_once(&self) {
         for n in 0..12 {
             let name = format!("quick-{n}");
             let body = json!({"name": name, "title": name, "role": "viewer"});
-            let made = self.demo.call(n % 3, "POST", "/api/v1/tokens", Some(body)).await.unwrap();
-            let token = made.1["token"].as_str().unwrap_or_else(|| panic!("{made:?}"));
+            let created =
+                self.demo.call(n % 3, "POST", "/api/v1/tokens", Some(body)).await.unwrap();
+            let token = created.1["token"].as_str().unwrap_or_else(|| panic!("{created:?}"));
             for node in &self.demo.ready.nodes {
                 let url = format!("{}/api/v1/session", node.url);
-                let answer = self.demo.http.get(&url).bearer_auth(token).send().await.unwrap();
-                assert_eq!(answer.status(), 200, "{url}");
+                let response = self.demo.http.get(&url).bearer_auth(token).send().await.unwrap();
+                assert_eq!(response.status(), 200, "{url}");
             }
         }
     }
 
-    /// One that came again under its id counts once: whoever sent it may have lost the lead before it could say so.
+    /// A message that was resent with the same id counts once: its sender may have lost leadership before it recorded
+    /// the delivery.
     async fn notifications(&self, alertname: &str) -> Vec<Value> {
         let (mut all, mut known) = (self.demo.inbox().await, BTreeSet::new());
         all.retain(|message| message["body"].to_string().contains(alertname));
@@ -196,11 +200,11 @@ impl Promises {
         all
     }
 
-    async fn any_node_answers_the_query_entry(&self) {
+    async fn any_node_serves_queries(&self) {
         for n in 0..3 {
             eventually("an answer through every node", TIMEOUT, || async {
-                let answer = self.demo.get(n, "/prometheus/api/v1/query?query=count(up)").await?;
-                if answer["status"] == "success" { Ok(()) } else { Err(answer.to_string()) }
+                let response = self.demo.get(n, "/prometheus/api/v1/query?query=count(up)").await?;
+                if response["status"] == "success" { Ok(()) } else { Err(response.to_string()) }
             })
             .await;
         }
@@ -220,24 +224,24 @@ impl Promises {
         assert_eq!(status, 404);
     }
 
-    /// How changes that undo themselves come out is shown in `safety.rs`.
-    async fn changes_undo_themselves(&self, undo: bool) {
+    /// Turns automatic undo on or off. `safety.rs` tests the feature itself.
+    async fn set_automatic_undo(&self, undo: bool) {
         let mut settings = self.demo.get(0, "/api/v1/settings/default").await.unwrap();
         settings["spec"]["safety"]["undo"] = json!(undo);
         let spec = settings["spec"].clone();
-        let (status, answer) =
+        let (status, response) =
             self.demo.put(0, "settings", "default", "settings", spec).await.unwrap();
-        assert!(status < 300, "{status} {answer}");
+        assert!(status < 300, "{status} {response}");
     }
 
-    /// promtool only looks whether a CA file exists; Prometheus reads it when it applies it to a
-    /// scrape pool that it has.
+    /// promtool only checks that a CA file exists. Prometheus reads it when it applies the configuration to an
+    /// existing scrape pool.
     async fn what_only_prometheus_refuses_is_rolled_back_and_shown(&self) {
         let bad_ca = self.demo.ready.nodes[0].data_dir.parent().unwrap().join("watchkeep.toml");
         let spec = json!({"tls_config": {"ca_file": bad_ca}});
-        let (status, answer) =
+        let (status, response) =
             self.demo.put(0, "scrape-jobs", "node", "scrape-job", spec).await.unwrap();
-        assert!(status < 300, "{status} {answer}");
+        assert!(status < 300, "{status} {response}");
         let faults = eventually("the refusal to be shown as a fault", TIMEOUT, || async {
             let status = self.demo.get(2, "/api/v1/status").await?;
             let faults: Vec<Value> = status["faults"].as_array().ok_or("no faults")?.clone();
@@ -250,8 +254,8 @@ impl Promises {
         assert!(message.contains("last good") && message.contains("CA cert"), "{message}");
         for n in 1..=3 {
             let url = format!("http://127.0.0.{n}:9090/api/v1/status/config");
-            let Ok(answer) = self.demo.program_get(n, &url).send().await else { continue };
-            let config: Value = answer.json().await.unwrap();
+            let Ok(response) = self.demo.program_get(n, &url).send().await else { continue };
+            let config: Value = response.json().await.unwrap();
             let config = config.to_string();
             assert!(!config.contains("watchkeep.toml"), "the refused config is still active");
         }
@@ -269,9 +273,9 @@ impl Promises {
         })
         .await;
         assert!(metrics.contains("watchkeep_process_up{process=\"prometheus\"} 1"), "{metrics}");
-        let (status, answer) =
+        let (status, response) =
             self.demo.put(1, "scrape-jobs", "node", "scrape-job", json!({})).await.unwrap();
-        assert!(status < 300, "{status} {answer}");
+        assert!(status < 300, "{status} {response}");
         eventually("the fault to go with its cause", TIMEOUT, || async {
             let status = self.demo.get(2, "/api/v1/status").await?;
             let faults = status["faults"].as_array().ok_or("no faults")?.clone();

@@ -45,13 +45,13 @@ async fn a_maintenance_of_a_parent_mutes_no_other_project_and_a_restart_alarms_n
     let mut start = Command::new(program());
     start.args(["maintenance", "start", "switch", "--for", "1h", "--data-dir"]);
     let started = start.arg(site.node.config.data()).output().unwrap();
-    let said = String::from_utf8_lossy(&started.stderr);
-    assert!(said.contains("monitors covered: 2, 1 of them behind a parent"), "{said}");
+    let stderr = String::from_utf8_lossy(&started.stderr);
+    assert!(stderr.contains("monitors covered: 2, 1 of them behind a parent"), "{stderr}");
     let both = ["DependencyDown", "VaultDown"];
     site.receives(&both).await;
     assert_eq!(site.monitor("till").await.unwrap()["state"], "maintenance");
 
-    // The new one sends nothing for longer than the heartbeats may be missing.
+    // The new Alertmanager sends nothing for longer than the heartbeats may be missing.
     for pid in pids(&site.node.config.home, "alertmanager") {
         kill_process(Pid::from_raw(pid.try_into().unwrap()).unwrap(), Signal::KILL).unwrap();
     }
@@ -99,7 +99,7 @@ impl Site {
 
     async fn declare(&self) {
         let put = async |name: &str, spec: Value| self.node.put(&self.token, name, spec).await;
-        // One that starts under a dependency would wait for a minute.
+        // An Alertmanager that starts while a dependency exists would wait for a minute.
         eventually("Alertmanager to run", TIMEOUT, || async {
             pids(&self.node.config.home, "alertmanager").first().map(drop).ok_or_else(String::new)
         })
@@ -139,7 +139,7 @@ impl Site {
         self.node.put(&self.token, &format!("rule-groups/{}", alert.to_lowercase()), group).await;
     }
 
-    /// Panics at any other message.
+    /// Panics if any other message has arrived.
     fn has_received(&self, wanted: &[&str]) -> Result<(), String> {
         let messages = self.inbox.messages(0);
         let alerts = messages.iter().flat_map(|it| it.body["data"]["alerts"].as_array().unwrap());

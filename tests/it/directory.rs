@@ -1,4 +1,4 @@
-//! Signing in by a directory: a real `slapd` of Debian, over TLS and StartTLS.
+//! Sign-in through LDAP, against Debian's real `slapd`, over TLS and StartTLS.
 
 use crate::harness::node::TIMEOUT;
 use crate::harness::{
@@ -15,12 +15,13 @@ use std::{
     time::Duration,
 };
 
-/// Where slapd listens: nobody else does there.
+/// The address of slapd, which no other test uses.
 const ADDRESS: &str = "127.0.42.9";
-/// For TLS, and for what begins without it.
+/// The ports for TLS and for StartTLS.
 const PORTS: [u16; 2] = [6360, 3890];
-/// Where people sit who sign in; the second place is for when the first has no tries left.
-const DESKS: [Ipv4Addr; 2] = [Ipv4Addr::new(127, 0, 42, 11), Ipv4Addr::new(127, 0, 42, 12)];
+/// The addresses that sign-ins come from. The second is used once the first is rate limited.
+const CLIENT_ADDRESSES: [Ipv4Addr; 2] =
+    [Ipv4Addr::new(127, 0, 42, 11), Ipv4Addr::new(127, 0, 42, 12)];
 
 /// A directory with `ann` (shop), `bob` (no mapped group) and two people called `twin`.
 const PEOPLE: &str = "\
@@ -102,16 +103,16 @@ impl Directory {
         needs::installed("ldapadd");
         let ca = certificate(dir);
         fs::create_dir_all(dir.join("db")).unwrap();
-        let shown = dir.display();
+        let folder = dir.display();
         let conf = format!(
             "include /etc/ldap/schema/core.schema\ninclude /etc/ldap/schema/cosine.schema\n\
              include /etc/ldap/schema/inetorgperson.schema\n\
              modulepath /usr/lib/ldap\nmoduleload back_mdb\nmoduleload memberof\n\
-             pidfile {shown}/slapd.pid\n\
-             TLSCACertificateFile {shown}/cert.pem\nTLSCertificateFile {shown}/cert.pem\n\
-             TLSCertificateKeyFile {shown}/key.pem\n\
+             pidfile {folder}/slapd.pid\n\
+             TLSCACertificateFile {folder}/cert.pem\nTLSCertificateFile {folder}/cert.pem\n\
+             TLSCertificateKeyFile {folder}/key.pem\n\
              database mdb\nsuffix \"dc=example\"\nrootdn \"cn=root,dc=example\"\n\
-             rootpw root-password\ndirectory {shown}/db\n\
+             rootpw root-password\ndirectory {folder}/db\n\
              access to attrs=userPassword by anonymous auth by * none\n\
              access to * by dn.exact=\"cn=reader,dc=example\" read by * none\n\
              overlay memberof\n"
@@ -168,72 +169,71 @@ impl Drop for Directory {
     }
 }
 
-/// Key and certificate of the directory, which stands for itself as `openssl req -x509` makes it; its
-/// PEM.
+/// Writes the directory's key and certificate, self-signed as by `openssl req -x509`. Returns the certificate as PEM.
 fn certificate(dir: &Path) -> String {
     let key = rcgen::KeyPair::generate().unwrap();
-    let mut of = rcgen::CertificateParams::new(vec![ADDRESS.to_owned()]).unwrap();
-    of.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
-    let certificate = of.self_signed(&key).unwrap().pem();
+    let mut params = rcgen::CertificateParams::new(vec![ADDRESS.to_owned()]).unwrap();
+    params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
+    let certificate = params.self_signed(&key).unwrap().pem();
     fs::write(dir.join("cert.pem"), &certificate).unwrap();
     fs::write(dir.join("key.pem"), key.serialize_pem()).unwrap();
     certificate
 }
 
-struct Case {
+struct Site {
     node: Node,
     token: String,
-    /// One of [`DESKS`].
-    desk: usize,
+    /// An index into [`CLIENT_ADDRESSES`].
+    client_address: usize,
 }
 
-impl Case {
+impl Site {
     async fn put(&self, path: &str, body: Value) {
-        let (status, answer) = self.node.call(&self.token, "PUT", path, body).await.unwrap();
-        assert!((200..300).contains(&status), "{path}: {status} {answer}");
+        let (status, response) = self.node.call(&self.token, "PUT", path, body).await.unwrap();
+        assert!((200..300).contains(&status), "{path}: {status} {response}");
     }
 
-    /// The steps of trying these settings, each with how it went.
+    /// Checks these settings, and returns each step with its result.
     async fn check(&self, sign_in: &Value) -> Vec<String> {
         let path = "/api/v1/sign-in/check";
-        let (status, answer) =
+        let (status, response) =
             self.node.call(&self.token, "POST", path, sign_in.clone()).await.unwrap();
-        assert_eq!(status, 200, "{answer}");
+        assert_eq!(status, 200, "{response}");
         let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-        let steps = answer["steps"].as_array().unwrap().iter();
+        let steps = response["steps"].as_array().unwrap().iter();
         steps.map(|it| [&it["step"], &it["went"]].map(text).join(" ")).collect()
     }
 
-    /// Status, answer and session cookie.
+    /// Returns status, body and session cookie.
     async fn sign_in(&self, user: &str, password: &str) -> (u16, Value, Option<String>) {
         let client = crate::harness::http().timeout(TIMEOUT);
-        let client = client.local_address(IpAddr::V4(DESKS[self.desk])).build().unwrap();
+        let client = client
+            .local_address(IpAddr::V4(CLIENT_ADDRESSES[self.client_address]))
+            .build()
+            .unwrap();
         let url = format!("{}/api/v1/session", self.node.config.url());
         let body = json!({"user": user, "password": password});
-        let answer = client.post(url).json(&body).send().await.unwrap();
-        let status = answer.status().as_u16();
-        let cookie = answer.headers().get("set-cookie").map(|set| set.to_str().unwrap().to_owned());
-        (status, answer.json().await.unwrap(), cookie)
+        let response = client.post(url).json(&body).send().await.unwrap();
+        let status = response.status().as_u16();
+        let cookie =
+            response.headers().get("set-cookie").map(|set| set.to_str().unwrap().to_owned());
+        (status, response.json().await.unwrap(), cookie)
     }
 }
 
-/// A draft is tried as far as it goes without the password of `bind_dn`.
-async fn what_was_never_declared_is_sent_no_password(
-    case: &Case,
-    directory: &Directory,
-    url: &str,
-) {
+/// Settings that are not yet declared are checked only as far as is possible without the password of `bind_dn`.
+async fn undeclared_settings_are_sent_no_password(site: &Site, directory: &Directory, url: &str) {
     let draft = |more| directory.settings(url, more)["spec"]["sign_in"].clone();
     let later = ["connect good", "bind later", "search later"];
-    // Declared last was the other address.
-    assert_eq!(case.check(&draft(json!({}))).await, later);
-    case.put("/api/v1/settings/default", directory.settings(url, json!({}))).await;
+    // The declared settings still have the other address.
+    assert_eq!(site.check(&draft(json!({}))).await, later);
+    site.put("/api/v1/settings/default", directory.settings(url, json!({}))).await;
     let nobody = draft(json!({"base": "ou=nobody,dc=example"}));
-    assert_eq!(case.check(&nobody).await, ["connect good", "bind good", "search bad"]);
+    assert_eq!(site.check(&nobody).await, ["connect good", "bind good", "search bad"]);
     let other = draft(json!({"bind_dn": "cn=root,dc=example"}));
-    assert_eq!(case.check(&other).await, later);
+    assert_eq!(site.check(&other).await, later);
     let unset = draft(json!({"bind_password": "never-made"}));
-    assert_eq!(case.check(&unset).await, ["secret bad"]);
+    assert_eq!(site.check(&unset).await, ["secret bad"]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -244,29 +244,29 @@ async fn people_of_a_directory_sign_in_with_the_roles_of_their_groups() {
     Directory::fill(dir.path()).await;
     let node = NodeConfig::new(&dir.path().join("n1"), "127.0.42.1").start();
     let token = admin_token(&[&node]).await;
-    let mut case = Case { node, token, desk: 0 };
-    case.put("/api/v1/projects/shop", json!({"spec": {}})).await;
-    case.put("/api/v1/projects/bank", json!({"spec": {}})).await;
-    case.put("/api/v1/secrets/ldap-reader", json!({"spec": {}})).await;
+    let mut site = Site { node, token, client_address: 0 };
+    site.put("/api/v1/projects/shop", json!({"spec": {}})).await;
+    site.put("/api/v1/projects/bank", json!({"spec": {}})).await;
+    site.put("/api/v1/secrets/ldap-reader", json!({"spec": {}})).await;
     let value = json!({"value": "the password of reader"});
     let path = "/api/v1/secrets/ldap-reader/value";
-    let (status, answer) = case.node.call(&case.token, "POST", path, value).await.unwrap();
-    assert_eq!(status, 204, "{answer}");
+    let (status, response) = site.node.call(&site.token, "POST", path, value).await.unwrap();
+    assert_eq!(status, 204, "{response}");
 
     let [start_tls, ldaps] = urls();
     let searched = json!({"group_base": "ou=groups,dc=example"});
     for (url, more) in [(&ldaps, json!({})), (&start_tls, searched)] {
-        case.put("/api/v1/settings/default", directory.settings(url, more)).await;
-        let (status, me, cookie) = case.sign_in("Ann", "the password of ann").await;
+        site.put("/api/v1/settings/default", directory.settings(url, more)).await;
+        let (status, me, cookie) = site.sign_in("Ann", "the password of ann").await;
         assert_eq!(status, 201, "{url}: {me}");
         assert_eq!((&me["user"], &me["title"]), (&json!("ldap/ann"), &json!("Ann")));
         assert_eq!((&me["role"], &me["projects"]), (&json!("developer"), &json!(["shop"])));
         assert!(cookie.unwrap().contains("HttpOnly"));
         let declared = directory.settings(url, json!({}))["spec"]["sign_in"].clone();
         let good = ["connect good", "bind good", "search good"];
-        assert_eq!(case.check(&declared).await, good, "{url}");
+        assert_eq!(site.check(&declared).await, good, "{url}");
     }
-    what_was_never_declared_is_sent_no_password(&case, &directory, &ldaps).await;
+    undeclared_settings_are_sent_no_password(&site, &directory, &ldaps).await;
 
     for (why, user, password, wanted) in [
         ("a wrong password", "ann", "the password of bob", 401),
@@ -277,54 +277,54 @@ async fn people_of_a_directory_sign_in_with_the_roles_of_their_groups() {
         ("a name that two people have", "twin", "the password of twin", 401),
         ("nobody of a mapped group", "bob", "the password of bob", 403),
     ] {
-        let (status, answer, cookie) = case.sign_in(user, password).await;
-        assert_eq!((status, cookie), (wanted, None), "{why}: {answer}");
+        let (status, response, cookie) = site.sign_in(user, password).await;
+        assert_eq!((status, cookie), (wanted, None), "{why}: {response}");
     }
-    // Those tries were counted like all others: soon this address has none left.
-    let (asked, mut n_guesses) = (&case, 0);
+    // Those attempts count towards the rate limit, which this address soon reaches.
+    let (shared, mut n_guesses) = (&site, 0);
     eventually("the tries of a minute to be used up", TIMEOUT, || {
         n_guesses += 1;
         let name = format!("guess-{n_guesses}");
         async move {
-            let (status, answer, _) = asked.sign_in(&name, "the password of ann").await;
-            if status == 429 { Ok(()) } else { Err(format!("{status} {answer}")) }
+            let (status, response, _) = shared.sign_in(&name, "the password of ann").await;
+            if status == 429 { Ok(()) } else { Err(format!("{status} {response}")) }
         }
     })
     .await;
-    case.desk = 1;
+    site.client_address = 1;
 
     // Another certificate than the one that is trusted.
     let other = tempfile::tempdir().unwrap();
     let wrong_ca = json!({"ca": certificate(other.path())});
-    case.put("/api/v1/settings/default", directory.settings(&ldaps, wrong_ca)).await;
-    let (status, answer, _) = case.sign_in("ann", "the password of ann").await;
-    assert_eq!((status, &answer["code"]), (503, &json!("WK-2028")), "{answer}");
+    site.put("/api/v1/settings/default", directory.settings(&ldaps, wrong_ca)).await;
+    let (status, response, _) = site.sign_in("ann", "the password of ann").await;
+    assert_eq!((status, &response["code"]), (503, &json!("WK-2028")), "{response}");
     let wrong = json!({"ca": certificate(other.path())});
     let wrong = directory.settings(&ldaps, wrong)["spec"]["sign_in"].clone();
-    assert_eq!(case.check(&wrong).await, ["connect bad"]);
-    case.put("/api/v1/settings/default", directory.settings(&ldaps, json!({}))).await;
-    let made = json!({"spec": {"role": "viewer"}});
-    case.put("/api/v1/users/carl", made).await;
+    assert_eq!(site.check(&wrong).await, ["connect bad"]);
+    site.put("/api/v1/settings/default", directory.settings(&ldaps, json!({}))).await;
+    let user = json!({"spec": {"role": "viewer"}});
+    site.put("/api/v1/users/carl", user).await;
     let set = json!({"password": "the password of carl"});
     let path = "/api/v1/users/carl/password";
-    let (status, answer) = case.node.call(&case.token, "POST", path, set).await.unwrap();
-    assert_eq!(status, 204, "{answer}");
-    // For which names the directory is not asked does not show in how fast they are refused.
+    let (status, response) = site.node.call(&site.token, "POST", path, set).await.unwrap();
+    assert_eq!(status, 204, "{response}");
+    // The time that a refusal takes does not reveal which names are local accounts.
     let began = std::time::Instant::now();
-    assert_eq!(case.sign_in("carl", "not the password").await.0, 401);
+    assert_eq!(site.sign_in("carl", "not the password").await.0, 401);
     assert!(began.elapsed() >= Duration::from_secs(1));
 
     directory.child.kill().unwrap();
     directory.child.wait().unwrap();
-    let (status, answer, _) = case.sign_in("ann", "the password of ann").await;
-    assert_eq!((status, &answer["code"]), (503, &json!("WK-2028")), "{answer}");
-    assert!(case.node.config.log().contains("the directory could not be reached"));
-    // An account of the site does not need it, and a wrong password tells nobody that it is one.
-    let (status, same, _) = case.sign_in("carl", "not the password").await;
-    let told = |it: &Value| (it["code"].clone(), it["detail"].clone());
-    assert_eq!((status, told(&same)), (503, told(&answer)));
-    assert_eq!(case.sign_in("carl", "the password of carl").await.0, 201);
-    let log = case.node.config.log();
+    let (status, response, _) = site.sign_in("ann", "the password of ann").await;
+    assert_eq!((status, &response["code"]), (503, &json!("WK-2028")), "{response}");
+    assert!(site.node.config.log().contains("the directory could not be reached"));
+    // A local account does not need the directory, and a wrong password does not reveal that it is local.
+    let (status, same, _) = site.sign_in("carl", "not the password").await;
+    let code_and_detail = |it: &Value| (it["code"].clone(), it["detail"].clone());
+    assert_eq!((status, code_and_detail(&same)), (503, code_and_detail(&response)));
+    assert_eq!(site.sign_in("carl", "the password of carl").await.0, 201);
+    let log = site.node.config.log();
     for secret in ["the password of ann", "the password of reader"] {
         assert!(!log.contains(secret), "a password is in the log");
     }

@@ -1,6 +1,6 @@
-//! Other systems that say which targets there are. The same three addresses reach a real Prometheus by being
-//! declared, by HTTP SD, by a table, and by Consul: registered with a public client, read back as a Consul, and
-//! from a real one. A CMDB that says nonsense takes nothing away.
+//! Target discovery. The same three addresses reach a real Prometheus by being declared, by HTTP SD, from a CSV
+//! table, and by Consul: registered with a public client, read back through our Consul API, and read from a real
+//! Consul. A CMDB that returns nonsense removes no target.
 
 mod other_prometheus;
 
@@ -27,15 +27,15 @@ use tempfile::TempDir;
 const ADDRESS: &str = "127.0.45.1";
 const CMDB: &str = "127.0.45.9:8000";
 const CONSUL: &str = "127.0.45.8:8500";
-/// Nobody listens there: what is scraped is not the question.
+/// Nothing listens there: only discovery is tested, not scraping.
 const TARGETS: [&str; 3] = ["127.0.45.21:9100", "127.0.45.22:9100", "127.0.45.23:9100"];
-/// What the client registers and takes out again.
+/// The target that the client registers and deregisters again.
 const EXTRA: &str = "127.0.45.29:1";
-/// The version that was tried.
+/// The client version that this test is known to work with.
 const CLIENT: &str = "py-consul==1.8.0";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_same_targets_are_found_on_every_way_and_nonsense_removes_none() {
+async fn every_source_finds_the_same_targets_and_nonsense_removes_none() {
     let site = Site::start().await;
     site.has_the_same_targets(&["declared", "sd", "catalogue", "table"]).await;
     let other = OtherPrometheus::start(site.dir.path(), &site.node, &site.admin, None);
@@ -58,7 +58,7 @@ async fn public_clients_of_consul_register_and_find_targets() {
 async fn targets_are_read_from_a_real_consul() {
     let program = needs::path("WATCHKEEP_TEST_CONSUL", "the binary of Consul");
     let site = Site::start().await;
-    let _consul = site.asks_a_real_consul(&program).await;
+    let _consul = site.start_real_consul(&program).await;
     site.has_the_same_targets(&["real"]).await;
 }
 
@@ -71,21 +71,21 @@ struct Site {
     dir: TempDir,
 }
 
-/// Answers with whatever it was told to.
+/// A fake CMDB that serves whatever text the test sets.
 struct Cmdb(Arc<Mutex<String>>);
 
 impl Cmdb {
     async fn start() -> Self {
         let text = Arc::new(Mutex::new(format!("\u{feff}IP;port\r\n{}\r\n", table(&TARGETS))));
-        let shown = Arc::clone(&text);
-        let answer = move || async move { shown.lock().unwrap().clone() };
+        let served = Arc::clone(&text);
+        let handler = move || async move { served.lock().unwrap().clone() };
         let listener = tokio::net::TcpListener::bind(CMDB).await.unwrap();
-        let router = Router::new().route("/hosts.csv", get(answer));
+        let router = Router::new().route("/hosts.csv", get(handler));
         tokio::spawn(async move { axum::serve(listener, router).await });
         Self(text)
     }
 
-    fn says(&self, text: &str) {
+    fn set(&self, text: &str) {
         text.clone_into(&mut self.0.lock().unwrap());
     }
 }
@@ -108,8 +108,8 @@ impl Site {
     }
 
     async fn call(&self, method: &str, path: &str, body: Value) -> Result<Value, String> {
-        let (status, answer) = self.node.call(&self.admin, method, path, body).await?;
-        if status < 300 { Ok(answer) } else { Err(format!("{path}: {status} {answer}")) }
+        let (status, response) = self.node.call(&self.admin, method, path, body).await?;
+        if status < 300 { Ok(response) } else { Err(format!("{path}: {status} {response}")) }
     }
 
     async fn put(&self, path: &str, spec: Value) {
@@ -142,20 +142,20 @@ impl Site {
         self.put("sources/cmdb", cmdb).await;
     }
 
-    /// A public client, unchanged.
+    /// Registers the targets with an unmodified public Consul client.
     async fn registers_with_python(&self, dir: &Path) {
         let home = dir.join("python");
         let run = |program: &Path, args: &[&str]| {
             let done = Command::new(program).args(args).output();
             done.is_ok_and(|done| done.status.success())
         };
-        let made = run(Path::new("python3"), &["-m", "venv", home.to_str().unwrap()]);
+        let has_venv = run(Path::new("python3"), &["-m", "venv", home.to_str().unwrap()]);
         let python = home.join("bin/python");
         let install = ["-m", "pip", "install", "--quiet", "--disable-pip-version-check", CLIENT];
-        if !made || !run(&python, &install) {
+        if !has_venv || !run(&python, &install) {
             needs::skip(&format!("python3 with venv, and {CLIENT} from PyPI"));
         }
-        // Of one project, which has no target of that job yet.
+        // The token is limited to one project, which has no target of that job yet.
         let token = json!({"name": "ci", "role": "operator", "scope": ["project=\"shop\""]});
         let token = self.call("POST", "/api/v1/tokens", token).await.unwrap();
         let script = dir.join("register.py");
@@ -170,7 +170,7 @@ impl Site {
         assert!(done.status.success(), "{done:?}");
     }
 
-    async fn asks_a_real_consul(&self, program: &Path) -> Consul {
+    async fn start_real_consul(&self, program: &Path) -> Consul {
         let (host, port) = CONSUL.split_once(':').unwrap();
         let child = Command::new(program)
             .args(["agent", "-dev", "-bind", host, "-client", host, "-http-port", port])
@@ -201,13 +201,13 @@ impl Site {
         consul
     }
 
-    /// Addresses by job that the real Prometheus has.
+    /// The addresses that the real Prometheus has for this job.
     async fn scraped(&self, job: &str) -> Result<BTreeSet<String>, String> {
         let url = format!("http://{ADDRESS}:9090/api/v1/targets?state=active");
-        let answer = program_get(&self.http, &self.node.config.data(), &url).send().await;
-        let answer: Value =
-            answer.map_err(|error| error.to_string())?.json().await.map_err(|e| e.to_string())?;
-        let active = answer["data"]["activeTargets"].as_array().ok_or("no targets")?;
+        let response = program_get(&self.http, &self.node.config.data(), &url).send().await;
+        let response: Value =
+            response.map_err(|error| error.to_string())?.json().await.map_err(|e| e.to_string())?;
+        let active = response["data"]["activeTargets"].as_array().ok_or("no targets")?;
         let of_job = active.iter().filter(|it| it["labels"]["job"] == job);
         Ok(of_job.filter_map(|it| Some(it["labels"]["instance"].as_str()?.to_owned())).collect())
     }
@@ -228,7 +228,7 @@ impl Site {
         println!("the same targets by {}", jobs.join(", "));
     }
 
-    async fn is(&self, state: &str) -> Value {
+    async fn wait_for_cmdb_state(&self, state: &str) -> Value {
         eventually(&format!("the CMDB to be {state}"), TIMEOUT, || async {
             let sources = self.call("GET", "/api/v1/observed/sources", Value::Null).await?;
             let all = sources.as_array().ok_or_else(|| sources.to_string())?;
@@ -244,23 +244,23 @@ impl Site {
             ("<html><body>Sign in</body></html>", "failed", "WK-3042"),
             ("IP;port\r\n127.0.45.21;9100\r\n", "held", "WK-3033"),
         ] {
-            self.cmdb.says(text);
-            self.is(state).await;
+            self.cmdb.set(text);
+            self.wait_for_cmdb_state(state).await;
             eventually("the fault of the source", TIMEOUT, || async {
                 let faults = self.node.faults(&self.admin, code).await?;
-                let is_it = faults.iter().any(|it| it["object"] == "source/cmdb");
-                if is_it { Ok(()) } else { Err(format!("{code}: {faults:?}")) }
+                let has_fault = faults.iter().any(|it| it["object"] == "source/cmdb");
+                if has_fault { Ok(()) } else { Err(format!("{code}: {faults:?}")) }
             })
             .await;
             assert_eq!(self.scraped("table").await.unwrap(), all, "{state}");
         }
         let pass = "/api/v1/sources/cmdb/pull?let_pass=true";
         self.call("POST", pass, Value::Null).await.unwrap();
-        // What was done is said once it is done.
+        // The counts are reported only after the change has been applied.
         eventually("the CMDB to say what is gone", TIMEOUT, || async {
-            let cmdb = self.is("current").await;
-            let is_said = cmdb["removed"] == 2 && cmdb["found"] == 1;
-            if is_said { Ok(()) } else { Err(cmdb.to_string()) }
+            let cmdb = self.wait_for_cmdb_state("current").await;
+            let is_reported = cmdb["removed"] == 2 && cmdb["found"] == 1;
+            if is_reported { Ok(()) } else { Err(cmdb.to_string()) }
         })
         .await;
         eventually("the fault to be over", TIMEOUT, || async {
@@ -276,7 +276,7 @@ impl Site {
     }
 }
 
-/// A real one, that ends with the test.
+/// A real Consul, stopped on drop.
 struct Consul(Child);
 
 impl Drop for Consul {

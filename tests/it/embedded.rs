@@ -1,5 +1,4 @@
-//! A program that has a node inside, through the documented surface of the library: its components run, and
-//! it ends in order.
+//! A program that embeds a node through the library's documented API: its components run, and it shuts down cleanly.
 
 use crate::harness::{
     bundle, home, needs, node::TIMEOUT, processes::pids, service, unpacked, wait::eventually,
@@ -43,7 +42,7 @@ async fn a_program_with_a_node_inside_runs_its_components_and_ends_in_order() {
     .await;
     assert!(components.iter().all(|it| it["name"] != "alertmanager"), "{components:?}");
 
-    // The end of its input is what it waits for.
+    // The example stops when its standard input is closed.
     drop(child.stdin.take());
     assert!(child.wait().unwrap().success());
     assert!(pids(dir.path(), "prometheus").is_empty(), "it left a program behind");

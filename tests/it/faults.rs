@@ -1,4 +1,4 @@
-//! Faults of a whole node: what its operator reads, and that the others go on.
+//! Faults of a whole node: its operator gets a clear message, and the other nodes keep working.
 
 mod self_watch;
 
@@ -13,15 +13,15 @@ use crate::harness::{
 use serde_json::{Value, json};
 use std::{collections::BTreeSet, fs, process::ExitStatus, time::Duration};
 
-/// What `/-/ready` says of a node that is not ready.
-async fn waits_for(node: &Node) -> Result<String, String> {
+/// The reason that `/-/ready` gives for a node that is not ready.
+async fn not_ready_reason(node: &Node) -> Result<String, String> {
     let (status, text) = node.call("", "GET", "/-/ready", Value::Null).await?;
     let text = text.as_str().unwrap_or_default().to_owned();
     if status == 503 { Ok(text) } else { Err(format!("{status} {text}")) }
 }
 
 async fn is_ready(node: &Node) -> Result<(), String> {
-    match waits_for(node).await {
+    match not_ready_reason(node).await {
         Ok(text) => Err(text),
         Err(text) if text.starts_with("200 ") => Ok(()),
         Err(text) => Err(text),
@@ -29,7 +29,7 @@ async fn is_ready(node: &Node) -> Result<(), String> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_full_disk_stops_one_node_with_a_clear_word_and_it_catches_up_once_there_is_room() {
+async fn a_full_disk_stops_one_node_with_a_clear_message_and_it_catches_up_once_there_is_room() {
     let dir = home();
     let [one, two, mut three] = NodeConfig::three(dir.path(), "127.0.20");
     let Some(disk) = SmallDisk::mount(&three.data(), 24) else {
@@ -40,7 +40,7 @@ async fn a_full_disk_stops_one_node_with_a_clear_word_and_it_catches_up_once_the
     let (one, two, three) = (one.start(), two.start(), three.start());
     let token = {
         let at_three = three.config.data().join("initial-admin-password");
-        // Whichever node has proposed the cluster writes it.
+        // The node that proposed the cluster writes it.
         eventually("the first password", TIMEOUT, || async {
             let others = [&one, &two].map(|it| it.config.data().join("initial-admin-password"));
             let is_written = others.iter().chain([&first_password]).any(|it| it.exists());
@@ -48,7 +48,7 @@ async fn a_full_disk_stops_one_node_with_a_clear_word_and_it_catches_up_once_the
         })
         .await;
         if first_password.exists() {
-            // For the others to see: this process is outside of the small disk's namespace.
+            // Copy it to where `admin_token` looks: this process is outside the small disk's namespace.
             fs::copy(&first_password, at_three).unwrap();
         }
         admin_token(&[&one, &two, &three]).await
@@ -60,17 +60,17 @@ async fn a_full_disk_stops_one_node_with_a_clear_word_and_it_catches_up_once_the
     let mut three = three;
     let url = three.config.url();
     let (ended, alerts) = tokio::join!(
-        ended_while_written(&mut three, &one, &token, &mut written),
-        alerts_until_nobody_answers(&url, &token)
+        write_until_exit(&mut three, &one, &token, &mut written),
+        post_alerts_until_gone(&url, &token)
     );
     assert!(!ended.success());
-    told_of(&one, &token, &alerts).await;
-    let said = three.config.log();
+    wait_for_receipts(&one, &token, &alerts).await;
+    let log = three.config.log();
     let data = three.config.data().display().to_string();
     for part in ["disk is full", &data, "make room", "nothing acknowledged is lost"] {
-        assert!(said.contains(part), "`{part}` is not said:\n{said}");
+        assert!(log.contains(part), "`{part}` is not said:\n{log}");
     }
-    // The others go on, and show it.
+    // The others keep working, and report the fault.
     write(&two, &token, &mut written, 20).await;
     eventually("the missing node to be shown with its reason", TIMEOUT, || async {
         let faults = Value::from(one.faults(&token, "WK-3004").await?).to_string();
@@ -78,28 +78,28 @@ async fn a_full_disk_stops_one_node_with_a_clear_word_and_it_catches_up_once_the
     })
     .await;
 
-    // Started again while there is still no room: the same word, nothing made worse.
+    // Restarted while the disk is still full, it gives the same message and damages nothing.
     let begin = three.config.log().len();
     let mut three = three.stop().start();
-    let ended = ended_while_written(&mut three, &one, &token, &mut written).await;
+    let ended = write_until_exit(&mut three, &one, &token, &mut written).await;
     assert!(!ended.success());
-    let said = three.config.log_since(begin);
-    assert!(said.contains("disk is full") && said.contains("make room"), "{said}");
+    let log = three.config.log_since(begin);
+    assert!(log.contains("disk is full") && log.contains("make room"), "{log}");
 
     disk.free();
     let three = three.stop().start();
-    eventually("the node to catch up", TIMEOUT, || holds(&three, &token, &written)).await;
+    eventually("the node to catch up", TIMEOUT, || has_all(&three, &token, &written)).await;
     for node in [&one, &two] {
-        eventually("the others to hold it", TIMEOUT, || holds(node, &token, &written)).await;
+        eventually("the others to hold it", TIMEOUT, || has_all(node, &token, &written)).await;
     }
 }
 
-/// Posts alerts to a node with a full disk, as an Alertmanager does, until it is gone: the names of those that it
-/// has answered for. It may say that it cannot now, and nothing that would make Alertmanager forget them.
-async fn alerts_until_nobody_answers(url: &str, token: &str) -> Vec<String> {
+/// Posts alerts to a node with a full disk, as Alertmanager does, until the node is gone. Returns the names of those
+/// that it accepted. It may only refuse with 5xx, which Alertmanager retries.
+async fn post_alerts_until_gone(url: &str, token: &str) -> Vec<String> {
     let client = crate::harness::http().timeout(Duration::from_secs(60));
     let client = client.build().unwrap();
-    let mut taken = Vec::new();
+    let mut accepted = Vec::new();
     for n in 0.. {
         let name = format!("Full{n}");
         let alert = json!({"status": "firing", "labels": {"alertname": name},
@@ -107,35 +107,35 @@ async fn alerts_until_nobody_answers(url: &str, token: &str) -> Vec<String> {
         let body = json!({"version": "4", "groupKey": "{}:{}", "status": "firing",
             "receiver": "ops", "groupLabels": {}, "truncatedAlerts": 0, "alerts": [alert]});
         let request = client.post(format!("{url}/api/v1/notify/ops")).bearer_auth(token);
-        match request.json(&body).send().await.map(|answer| answer.status().as_u16()) {
-            Ok(200) => taken.push(name),
+        match request.json(&body).send().await.map(|response| response.status().as_u16()) {
+            Ok(200) => accepted.push(name),
             Ok(status) => assert!(status >= 500, "{name}: {status}"),
             Err(_) => break,
         }
     }
-    taken
+    accepted
 }
 
-/// Waits until these alerts have a receipt each: there is no receiver `ops`, and it says so.
-async fn told_of(node: &Node, token: &str, alerts: &[String]) {
+/// Waits until each of these alerts has a receipt (which reports that there is no receiver `ops`).
+async fn wait_for_receipts(node: &Node, token: &str, alerts: &[String]) {
     eventually("the receipts of all alerts", TIMEOUT, || async {
-        let (mut named, mut next) = (String::new(), Some(String::new()));
+        let (mut receipts, mut next) = (String::new(), Some(String::new()));
         while let Some(before) = next {
             let before = if before.is_empty() { before } else { format!("&before={before}") };
             let path = format!("/api/v1/receipts?receiver=ops&limit=1000{before}");
             let (_, page) = node.call(token, "GET", &path, Value::Null).await?;
-            named.push_str(&page["items"].to_string());
+            receipts.push_str(&page["items"].to_string());
             next = page["next"].as_str().map(str::to_owned);
         }
-        let is_lost = |name: &&String| !named.contains(&format!("\"{name}\""));
+        let is_lost = |name: &&String| !receipts.contains(&format!("\"{name}\""));
         let lost: Vec<_> = alerts.iter().filter(is_lost).collect();
         if lost.is_empty() { Ok(()) } else { Err(format!("{lost:?}")) }
     })
     .await;
 }
 
-/// Waits for the end of a node that gets ever more to keep.
-async fn ended_while_written(
+/// Keeps writing through another node until `ending` exits.
+async fn write_until_exit(
     ending: &mut Node,
     through: &Node,
     token: &str,
@@ -152,7 +152,7 @@ async fn ended_while_written(
     }
 }
 
-/// Writes departments of some size; only what was acknowledged goes into `written`.
+/// Writes `n` large departments, and adds those that were acknowledged to `written`.
 async fn write(node: &Node, token: &str, written: &mut BTreeSet<String>, n: usize) {
     for _ in 0..n {
         let name = format!("d{}", written.len());
@@ -164,23 +164,23 @@ async fn write(node: &Node, token: &str, written: &mut BTreeSet<String>, n: usiz
     }
 }
 
-async fn holds(node: &Node, token: &str, written: &BTreeSet<String>) -> Result<(), String> {
-    let mut there = BTreeSet::new();
+async fn has_all(node: &Node, token: &str, written: &BTreeSet<String>) -> Result<(), String> {
+    let mut stored = BTreeSet::new();
     loop {
-        let path = format!("/api/v1/departments?limit=500&offset={}", there.len());
+        let path = format!("/api/v1/departments?limit=500&offset={}", stored.len());
         let (_, page) = node.call(token, "GET", &path, Value::Null).await?;
         let items = page["items"].as_array().ok_or_else(|| page.to_string())?;
-        there.extend(items.iter().filter_map(|item| item["name"].as_str().map(str::to_owned)));
-        if items.is_empty() || Some(there.len() as u64) >= page["total"].as_u64() {
+        stored.extend(items.iter().filter_map(|item| item["name"].as_str().map(str::to_owned)));
+        if items.is_empty() || Some(stored.len() as u64) >= page["total"].as_u64() {
             break;
         }
     }
-    let lost: Vec<_> = written.difference(&there).collect();
+    let lost: Vec<_> = written.difference(&stored).collect();
     if lost.is_empty() { Ok(()) } else { Err(format!("{} lacks {lost:?}", node.config.address)) }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn with_a_wrong_token_on_one_machine_nothing_smaller_forms_and_everybody_is_told() {
+async fn with_a_wrong_token_on_one_machine_no_smaller_cluster_forms_and_every_node_reports_it() {
     let dir = home();
     let [one, two, mut three] = NodeConfig::three(dir.path(), "127.0.21");
     let right = three.conf.clone();
@@ -189,21 +189,21 @@ async fn with_a_wrong_token_on_one_machine_nothing_smaller_forms_and_everybody_i
     let (one, two, three) = (one.start(), two.start(), three.start());
     for node in [&one, &two] {
         let text = eventually("the wrong token to be named", TIMEOUT, || async {
-            let text = waits_for(node).await?;
+            let text = not_ready_reason(node).await?;
             if text.contains("wrong token") { Ok(text) } else { Err(text) }
         })
         .await;
         assert!(text.contains("127.0.21.3") && !text.contains("127.0.21.1:8421: wrong"), "{text}");
     }
     let text = eventually("the one who has it to be told", TIMEOUT, || async {
-        let text = waits_for(&three).await?;
+        let text = not_ready_reason(&three).await?;
         if text.matches("wrong token").count() == 2 { Ok(text) } else { Err(text) }
     })
     .await;
     assert!(text.contains("127.0.21.1") && text.contains("127.0.21.2"), "{text}");
     always("no smaller cluster", Duration::from_secs(3), || async {
         for node in [&one, &two, &three] {
-            waits_for(node).await?;
+            not_ready_reason(node).await?;
         }
         Ok(())
     })
@@ -229,7 +229,7 @@ async fn a_data_directory_of_another_cluster_is_named_and_never_mixed_in() {
     let (one, two, three) = (one.start(), two.start(), three.start());
     for node in [&one, &two] {
         let text = eventually("the other cluster to be named", TIMEOUT, || async {
-            let text = waits_for(node).await?;
+            let text = not_ready_reason(node).await?;
             if text.contains("elsewhere") && text.contains("move") { Ok(text) } else { Err(text) }
         })
         .await;
@@ -238,8 +238,8 @@ async fn a_data_directory_of_another_cluster_is_named_and_never_mixed_in() {
         }
     }
     eventually("the node to go on in its own cluster", TIMEOUT, || is_ready(&three)).await;
-    let said = three.config.log();
-    assert!(said.contains("member of cluster elsewhere") && said.contains("ignored"), "{said}");
+    let log = three.config.log();
+    assert!(log.contains("member of cluster elsewhere") && log.contains("ignored"), "{log}");
     let config = three.stop();
     fs::rename(config.data(), dir.path().join("old-data")).unwrap();
     // This looks like a disk that is not mounted, so every node names the file to remove.
@@ -247,7 +247,7 @@ async fn a_data_directory_of_another_cluster_is_named_and_never_mixed_in() {
     let marker = three.config.home.join("secret.key.member");
     for node in [&one, &two, &three] {
         eventually("the marker of the former member to be named", TIMEOUT, || async {
-            let text = waits_for(node).await?;
+            let text = not_ready_reason(node).await?;
             if text.contains(marker.to_str().unwrap()) { Ok(()) } else { Err(text) }
         })
         .await;
@@ -261,7 +261,7 @@ async fn a_data_directory_of_another_cluster_is_named_and_never_mixed_in() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_component_that_ends_at_its_start_is_shown_with_its_last_words_and_the_rest_runs() {
+async fn a_component_that_exits_at_start_is_shown_with_its_last_output_and_the_rest_runs() {
     let dir = home();
     let mut config = NodeConfig::new(&dir.path().join("n1"), "127.0.35.1");
     fs::create_dir_all(config.data()).unwrap();
@@ -272,11 +272,11 @@ async fn a_component_that_ends_at_its_start_is_shown_with_its_last_words_and_the
     let token = admin_token(&[&node]).await;
     let fault = eventually("the fault with its reason", TIMEOUT, || async {
         let faults = node.faults(&token, "WK-3016").await?;
-        let again = |fault: &&Value| {
+        let is_crash_loop = |fault: &&Value| {
             let message = fault["message"].to_string();
             message.contains("times in a row") && message.contains("next try in")
         };
-        faults.iter().find(again).cloned().ok_or_else(|| format!("{faults:?}"))
+        faults.iter().find(is_crash_loop).cloned().ok_or_else(|| format!("{faults:?}"))
     })
     .await;
     assert_eq!(fault["object"], "component/blackbox_exporter");
@@ -290,11 +290,11 @@ async fn a_component_that_ends_at_its_start_is_shown_with_its_last_words_and_the
         let ready =
             |name: &str| components.iter().any(|c| c["name"] == name && c["state"] == "ready");
         let all = ["prometheus", "alertmanager", "node_exporter"].into_iter().all(ready);
-        // Each time it is tried it has a process for a moment, and on a busy machine for a while.
-        let pauses = components
+        // On each restart it has a process for a moment, or longer on a busy machine.
+        let is_backing_off = components
             .iter()
             .any(|c| c["name"] == "blackbox_exporter" && c["pid"].as_u64().is_none());
-        if all && pauses { Ok(components) } else { Err(format!("{components:?}")) }
+        if all && is_backing_off { Ok(components) } else { Err(format!("{components:?}")) }
     })
     .await;
     let broken = components.iter().find(|c| c["name"] == "blackbox_exporter").unwrap();
@@ -308,7 +308,7 @@ async fn a_component_that_ends_at_its_start_is_shown_with_its_last_words_and_the
     .await;
 }
 
-/// Of `… next try in 4.2s: …`; `None` below a second.
+/// Parses `… next try in 4.2s: …`. Returns `None` below a second.
 fn pause_seconds(message: &str) -> Option<f64> {
     let (_, rest) = message.split_once("next try in ")?;
     rest.split_once("s:")?.0.parse().ok()

@@ -1,5 +1,5 @@
-//! Three nodes inside somebody else's product: everything they begin with stands in one file, and people reach them
-//! through the web server of that product, below a path and under another name.
+//! Three nodes embedded in another vendor's product. Their whole initial state comes from the conf file, and users
+//! reach them through that product's web server, below a path and under another brand.
 
 use crate::harness::{
     node::{Node, NodeConfig, TIMEOUT},
@@ -33,14 +33,14 @@ async fn one_file_starts_a_cluster_below_a_path_of_another_product() {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let dir = tempfile::tempdir().unwrap();
     let [node, second, third] = configs(dir.path(), "Plant 7").map(NodeConfig::start);
-    let site = Site::before(&node).await;
+    let proxy = Proxy::in_front_of(&node).await;
 
-    let cookie = site.signs_in().await;
-    assert_eq!(site.name_of_the_site(&cookie).await, "Plant 7");
-    let (status, project) = site.get("/monitor/api/v1/projects/line-3", &cookie).await;
+    let cookie = proxy.signs_in().await;
+    assert_eq!(proxy.name_of_the_site(&cookie).await, "Plant 7");
+    let (status, project) = proxy.get("/monitor/api/v1/projects/line-3", &cookie).await;
     assert_eq!((status, &project["spec"]["title"]), (200, &json!("Line 3")));
-    site.shows_the_page_under_its_name().await;
-    assert_eq!(site.get("/api/v1/session", &cookie).await.0, 404, "that is the other product's");
+    proxy.shows_the_page_under_its_name().await;
+    assert_eq!(proxy.get("/api/v1/session", &cookie).await.0, 404, "that is the other product's");
 
     for node in [&node, &second, &third] {
         assert!(!node.config.data().join("initial-admin-password").exists());
@@ -48,12 +48,12 @@ async fn one_file_starts_a_cluster_below_a_path_of_another_product() {
         assert!(!log.contains("  password ") && !log.contains("argon2"), "{log}");
     }
 
-    let begun = node.stop();
+    let stopped = node.stop();
     let [again, ..] = configs(dir.path(), "Another plant");
     let _node = again.start();
-    let cookie = site.signs_in().await;
-    assert_eq!(site.name_of_the_site(&cookie).await, "Plant 7");
-    assert!(begun.log().contains("[first] of the conf file is ignored"), "{}", begun.log());
+    let cookie = proxy.signs_in().await;
+    assert_eq!(proxy.name_of_the_site(&cookie).await, "Plant 7");
+    assert!(stopped.log().contains("[first] of the conf file is ignored"), "{}", stopped.log());
 }
 
 fn configs(dir: &Path, name: &str) -> [NodeConfig; 3] {
@@ -69,52 +69,52 @@ fn configs(dir: &Path, name: &str) -> [NodeConfig; 3] {
     NodeConfig::three(dir, NET).map(|config| NodeConfig { public: public.clone(), ..config })
 }
 
-/// As somebody makes it who builds the file.
+/// Hashes the password with the command that the author of the file would use.
 fn hash() -> String {
-    let mut made = Command::new(program())
+    let mut child = Command::new(program())
         .args(["user", "hash-password"])
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
         .unwrap();
-    writeln!(made.stdin.take().unwrap(), "{PASSWORD}").unwrap();
-    let output = made.wait_with_output().unwrap();
+    writeln!(child.stdin.take().unwrap(), "{PASSWORD}").unwrap();
+    let output = child.wait_with_output().unwrap();
     assert!(output.status.success());
     String::from_utf8(output.stdout).unwrap().trim().to_owned()
 }
 
 /// The other product's web server.
-struct Site {
-    at: SocketAddr,
+struct Proxy {
+    address: SocketAddr,
     http: reqwest::Client,
 }
 
-impl Site {
-    async fn before(node: &Node) -> Self {
+impl Proxy {
+    async fn in_front_of(node: &Node) -> Self {
         let http = crate::harness::http().timeout(Duration::from_secs(60));
         let http = http.build().unwrap();
         let listener = TcpListener::bind((format!("{NET}.9"), 0)).await.unwrap();
-        let at = listener.local_addr().unwrap();
-        let (inner, asks) = (node.config.url(), http.clone());
+        let address = listener.local_addr().unwrap();
+        let (upstream, client) = (node.config.url(), http.clone());
         let router = Router::new().fallback(move |request: Request| {
-            let (inner, asks) = (inner.clone(), asks.clone());
-            async move { pass_on(&inner, &asks, request).await }
+            let (upstream, client) = (upstream.clone(), client.clone());
+            async move { forward(&upstream, &client, request).await }
         });
         tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });
-        Self { at, http }
+        Self { address, http }
     }
 
-    /// Gives the cookie, once the node has its first account.
+    /// Signs in, once the node has its first account. Returns the cookie.
     async fn signs_in(&self) -> String {
         let body = json!({"user": "root", "password": PASSWORD});
         eventually("the first account", TIMEOUT, || async {
-            let url = format!("http://{}/monitor/api/v1/session", self.at);
-            let answer = self.http.post(url).json(&body).send().await;
-            let answer = answer.map_err(|error| error.to_string())?;
-            if answer.status() != 201 {
-                return Err(answer.text().await.unwrap_or_default());
+            let url = format!("http://{}/monitor/api/v1/session", self.address);
+            let response = self.http.post(url).json(&body).send().await;
+            let response = response.map_err(|error| error.to_string())?;
+            if response.status() != 201 {
+                return Err(response.text().await.unwrap_or_default());
             }
-            let set = answer.headers()["set-cookie"].to_str().unwrap().to_owned();
+            let set = response.headers()["set-cookie"].to_str().unwrap().to_owned();
             assert!(set.starts_with("wk_session=") && set.contains("Path=/;"), "{set}");
             Ok(set.split(';').next().unwrap_or_default().to_owned())
         })
@@ -122,13 +122,13 @@ impl Site {
     }
 
     async fn get(&self, path: &str, cookie: &str) -> (u16, Value) {
-        let request = self.http.get(format!("http://{}{path}", self.at));
-        let answer = request.header("cookie", cookie).send().await.unwrap();
-        let (status, text) = (answer.status().as_u16(), answer.text().await.unwrap());
+        let request = self.http.get(format!("http://{}{path}", self.address));
+        let response = request.header("cookie", cookie).send().await.unwrap();
+        let (status, text) = (response.status().as_u16(), response.text().await.unwrap());
         (status, serde_json::from_str(&text).unwrap_or(Value::String(text)))
     }
 
-    /// It is declared just after the first account.
+    /// Polls, because the settings are declared just after the first account.
     async fn name_of_the_site(&self, cookie: &str) -> String {
         eventually("the settings", TIMEOUT, || async {
             let (_, settings) = self.get("/monitor/api/v1/settings/default", cookie).await;
@@ -148,7 +148,7 @@ impl Site {
                 "{page}"
             );
         }
-        let logo = self.http.get(format!("http://{}/monitor/brand/logo", self.at));
+        let logo = self.http.get(format!("http://{}/monitor/brand/logo", self.address));
         let logo = logo.send().await.unwrap();
         assert_eq!(logo.headers()["content-type"], "image/svg+xml");
         let policy = logo.headers()["content-security-policy"].to_str().unwrap();
@@ -157,19 +157,19 @@ impl Site {
     }
 }
 
-/// What is below the path goes on as it is; the rest of the site is the other product's.
-async fn pass_on(inner: &str, http: &reqwest::Client, request: Request) -> Response {
+/// Forwards requests below `/monitor` unchanged. All other paths belong to the other product.
+async fn forward(upstream: &str, http: &reqwest::Client, request: Request) -> Response {
     let (parts, body) = request.into_parts();
     if !parts.uri.path().starts_with("/monitor") {
         return StatusCode::NOT_FOUND.into_response();
     }
     let body = to_bytes(body, 1 << 20).await.unwrap();
-    let asked = http.request(parts.method, format!("{inner}{}", parts.uri));
-    let Ok(answer) = asked.headers(parts.headers).body(body).send().await else {
+    let forwarded = http.request(parts.method, format!("{upstream}{}", parts.uri));
+    let Ok(response) = forwarded.headers(parts.headers).body(body).send().await else {
         return StatusCode::BAD_GATEWAY.into_response();
     };
-    let (status, mut headers) = (answer.status(), HeaderMap::clone(answer.headers()));
+    let (status, mut headers) = (response.status(), HeaderMap::clone(response.headers()));
     // The body comes in one piece.
     headers.remove(header::TRANSFER_ENCODING);
-    (status, headers, Body::from(answer.bytes().await.unwrap())).into_response()
+    (status, headers, Body::from(response.bytes().await.unwrap())).into_response()
 }

@@ -1,5 +1,4 @@
-//! Alertmanagers that tell each other what was sent go on with a renewed certificate: nobody
-//! restarts them for it.
+//! Alertmanagers keep gossiping with a renewed certificate, without a restart.
 
 use crate::harness::node::TIMEOUT;
 use crate::harness::{component::Component, wait::eventually};
@@ -17,13 +16,14 @@ use watchkeep_peer::{
 };
 
 const CLUSTER: &str = "it";
-/// For two programs to start and to find each other: a busy machine needs the second one.
-const LIVES: [Duration; 2] = [Duration::from_secs(20), Duration::from_secs(180)];
+/// Lifetimes of the old certificate, within which both programs must start and find each other. The second is a retry
+/// for a busy machine.
+const LIFETIMES: [Duration; 2] = [Duration::from_secs(20), Duration::from_secs(180)];
 
-/// Of the two, where nobody else listens.
+/// The two Alertmanagers' addresses, which no other test uses.
 const ADDRESSES: [&str; 2] = ["127.0.34.1", "127.0.34.2"];
 
-/// One Alertmanager with its certificate at the place from which the running one reads it.
+/// One Alertmanager, with the folder from which it reads its certificate.
 struct Alertmanager {
     dir: PathBuf,
     address: &'static str,
@@ -50,7 +50,7 @@ impl Alertmanager {
         Self { dir, address, running: None, http }
     }
 
-    /// As the node does: beside, then in its place.
+    /// Installs a certificate as the node does: writes a new file, then renames it.
     fn certify(&self, issued: &KeyedCertificate) {
         let pem = format!("{}{}", issued.cert_pem, issued.key_pem.expose());
         fs::write(self.dir.join("new"), pem).unwrap();
@@ -93,10 +93,10 @@ impl Alertmanager {
     async fn sees_both(&self) -> Result<(), String> {
         let status = self.get("status").await?;
         let peers = status["cluster"]["peers"].as_array().map_or(0, Vec::len);
-        if peers == 2 { Ok(()) } else { Err(format!("{peers} peers; {}", self.last_words())) }
+        if peers == 2 { Ok(()) } else { Err(format!("{peers} peers; {}", self.last_log_line())) }
     }
 
-    fn last_words(&self) -> String {
+    fn last_log_line(&self) -> String {
         let log = fs::read_to_string(self.dir.join("log")).unwrap_or_default();
         log.lines().last().unwrap_or_default().to_owned()
     }
@@ -106,15 +106,15 @@ impl Alertmanager {
             "startsAt": "2026-01-01T00:00:00Z", "endsAt": "2096-01-01T00:00:00Z",
             "createdBy": "it", "comment": comment});
         let url = format!("http://{}:9093/api/v2/silences", self.address);
-        let answer = self.http.post(url).json(&body).send().await.unwrap();
-        assert!(answer.status().is_success(), "{answer:?}");
+        let response = self.http.post(url).json(&body).send().await.unwrap();
+        assert!(response.status().is_success(), "{response:?}");
     }
 
     async fn has(&self, comment: &str) -> Result<(), String> {
         let silences = self.get("silences").await?;
         let found =
             silences.as_array().is_some_and(|all| all.iter().any(|s| s["comment"] == comment));
-        if found { Ok(()) } else { Err(format!("{silences}; {}", self.last_words())) }
+        if found { Ok(()) } else { Err(format!("{silences}; {}", self.last_log_line())) }
     }
 }
 
@@ -132,10 +132,10 @@ fn component() -> Role {
     Role::Component { addresses: ADDRESSES.map(|it| it.parse::<IpAddr>().unwrap()).to_vec() }
 }
 
-/// A certificate that ends after `left`.
-fn ends_after(authority: &Authority, left: Duration) -> KeyedCertificate {
-    let whole = authority.issue(&component()).unwrap();
-    let der = watchkeep_peer::ca::parse_certificate(&whole.cert_pem).unwrap();
+/// A certificate that expires after `left`.
+fn expiring_after(authority: &Authority, left: Duration) -> KeyedCertificate {
+    let sample = authority.issue(&component()).unwrap();
+    let der = watchkeep_peer::ca::parse_certificate(&sample.cert_pem).unwrap();
     let (_, ends) = cert::validity(&der).unwrap();
     let life = Duration::from_secs(ends.try_into().unwrap()) - now();
     authority.issue_at(&component(), now() - life + left).unwrap()
@@ -146,16 +146,16 @@ async fn alertmanagers_take_up_a_renewed_certificate_without_a_restart() {
     let dir = tempfile::tempdir().unwrap();
     let program = Component::of_bundle("alertmanager");
     let authority = Authority::create(CLUSTER).unwrap();
-    let place = |address| Alertmanager::new(dir.path().join(address), address, &authority);
-    let [mut first, mut second] = ADDRESSES.map(place);
+    let create = |address| Alertmanager::new(dir.path().join(address), address, &authority);
+    let [mut first, mut second] = ADDRESSES.map(create);
     let peers = [second.address, first.address];
-    let mut lives = LIVES.into_iter();
-    let ended = loop {
-        let life = lives.next().expect("they find each other");
-        let (old, end) = (ends_after(&authority, life), tokio::time::Instant::now() + life);
-        for (own, peer) in [&mut first, &mut second].into_iter().zip(peers) {
-            own.certify(&old);
-            own.start(&program, peer);
+    let mut lifetimes = LIFETIMES.into_iter();
+    let expired_at = loop {
+        let life = lifetimes.next().expect("they find each other");
+        let (old, end) = (expiring_after(&authority, life), tokio::time::Instant::now() + life);
+        for (alertmanager, peer) in [&mut first, &mut second].into_iter().zip(peers) {
+            alertmanager.certify(&old);
+            alertmanager.start(&program, peer);
         }
         let found = async {
             while first.sees_both().await.is_err() {
@@ -169,8 +169,8 @@ async fn alertmanagers_take_up_a_renewed_certificate_without_a_restart() {
     let fresh = authority.issue(&component()).unwrap();
     first.certify(&fresh);
     second.certify(&fresh);
-    // What both hold in memory, if they did, is worth nothing from here on.
-    tokio::time::sleep_until(ended).await;
+    // From here on, the old certificate is useless, in case either still holds it in memory.
+    tokio::time::sleep_until(expired_at).await;
     second.start(&program, first.address);
     eventually("the one that was restarted finds the other", TIMEOUT, || second.sees_both()).await;
     first.silence("from the first").await;

@@ -1,6 +1,6 @@
-//! Grafana on three nodes: one of them runs it, people come to it through any as who they are, what they save
-//! is declared, and when its node dies another one goes on with all of it. A stand-in takes Grafana's place
-//! that refuses settings which the documentation does not name.
+//! Grafana on three nodes. One node runs it, users reach it through any node under their own identity, and what they
+//! save becomes a declared object. When its node dies, another takes over with all of that. A stand-in replaces
+//! Grafana, and refuses settings that Grafana's documentation does not list.
 
 use crate::harness::{
     demo::kill,
@@ -14,11 +14,11 @@ use serde_json::{Value, json};
 use std::{fs, net::TcpListener, os::unix::fs::symlink, time::Duration};
 
 const NET: &str = "127.0.48";
-/// Nobody listens there: `up` is scraped all the same.
-const NOBODY: &str = "127.0.48.9:9";
+/// Nothing listens there, but `up` is recorded all the same.
+const DEAD_TARGET: &str = "127.0.48.9:9";
 const PASSWORD: &str = "seven green bottles";
-/// After the death of its node.
-const AWAY: Duration = Duration::from_secs(30);
+/// The longest that Grafana may be down after its node died.
+const MAX_DOWNTIME: Duration = Duration::from_secs(30);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn people_go_on_with_their_dashboards_when_the_node_of_grafana_dies() {
@@ -47,7 +47,7 @@ async fn people_go_on_with_their_dashboards_when_the_node_of_grafana_dies() {
     let ann = site.stars_a_dashboard().await;
     let home = site.home();
     site.goes_on_without_its_database(home).await;
-    let others = site.loses(home);
+    let others = site.kill_node(home);
     site.starts_it_on(&others).await;
     // Before any admin has opened this Grafana.
     site.still_has_the_star(others[0], &ann).await;
@@ -72,7 +72,7 @@ impl Site {
             .await;
         for project in ["shop", "bank"] {
             self.put("projects", project, json!({})).await;
-            let targets = json!({"job": "probe", "project": project, "targets": [NOBODY]});
+            let targets = json!({"job": "probe", "project": project, "targets": [DEAD_TARGET]});
             self.put("targets", project, targets).await;
         }
         for (name, project) in [("vault", "bank"), ("web", "shop")] {
@@ -81,8 +81,8 @@ impl Site {
         }
     }
 
-    /// A question to Grafana through a node.
-    async fn asks(
+    /// A request to Grafana through node `n`.
+    async fn grafana_request(
         &self,
         n: usize,
         token: &str,
@@ -95,30 +95,32 @@ impl Site {
         if !body.is_null() {
             request = request.json(body);
         }
-        let answer = request.send().await.map_err(|error| error.to_string())?;
-        let status = answer.status();
-        let text = answer.text().await.map_err(|error| error.to_string())?;
-        let read = serde_json::from_str(&text).map_err(|error| format!("{error}: {text}"));
-        if status.is_success() { read } else { Err(format!("{path}: {status} {text}")) }
+        let response = request.send().await.map_err(|error| error.to_string())?;
+        let status = response.status();
+        let text = response.text().await.map_err(|error| error.to_string())?;
+        let parsed = serde_json::from_str(&text).map_err(|error| format!("{error}: {text}"));
+        if status.is_success() { parsed } else { Err(format!("{path}: {status} {text}")) }
     }
 
-    /// Waits until Grafana has a dashboard in the folder of its project, whichever of these nodes is asked.
+    /// Waits until Grafana shows a dashboard in the folder of its project, through each of these nodes.
     async fn shows(&self, name: &str, project: &str, through: &[usize]) {
         for n in through {
             eventually("the dashboard in Grafana", TIMEOUT, || async {
-                let found = self.asks(*n, &self.admin, "GET", "/api/search", &Value::Null).await?;
-                let is_it = |it: &Value| {
+                let found = self
+                    .grafana_request(*n, &self.admin, "GET", "/api/search", &Value::Null)
+                    .await?;
+                let is_match = |it: &Value| {
                     let title = it["title"].as_str().unwrap_or_default().to_lowercase();
                     it["folderTitle"] == project && title.replace(' ', "-") == name
                 };
-                let is_there = found.as_array().into_iter().flatten().any(is_it);
-                if is_there { Ok(()) } else { Err(found.to_string()) }
+                let is_listed = found.as_array().into_iter().flatten().any(is_match);
+                if is_listed { Ok(()) } else { Err(found.to_string()) }
             })
             .await;
         }
     }
 
-    /// Of another node than the one that is asked.
+    /// The fault is on a different node than the one that is queried.
     async fn names_the_port_that_is_taken(&self) {
         eventually("the fault of the third node", TIMEOUT, || async {
             let faults = self.nodes[0].faults(&self.admin, "WK-3032").await?;
@@ -130,22 +132,23 @@ impl Site {
 
     async fn keeps_the_tenant_within_its_scope(&self) {
         let new = json!({"name": "shop", "role": "viewer", "scope": ["project=\"shop\""]});
-        let made = self.nodes[0].call(&self.admin, "POST", "/api/v1/tokens", new).await.unwrap();
-        let tenant = made.1["token"].as_str().unwrap();
+        let created = self.nodes[0].call(&self.admin, "POST", "/api/v1/tokens", new).await.unwrap();
+        let tenant = created.1["token"].as_str().unwrap();
         let up = json!({"queries": [
             {"refId": "A", "datasource": {"uid": "prometheus"}, "expr": "up{job=\"probe\"}"}]});
         for (token, expected) in [(self.admin.as_str(), 2), (tenant, 1)] {
             eventually("the series that somebody may see", TIMEOUT, || async {
-                let answer = self.asks(1, token, "POST", "/api/ds/query", &up).await?;
-                let found = answer["results"]["A"]["data"]["result"].as_array();
-                let found = found.ok_or_else(|| answer.to_string())?;
+                let response = self.grafana_request(1, token, "POST", "/api/ds/query", &up).await?;
+                let found = response["results"]["A"]["data"]["result"].as_array();
+                let found = found.ok_or_else(|| response.to_string())?;
                 let is_ours = |one: &Value| token != tenant || one["metric"]["project"] == "shop";
-                assert!(found.iter().all(is_ours), "{answer}");
-                if found.len() == expected { Ok(()) } else { Err(answer.to_string()) }
+                assert!(found.iter().all(is_ours), "{response}");
+                if found.len() == expected { Ok(()) } else { Err(response.to_string()) }
             })
             .await;
         }
-        let folders = self.asks(1, &self.admin, "GET", "/api/search", &Value::Null).await.unwrap();
+        let folders =
+            self.grafana_request(1, &self.admin, "GET", "/api/search", &Value::Null).await.unwrap();
         let folders = folders.as_array().unwrap();
         let bank = folders.iter().find(|it| it["type"] == "dash-folder" && it["title"] == "bank");
         let bank = format!("/api/folders/{}", bank.unwrap()["uid"].as_str().unwrap());
@@ -159,65 +162,69 @@ impl Site {
             format!("{source}/label/project/values").as_str(),
             format!("{source}/targets").as_str(),
         ] {
-            let seen = match self.asks(1, tenant, "GET", path, &Value::Null).await {
-                Ok(answer) => answer.to_string(),
-                // What was asked comes back in a refusal.
+            let text = match self.grafana_request(1, tenant, "GET", path, &Value::Null).await {
+                Ok(response) => response.to_string(),
+                // A refusal echoes the request.
                 Err(refusal) => refusal.replace(path, "").replace("vault", ""),
             };
-            assert!(!seen.contains("bank") && !seen.contains("vault"), "{path}: {seen}");
+            assert!(!text.contains("bank") && !text.contains("vault"), "{path}: {text}");
         }
     }
 
-    /// A damaged one is put aside, and people are told so.
+    /// A damaged database is moved aside, and reported as a fault.
     async fn goes_on_without_its_database(&self, home: usize) {
         let data = self.nodes[home].config.data();
         fs::write(data.join("components/grafana/data/grafana.db"), "no database").unwrap();
         pids(&self.nodes[home].config.home, "grafana").into_iter().for_each(kill);
         eventually("the fault of the node", TIMEOUT, || async {
             let faults = self.nodes[home].faults(&self.admin, "WK-3041").await?;
-            let is_told = faults.iter().any(|fault| fault["object"] == "grafana/database");
-            if is_told { Ok(()) } else { Err(format!("{faults:?}")) }
+            let is_reported = faults.iter().any(|fault| fault["object"] == "grafana/database");
+            if is_reported { Ok(()) } else { Err(format!("{faults:?}")) }
         })
         .await;
         self.shows("night-shift", "shop", &[home]).await;
     }
 
-    /// It is declared by the time that Grafana's answer is there.
+    /// The dashboard must be declared by the time Grafana's response arrives.
     async fn saves_a_dashboard(&self) {
-        let folders = self.asks(2, &self.admin, "GET", "/api/search", &Value::Null).await.unwrap();
+        let folders =
+            self.grafana_request(2, &self.admin, "GET", "/api/search", &Value::Null).await.unwrap();
         let mut folders = folders.as_array().unwrap().iter();
         let folder = folders.find(|it| it["type"] == "dash-folder" && it["title"] == "shop");
         let new = json!({"dashboard": {"title": "Night shift", "panels": []}, "overwrite": false,
             "folderUid": folder.unwrap()["uid"], "message": "for the night"});
-        let saved = self.asks(2, &self.admin, "POST", "/api/dashboards/db", &new).await.unwrap();
+        let saved =
+            self.grafana_request(2, &self.admin, "POST", "/api/dashboards/db", &new).await.unwrap();
         let path = "/api/v1/dashboards/night-shift";
-        let (status, kept) =
+        let (status, stored) =
             self.nodes[2].call(&self.admin, "GET", path, Value::Null).await.unwrap();
-        assert_eq!((status, &kept["spec"]["project"]), (200, &json!("shop")), "{kept}");
-        assert_eq!(kept["spec"]["uid"], saved["uid"]);
+        assert_eq!((status, &stored["spec"]["project"]), (200, &json!("shop")), "{stored}");
+        assert_eq!(stored["spec"]["uid"], saved["uid"]);
     }
 
-    /// Somebody with an account, whose cookie this gives.
+    /// Creates a user who stars a dashboard. Returns their session cookie.
     async fn stars_a_dashboard(&self) -> String {
         self.put("users", "ann", json!({"role": "viewer"})).await;
         let (path, set) = ("/api/v1/users/ann/password", json!({"password": PASSWORD}));
-        let (status, answer) = self.nodes[0].call(&self.admin, "POST", path, set).await.unwrap();
-        assert!(status < 300, "{answer}");
+        let (status, response) = self.nodes[0].call(&self.admin, "POST", path, set).await.unwrap();
+        assert!(status < 300, "{response}");
         let url = format!("{}/api/v1/session", self.nodes[0].config.url());
         let form = json!({"user": "ann", "password": PASSWORD});
-        let answer = self.http.post(url).json(&form).send().await.unwrap();
-        let cookie = answer.headers()["set-cookie"].to_str().unwrap();
+        let response = self.http.post(url).json(&form).send().await.unwrap();
+        let cookie = response.headers()["set-cookie"].to_str().unwrap();
         let cookie = cookie.split(';').next().unwrap().to_owned();
-        self.opens(0, &cookie, "POST", "/api/user/stars/dashboard/uid/web").await.unwrap();
+        self.browser_request(0, &cookie, "POST", "/api/user/stars/dashboard/uid/web")
+            .await
+            .unwrap();
         cookie
     }
 
-    /// The node that runs Grafana now has never heard of it.
+    /// The star was set while another node ran Grafana.
     async fn still_has_the_star(&self, n: usize, cookie: &str) {
         eventually("the starred dashboard", TIMEOUT, || async {
-            self.opens(n, cookie, "GET", "/d/web").await?;
+            self.browser_request(n, cookie, "GET", "/d/web").await?;
             let starred = "/api/search?type=dash-db&starred=true";
-            let found = self.opens(n, cookie, "GET", starred).await?;
+            let found = self.browser_request(n, cookie, "GET", starred).await?;
             if found.contains("\"web\"") { Ok(()) } else { Err(found) }
         })
         .await;
@@ -227,14 +234,14 @@ impl Site {
         self.nodes[n].put(&self.admin, "projects/fresh", json!({})).await;
         self.nodes[n].put(&self.admin, "users/ann", json!({"role": "operator"})).await;
         for _ in 0..2 {
-            self.opens(n, cookie, "GET", "/d/web").await.unwrap();
+            self.browser_request(n, cookie, "GET", "/d/web").await.unwrap();
         }
-        let folders = self.opens(n, cookie, "GET", "/api/folders").await.unwrap();
+        let folders = self.browser_request(n, cookie, "GET", "/api/folders").await.unwrap();
         assert_eq!(folders.matches("\"fresh\"").count(), 1, "{folders}");
     }
 
-    /// As a browser does.
-    async fn opens(
+    /// Sends a request as a browser does.
+    async fn browser_request(
         &self,
         n: usize,
         cookie: &str,
@@ -244,9 +251,9 @@ impl Site {
         let origin = format!("http://{NET}.{}:8430", n + 1);
         let request = self.http.request(method.parse().unwrap(), format!("{origin}{path}"));
         let request = request.header("accept", "text/html").header("cookie", cookie);
-        let answer = request.header("origin", origin).send().await;
-        let answer = answer.map_err(|error| error.to_string())?;
-        let (status, text) = (answer.status(), answer.text().await.unwrap_or_default());
+        let response = request.header("origin", origin).send().await;
+        let response = response.map_err(|error| error.to_string())?;
+        let (status, text) = (response.status(), response.text().await.unwrap_or_default());
         if status.is_success() { Ok(text) } else { Err(format!("{path}: {status} {text}")) }
     }
 
@@ -258,15 +265,15 @@ impl Site {
         all[0]
     }
 
-    /// `kill -9` of everything on a node. Gives the others.
-    fn loses(&self, n: usize) -> Vec<usize> {
+    /// `kill -9` of everything on a node. Returns the other nodes.
+    fn kill_node(&self, n: usize) -> Vec<usize> {
         pids(&self.nodes[n].config.home, "").into_iter().for_each(kill);
         (0..self.nodes.len()).filter(|other| *other != n).collect()
     }
 
-    /// So soon that people wait for it instead of calling somebody.
+    /// It must be so quick that users wait for it instead of calling for help.
     async fn starts_it_on(&self, nodes: &[usize]) {
-        eventually("Grafana to be started elsewhere", AWAY, || async {
+        eventually("Grafana to be started elsewhere", MAX_DOWNTIME, || async {
             let runs = |n: &usize| !pids(&self.nodes[*n].config.home, "grafana").is_empty();
             if nodes.iter().any(runs) { Ok(()) } else { Err(format!("none of {nodes:?}")) }
         })

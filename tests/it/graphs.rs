@@ -1,13 +1,13 @@
-//! Graphs over a pair of Prometheus without Thanos: whichever has no gap has the word.
+//! Graphs over a pair of Prometheus without Thanos: each part is taken from a replica that has no gap there.
 
 use crate::{
     harness::{node::TIMEOUT, processes::pids, wait::eventually},
-    thanos::{INTERVAL, Site, now, widest},
+    thanos::{INTERVAL, Site, max_gap, now},
 };
 use serde_json::json;
 
 const NET: &str = "127.0.81";
-/// For how long the one is down, and then the other, in seconds.
+/// How long the first replica is down, and then the second, in seconds.
 const OUTAGES: [f64; 2] = [60.0, 15.0];
 /// Seconds of scrapes before and after an outage.
 const AROUND: f64 = 10.0 * INTERVAL;
@@ -15,7 +15,7 @@ const AROUND: f64 = 10.0 * INTERVAL;
 const TARGETS: &str = "3";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn without_thanos_a_graph_has_no_hole_either_and_no_sum_is_too_low() {
+async fn without_thanos_a_graph_has_no_gap_either_and_no_sum_is_too_low() {
     let dir = tempfile::tempdir().unwrap();
     let mut site = Site::start(dir.path(), NET, None).await;
     let interval = format!("{INTERVAL}s");
@@ -30,20 +30,20 @@ async fn without_thanos_a_graph_has_no_hole_either_and_no_sum_is_too_low() {
     }
     site.scraped_until(pair[0], now() + AROUND).await;
     for (gone, other, outage) in [(pair[0], pair[1], OUTAGES[0]), (pair[1], pair[0], OUTAGES[1])] {
-        let down = site.loses(gone);
+        let down = site.kill_node(gone);
         site.scraped_until(other, down + outage).await;
-        site.gets_back(gone);
+        site.restart_node(gone);
         let until = site.scraped_until(gone, now() + AROUND).await;
         let alone = site.scrapes_of(gone, until - down + AROUND, until).await;
-        assert!(widest(&alone[0]) >= outage, "it was not down: {alone:?}");
+        assert!(max_gap(&alone[0]) >= outage, "it was not down: {alone:?}");
         for n in 0..3 {
-            site.has_no_hole(n, from, until).await;
-            adds_up(&site, n, from, until).await;
+            site.assert_no_gap(n, from, until).await;
+            assert_sum_is_complete(&site, n, from, until).await;
         }
     }
 }
 
-/// Positions of the nodes that have one.
+/// The indexes of the nodes that run a Prometheus.
 async fn with_prometheus(site: &Site) -> Vec<usize> {
     eventually("two Prometheus", TIMEOUT, || async {
         let runs = |n: &usize| !pids(&site.nodes[*n].config.home, "prometheus").is_empty();
@@ -53,14 +53,14 @@ async fn with_prometheus(site: &Site) -> Vec<usize> {
     .await
 }
 
-/// One for each target, at every point: a replica that has just come back knows some of them only.
-async fn adds_up(site: &Site, n: usize, from: f64, until: f64) {
+/// The sum must count every target at every point, although a replica that has just restarted knows only some.
+async fn assert_sum_is_complete(site: &Site, n: usize, from: f64, until: f64) {
     let path = format!(
         "/prometheus/api/v1/query_range?query=sum(up%7Bjob%3D%22probe%22%7D%20%2B%201)\
          &start={from}&end={until}&step={INTERVAL}&lookback_delta={}",
         5.0 * INTERVAL
     );
-    let answer = site.asks(n, &site.admin, &path).await.unwrap();
-    let values = answer["data"]["result"][0]["values"].as_array().unwrap();
-    assert!(values.iter().all(|value| value[1] == TARGETS), "node {n}: {answer}");
+    let response = site.get(n, &site.admin, &path).await.unwrap();
+    let values = response["data"]["result"][0]["values"].as_array().unwrap();
+    assert!(values.iter().all(|value| value[1] == TARGETS), "node {n}: {response}");
 }

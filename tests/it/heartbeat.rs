@@ -1,5 +1,5 @@
-//! The dead man's switch with the real programs: one that stops is named to people within two minutes,
-//! once, and once more when it works again. The alert that shows it is in nobody's way.
+//! The dead man's switch, with real programs. If one stops, people are notified once within two minutes, and once
+//! more when it works again. The heartbeat alert itself appears in no list.
 
 use crate::harness::{
     home,
@@ -20,37 +20,38 @@ use watchkeep_demo::inbox::Inbox;
 use watchkeep_model::heartbeat::ALERT;
 
 const NET: &str = "127.0.74";
-/// The promise, with the real timers. They add up to 80 s: the rest is the margin for a slow machine.
-const IN_TIME: Duration = Duration::from_secs(120);
-/// An alert that leads to nobody.
+/// The promised limit, with the real timers. They add up to 80 s; the rest is margin for a slow machine.
+const NOTIFY_WITHIN: Duration = Duration::from_secs(120);
+/// An alert that no route leads to a receiver.
 const STANDING: &str = "Standing";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_program_that_stops_is_named_within_two_minutes_and_again_when_it_works() {
     let dir = home();
-    // Each is missed for as long as it takes to be sure: both at once, on a site of its own.
+    // Detecting each program takes the full timers, so both run at once, each on its own site.
     tokio::join!(
         async {
             let site = Site::start(dir.path(), 1).await;
             site.lists_every_alert_but_the_heartbeat().await;
-            site.says_why_nobody_was_notified();
-            site.tells_once_what_a_script_says().await;
-            site.misses("prometheus").await;
+            site.explains_why_nobody_was_notified();
+            site.notifies_a_message_of_a_script_once().await;
+            site.detects_a_stop_of("prometheus").await;
         },
-        async { Site::start(dir.path(), 2).await.misses("alertmanager").await },
+        async { Site::start(dir.path(), 2).await.detects_a_stop_of("alertmanager").await },
     );
 }
 
-/// Programs that do nothing until this is dropped.
-struct Held(Vec<Pid>);
+/// Processes that are stopped with SIGSTOP until this is dropped.
+struct Paused(Vec<Pid>);
 
-impl Held {
+impl Paused {
     fn all(home: &Path, program: &str) -> Self {
         let found = pids(home, program).into_iter();
-        let held = Self(found.map(|pid| Pid::from_raw(pid.try_into().unwrap()).unwrap()).collect());
-        assert!(!held.0.is_empty(), "no {program} runs");
-        held.signal(Signal::STOP);
-        held
+        let paused =
+            Self(found.map(|pid| Pid::from_raw(pid.try_into().unwrap()).unwrap()).collect());
+        assert!(!paused.0.is_empty(), "no {program} runs");
+        paused.signal(Signal::STOP);
+        paused
     }
 
     fn signal(&self, signal: Signal) {
@@ -60,7 +61,7 @@ impl Held {
     }
 }
 
-impl Drop for Held {
+impl Drop for Paused {
     fn drop(&mut self) {
         self.signal(Signal::CONT);
     }
@@ -74,7 +75,7 @@ struct Site {
 }
 
 impl Site {
-    /// One node, from which a heartbeat has come all the way.
+    /// Starts one node, and waits until a heartbeat has passed through it.
     async fn start(dir: &Path, n: u8) -> Self {
         let inbox = Inbox::start(format!("{NET}.9:0").parse().unwrap()).await.unwrap();
         let mut config = NodeConfig::new(&dir.join(format!("n{n}")), &format!("{NET}.{n}"));
@@ -82,32 +83,32 @@ impl Site {
         let node = config.start();
         let token = admin_token(&[&node]).await;
         let site = Self { node, token, inbox };
-        site.has_one_way_to_people().await;
+        site.declare_receiver().await;
         site.calls_outside_while_all_is_well().await;
         site
     }
 
-    async fn misses(&self, program: &str) {
+    async fn detects_a_stop_of(&self, program: &str) {
         let began = Instant::now();
-        let held = Held::all(&self.node.config.home, program);
-        let told = |what: &str| (what.to_owned(), program.to_owned());
-        self.has_told(&[told("alert.firing")]).await;
+        let paused = Paused::all(&self.node.config.home, program);
+        let expected = |what: &str| (what.to_owned(), program.to_owned());
+        self.has_notified(&[expected("alert.firing")]).await;
         println!("{program} was missed after {:.0?}", began.elapsed());
-        drop(held);
-        self.has_told(&[told("alert.firing"), told("alert.resolved")]).await;
+        drop(paused);
+        self.has_notified(&[expected("alert.firing"), expected("alert.resolved")]).await;
     }
 
     async fn put(&self, path: &str, spec: Value) {
         self.node.put(&self.token, path, spec).await;
     }
 
-    /// No route leads there, so whatever arrives is about alerting itself.
-    async fn has_one_way_to_people(&self) {
+    /// No route leads to this receiver, so whatever it gets is about alerting itself.
+    async fn declare_receiver(&self) {
         self.put("secrets/outside", json!({})).await;
         let value = json!({"value": format!("{}/hook/outside", self.inbox.url())});
         let path = "/api/v1/secrets/outside/value";
-        let (status, answer) = self.node.call(&self.token, "POST", path, value).await.unwrap();
-        assert_eq!(status, 204, "{answer}");
+        let (status, response) = self.node.call(&self.token, "POST", path, value).await.unwrap();
+        assert_eq!(status, 204, "{response}");
         let settings = json!({
             "outgoing": {"allow": [self.inbox.addr.to_string()]},
             "prometheus": {"evaluation_interval": "2s"},
@@ -123,12 +124,12 @@ impl Site {
         self.put("rule-groups/standing", json!({"project": "shop", "rules": rules})).await;
     }
 
-    /// Which it does once a heartbeat has come all the way.
+    /// The node calls the external address once a heartbeat has passed through every stage.
     async fn calls_outside_while_all_is_well(&self) {
         eventually("a call to the address outside", TIMEOUT, || async {
             let messages = self.inbox.messages(0);
-            let is_there = messages.iter().any(|message| message.receiver == "outside");
-            if is_there { Ok(()) } else { Err(format!("{messages:?}")) }
+            let is_present = messages.iter().any(|message| message.receiver == "outside");
+            if is_present { Ok(()) } else { Err(format!("{messages:?}")) }
         })
         .await;
     }
@@ -141,27 +142,27 @@ impl Site {
                     self.node.call(&self.token, "GET", &path, Value::Null).await?;
                 let found = found.to_string();
                 assert!(!found.contains(ALERT), "{path}: {found}");
-                let is_there = status == 200 && found.contains(STANDING);
-                if is_there { Ok(()) } else { Err(format!("{path}: {status} {found}")) }
+                let is_present = status == 200 && found.contains(STANDING);
+                if is_present { Ok(()) } else { Err(format!("{path}: {status} {found}")) }
             })
             .await;
         }
     }
 
-    fn says_why_nobody_was_notified(&self) {
+    fn explains_why_nobody_was_notified(&self) {
         let mut command = Command::new(program());
         command.args(["alert", "why", &format!("alertname={STANDING}")]);
         command.env("WATCHKEEP_SERVER", self.node.config.url());
         let run = command.env("WATCHKEEP_TOKEN", &self.token).output().unwrap();
-        let said = String::from_utf8_lossy(&run.stdout).into_owned();
-        assert_eq!(run.status.code(), Some(3), "{said}{}", String::from_utf8_lossy(&run.stderr));
+        let stdout = String::from_utf8_lossy(&run.stdout).into_owned();
+        assert_eq!(run.status.code(), Some(3), "{stdout}{}", String::from_utf8_lossy(&run.stderr));
         let stages =
             ["raises this alert", "it was firing since", "! no policy, route or team leads"];
-        let places = stages.map(|stage| said.find(stage));
-        assert!(places.iter().all(Option::is_some) && places.is_sorted(), "{said}");
+        let positions = stages.map(|stage| stdout.find(stage));
+        assert!(positions.iter().all(Option::is_some) && positions.is_sorted(), "{stdout}");
     }
 
-    async fn tells_once_what_a_script_says(&self) {
+    async fn notifies_a_message_of_a_script_once(&self) {
         let hook = json!({"type": "webhook", "url": format!("{}/hook/scripts", self.inbox.url())});
         self.put("channels/scripts", hook).await;
         self.put("receivers/scripts", json!({"channels": ["scripts"]})).await;
@@ -176,30 +177,30 @@ impl Site {
         }
         eventually("the message of a script", TIMEOUT, || async {
             let messages = self.inbox.messages(0);
-            let told: Vec<_> = messages.iter().filter(|it| it.receiver == "scripts").collect();
-            let [message] = told.as_slice() else { return Err(format!("{told:?}")) };
-            let said = &message.body["data"]["alerts"][0];
-            assert_eq!(said["labels"]["alertname"], "Backup done", "{message:?}");
-            assert_eq!(said["annotations"]["summary"], "db-1: 12 GB");
+            let notified: Vec<_> = messages.iter().filter(|it| it.receiver == "scripts").collect();
+            let [message] = notified.as_slice() else { return Err(format!("{notified:?}")) };
+            let alert = &message.body["data"]["alerts"][0];
+            assert_eq!(alert["labels"]["alertname"], "Backup done", "{message:?}");
+            assert_eq!(alert["annotations"]["summary"], "db-1: 12 GB");
             Ok(())
         })
         .await;
     }
 
-    /// Waits until people were told exactly this: what it was, and the stage.
-    async fn has_told(&self, wanted: &[(String, String)]) {
-        eventually(&format!("{:?}", wanted.last()), IN_TIME, || async {
+    /// Waits until people got exactly these notifications, as (type, stage).
+    async fn has_notified(&self, wanted: &[(String, String)]) {
+        eventually(&format!("{:?}", wanted.last()), NOTIFY_WITHIN, || async {
             let messages = self.inbox.messages(0);
             let to_people = messages.iter().filter(|message| message.receiver == "people");
-            let told: Vec<_> = to_people
+            let notified: Vec<_> = to_people
                 .map(|message| {
                     let stage = &message.body["data"]["alerts"][0]["labels"]["stage"];
                     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
                     (text(&message.body["type"]), text(stage))
                 })
                 .collect();
-            assert!(wanted.starts_with(&told), "{messages:?}");
-            if told.len() == wanted.len() { Ok(()) } else { Err(format!("{told:?}")) }
+            assert!(wanted.starts_with(&notified), "{messages:?}");
+            if notified.len() == wanted.len() { Ok(()) } else { Err(format!("{notified:?}")) }
         })
         .await;
     }

@@ -1,5 +1,5 @@
-//! `watchkeep storage import` with blocks of the real promtool: the same queries give the same numbers as the
-//! old blocks hold, a project sees its own past, and the source stays as it was.
+//! `watchkeep storage import`, with blocks from the real promtool: queries return the values of the old blocks, a
+//! project sees its own history, and the source is not changed.
 
 use crate::{
     harness::{
@@ -11,7 +11,7 @@ use crate::{
         program, program_get, unpacked,
         wait::eventually,
     },
-    storage::before,
+    storage::seconds_ago,
     thanos::Site,
 };
 use serde_json::{Value, json};
@@ -41,12 +41,12 @@ async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
             .await;
     }
     let replicas = scraping_replicas(&site).await;
-    let (start, end) = (before(7 * DAY_S), before(DAY_S));
+    let (start, end) = (seconds_ago(7 * DAY_S), seconds_ago(DAY_S));
     let old = dir.path().join("old");
     backfill(&old, (start..end).step_by(usize::try_from(STEP_S).unwrap()));
-    backfill(&old, [before(40 * DAY_S)].into_iter());
+    backfill(&old, [seconds_ago(40 * DAY_S)].into_iter());
     let source = contents(&old);
-    // The node without a Prometheus has to pass all on.
+    // Import through the node without a Prometheus, which has to forward everything.
     let node = &site.nodes[(0..3).find(|n| !replicas.contains(n)).unwrap()];
 
     let (code, plan) = import(node, &old, &["--dry-run"]);
@@ -90,15 +90,19 @@ async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
     let token = json!({"name": "bank", "role": "viewer", "scope": ["project=\"bank\""]});
     let (_, token) = node.call(&site.admin, "POST", "/api/v1/tokens", token).await.unwrap();
     let path = format!("/prometheus/api/v1/query?query=orders_total&time={start}");
-    let seen = eventually("the bank's query", TIMEOUT, || {
-        site.asks(0, token["token"].as_str().unwrap(), &path)
+    let response = eventually("the bank's query", TIMEOUT, || {
+        site.get(0, token["token"].as_str().unwrap(), &path)
     })
     .await;
-    let jobs: Vec<&Value> =
-        seen["data"]["result"].as_array().unwrap().iter().map(|it| &it["metric"]["job"]).collect();
-    assert_eq!(jobs, ["db"], "{seen}");
+    let jobs: Vec<&Value> = response["data"]["result"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|it| &it["metric"]["job"])
+        .collect();
+    assert_eq!(jobs, ["db"], "{response}");
 
-    let storage = site.asks(0, &site.admin, "/api/v1/storage").await.unwrap();
+    let storage = site.get(0, &site.admin, "/api/v1/storage").await.unwrap();
     let local = storage["local_only"].as_array().unwrap();
     assert!(local.len() == 2 && local.iter().all(|it| it["size"].as_u64() > Some(0)), "{storage}");
 }
@@ -137,8 +141,8 @@ fn backfill(data: &Path, times: impl Iterator<Item = u64>) {
     let promtool = &unpacked::component(&bundle(), "prometheus").programs["promtool"];
     let mut command = Command::new(promtool);
     command.args(["tsdb", "create-blocks-from", "openmetrics", "--max-block-duration=54h"]);
-    let made = command.args([&samples, data]).output().unwrap();
-    assert!(made.status.success(), "{made:?}");
+    let output = command.args([&samples, data]).output().unwrap();
+    assert!(output.status.success(), "{output:?}");
 }
 
 fn contents(path: &Path) -> BTreeMap<PathBuf, Vec<u8>> {

@@ -1,6 +1,5 @@
-//! What a target can make Prometheus ask for, on a real node with the real programs: nothing of the
-//! programs of the cluster itself, whoever declares it, and a project's people do not even get so
-//! far.
+//! No target can make Prometheus scrape the cluster's own programs, whoever declares it, and a project's users cannot
+//! even declare one that tries. Runs on a real node with real programs.
 
 use crate::harness::{
     node::{Node, NodeConfig, TIMEOUT, admin_token},
@@ -18,29 +17,29 @@ const ADDRESS: &str = "127.0.29.1";
 const PORTS: [u16; 4] = [9090, 9093, 9100, 9115];
 const CANARY: &str = "bank:canary";
 
-struct Story {
-    /// Removed last.
+struct Site {
+    /// Holds the node's files.
     _dir: TempDir,
     node: Node,
     admin: String,
-    /// Of an operator of the project `shop`.
+    /// The token of an operator of the project `shop`.
     operator: String,
-    /// Of somebody who may look there and write targets.
+    /// The token of a viewer of `shop` who may also write targets.
     targeter: String,
     http: reqwest::Client,
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_target_leads_into_the_clusters_own_programs() {
-    let story = Story::begin().await;
-    story.the_programs_ask_for_the_password_and_work_with_it().await;
-    story.a_project_cannot_declare_what_leads_inside().await;
-    story.what_an_admin_declares_is_not_let_in().await;
-    story.a_job_that_probes_through_the_nodes_own_exporter_works().await;
-    story.a_website_check_logs_in_with_its_projects_secret().await;
+    let site = Site::begin().await;
+    site.the_programs_require_the_password_and_work_with_it().await;
+    site.a_project_cannot_declare_what_leads_inside().await;
+    site.what_an_admin_declares_is_not_let_in().await;
+    site.a_job_that_probes_through_the_nodes_own_exporter_works().await;
+    site.a_website_check_logs_in_with_its_projects_secret().await;
 }
 
-impl Story {
+impl Site {
     async fn begin() -> Self {
         let _ = rustls::crypto::ring::default_provider().install_default();
         let dir = tempfile::tempdir().unwrap();
@@ -51,7 +50,7 @@ impl Story {
         let admin = admin_token(&[&node]).await;
         let http = crate::harness::http().build().unwrap();
         let unset = String::new;
-        let mut story = Self { _dir: dir, node, admin, operator: unset(), targeter: unset(), http };
+        let mut site = Self { _dir: dir, node, admin, operator: unset(), targeter: unset(), http };
         let rules = json!([{"record": CANARY, "expr": "vector(42)"}]);
         for (path, spec) in [
             (
@@ -64,7 +63,7 @@ impl Story {
             ("scrape-jobs/node", json!({})),
             ("roles/targeter", json!({"base": "viewer", "write": ["target"]})),
             ("rule-groups/bank", json!({"project": "bank", "interval": "1s", "rules": rules})),
-            // People of a project know the jobs that it has targets in.
+            // A project's users can only use jobs in which the project already has targets.
             (
                 "targets/till",
                 json!({"job": "node", "project": "shop", "targets": ["till.invalid:9100"]}),
@@ -74,20 +73,20 @@ impl Story {
                 json!({"job": "node", "project": "bank", "targets": ["vault.invalid:9100"]}),
             ),
         ] {
-            let answer = story.put(&story.admin, path, spec).await;
-            assert!(answer.0 < 300, "{path}: {answer:?}");
+            let result = site.put(&site.admin, path, spec).await;
+            assert!(result.0 < 300, "{path}: {result:?}");
         }
-        story.operator = story.token("op", "operator").await;
-        story.targeter = story.token("tg", "targeter").await;
-        story.is_recorded().await;
-        story
+        site.operator = site.token("op", "operator").await;
+        site.targeter = site.token("tg", "targeter").await;
+        site.is_recorded().await;
+        site
     }
 
     async fn token(&self, name: &str, role: &str) -> String {
         let body = json!({"name": name, "role": role, "scope": ["project=\"shop\""]});
-        let made = self.node.call(&self.admin, "POST", "/api/v1/tokens", body).await.unwrap();
-        assert_eq!(made.0, 201, "{made:?}");
-        made.1["token"].as_str().unwrap().to_owned()
+        let created = self.node.call(&self.admin, "POST", "/api/v1/tokens", body).await.unwrap();
+        assert_eq!(created.0, 201, "{created:?}");
+        created.1["token"].as_str().unwrap().to_owned()
     }
 
     async fn put(&self, token: &str, path: &str, spec: Value) -> (u16, Value) {
@@ -95,14 +94,14 @@ impl Story {
         self.node.call(token, "PUT", &path, json!({ "spec": spec })).await.unwrap()
     }
 
-    /// What everybody's Prometheus says.
+    /// Queries Prometheus directly, without a scope.
     async fn query(&self, query: &str) -> Result<Vec<Value>, String> {
         let url = format!("http://{ADDRESS}:9090/api/v1/query");
-        let asked =
+        let request =
             program_get(&self.http, &self.node.config.data(), &url).query(&[("query", query)]);
-        let answer = asked.send().await.map_err(|error| error.to_string())?;
-        let answer: Value = answer.json().await.map_err(|error| error.to_string())?;
-        answer["data"]["result"].as_array().cloned().ok_or_else(|| answer.to_string())
+        let response = request.send().await.map_err(|error| error.to_string())?;
+        let response: Value = response.json().await.map_err(|error| error.to_string())?;
+        response["data"]["result"].as_array().cloned().ok_or_else(|| response.to_string())
     }
 
     async fn is_recorded(&self) {
@@ -113,7 +112,7 @@ impl Story {
         .await;
     }
 
-    async fn the_programs_ask_for_the_password_and_work_with_it(&self) {
+    async fn the_programs_require_the_password_and_work_with_it(&self) {
         eventually("all of them to be up, seen through the node's API", TIMEOUT, || async {
             let up = self.query(r#"up{job="watchkeep"} == 1"#).await?;
             if up.len() == PORTS.len() + 1 { Ok(()) } else { Err(format!("{up:?}")) }
@@ -167,12 +166,13 @@ impl Story {
                     ("POST", "apply?partial=true", document.clone()),
                 ] {
                     let path = format!("/api/v1/{path}");
-                    let (status, said) = self.node.call(token, method, &path, body).await.unwrap();
-                    assert_eq!(status, 422, "{path} {spec}: {said}");
-                    let first = &said["errors"][0];
+                    let (status, problem) =
+                        self.node.call(token, method, &path, body).await.unwrap();
+                    assert_eq!(status, 422, "{path} {spec}: {problem}");
+                    let first = &problem["errors"][0];
                     let wanted = format!("target/x/spec/{at}");
                     assert_eq!((&first["path"], &first["code"]), (&json!(wanted), &json!(code)));
-                    assert!(!said.to_string().contains("bank"), "{said}");
+                    assert!(!problem.to_string().contains("bank"), "{problem}");
                 }
             }
             let good = self.put(token, "targets/good", target("web-1.invalid:9100", &none)).await;
@@ -180,28 +180,28 @@ impl Story {
         }
     }
 
-    /// Also by way of a host that sends Prometheus on.
+    /// This includes a target that redirects Prometheus.
     async fn what_an_admin_declares_is_not_let_in(&self) {
         let federate = format!("http://{ADDRESS}:9090/federate?match[]={{__name__!=\"\"}}");
         let router =
             Router::new().route("/metrics", get(move || async move { Redirect::to(&federate) }));
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let sends_on = listener.local_addr().unwrap().to_string();
+        let redirector = listener.local_addr().unwrap().to_string();
         tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });
         let own = PORTS.map(|port| format!("{ADDRESS}:{port}"));
         let probe = json!({"__metrics_path__": "/probe", "__param_module": "http_2xx",
                            "__param_target": format!("http://{ADDRESS}:9090/federate")});
-        let answer = self.put(&self.admin, "scrape-jobs/asks", json!({})).await;
-        assert!(answer.0 < 300, "{answer:?}");
+        let response = self.put(&self.admin, "scrape-jobs/asks", json!({})).await;
+        assert!(response.0 < 300, "{response:?}");
         for (name, job, addresses, labels) in [
             ("own", "node", own.to_vec(), json!({})),
-            ("redirect", "node", vec![sends_on], json!({})),
+            ("redirect", "node", vec![redirector], json!({})),
             ("probe", "asks", vec![format!("{ADDRESS}:9115")], probe),
         ] {
             let spec = json!({"job": job, "project": "shop", "targets": addresses,
                               "labels": labels});
-            let answer = self.put(&self.admin, &format!("targets/{name}"), spec).await;
-            assert!(answer.0 < 300, "{answer:?}");
+            let response = self.put(&self.admin, &format!("targets/{name}"), spec).await;
+            assert!(response.0 < 300, "{response:?}");
         }
         let wanted = PORTS.len() + 2;
         eventually("all of them to be refused", TIMEOUT, || async {
@@ -215,11 +215,11 @@ impl Story {
             if n_refused == wanted { Ok(()) } else { Err(page.to_string()) }
         })
         .await;
-        let came = self
+        let leaked = self
             .query(r#"{project="shop",__name__!~"up|scrape_.*|region:.*|ALERTS.*"}"#)
             .await
             .unwrap();
-        assert!(came.is_empty(), "{came:?}");
+        assert!(leaked.is_empty(), "{leaked:?}");
     }
 
     async fn a_website_check_logs_in_with_its_projects_secret(&self) {
@@ -235,12 +235,12 @@ impl Story {
             let values = json!({"targets": site, "project": project, "contains": "welcome", "alert_after": "0s"});
             let form =
                 json!({"name": format!("{project}-site"), "values": values, "secrets": secrets});
-            let made = self
+            let created = self
                 .node
                 .call(&self.admin, "POST", "/api/v1/packs/http/services", form)
                 .await
                 .unwrap();
-            assert_eq!(made.0, 200, "{made:?}");
+            assert_eq!(created.0, 200, "{created:?}");
         }
         eventually("the site to be up with the token only", TIMEOUT, || async {
             let up =
@@ -268,8 +268,8 @@ impl Story {
             ("scrape-jobs/sites", job),
             ("targets/site", json!({"job": "sites", "project": "shop", "targets": [site]})),
         ] {
-            let answer = self.put(&self.admin, path, spec).await;
-            assert!(answer.0 < 300, "{answer:?}");
+            let response = self.put(&self.admin, path, spec).await;
+            assert!(response.0 < 300, "{response:?}");
         }
         eventually("the site to be probed", TIMEOUT, || async {
             let found = self.query(r#"probe_success{job="sites",project="shop"} == 1"#).await?;

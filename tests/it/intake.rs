@@ -9,7 +9,7 @@ use flate2::{Compression, write::GzEncoder};
 use serde_json::{Value, json};
 use std::{fs, io::Write as _, time::Duration};
 
-/// Alertmanager's webhook with so many alerts, about a kilobyte each.
+/// An Alertmanager webhook with `n_alerts` alerts of about a kilobyte each.
 fn webhook(n_alerts: usize) -> Vec<u8> {
     let alerts: Vec<Value> = (0..n_alerts)
         .map(|n| {
@@ -31,7 +31,7 @@ fn webhook(n_alerts: usize) -> Vec<u8> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn twenty_megabytes_are_taken_and_what_is_over_the_limit_is_not_lost_in_silence() {
+async fn twenty_megabytes_are_accepted_and_a_webhook_over_the_limit_is_reported() {
     let dir = home();
     let node = NodeConfig::new(&dir.path().join("n1"), "127.0.24.1").start();
     let token = admin_token(&[&node]).await;

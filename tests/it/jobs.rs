@@ -38,10 +38,10 @@ async fn monitor_is(node: &Node, token: &str, job: &str, state: &str, reason: &s
     eventually(reason, TIMEOUT, || async {
         let (_, monitor) =
             node.call(token, "GET", &format!("/api/v1/monitors/job:{job}"), Value::Null).await?;
-        let is_it = monitor["type"] == "job"
+        let is_match = monitor["type"] == "job"
             && monitor["state"] == state
             && monitor["reason"].as_str().is_some_and(|it| it.starts_with(reason));
-        if is_it { Ok(()) } else { Err(monitor.to_string()) }
+        if is_match { Ok(()) } else { Err(monitor.to_string()) }
     })
     .await;
 }
@@ -140,13 +140,13 @@ async fn a_job_that_fails_or_never_reports_alerts_and_a_restart_hides_neither() 
         cli(&node, "run --job silent --", &[command]).await;
     }
     eventually("a failure to be notified although a success followed at once", TIMEOUT, || async {
-        let is_it = |alert: &Value| {
+        let is_match = |alert: &Value| {
             alert["labels"]["alertname"] == "JobFailed" && alert["labels"]["instance"] == "silent"
         };
         let messages = inbox.messages(0);
         let mut alerts =
             messages.iter().filter_map(|it| it.body["data"]["alerts"].as_array()).flatten();
-        if alerts.any(is_it) { Ok(()) } else { Err(format!("{messages:?}")) }
+        if alerts.any(is_match) { Ok(()) } else { Err(format!("{messages:?}")) }
     })
     .await;
     assert!(!node.config.log().contains(address.rsplit('/').next().unwrap()));

@@ -1,5 +1,4 @@
-//! A cluster that grows, loses a machine, gets it back as a new one, and lets one go: real
-//! processes, each on an address of its own, in one story.
+//! A cluster of real processes grows, loses a machine, gets it back with an empty disk, and removes one.
 
 mod addresses;
 mod founders;
@@ -25,18 +24,18 @@ use tempfile::TempDir;
 
 const FAST: &str = "profile = \"fast\"\n";
 
-struct Story {
+struct Cluster {
     dir: TempDir,
     net: &'static str,
     admin: String,
 }
 
-impl Story {
+impl Cluster {
     fn address(&self, n: u8) -> String {
         format!("{}.{n}", self.net)
     }
 
-    /// A machine that wants to join through `seeds` with what is in `token`.
+    /// The configuration of a machine that joins through `seeds` with the token in the file `token`.
     fn joiner(&self, n: u8, home: &str, seeds: &[u8], token: &Path) -> NodeConfig {
         let mut config = NodeConfig::new(&self.dir.path().join(home), &self.address(n));
         let entries: Vec<String> =
@@ -46,17 +45,17 @@ impl Story {
         config
     }
 
-    /// What `watchkeep token new --role node` prints on `node`, in a file.
+    /// Runs `watchkeep token new --role node` on `node`, and returns the file with the token.
     fn node_token(&self, node: &Node, name: &str, more: &[&str]) -> PathBuf {
-        let made = Command::new(program())
+        let output = Command::new(program())
             .args(["token", "new", "--role", "node", "--data-dir"])
             .arg(node.config.data())
             .args(more)
             .output()
             .unwrap();
-        assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         let file = self.dir.path().join(name);
-        fs::write(&file, made.stdout).unwrap();
+        fs::write(&file, output.stdout).unwrap();
         fs::set_permissions(&file, fs::Permissions::from_mode(0o600)).unwrap();
         file
     }
@@ -90,7 +89,7 @@ impl Story {
             let path = format!("/api/v1/departments/{name}");
             match node.call(&self.admin, "PUT", &path, spec).await? {
                 (200..=299, _) => Ok(()),
-                (status, answer) => Err(format!("{status} {answer}")),
+                (status, response) => Err(format!("{status} {response}")),
             }
         })
         .await;
@@ -101,7 +100,7 @@ impl Story {
             let path = format!("/api/v1/departments/{name}");
             match node.call(&self.admin, "GET", &path, Value::Null).await? {
                 (200, _) => Ok(()),
-                (status, answer) => Err(format!("{status} {answer}")),
+                (status, response) => Err(format!("{status} {response}")),
             }
         })
         .await;
@@ -109,16 +108,17 @@ impl Story {
 
     async fn id(&self, via: &Node, n: u8) -> String {
         let members = self.members(via).await.unwrap();
-        let of = members.iter().find(|m| m["address"] == self.address(n).as_str()).unwrap();
-        of["id"].as_str().unwrap().to_owned()
+        let member = members.iter().find(|m| m["address"] == self.address(n).as_str()).unwrap();
+        member["id"].as_str().unwrap().to_owned()
     }
 
-    /// Waits until the address belongs to another node than `old` alone.
+    /// Waits until exactly one member has the address, and it is not `old`.
     async fn replaced(&self, via: &Node, n: u8, old: &str) {
         eventually("the old node to be replaced", TIMEOUT, || async {
             let members = self.members(via).await?;
-            let mut there = members.iter().filter(|m| m["address"] == self.address(n).as_str());
-            match (there.next(), there.next()) {
+            let mut at_address =
+                members.iter().filter(|m| m["address"] == self.address(n).as_str());
+            match (at_address.next(), at_address.next()) {
                 (Some(one), None) if one["id"] != old => Ok(()),
                 _ => Err(format!("{members:?}")),
             }
@@ -126,19 +126,19 @@ impl Story {
         .await;
     }
 
-    /// Waits until the portal that is not open says these words.
-    async fn says(&self, node: &Node, words: &str) {
-        eventually(words, TIMEOUT, || async {
-            // What is said meanwhile counts, not what is said in the end.
-            let asked = node.call_once(&self.admin, "GET", "/api/v1/status", &Value::Null);
-            let (_, answer) = asked.await?;
-            let detail = answer["detail"].as_str().unwrap_or_default();
-            if detail.contains(words) { Ok(()) } else { Err(answer.to_string()) }
+    /// Waits until a node that is not serving refuses requests with `text` in the error's detail.
+    async fn refuses_with(&self, node: &Node, text: &str) {
+        eventually(text, TIMEOUT, || async {
+            // No retries: the error itself is what the test waits for.
+            let request = node.call_once(&self.admin, "GET", "/api/v1/status", &Value::Null);
+            let (_, response) = request.await?;
+            let detail = response["detail"].as_str().unwrap_or_default();
+            if detail.contains(text) { Ok(()) } else { Err(response.to_string()) }
         })
         .await;
     }
 
-    /// Which of `nodes` leads.
+    /// The index of the leader in `nodes`.
     async fn leader(&self, nodes: &[&Node]) -> usize {
         eventually("a leader", TIMEOUT, || async {
             for (n, node) in nodes.iter().enumerate() {
@@ -163,14 +163,14 @@ async fn one_node_grows_to_three_survives_deaths_while_it_does_and_lets_one_go()
     config.conf = FAST.to_owned();
     let one = config.start();
     let admin = admin_token(&[&one]).await;
-    let story = Story { dir, net: "127.0.51", admin };
-    story.put(&one, "alone").await;
+    let cluster = Cluster { dir, net: "127.0.51", admin };
+    cluster.put(&one, "alone").await;
 
-    bad_tokens_are_refused_in_words(&story, &one).await;
+    bad_tokens_are_refused_with_a_reason(&cluster, &one).await;
 
-    // The second machine dies at random moments of joining, with kill -9, and joins all the same.
-    let token = story.node_token(&one, "two.token", &["--uses", "2"]);
-    let mut config = story.joiner(2, "n2", &[1], &token);
+    // The second machine is killed with `kill -9` at various moments of joining, and still joins.
+    let token = cluster.node_token(&one, "two.token", &["--uses", "2"]);
+    let mut config = cluster.joiner(2, "n2", &[1], &token);
     for pause in [20, 60, 120, 250, 400, 700] {
         let mut node = config.start();
         tokio::time::sleep(Duration::from_millis(pause)).await;
@@ -179,39 +179,39 @@ async fn one_node_grows_to_three_survives_deaths_while_it_does_and_lets_one_go()
         node.ended().await;
     }
     let two = config.start();
-    let three = story.joiner(3, "n3", &[1, 2], &token).start();
-    story.voters(&one, &[1, 2, 3]).await;
-    // Prometheus stays where its series are.
-    let (_, shards) = one.call(&story.admin, "GET", "/api/v1/shards", Value::Null).await.unwrap();
-    let members = story.members(&one).await.unwrap();
-    let founder = members.iter().find(|it| it["address"] == story.address(1)).unwrap();
+    let three = cluster.joiner(3, "n3", &[1, 2], &token).start();
+    cluster.voters(&one, &[1, 2, 3]).await;
+    // Prometheus stays on the founder, which has its series.
+    let (_, shards) = one.call(&cluster.admin, "GET", "/api/v1/shards", Value::Null).await.unwrap();
+    let members = cluster.members(&one).await.unwrap();
+    let founder = members.iter().find(|it| it["address"] == cluster.address(1)).unwrap();
     assert_eq!(shards["items"][0]["nodes"][0], founder["name"], "{shards}");
-    story.put(&three, "three").await;
+    cluster.put(&three, "three").await;
     for node in [&one, &two, &three] {
-        story.has(node, "alone").await;
-        story.has(node, "three").await;
+        cluster.has(node, "alone").await;
+        cluster.has(node, "three").await;
     }
-    let used = story.joiner(4, "n4", &[1], &token).start();
-    story.says(&used, "is used up").await;
+    let used = cluster.joiner(4, "n4", &[1], &token).start();
+    cluster.refuses_with(&used, "is used up").await;
     drop(used);
 
-    a_planned_stop_of_the_leader_leaves_no_gap(&story, [one, two, three]).await;
+    a_planned_stop_of_the_leader_leaves_no_gap(&cluster, [one, two, three]).await;
 }
 
-async fn bad_tokens_are_refused_in_words(story: &Story, one: &Node) {
-    let good = story.node_token(one, "good.token", &[]);
+async fn bad_tokens_are_refused_with_a_reason(cluster: &Cluster, one: &Node) {
+    let good = cluster.node_token(one, "good.token", &[]);
     let text = fs::read_to_string(&good).unwrap();
     let parts: Vec<&str> = text.trim().split('.').collect();
     let cases = [
         (format!("wk1.{}.node.{}.AAAAAAAAAAAA", parts[1], parts[3]), "its secret is wrong"),
         (format!("wk1.{}.node.{}.{}", "a".repeat(52), parts[3], parts[4]), "another cluster"),
     ];
-    for (n, (text, words)) in (0..).zip(cases) {
-        let file = story.dir.path().join(format!("bad-{n}"));
+    for (n, (text, reason)) in (0..).zip(cases) {
+        let file = cluster.dir.path().join(format!("bad-{n}"));
         fs::write(&file, text).unwrap();
         fs::set_permissions(&file, fs::Permissions::from_mode(0o600)).unwrap();
-        let node = story.joiner(9, &format!("bad{n}"), &[1], &file).start();
-        story.says(&node, words).await;
+        let node = cluster.joiner(9, &format!("bad{n}"), &[1], &file).start();
+        cluster.refuses_with(&node, reason).await;
     }
     let id = parts[3];
     let revoked = Command::new(program())
@@ -220,28 +220,28 @@ async fn bad_tokens_are_refused_in_words(story: &Story, one: &Node) {
         .output()
         .unwrap();
     assert!(revoked.status.success(), "{}", String::from_utf8_lossy(&revoked.stderr));
-    let node = story.joiner(9, "revoked", &[1], &good).start();
-    story.says(&node, "unknown or revoked").await;
-    assert_eq!(story.members(one).await.unwrap().len(), 1, "nobody came in");
-    // Whoever knocked is written down, with why it was refused.
+    let node = cluster.joiner(9, "revoked", &[1], &good).start();
+    cluster.refuses_with(&node, "unknown or revoked").await;
+    assert_eq!(cluster.members(one).await.unwrap().len(), 1, "nobody came in");
+    // Each refused attempt is in the audit log, with the reason.
     eventually("the refusals in the audit", TIMEOUT, || async {
         let path = "/api/v1/audit?verb=member-join&outcome=refused";
-        let (_, page) = one.call(&story.admin, "GET", path, Value::Null).await?;
+        let (_, page) = one.call(&cluster.admin, "GET", path, Value::Null).await?;
         let items = page["items"].as_array().ok_or_else(|| page.to_string())?;
-        let said = |words: &str| {
+        let has_refusal = |reason: &str| {
             items.iter().any(|line| {
-                let why = line["why"].as_str().is_some_and(|why| why.contains(words));
+                let why = line["why"].as_str().is_some_and(|why| why.contains(reason));
                 why && line["from"].is_string() && line["code"] == "WK-3030"
             })
         };
-        if said("secret is wrong") { Ok(()) } else { Err(page.to_string()) }
+        if has_refusal("secret is wrong") { Ok(()) } else { Err(page.to_string()) }
     })
     .await;
 }
 
-/// Writes through the others go on while the leader is stopped with SIGTERM.
-async fn a_planned_stop_of_the_leader_leaves_no_gap(story: &Story, nodes: [Node; 3]) {
-    let leader = story.leader(&nodes.each_ref()).await;
+/// Writes through the other nodes keep succeeding while the leader is stopped with SIGTERM.
+async fn a_planned_stop_of_the_leader_leaves_no_gap(cluster: &Cluster, nodes: [Node; 3]) {
+    let leader = cluster.leader(&nodes.each_ref()).await;
     let mut nodes = Vec::from(nodes);
     let leading = nodes.remove(leader);
     let mut n_written = 0;
@@ -256,70 +256,71 @@ async fn a_planned_stop_of_the_leader_leaves_no_gap(story: &Story, nodes: [Node;
         let spec = json!({"kind": "department", "name": name, "spec": {"title": name}});
         let path = format!("/api/v1/departments/{name}");
         let node = &nodes[n_written % 2];
-        let (status, answer) = node.call(&story.admin, "PUT", &path, spec).await.unwrap();
-        assert!(status < 300, "{status} {answer}");
+        let (status, response) = node.call(&cluster.admin, "PUT", &path, spec).await.unwrap();
+        assert!(status < 300, "{status} {response}");
         n_written += 1;
     }
     println!("{n_written} writes");
     let log = leading.config.log();
     assert!(log.contains("leadership handed over"), "{log}");
     for n in 0..n_written {
-        story.has(&nodes[n % 2], &format!("during-{n}")).await;
+        cluster.has(&nodes[n % 2], &format!("during-{n}")).await;
     }
-    a_dead_machine_is_replaced_by_one_with_an_empty_disk(story, nodes, leading.stop()).await;
+    a_dead_machine_is_replaced_by_one_with_an_empty_disk(cluster, nodes, leading.stop()).await;
 }
 
 /// The stopped node loses its disk; the same command with a token brings the machine back.
 async fn a_dead_machine_is_replaced_by_one_with_an_empty_disk(
-    story: &Story,
+    cluster: &Cluster,
     nodes: Vec<Node>,
     config: NodeConfig,
 ) {
-    let place: u8 = config.address.rsplit('.').next().unwrap().parse().unwrap();
-    let old = story.id(&nodes[0], place).await;
+    let host: u8 = config.address.rsplit('.').next().unwrap().parse().unwrap();
+    let old = cluster.id(&nodes[0], host).await;
     fs::remove_dir_all(config.data()).unwrap();
-    let token = story.node_token(&nodes[0], "again.token", &[]);
-    let seeds: Vec<u8> = (1..=3).filter(|n| *n != place).collect();
+    let token = cluster.node_token(&nodes[0], "again.token", &[]);
+    let seeds: Vec<u8> = (1..=3).filter(|n| *n != host).collect();
     let home = config.home.file_name().unwrap().to_str().unwrap().to_owned();
-    let back = story.joiner(place, &home, &seeds, &token).start();
-    story.replaced(&nodes[0], place, &old).await;
-    story.voters(&nodes[0], &[1, 2, 3]).await;
-    story.has(&back, "alone").await;
-    story.put(&back, "back").await;
-    a_removed_node_says_so_and_is_refused(story, nodes, back).await;
+    let back = cluster.joiner(host, &home, &seeds, &token).start();
+    cluster.replaced(&nodes[0], host, &old).await;
+    cluster.voters(&nodes[0], &[1, 2, 3]).await;
+    cluster.has(&back, "alone").await;
+    cluster.put(&back, "back").await;
+    a_removed_node_reports_it_and_is_refused(cluster, nodes, back).await;
 }
 
-async fn a_removed_node_says_so_and_is_refused(story: &Story, nodes: Vec<Node>, gone: Node) {
+async fn a_removed_node_reports_it_and_is_refused(cluster: &Cluster, nodes: Vec<Node>, gone: Node) {
     let removed = Command::new(program())
         .args(["members", "remove", &gone.config.address, "--data-dir"])
         .arg(nodes[0].config.data())
         .output()
         .unwrap();
     assert!(removed.status.success(), "{}", String::from_utf8_lossy(&removed.stderr));
-    story.says(&gone, "was removed from the cluster").await;
-    // It says so to who asks at once, and to the log once everything has ended.
+    cluster.refuses_with(&gone, "was removed from the cluster").await;
+    // Requests get this error at once; the log has it only after everything has stopped.
     eventually("the log to say so", TIMEOUT, || async {
         if gone.config.log().contains("not a member") { Ok(()) } else { Err(gone.config.log()) }
     })
     .await;
     let config = gone.stop();
     let again = config.start();
-    story.says(&again, "was removed from the cluster").await;
-    // With two voters left both must stay.
-    let (status, answer) = nodes[0]
+    cluster.refuses_with(&again, "was removed from the cluster").await;
+    // With two voters left, a quorum needs both.
+    let (status, response) = nodes[0]
         .call(
-            &story.admin,
+            &cluster.admin,
             "DELETE",
             &format!("/api/v1/members/{}", nodes[1].config.address),
             Value::Null,
         )
         .await
         .unwrap();
-    assert_eq!(status, 202, "one of two may go while both answer: {answer}");
+    assert_eq!(status, 202, "one of two may go while both answer: {response}");
     let last: u8 = nodes[0].config.address.rsplit('.').next().unwrap().parse().unwrap();
-    story.voters(&nodes[0], &[last]).await;
+    cluster.voters(&nodes[0], &[last]).await;
     let path = format!("/api/v1/members/{}", nodes[0].config.address);
-    let (status, answer) = nodes[0].call(&story.admin, "DELETE", &path, Value::Null).await.unwrap();
-    assert_eq!((status, answer["code"].as_str()), (409, Some("WK-2036")), "{answer}");
-    story.put(&nodes[0], "still-writable").await;
+    let (status, response) =
+        nodes[0].call(&cluster.admin, "DELETE", &path, Value::Null).await.unwrap();
+    assert_eq!((status, response["code"].as_str()), (409, Some("WK-2036")), "{response}");
+    cluster.put(&nodes[0], "still-writable").await;
 }

@@ -151,9 +151,9 @@ impl Site {
         eventually(query, TIMEOUT, || async {
             let output = self.nodes[0].run(&self.programs, &script).stdout;
             let response: Value = serde_json::from_slice(&output).unwrap_or_default();
-            let is_it = response["data"]["result"][0]["value"][1] == value
+            let is_match = response["data"]["result"][0]["value"][1] == value
                 && response["warnings"].is_null();
-            if is_it { Ok(()) } else { Err(response.to_string()) }
+            if is_match { Ok(()) } else { Err(response.to_string()) }
         })
         .await;
     }

@@ -1,5 +1,5 @@
-//! Three machines in network namespaces of their own, each with a cable to the others and one to
-//! the rest of the world.
+//! Three machines in their own network namespaces, for tests that cut them off. Each has one link to the others and
+//! one to the outside.
 
 use crate::harness::node::TIMEOUT;
 use crate::{
@@ -38,7 +38,7 @@ pub struct Machines {
 }
 
 impl Machines {
-    /// With the programs of `bundle`.
+    /// Starts the three nodes, with the programs of `bundle`.
     pub async fn start(bundle: Option<PathBuf>) -> Self {
         needs::namespaces();
         let net = Net::new(Middle::Bridge).unwrap();
@@ -105,19 +105,19 @@ impl Machines {
             };
             let (password, url) = (0..N_MACHINES).find_map(password).ok_or("no password")?;
             let api = Api::new(&url).map_err(|error| error.to_string())?;
-            let made = api.make_token("admin", password.trim(), "test").await;
-            made.map_err(|error| error.to_string())
+            let token = api.make_token("admin", password.trim(), "test").await;
+            token.map_err(|error| error.to_string())
         })
         .await
     }
 
-    /// Where the rest of the world is, as the machines reach it.
+    /// The address of the test process, as the machines reach it.
     pub fn outside(&self) -> IpAddr {
         self.net.outside_address().parse().unwrap()
     }
 
-    /// Who may ask them for anything, and where.
-    pub fn asked_by(&self) -> (String, [String; N_MACHINES]) {
+    /// The admin token and the nodes' URLs, for requests that run while the machines are borrowed mutably.
+    pub fn endpoints(&self) -> (String, [String; N_MACHINES]) {
         (self.token.clone(), std::array::from_fn(|n| self.url(n)))
     }
 
@@ -135,9 +135,9 @@ impl Machines {
         let url = format!("{}{path}", self.url(n));
         let request = self.http.request(method.parse().unwrap(), &url).bearer_auth(&self.token);
         let request = if body.is_null() { request } else { request.json(&body) };
-        let answer = request.send().await.map_err(|error| error.to_string())?;
-        let status = answer.status();
-        let text = answer.text().await.map_err(|error| error.to_string())?;
+        let response = request.send().await.map_err(|error| error.to_string())?;
+        let status = response.status();
+        let text = response.text().await.map_err(|error| error.to_string())?;
         if !status.is_success() {
             return Err(format!("{method} {url}: {status} {text}"));
         }
@@ -157,10 +157,10 @@ impl Machines {
     pub async fn both_read(&self, series: &str) -> Result<(), String> {
         let mut readers = Vec::new();
         for n in (0..N_MACHINES).filter(|n| self.has_prometheus(*n)) {
-            // A node asks its own replica first.
+            // A node queries its own replica first.
             let path = format!("/prometheus/api/v1/query?query={series}");
-            let answer = self.call(n, "GET", &path, Value::Null).await?;
-            if answer["data"]["result"].as_array().is_some_and(|all| !all.is_empty()) {
+            let response = self.call(n, "GET", &path, Value::Null).await?;
+            if response["data"]["result"].as_array().is_some_and(|all| !all.is_empty()) {
                 readers.push(n);
             }
         }
@@ -182,12 +182,12 @@ impl Machines {
         })
     }
 
-    /// Takes both cables out, and plugs them in again.
+    /// Disconnects both links of a machine for `span`.
     pub async fn cut_off(&self, n: usize, span: Duration) {
         self.without(n, tokio::time::sleep(span)).await;
     }
 
-    /// Does `work` while a machine has none of its cables.
+    /// Runs `work` while both links of a machine are disconnected.
     pub async fn without(&self, n: usize, work: impl Future<Output = ()>) {
         println!("{} machine {n} is cut off", clock());
         self.net.plug(n, false);
@@ -207,7 +207,7 @@ impl Machines {
         self.children[n] = self.run(n);
     }
 
-    /// As `systemctl restart` does it: the control plane ends in order and comes back; its programs run on.
+    /// Restarts the control plane gracefully, as `systemctl restart` does. Its programs run on.
     pub async fn restart(&mut self, n: usize) {
         println!("{} control plane {n} is restarted", clock());
         let child = &mut self.children[n];
@@ -225,15 +225,15 @@ impl Machines {
     pub async fn upgrade(&mut self, n: usize) {
         let installed = self.installed(n);
         let new = installed.with_extension("new");
-        // By another process: what this one has written may be busy for a moment.
+        // Uses `cp`: a file that this process has written may be "text file busy" for a moment.
         let copied = Command::new("cp").arg(program()).arg(&new).status().unwrap();
         assert!(copied.success(), "{copied}");
         fs::rename(&new, &installed).unwrap();
         self.restart(n).await;
     }
 
-    /// A machine is gone for good, with its programs and its disk. Another one takes its place, with the same
-    /// line.
+    /// A machine is lost for good, with its programs and its disk. A new one with the same command line takes its
+    /// place.
     pub async fn replace(&mut self, n: usize) {
         println!("{} machine {n} is replaced", clock());
         let (peer, data) = (self.net.peer_address(n), self.home(n).join("data"));
@@ -254,26 +254,27 @@ impl Machines {
         .await;
     }
 
-    /// Who is at this address of machine `n`, as the next one sees it.
+    /// The member at this address of machine `n`, as the next machine sees it.
     async fn member(&self, n: usize, address: &str) -> Result<Value, String> {
         let list = self.call((n + 1) % N_MACHINES, "GET", "/api/v1/members", Value::Null).await?;
         let members = list["items"].as_array().into_iter().flatten();
-        let there: Vec<&Value> = members.filter(|member| member["address"] == address).collect();
-        match there[..] {
+        let at_address: Vec<&Value> =
+            members.filter(|member| member["address"] == address).collect();
+        match at_address[..] {
             [one] => Ok(one.clone()),
             _ => Err(list.to_string()),
         }
     }
 
-    /// Which of them leads.
+    /// The index of the leader.
     pub async fn leader(&self) -> usize {
         eventually("a leader", TIMEOUT, || async {
             let status = self.call(0, "GET", "/api/v1/status", Value::Null).await?;
             let leads = |line: &&Value| line["id"] == status["cluster"]["leader"];
             let line = status["nodes"].as_array().and_then(|nodes| nodes.iter().find(leads));
             let address = line.and_then(|line| line["address"].as_str());
-            let place = (0..N_MACHINES).find(|n| address == Some(&self.net.peer_address(*n)));
-            place.ok_or_else(|| status.to_string())
+            let index = (0..N_MACHINES).find(|n| address == Some(&self.net.peer_address(*n)));
+            index.ok_or_else(|| status.to_string())
         })
         .await
     }
@@ -294,7 +295,7 @@ impl Machines {
     }
 }
 
-/// Seconds of this hour, as the ledger writes them.
+/// Seconds within the current hour, as the ledger of `alert_states` prints them.
 fn clock() -> String {
     format!("{:.1}", (now_unix_ms() % 3_600_000) as f64 / 1_000.0)
 }

@@ -1,4 +1,4 @@
-//! Everything that crosses a module, in one binary: each further one would link the world again.
+//! All integration tests, in one binary, because each further binary would link everything again.
 //!
 //! `.config/nextest.toml` says which of them run by default, how many at once, and for how long at most.
 #![allow(

@@ -1,4 +1,5 @@
-//! A real website and a real Redis stop. The list, the monitor, the project, the report and the command line say so.
+//! A real website and a real Redis stop. The list, the monitor, the project, the report and the command line all show
+//! it.
 
 use crate::harness::{
     home, needs,
@@ -88,7 +89,7 @@ async fn a_stopped_website_and_a_stopped_redis_are_down_everywhere() {
     site.maintenance_is_counted_apart(&url).await;
 }
 
-/// Its address, the times of its requests, and what stops it when dropped.
+/// Starts the website. Returns its URL, the times of its requests, and a handle that stops it when dropped.
 async fn website() -> (String, Arc<Mutex<Vec<UnixMs>>>, oneshot::Sender<()>) {
     let requests = Arc::new(Mutex::new(Vec::new()));
     let log = Arc::clone(&requests);

@@ -1,4 +1,4 @@
-//! What `watchkeep install` makes, in the hands of those that it is made for: dpkg, rpm, bash.
+//! The packages and files that `watchkeep install` makes, checked with the tools that consume them: dpkg, rpm, bash.
 
 use crate::harness::{
     needs,
@@ -32,19 +32,19 @@ async fn dpkg_unpacks_the_package_and_its_program_does_its_work() {
     let field = |name: &str| run(Command::new("dpkg-deb").arg("-f").arg(&deb).arg(name));
     assert_eq!(field("Package").trim(), "watchkeep");
     run(Command::new("dpkg-deb").arg("-x").arg(&deb).arg(root.path()));
-    let there = root.path().join("usr/bin/watchkeep");
-    let said = run(Command::new(&there).arg("--version"));
-    assert!(said.contains(field("Version").trim()), "{said}");
+    let binary = root.path().join("usr/bin/watchkeep");
+    let stdout = run(Command::new(&binary).arg("--version"));
+    assert!(stdout.contains(field("Version").trim()), "{stdout}");
     assert!(root.path().join("usr/share/doc/watchkeep/watchkeep.cdx.json").is_file());
-    let inside = root.path().join("control");
-    run(Command::new("dpkg-deb").arg("-e").arg(&deb).arg(&inside));
+    let control = root.path().join("control");
+    run(Command::new("dpkg-deb").arg("-e").arg(&deb).arg(&control));
     for script in ["postinst", "prerm"] {
-        run(Command::new("sh").arg("-n").arg(inside.join(script)));
+        run(Command::new("sh").arg("-n").arg(control.join(script)));
     }
-    let kept = fs::read_to_string(inside.join("conffiles")).unwrap();
-    assert!(root.path().join(kept.trim().trim_start_matches('/')).is_file(), "{kept}");
+    let conffiles = fs::read_to_string(control.join("conffiles")).unwrap();
+    assert!(root.path().join(conffiles.trim().trim_start_matches('/')).is_file(), "{conffiles}");
     is_installed_and_leaves_its_configuration_when_it_goes(&deb);
-    runs_prometheus_and_has_the_portal(root.path(), &there).await;
+    runs_prometheus_and_has_the_portal(root.path(), &binary).await;
 }
 
 async fn runs_prometheus_and_has_the_portal(dir: &Path, installed: &Path) {
@@ -58,8 +58,8 @@ async fn runs_prometheus_and_has_the_portal(dir: &Path, installed: &Path) {
     eventually("Prometheus to run", TIMEOUT, || async {
         let (_, status) = node.call(&admin, "GET", "/api/v1/status", Value::Null).await?;
         let mut all = status["components"].as_array().into_iter().flatten();
-        let is_there = all.any(|it| it["name"] == "prometheus" && it["state"] == "ready");
-        if is_there { Ok(()) } else { Err(status.to_string()) }
+        let is_ready = all.any(|it| it["name"] == "prometheus" && it["state"] == "ready");
+        if is_ready { Ok(()) } else { Err(status.to_string()) }
     })
     .await;
     let (status, page) = node.call(&admin, "GET", "/", Value::Null).await.unwrap();
@@ -67,8 +67,8 @@ async fn runs_prometheus_and_has_the_portal(dir: &Path, installed: &Path) {
     assert!(status == 200 && has_portal, "no portal in it: {page}");
 }
 
-/// Runs in a Debian like this machine's, of which nothing is changed: what is written goes to a file system in
-/// memory that nobody else sees, and that ends with the commands.
+/// Installs and removes the package in a chroot on an overlay of this machine's Debian. All writes go to a private
+/// tmpfs that ends with the script.
 const IN_DEBIAN: &str = r##"set -e
 mount -t tmpfs tmpfs "$1"
 mkdir "$1/upper" "$1/work" "$1/root"
@@ -91,15 +91,15 @@ fn is_installed_and_leaves_its_configuration_when_it_goes(deb: &Path) {
     let mut command = Command::new("unshare");
     command.args(["--mount", "--propagation", "private", "sh", "-c", IN_DEBIAN, "sh"]);
     let output = command.arg(root.path()).arg(deb).output().unwrap();
-    let said = String::from_utf8_lossy(&output.stdout);
-    if !said.contains("mounted\n") {
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    if !stdout.contains("mounted\n") {
         needs::skip(&format!("permission to mount an overlay in a namespace: {output:?}"));
     }
     assert!(output.status.success(), "{output:?}");
     for line in ["install ok installed\n", "watchkeep ", "/etc/watchkeep/watchkeep.toml\n"] {
-        assert!(said.contains(line), "{line}: {output:?}");
+        assert!(stdout.contains(line), "{line}: {output:?}");
     }
-    assert!(!said.contains("the program"), "{output:?}");
+    assert!(!stdout.contains("the program"), "{output:?}");
 }
 
 #[test]
@@ -133,17 +133,17 @@ fn the_archive_and_the_machine_get_the_same_files() {
     let install = |program: &Path| {
         run(Command::new(program).args(["install", "--root"]).arg(installed.path()))
     };
-    let said = install(&folder.join("watchkeep"));
-    assert!(said.contains("written  /usr/local/bin/watchkeep"), "{said}");
-    let there = installed.path().join("usr/local/bin/watchkeep");
-    assert!(install(&there).lines().all(|line| line.starts_with("present ")));
+    let stdout = install(&folder.join("watchkeep"));
+    assert!(stdout.contains("written  /usr/local/bin/watchkeep"), "{stdout}");
+    let binary = installed.path().join("usr/local/bin/watchkeep");
+    assert!(install(&binary).lines().all(|line| line.starts_with("present ")));
     let unit = "etc/systemd/system/watchkeep.service";
     let same = |a: &Path, b: &Path| fs::read(a).unwrap() == fs::read(b).unwrap();
     assert!(same(&folder.join("watchkeep.service"), &installed.path().join(unit)));
 }
 
 #[test]
-fn bash_completes_a_line_with_what_the_program_says() {
+fn bash_completes_a_command_line() {
     let root = tempfile::tempdir().unwrap();
     run(Command::new(program()).args(["install", "--root"]).arg(root.path()));
     let script = "set -eu; . \"$0\"; COMP_WORDS=(watchkeep bundle em); COMP_CWORD=2; _watchkeep; \
@@ -151,6 +151,6 @@ fn bash_completes_a_line_with_what_the_program_says() {
     let completion = root.path().join("usr/local/share/bash-completion/completions/watchkeep");
     let bin = root.path().join("usr/local/bin");
     let path = format!("{}:{}", bin.display(), std::env::var("PATH").unwrap());
-    let said = run(Command::new("bash").arg("-c").arg(script).arg(completion).env("PATH", path));
-    assert_eq!(said, "embed\n");
+    let stdout = run(Command::new("bash").arg("-c").arg(script).arg(completion).env("PATH", path));
+    assert_eq!(stdout, "embed\n");
 }

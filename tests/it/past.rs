@@ -1,6 +1,6 @@
-//! Fifteen past days in an object store, with real Thanos on three nodes and a real S3 server: uploaded, merged,
-//! made smaller and answered while one node after the other is killed, and never by two Compacts. It takes an
-//! hour, since Compact leaves alone for half an hour what was uploaded: it is for `scripts/test --long`;
+//! Fifteen days of history in an object store, with real Thanos on three nodes and a real S3 server. The blocks are
+//! uploaded, merged, downsampled and queried while one node after the other is killed, and two Compacts never run at
+//! once. It takes an hour, since Compact ignores new uploads for half an hour, so it runs with `scripts/test --long`.
 //! `storage` and `site_storage` are the short forms.
 
 use crate::{
@@ -12,7 +12,7 @@ use crate::{
         program_get,
         wait::{always, eventually},
     },
-    storage::{BLOCKS, SECRET, Service, before, give_to_prometheus, made_of},
+    storage::{BLOCKS, SECRET, Service, give_to_prometheus, make_blocks, seconds_ago},
     thanos::Site,
 };
 use serde_json::{Value, json};
@@ -25,21 +25,21 @@ use std::{
 
 const NET: &str = "127.0.68";
 const DAY_S: u64 = 24 * 60 * 60;
-/// Of the largest blocks that Compact makes, counted since 1970. Only those are made smallest.
+/// The span of the largest blocks that Compact makes, aligned to 1970. Only those are downsampled to one hour.
 const LARGEST_S: u64 = 14 * DAY_S;
 const SPAN_S: u64 = 15 * DAY_S;
 /// Between two samples.
 const STEP_S: u64 = 15 * 60;
 /// Prometheus makes blocks of two hours.
 const N_BLOCKS: usize = 15 * 12;
-/// Store leaves the last six hours to Prometheus, which has nothing of it here.
+/// Store leaves the last six hours to Prometheus, which has none of these samples.
 const NEWEST_S: u64 = 7 * 60 * 60;
-/// Compact looks for something to do every five minutes, and leaves alone for thirty what was uploaded.
-const MERGING: Duration = Duration::from_mins(45);
+/// Compact runs every five minutes, and ignores uploads for their first thirty.
+const COMPACT_TIMEOUT: Duration = Duration::from_mins(45);
 const AN_HOUR_MS: u64 = 60 * 60 * 1000;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn fifteen_days_are_kept_in_order_while_nodes_die() {
+async fn fifteen_days_are_compacted_and_served_while_nodes_die() {
     let (thanos, s3) = (needs::thanos(), needs::s3_server());
     let dir = tempfile::tempdir().unwrap();
     let root = dir.path().join("s3");
@@ -48,16 +48,16 @@ async fn fifteen_days_are_kept_in_order_while_nodes_die() {
     let mut past = Past { site, blocks: root.join(BLOCKS), begin: begin() };
     tokio::select! {
         () = past.is_kept(&service, dir.path()) => {}
-        () = one_compacts(dir.path()) => panic!("it took more than two hours"),
+        () = never_two_compacts(dir.path()) => panic!("it took more than two hours"),
     }
 }
 
-/// The first moment of the last large block that is followed by a whole day, and that long enough ago.
+/// The start of the latest large block that is followed by a whole day, all of it older than `NEWEST_S`.
 fn begin() -> u64 {
-    before(DAY_S + NEWEST_S) / LARGEST_S * LARGEST_S - LARGEST_S
+    seconds_ago(DAY_S + NEWEST_S) / LARGEST_S * LARGEST_S - LARGEST_S
 }
 
-async fn one_compacts(site: &Path) {
+async fn never_two_compacts(site: &Path) {
     always("one Compact at a time", Duration::from_hours(2), || async {
         let all = pids_of_part(site, "thanos", "compact");
         if all.len() < 2 { Ok(()) } else { Err(format!("{all:?}")) }
@@ -67,7 +67,7 @@ async fn one_compacts(site: &Path) {
 
 struct Past {
     site: Site,
-    /// Where the S3 server has them.
+    /// The folder in which the S3 server keeps the blocks.
     blocks: PathBuf,
     /// The time of the first sample.
     begin: u64,
@@ -79,14 +79,14 @@ impl Past {
         self.merges_nothing_itself().await;
         self.uploads(dir).await;
         for lost in 0..3 {
-            self.loses(lost);
-            self.answers((lost + 1) % 3).await;
-            self.site.gets_back(lost);
+            self.kill_node(lost);
+            self.serves_all_samples((lost + 1) % 3).await;
+            self.site.restart_node(lost);
         }
         self.merges().await;
-        self.is_made_smaller().await;
+        self.is_downsampled().await;
         for n in 0..3 {
-            self.answers(n).await;
+            self.serves_all_samples(n).await;
             self.draws(n).await;
         }
         service.has_whole_blocks();
@@ -100,55 +100,51 @@ impl Past {
         assert!(given.0 < 300, "{given:?}");
         site.put("settings", "default", service.settings()).await;
         eventually("all programs of long-term storage", TIMEOUT * 2, || async {
-            let state = site.asks(0, &site.admin, "/api/v1/storage").await?;
+            let state = site.get(0, &site.admin, "/api/v1/storage").await?;
             let good = |part: &str| {
                 let all = state[part].as_array().into_iter().flatten();
                 all.filter(|one| one["error"] == "").count()
             };
-            let is_there = (good("uploads"), good("stores")) == (2, 3);
-            if is_there && state["compact"]["error"] == "" {
-                Ok(())
-            } else {
-                Err(state.to_string())
-            }
+            let is_done = (good("uploads"), good("stores")) == (2, 3);
+            if is_done && state["compact"]["error"] == "" { Ok(()) } else { Err(state.to_string()) }
         })
         .await;
     }
 
-    /// One Prometheus after the other is started anew for that. Before, it would merge what it is given, and what is
-    /// merged is never uploaded.
+    /// Waits until each Prometheus has restarted with local compaction off. Before that it would merge the blocks
+    /// that it is given, and merged blocks are never uploaded.
     async fn merges_nothing_itself(&self) {
         let http = crate::harness::http().build().unwrap();
         for (n, node) in self.site.nodes.iter().enumerate().filter(|(_, node)| data(node).is_dir())
         {
             let url = format!("http://{NET}.{}:9090/api/v1/status/flags", n + 1);
             eventually("Prometheus to leave merging to Compact", TIMEOUT * 10, || async {
-                let asked = program_get(&http, &node.config.data(), &url).send().await;
-                let answer = asked.map_err(|error| error.to_string())?.json::<Value>().await;
-                let answer = answer.map_err(|error| error.to_string())?;
-                let longest = &answer["data"]["storage.tsdb.max-block-duration"];
+                let sent = program_get(&http, &node.config.data(), &url).send().await;
+                let response = sent.map_err(|error| error.to_string())?.json::<Value>().await;
+                let response = response.map_err(|error| error.to_string())?;
+                let longest = &response["data"]["storage.tsdb.max-block-duration"];
                 if longest == "2h" { Ok(()) } else { Err(longest.to_string()) }
             })
             .await;
         }
     }
 
-    /// By a Prometheus whose node dies in the middle of it, and which has nothing of it afterwards.
+    /// The blocks are uploaded from a Prometheus whose node dies half way, and are then deleted there.
     async fn uploads(&mut self, dir: &Path) {
         let mut samples = "# TYPE past gauge\n".to_owned();
         for n in 0..SPAN_S / STEP_S {
             writeln!(samples, "past {n} {}", self.begin + n * STEP_S).unwrap();
         }
         samples.push_str("# EOF\n");
-        let made = made_of(dir, &samples);
-        assert_eq!(made.len(), N_BLOCKS);
+        let blocks = make_blocks(dir, &samples);
+        assert_eq!(blocks.len(), N_BLOCKS);
         let n = (0..3).find(|n| data(&self.site.nodes[*n]).is_dir()).expect("a Prometheus");
         let node = &self.site.nodes[n];
         let given: Vec<PathBuf> =
-            made.iter().map(|block| give_to_prometheus(node, block)).collect();
+            blocks.iter().map(|block| give_to_prometheus(node, block)).collect();
         self.has_uploaded(1).await;
-        self.loses(n);
-        self.site.gets_back(n);
+        self.kill_node(n);
+        self.site.restart_node(n);
         self.has_uploaded(N_BLOCKS).await;
 
         given.iter().for_each(|block| fs::remove_dir_all(block).unwrap());
@@ -162,27 +158,27 @@ impl Past {
 
     async fn has_uploaded(&self, n_blocks: usize) {
         eventually("blocks to be uploaded", TIMEOUT * 10, || async {
-            let n_there = self.known().len();
-            if n_there >= n_blocks { Ok(()) } else { Err(format!("{n_there} of {n_blocks}")) }
+            let n_stored = self.metas().len();
+            if n_stored >= n_blocks { Ok(()) } else { Err(format!("{n_stored} of {n_blocks}")) }
         })
         .await;
     }
 
-    /// What is said of each block in the store. It is uploaded last.
-    fn known(&self) -> Vec<Value> {
+    /// The `meta.json` of each block in the store. That file is uploaded last.
+    fn metas(&self) -> Vec<Value> {
         let entries = fs::read_dir(&self.blocks).into_iter().flatten().flatten();
         let texts = entries.filter_map(|entry| fs::read(entry.path().join("meta.json")).ok());
         texts.filter_map(|text| serde_json::from_slice(&text).ok()).collect()
     }
 
-    /// `kill -9` of everything on a node, the control plane first: it would start the others again.
-    fn loses(&self, n: usize) {
-        self.site.loses(n);
+    /// `kill -9` of everything on a node. The control plane goes first, or it would restart the programs.
+    fn kill_node(&self, n: usize) {
+        self.site.kill_node(n);
         pids(&self.site.nodes[n].config.home, "").into_iter().for_each(kill);
     }
 
-    /// With every sample, each once.
-    async fn answers(&self, n: usize) {
+    /// Waits until a query through node `n` sees every sample exactly once.
+    async fn serves_all_samples(&self, n: usize) {
         let path = format!(
             "/prometheus/api/v1/query?query=sum(sum_over_time(past%5B15d%5D))&time={}",
             self.begin + SPAN_S - 1
@@ -190,20 +186,24 @@ impl Past {
         let n_samples = SPAN_S / STEP_S;
         let sum = (n_samples * (n_samples - 1) / 2).to_string();
         eventually("the sum of all samples", TIMEOUT * 10, || async {
-            let answer = self.site.asks(n, &self.site.admin, &path).await?;
-            let is_it = answer["data"]["result"][0]["value"][1] == sum.as_str();
-            if is_it { Ok(()) } else { Err(answer.to_string()) }
+            let response = self.site.get(n, &self.site.admin, &path).await?;
+            let is_match = response["data"]["result"][0]["value"][1] == sum.as_str();
+            if is_match { Ok(()) } else { Err(response.to_string()) }
         })
         .await;
     }
 
-    /// The node that does it dies in the middle of it.
+    /// Waits for the first merged block, and kills the node that runs Compact in the middle of its work.
     async fn merges(&mut self) {
-        eventually("a block that is made of others", MERGING, || async {
-            let known = self.known();
-            let is_made = |one: &Value| one["compaction"]["level"].as_u64() > Some(1);
-            let n_there = known.len();
-            if known.iter().any(is_made) { Ok(()) } else { Err(format!("{n_there}, none of them")) }
+        eventually("a block that is made of others", COMPACT_TIMEOUT, || async {
+            let metas = self.metas();
+            let is_merged = |one: &Value| one["compaction"]["level"].as_u64() > Some(1);
+            let n_stored = metas.len();
+            if metas.iter().any(is_merged) {
+                Ok(())
+            } else {
+                Err(format!("{n_stored}, none of them"))
+            }
         })
         .await;
         let compacts = |n: &usize| {
@@ -211,34 +211,34 @@ impl Past {
             !pids_of_part(home, "thanos", "compact").is_empty()
         };
         let n = (0..3).find(compacts).expect("a Compact");
-        self.loses(n);
-        self.site.gets_back(n);
+        self.kill_node(n);
+        self.site.restart_node(n);
     }
 
-    /// A block of two weeks has a sample for every hour.
-    async fn is_made_smaller(&self) {
-        eventually("samples of an hour", MERGING, || async {
-            let known = self.known();
+    /// Waits for a block that is downsampled to one sample an hour, as those of two weeks are.
+    async fn is_downsampled(&self) {
+        eventually("samples of an hour", COMPACT_TIMEOUT, || async {
+            let metas = self.metas();
             let resolution = |one: &Value| one["thanos"]["downsample"]["resolution"].as_u64();
-            let is_there = known.iter().any(|one| resolution(one) == Some(AN_HOUR_MS));
-            if is_there { Ok(()) } else { Err(format!("{} blocks, none of them", known.len())) }
+            let is_done = metas.iter().any(|one| resolution(one) == Some(AN_HOUR_MS));
+            if is_done { Ok(()) } else { Err(format!("{} blocks, none of them", metas.len())) }
         })
         .await;
     }
 
-    /// A graph of all of it, for which a sample in an hour is enough.
+    /// A graph of the whole span, for which one sample an hour is enough.
     async fn draws(&self, n: usize) {
         let (begin, end) = (self.begin, self.begin + SPAN_S - STEP_S);
         let step = DAY_S / 2;
-        // The first one may be that of an hour which is not over.
+        // The first point may fall into an hour that is not complete.
         let n_points = 2 * 15 - 1;
         let path = format!(
             "/prometheus/api/v1/query_range?query=past&start={begin}&end={end}&step={step}"
         );
         eventually("a graph without a hole", TIMEOUT * 10, || async {
-            let answer = self.site.asks(n, &self.site.admin, &path).await?;
-            let points = answer["data"]["result"][0]["values"].as_array().map_or(0, Vec::len);
-            if points >= n_points { Ok(()) } else { Err(answer.to_string()) }
+            let response = self.site.get(n, &self.site.admin, &path).await?;
+            let points = response["data"]["result"][0]["values"].as_array().map_or(0, Vec::len);
+            if points >= n_points { Ok(()) } else { Err(response.to_string()) }
         })
         .await;
     }

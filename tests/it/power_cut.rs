@@ -35,7 +35,7 @@ async fn nothing_is_resolved_or_notified_again_after_a_power_cut_of_all_nodes() 
     site.post(&format!("/api/v1/alerts/{fingerprint}/acknowledge"), json!({})).await;
 
     for pause in PAUSES.into_iter().cycle().take(if is_long() { 20 } else { 1 }) {
-        site.one_replica_says_that_all_is_over(&expected).await;
+        site.one_replica_resolves_all_alerts(&expected).await;
         // From now on a Prometheus that starts is pending for them, like one that has lost its history.
         site.standing_rules(true).await;
         end_leftovers(dir.path());
@@ -108,7 +108,7 @@ impl Site {
     }
 
     /// As a replica on a replaced machine does. The end waits in the store, since another replica still fires.
-    async fn one_replica_says_that_all_is_over(&self, expected: &[String]) {
+    async fn one_replica_resolves_all_alerts(&self, expected: &[String]) {
         const PATH: &str = "/alertmanager/api/v2/alerts";
         let (_, known) = self.nodes[0].call(&self.token, "GET", PATH, Value::Null).await.unwrap();
         let is_standing =
@@ -148,9 +148,10 @@ impl Site {
         };
         let mut missing = expected.to_vec();
         for line in alerts.map(line) {
-            let place = missing.iter().position(|it| *it == line);
-            missing
-                .remove(place.unwrap_or_else(|| panic!("{line} is one too many: {messages:#?}")));
+            let position = missing.iter().position(|it| *it == line);
+            missing.remove(
+                position.unwrap_or_else(|| panic!("{line} is one too many: {messages:#?}")),
+            );
         }
         if missing.is_empty() { Ok(()) } else { Err(format!("missing: {missing:?}")) }
     }

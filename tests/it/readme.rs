@@ -1,4 +1,4 @@
-//! The lines of the README and the manual, as they stand there, on machines of their own.
+//! Runs the commands of the README and the manual, exactly as written, on simulated machines.
 
 use crate::harness::{
     SHORT_INTERVALS, home,
@@ -62,7 +62,7 @@ fn blocks() -> Vec<Block> {
     blocks
 }
 
-/// The shell block that has this in it; the same one wherever it is said.
+/// The shell block that contains `wanted`. If several do, they must be identical.
 pub fn lines_with(wanted: &str) -> &'static str {
     let found: BTreeSet<&str> = blocks()
         .into_iter()
@@ -73,12 +73,12 @@ pub fn lines_with(wanted: &str) -> &'static str {
     found.into_iter().next().unwrap()
 }
 
-/// Runs `script` on the machine; what it prints.
+/// Runs `script` on the machine, asserts success, and returns its standard output.
 fn run(machine: &Machine, programs: &Path, script: &str) -> String {
     let output = machine.run(programs, script);
-    let said = String::from_utf8_lossy(&output.stdout).into_owned();
-    assert!(output.status.success(), "{script}\n{said}\n{output:?}");
-    said
+    let stdout = String::from_utf8_lossy(&output.stdout).into_owned();
+    assert!(output.status.success(), "{script}\n{stdout}\n{output:?}");
+    stdout
 }
 
 /// Three empty machines with the token of the README.
@@ -102,8 +102,8 @@ async fn are_ready(machine: &Machine, programs: &Path, wanted: &[(&str, usize)])
         let n_ready = |name: &str| {
             components.iter().filter(|it| it["name"] == name && it["state"] == "ready").count()
         };
-        let is_so = wanted.iter().all(|(name, count)| n_ready(name) == *count);
-        if is_so { Ok(()) } else { Err(format!("{status:#}\n{}", machine.log())) }
+        let all_ready = wanted.iter().all(|(name, count)| n_ready(name) == *count);
+        if all_ready { Ok(()) } else { Err(format!("{status:#}\n{}", machine.log())) }
     })
     .await;
 }
@@ -111,8 +111,9 @@ async fn are_ready(machine: &Machine, programs: &Path, wanted: &[(&str, usize)])
 const PAIR_AND_THANOS: [(&str, usize); 4] =
     [("prometheus", 2), ("alertmanager", 3), ("thanos_sidecar", 2), ("thanos_query", 3)];
 
-/// Thanos answers a query, which only it does with an `analysis`; `/federate` has none of its labels; and Grafana answers at its port.
-async fn thanos_and_grafana_answer(machine: &Machine, programs: &Path) {
+/// Checks that Thanos serves queries (only it adds `analysis`), that `/federate` has none of its labels, and that
+/// Grafana responds on its port.
+async fn thanos_and_grafana_respond(machine: &Machine, programs: &Path) {
     are_ready(machine, programs, &[("grafana", 1)]).await;
     let token = run(machine, programs, "watchkeep token new --role admin --name test");
     let get = |url: &str| {
@@ -173,7 +174,7 @@ async fn with_internet_one_line_runs_all_programs_and_each_is_downloaded_once() 
     .await;
     mirror.withhold(None);
     are_ready(first, &programs, &PAIR_AND_THANOS).await;
-    thanos_and_grafana_answer(first, &programs).await;
+    thanos_and_grafana_respond(first, &programs).await;
 
     let has = |program: &str| mirror.requests().iter().any(|request| request.program == program);
     assert!(!has("redis_exporter"), "nothing needs it yet");
@@ -193,14 +194,15 @@ async fn with_internet_one_line_runs_all_programs_and_each_is_downloaded_once() 
         })
         .await;
     }
-    // Half of it, and then the rest.
+    // Each program took two requests: the first half, and then the rest.
     let requests = mirror.requests();
     for program in ["prometheus", "alertmanager", "thanos", "grafana", "redis_exporter"] {
-        let of_it: Vec<_> = requests.iter().filter(|request| request.program == program).collect();
-        let [first, rest] = of_it[..] else { panic!("{of_it:#?}") };
+        let of_program: Vec<_> =
+            requests.iter().filter(|request| request.program == program).collect();
+        let [first, rest] = of_program[..] else { panic!("{of_program:#?}") };
         assert!(
             first.first_byte == 0 && rest.first_byte > 0 && first.client == rest.client,
-            "{of_it:#?}"
+            "{of_program:#?}"
         );
     }
     assert!(machines.iter().any(|machine| machine.log().contains("downloaded prometheus")));
@@ -243,14 +245,14 @@ async fn without_internet_one_file_makes_a_cluster_that_monitors() {
     let _running: Vec<Running> =
         machines.iter().zip([&full, &full, &programs]).map(start).collect();
     are_ready(&machines[2], &programs, &PAIR_AND_THANOS).await;
-    thanos_and_grafana_answer(&machines[0], &programs).await;
+    thanos_and_grafana_respond(&machines[0], &programs).await;
 
     the_samples_apply(&machines[0], &programs);
     a_list_is_imported(&machines[0], &programs);
-    // Of another node, from its beginning.
-    let said =
+    // Reads the log of another node, from its beginning.
+    let stdout =
         run(&machines[0], &programs, "watchkeep logs watchkeep --node 10.0.0.2 --tail 10000");
-    assert!(said.contains("watchkeep starts"), "{said}");
+    assert!(stdout.contains("watchkeep starts"), "{stdout}");
     a_host_is_watched(&wire, dir.path(), &programs, &machines).await;
 }
 
@@ -278,7 +280,7 @@ async fn a_host_is_watched(wire: &Wire, dir: &Path, programs: &Path, nodes: &[Ma
     .await;
     assert!(run(&nodes[1], programs, "watchkeep get host").contains("db1"));
 
-    // Its agent is gone at once, and comes back without a token: the exporter never stopped.
+    // The agent is killed, and comes back without a token. The exporter never stops.
     let children = "/var/lib/watchkeep-agent/run/children.json";
     let exporter = || run(&host, programs, &format!("grep -o '\"pid\":[ 0-9]*' {children}"));
     let before = exporter();
@@ -286,14 +288,19 @@ async fn a_host_is_watched(wire: &Wire, dir: &Path, programs: &Path, nodes: &[Ma
     fs::remove_file(host.home.join("host.token")).unwrap();
     let _agent = host.start(programs, line.split(" --token-file").next().unwrap());
     eventually("the host to be scraped again", TIMEOUT, || async {
-        let seen = nodes.iter().map(|node| node.prometheus_query(programs, up)).collect::<String>();
-        if seen.matches("\"1\"]}]}}").count() == 2 { Ok(()) } else { Err(seen + &host.log()) }
+        let responses =
+            nodes.iter().map(|node| node.prometheus_query(programs, up)).collect::<String>();
+        if responses.matches("\"1\"]}]}}").count() == 2 {
+            Ok(())
+        } else {
+            Err(responses + &host.log())
+        }
     })
     .await;
     assert_eq!(exporter(), before);
 }
 
-/// Every YAML sample, in the order of the pages; the last one by the lines for a file, too.
+/// Applies every YAML sample, in the order of the pages. The last one also goes through the manual's `diff` commands.
 fn the_samples_apply(machine: &Machine, programs: &Path) {
     let samples: Vec<_> = blocks().into_iter().filter(|block| block.language == "yaml").collect();
     assert!(samples.len() >= 8, "{} samples", samples.len());
@@ -305,8 +312,8 @@ fn the_samples_apply(machine: &Machine, programs: &Path) {
     println!("{diff}");
 }
 
-/// A list with a bad line changes nothing without `--partial`, and what is there changes only with `--yes`;
-/// from a file, a folder or standard input.
+/// A list with a bad line changes nothing without `--partial`, and existing objects change only with `--yes`. Lists
+/// come from a file, a folder or standard input.
 fn a_list_is_imported(machine: &Machine, programs: &Path) {
     fs::create_dir(machine.home.join("lists")).unwrap();
     let import = |list: &str, from: &str, flags: &str| {
@@ -319,8 +326,8 @@ fn a_list_is_imported(machine: &Machine, programs: &Path) {
     };
     let rack = || {
         let output = machine.run(programs, "watchkeep get target 10-0-0-77-9100");
-        let said = String::from_utf8_lossy(&output.stdout).into_owned();
-        said.lines().find_map(|line| line.trim().strip_prefix("rack: ").map(str::to_owned))
+        let stdout = String::from_utf8_lossy(&output.stdout).into_owned();
+        stdout.lines().find_map(|line| line.trim().strip_prefix("rack: ").map(str::to_owned))
     };
     let (code, file) = import("ip,port,rack\n10.0.0.77,9100,a1\n", "lists", "--dry-run");
     assert_eq!((code, rack()), (Some(0), None), "{file:#}");

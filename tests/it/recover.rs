@@ -1,4 +1,4 @@
-//! Two machines of three are lost for good: what is left goes on as a cluster of its own.
+//! Two machines of three are lost for good, and `watchkeep recover` turns the last one into a new cluster.
 
 use crate::harness::{
     home,
@@ -26,7 +26,7 @@ fn recover(config: &NodeConfig, more: &[&str]) -> Output {
         .unwrap()
 }
 
-fn words(output: &Output) -> String {
+fn stderr(output: &Output) -> String {
     String::from_utf8_lossy(&output.stderr).into_owned()
 }
 
@@ -34,7 +34,7 @@ async fn put(node: &Node, admin: &str, name: &str) -> Result<(), String> {
     let path = format!("/api/v1/departments/{name}");
     match node.call(admin, "PUT", &path, json!({"spec": {"title": name}})).await? {
         (200..=299, _) => Ok(()),
-        (status, answer) => Err(format!("{status} {answer}")),
+        (status, response) => Err(format!("{status} {response}")),
     }
 }
 
@@ -51,7 +51,7 @@ async fn voters(node: &Node, admin: &str) -> Result<usize, String> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_is_left_of_a_cluster_goes_on_as_a_new_one_with_all_that_was_acknowledged() {
+async fn the_last_node_recovers_as_a_new_cluster_with_every_acknowledged_write() {
     let dir = home();
     let configs = NodeConfig::three(dir.path(), "127.0.57").map(|mut config| {
         config.conf.push_str(FAST);
@@ -70,7 +70,7 @@ async fn what_is_left_of_a_cluster_goes_on_as_a_new_one_with_all_that_was_acknow
         if n == 20 { Ok(()) } else { Err(format!("{n}")) }
     })
     .await;
-    // The power goes. Only the third machine starts again.
+    // A power cut. Only the third machine starts again.
     let configs = [one, two, three].map(|mut node| {
         kill_process(node.pid(), Signal::KILL).unwrap();
         async move {
@@ -84,15 +84,19 @@ async fn what_is_left_of_a_cluster_goes_on_as_a_new_one_with_all_that_was_acknow
     let alone = three.start();
     eventually("it to serve what it has", TIMEOUT, || names(&alone, &admin)).await;
     let refused = recover(&alone.config, &[]);
-    assert!(!refused.status.success() && words(&refused).contains("in use"), "{}", words(&refused));
+    assert!(
+        !refused.status.success() && stderr(&refused).contains("in use"),
+        "{}",
+        stderr(&refused)
+    );
     let three = alone.stop();
-    let looked = recover(&three, &[]);
-    assert!(looked.status.success(), "{}", words(&looked));
-    assert!(words(&looked).contains("nothing was changed"), "{}", words(&looked));
+    let dry_run = recover(&three, &[]);
+    assert!(dry_run.status.success(), "{}", stderr(&dry_run));
+    assert!(stderr(&dry_run).contains("nothing was changed"), "{}", stderr(&dry_run));
     let began = Instant::now();
     let done = recover(&three, &["--from-this-node"]);
-    assert!(done.status.success(), "{}", words(&done));
-    assert!(words(&done).contains("new cluster"), "{}", words(&done));
+    assert!(done.status.success(), "{}", stderr(&done));
+    assert!(stderr(&done).contains("new cluster"), "{}", stderr(&done));
     let again = three.start();
     eventually("the first write", TIMEOUT, || put(&again, &admin, "after")).await;
     println!("from `recover` to the first write: {} ms", began.elapsed().as_millis());
@@ -102,7 +106,7 @@ async fn what_is_left_of_a_cluster_goes_on_as_a_new_one_with_all_that_was_acknow
         again.call(&admin, "GET", "/api/v1/audit?verb=recover", Value::Null).await.unwrap();
     assert_eq!(audit["items"].as_array().unwrap().len(), 1, "who did it is recorded: {audit}");
 
-    // One of the lost wakes up: it is of another cluster.
+    // One of the lost nodes starts again. It belongs to another cluster now.
     let woken = two.start();
     eventually("it to serve what it has", TIMEOUT, || names(&woken, &admin)).await;
     let (path, never) = ("/api/v1/departments/never", json!({"spec": {"title": "never"}}));
@@ -111,15 +115,15 @@ async fn what_is_left_of_a_cluster_goes_on_as_a_new_one_with_all_that_was_acknow
     assert_eq!(voters(&again, &admin).await, Ok(1));
     let two = woken.stop();
 
-    // Emptied, it joins.
+    // With an empty data directory, it can join.
     fs::remove_dir_all(two.data()).unwrap();
     let token = dir.path().join("node.token");
-    let made = Command::new(program())
+    let output = Command::new(program())
         .args(["token", "new", "--role", "node", "--data-dir"])
         .arg(again.config.data())
         .output()
         .unwrap();
-    fs::write(&token, made.stdout).unwrap();
+    fs::write(&token, output.stdout).unwrap();
     fs::set_permissions(&token, fs::Permissions::from_mode(0o600)).unwrap();
     let mut joiner = NodeConfig::new(&two.home, &two.address);
     joiner.conf = format!(

@@ -1,5 +1,5 @@
-//! A centre and two regions, each a cluster of one node with a real Prometheus: totals and alerts of both, and who
-//! was notified there, are seen at the centre; a region that stops is shown as lost and comes back by itself.
+//! A centre and two regions, each a cluster of one node with a real Prometheus. The centre shows the totals, alerts
+//! and receipts of both. A region that stops is shown as lost, and comes back by itself.
 
 use crate::harness::{
     home,
@@ -16,18 +16,18 @@ use std::{
 };
 use watchkeep_demo::inbox::Inbox;
 
-/// For a region to be seen as lost, or as back once it starts.
-const IN_TIME: Duration = Duration::from_secs(60);
+/// The limit for a region to be shown as lost, or as back once it starts.
+const DETECT_WITHIN: Duration = Duration::from_secs(60);
 const CENTRE: &str = "127.0.91.1";
-/// Speaks TLS, as clusters do: it is known by the hash in its token.
+/// Uses TLS, as clusters normally do. The centre verifies it by the CA hash in its token.
 const EU: &str = "127.0.91.2";
-/// Behind a web server that would do that for it.
+/// Uses plain HTTP, as behind a proxy that terminates TLS.
 const US: &str = "127.0.91.3";
-/// Where people of both read.
+/// The inbox that both regions notify.
 const INBOX: &str = "127.0.91.9:8480";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_centre_sees_its_regions_and_says_when_one_is_lost() {
+async fn a_centre_sees_its_regions_and_reports_when_one_is_lost() {
     let dir = home();
     let start = |name: &str, address: &str| {
         let mut config = NodeConfig::new(&dir.path().join(name), address);
@@ -40,13 +40,13 @@ async fn a_centre_sees_its_regions_and_says_when_one_is_lost() {
     let (centre, eu, us) = (start("centre", CENTRE), start("eu", EU), start("us", US));
     let admin = admin_token(&[&centre]).await;
     let site = Site { centre, admin };
-    site.is_quick_and_may_ask_loopback().await;
+    site.shorten_intervals_and_allow_regions().await;
     let _inbox = Inbox::start(INBOX.parse().unwrap()).await.unwrap();
-    let (of_eu, of_us) = (region(&eu).await, region(&us).await);
+    let (eu_token, us_token) = (region(&eu).await, region(&us).await);
 
-    site.enrols_over_the_command_line(&of_eu);
-    site.names_a_wrong_token(&of_eu).await;
-    site.set_token("us", &of_us).await;
+    site.enrols_over_the_command_line(&eu_token);
+    site.names_a_wrong_token(&eu_token).await;
+    site.set_token("us", &us_token).await;
     for name in ["eu", "us"] {
         site.sees("its alert, and who was notified", name, |it| {
             let has = |part: &str, word: &str| it[part].to_string().contains(word);
@@ -55,33 +55,33 @@ async fn a_centre_sees_its_regions_and_says_when_one_is_lost() {
         .await;
     }
     site.has_totals_of_both().await;
-    site.hands_rules_down_to_whoever_takes_them(&us).await;
+    site.hands_rules_down_with_an_operator_token(&us).await;
     site.keeps_the_series_and_sends_the_other_rules_when_a_region_gets_shards(&us).await;
 
     let (config, began) = (eu.stop(), Instant::now());
     let lost = site.sees("its loss", "eu", |it| it["lost"]["meaning"] == "silent").await;
-    assert!(began.elapsed() < IN_TIME, "its loss was seen after {:?}", began.elapsed());
+    assert!(began.elapsed() < DETECT_WITHIN, "its loss was seen after {:?}", began.elapsed());
     assert_eq!(lost["state"], "lost");
     assert_eq!(lost["last"]["nodes"].as_array().unwrap().len(), 1, "what it said last: {lost}");
     site.sees("that the other one goes on", "us", |it| it["state"] == "reachable").await;
     eventually("the fault to be shown", TIMEOUT, || async {
         let faults = site.centre.faults(&site.admin, "WK-3050").await?;
-        let is_it = faults.iter().any(|fault| fault["object"] == "region/eu");
-        if is_it { Ok(()) } else { Err(format!("{faults:?}")) }
+        let is_match = faults.iter().any(|fault| fault["object"] == "region/eu");
+        if is_match { Ok(()) } else { Err(format!("{faults:?}")) }
     })
     .await;
 
     let (_eu, began) = (config.start(), Instant::now());
     site.sees("its return", "eu", |it| it["state"] == "reachable").await;
-    assert!(began.elapsed() < IN_TIME, "its return was seen after {:?}", began.elapsed());
+    assert!(began.elapsed() < DETECT_WITHIN, "its return was seen after {:?}", began.elapsed());
 
-    // The centre ends.
+    // The centre stops.
     drop(site);
-    goes_on_alone(&us, &of_us).await;
+    works_without_the_centre(&us, &us_token).await;
 }
 
-/// An alert there begins anew, which nobody but the region itself judges.
-async fn goes_on_alone(region: &Node, token: &Path) {
+/// Without its centre, the region still evaluates its rules: a new firing of its alert begins.
+async fn works_without_the_centre(region: &Node, token: &Path) {
     let token = fs::read_to_string(token).unwrap();
     let begins = || async {
         let path = "/api/v1/alerts?state=firing";
@@ -104,19 +104,19 @@ fn watchkeep(node: &Node, args: &[&str]) -> Output {
     command.args(args).arg("--data-dir").arg(node.config.data()).output().unwrap()
 }
 
-/// Gives a region an alert that fires; the file with a token that reads everything there.
+/// Gives a region an alert that fires. Returns a file with a token that can read everything there.
 async fn region(node: &Node) -> PathBuf {
-    // Anew every 20 seconds: what a Prometheus fires before it knows an Alertmanager it says again after a
-    // minute only.
+    // It fires anew every 20 seconds, because an alert that Prometheus fires before it knows an Alertmanager is
+    // resent only after a minute.
     let expr = "vector(time()) % 20 < 15";
     let rule = json!({"alert": "SoldOut", "expr": expr, "labels": {"severity": "critical"}});
     let quick =
         json!({"scrape_interval": "1s", "scrape_timeout": "1s", "evaluation_interval": "1s"});
-    let told = json!({"group_wait": "1s", "default_receiver": "keepers"});
+    let alertmanager = json!({"group_wait": "1s", "default_receiver": "keepers"});
     let hook = json!({"type": "webhook", "url": format!("http://{INBOX}/hook/keepers")});
     let objects = json!([
         {"kind": "settings", "name": "default",
-            "spec": {"prometheus": quick, "alertmanager": told, "outgoing": {"allow": [INBOX]}}},
+            "spec": {"prometheus": quick, "alertmanager": alertmanager, "outgoing": {"allow": [INBOX]}}},
         {"kind": "channel", "name": "inbox", "spec": hook},
         {"kind": "receiver", "name": "keepers", "spec": {"channels": ["inbox"]}},
         {"kind": "rule-group", "name": "shop", "spec": {"rules": [rule]}},
@@ -129,9 +129,9 @@ async fn region(node: &Node) -> PathBuf {
         false => Err(String::from_utf8_lossy(&output.stderr).into_owned()),
     };
     eventually("a region to take rules", TIMEOUT, || async { done(watchkeep(node, &apply)) }).await;
-    let made = watchkeep(node, &["token", "new", "--name", "centre", "--role", "viewer"]);
+    let created = watchkeep(node, &["token", "new", "--name", "centre", "--role", "viewer"]);
     let file = node.config.home.join("centre.token");
-    fs::write(&file, done(made).unwrap()).unwrap();
+    fs::write(&file, done(created).unwrap()).unwrap();
     file
 }
 
@@ -142,11 +142,11 @@ struct Site {
 
 impl Site {
     async fn call(&self, method: &str, path: &str, body: Value) -> Result<Value, String> {
-        let (status, answer) = self.centre.call(&self.admin, method, path, body).await?;
-        if status < 300 { Ok(answer) } else { Err(format!("{path}: {status} {answer}")) }
+        let (status, response) = self.centre.call(&self.admin, method, path, body).await?;
+        if status < 300 { Ok(response) } else { Err(format!("{path}: {status} {response}")) }
     }
 
-    async fn is_quick_and_may_ask_loopback(&self) {
+    async fn shorten_intervals_and_allow_regions(&self) {
         let allow = [EU, US].map(|address| format!("{address}:8420"));
         let spec = json!({"prometheus": {"scrape_interval": "1s", "scrape_timeout": "1s"},
             "outgoing": {"allow": allow}});
@@ -162,7 +162,7 @@ impl Site {
         assert!(output.status.success() && shown.contains("reachable"), "{output:?}");
     }
 
-    /// That of another region.
+    /// The token is that of another region.
     async fn names_a_wrong_token(&self, other: &Path) {
         self.call("PUT", "/api/v1/secrets/us", json!({"spec": {}})).await.unwrap();
         self.set_token("us", other).await;
@@ -175,8 +175,8 @@ impl Site {
             self.call("PUT", &path, json!({ "spec": spec })).await.unwrap();
         }
         let refused = self.sees("a wrong token", "us", |it| it["lost"]["meaning"] == "token").await;
-        let words = refused["lost"]["text"].as_str().unwrap();
-        assert!(words.contains("refuses the token"), "{refused}");
+        let text = refused["lost"]["text"].as_str().unwrap();
+        assert!(text.contains("refuses the token"), "{refused}");
     }
 
     async fn set_token(&self, secret: &str, file: &Path) {
@@ -184,18 +184,19 @@ impl Site {
         self.call("POST", &format!("/api/v1/secrets/{secret}/value"), value).await.unwrap();
     }
 
-    /// Waits for what the centre says of a region.
-    async fn sees(&self, what: &str, name: &str, is_it: impl Fn(&Value) -> bool) -> Value {
+    /// Waits until the centre's view of a region satisfies `is_match`.
+    async fn sees(&self, what: &str, name: &str, is_match: impl Fn(&Value) -> bool) -> Value {
         eventually(&format!("{what}: {name}"), TIMEOUT, || async {
             let path = format!("/api/v1/observed/regions/{name}");
-            let seen = self.call("GET", &path, Value::Null).await?;
-            if is_it(&seen) { Ok(seen) } else { Err(seen.to_string()) }
+            let view = self.call("GET", &path, Value::Null).await?;
+            if is_match(&view) { Ok(view) } else { Err(view.to_string()) }
         })
         .await
     }
 
-    /// A token that reads takes none; one of an operator does, and what the region has is its own.
-    async fn hands_rules_down_to_whoever_takes_them(&self, us: &Node) {
+    /// A viewer's token cannot hand rules down, but an operator's can. The region's own group of the same name is
+    /// kept.
+    async fn hands_rules_down_with_an_operator_token(&self, us: &Node) {
         for name in ["shop", "shared"] {
             let rule = json!({"alert": "Shared", "expr": "vector(0) > 1"});
             let group = json!({"labels": {"regions": "us"}, "spec": {"rules": [rule]}});
@@ -205,16 +206,17 @@ impl Site {
             it["handed"]["trouble"].as_str().is_some_and(|why| why.contains("operator"))
         })
         .await;
-        let made = watchkeep(us, &["token", "new", "--name", "hands-down", "--role", "operator"]);
+        let created =
+            watchkeep(us, &["token", "new", "--name", "hands-down", "--role", "operator"]);
         let file = us.config.home.join("operator.token");
-        fs::write(&file, made.stdout).unwrap();
+        fs::write(&file, created.stdout).unwrap();
         self.set_token("us", &file).await;
         self.sees("that it has taken them", "us", |it| {
             it["handed"]["trouble"] == "" && it["handed"]["stays"] == json!(["rule-group/shop"])
         })
         .await;
-        let there = watchkeep(us, &["get", "rule-group", "shared"]);
-        assert!(there.status.success(), "{there:?}");
+        let stored = watchkeep(us, &["get", "rule-group", "shared"]);
+        assert!(stored.status.success(), "{stored:?}");
     }
 
     async fn keeps_the_series_and_sends_the_other_rules_when_a_region_gets_shards(
@@ -263,17 +265,18 @@ impl Site {
         assert_eq!(twice, Vec::<Value>::new());
     }
 
-    /// Each under the name that the centre knows it by.
+    /// Each region's totals are labelled with the name that the centre has for it.
     async fn has_totals_of_both(&self) {
         eventually("totals of both regions", TIMEOUT, || async {
             let query =
                 "/prometheus/api/v1/query?query=region%3Atargets%3Acount%7Bregion!%3D%22%22%7D";
-            let answer = self.call("GET", query, Value::Null).await?;
-            let series = answer["data"]["result"].as_array().ok_or_else(|| answer.to_string())?;
+            let response = self.call("GET", query, Value::Null).await?;
+            let series =
+                response["data"]["result"].as_array().ok_or_else(|| response.to_string())?;
             let regions = series.iter().filter_map(|one| one["metric"]["region"].as_str());
             let mut regions: Vec<&str> = regions.collect();
             regions.sort_unstable();
-            if regions == ["eu", "us"] { Ok(()) } else { Err(answer.to_string()) }
+            if regions == ["eu", "us"] { Ok(()) } else { Err(response.to_string()) }
         })
         .await;
     }

@@ -8,7 +8,7 @@ use crate::harness::{
 use serde_json::Value;
 use std::fs;
 
-/// Addresses of the responding nodes on which a Prometheus is placed. They have no programs, and say so.
+/// Addresses of the responding nodes on which a Prometheus is placed. The nodes have no bundle, so they are degraded.
 async fn with_prometheus(node: &Node, token: &str) -> Result<Vec<String>, String> {
     let (_, status) = node.call(token, "GET", "/api/v1/status", Value::Null).await?;
     let list = |field: &str| status[field].as_array().cloned().unwrap_or_default();
@@ -25,10 +25,10 @@ async fn with_prometheus(node: &Node, token: &str) -> Result<Vec<String>, String
     if found.len() == 2 { Ok(found) } else { Err(status.to_string()) }
 }
 
-async fn says(node: &Node, token: &str, words: &str) {
-    eventually(words, TIMEOUT, || async {
+async fn has_fault(node: &Node, token: &str, text: &str) {
+    eventually(text, TIMEOUT, || async {
         let faults = Value::from(node.faults(token, "WK-3001").await?).to_string();
-        if faults.contains(words) { Ok(()) } else { Err(faults) }
+        if faults.contains(text) { Ok(()) } else { Err(faults) }
     })
     .await;
 }
@@ -53,8 +53,8 @@ async fn a_member_without_its_disk_forms_no_cluster_and_its_prometheus_moves_unt
         refusing.config.log()
     );
 
-    says(&nodes[0], &token, "Its Prometheus moves to another node within a minute").await;
-    says(&nodes[0], &token, "Its Prometheus has moved").await;
+    has_fault(&nodes[0], &token, "Its Prometheus moves to another node within a minute").await;
+    has_fault(&nodes[0], &token, "Its Prometheus has moved").await;
     let moved = eventually("a pair again", TIMEOUT, || with_prometheus(&nodes[0], &token)).await;
     assert!(!moved.contains(&at_home[0]), "{moved:?}");
 

@@ -1,6 +1,6 @@
-//! Storage elsewhere, with two real Prometheus: the one of a node sends to one that this test starts. While
-//! that one is away the node says so, and once it is back nothing is missing there. What is older than the node is
-//! read back from there.
+//! Remote storage, with two real Prometheus: a node's own writes to one that this test starts. While that one is down
+//! the node reports it, and once it is back no sample is missing there. Data older than the node is read back from
+//! it.
 
 use crate::{
     harness::{
@@ -10,7 +10,7 @@ use crate::{
         program_get,
         wait::eventually,
     },
-    storage::{before, made_of},
+    storage::{make_blocks, seconds_ago},
 };
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
@@ -23,15 +23,15 @@ use std::{
 
 const ADDRESS: &str = "127.0.44.1";
 const STORAGE: &str = "127.0.44.9:9090";
-/// For how long the storage is away, in seconds: samples count as late after a minute.
+/// How long the storage is down, in seconds. Samples count as late after a minute.
 const OUTAGE: u64 = 65;
-/// Well before the node, and less than what a Prometheus keeps.
+/// The age of the old sample: well before the node's start, but within a Prometheus's retention.
 const AGE_S: u64 = 5 * 24 * 60 * 60;
 /// Scraped every second.
 const SERIES: &str = r#"up{job="watchkeep",component="prometheus"}"#;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nothing_is_missing_in_a_storage_that_was_away_for_a_while() {
+async fn nothing_is_missing_in_a_storage_that_was_down_for_a_while() {
     let dir = home();
     let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
     config.add_unpacked_programs();
@@ -46,17 +46,17 @@ async fn nothing_is_missing_in_a_storage_that_was_away_for_a_while() {
     site.tries_the_storage().await;
     site.sends_there().await;
     let first = site.arrived().await;
-    let (cluster, long_ago) = (site.cluster_there().await, before(AGE_S));
+    let (cluster, long_ago) = (site.cluster_label().await, seconds_ago(AGE_S));
     storage.stop();
-    storage.has_a_past(dir.path(), &cluster, long_ago);
-    site.says_that_samples_wait().await;
+    storage.add_old_sample(dir.path(), &cluster, long_ago);
+    site.reports_the_backlog().await;
     storage.start();
     site.has_caught_up().await;
     site.misses_nothing_since(first).await;
     site.reads_back(long_ago).await;
 }
 
-/// The other Prometheus. It keeps its data while it is away.
+/// The Prometheus that acts as remote storage. It keeps its data while it is down.
 struct Storage {
     program: Component,
     home: PathBuf,
@@ -81,11 +81,12 @@ impl Storage {
         self.child = Some(child.unwrap());
     }
 
-    /// While it is away: a sample of that time, as the first Prometheus of this cluster would have sent it.
-    fn has_a_past(&self, dir: &Path, cluster: &str, at: u64) {
+    /// Adds a sample at `at`, labelled as if this cluster's first Prometheus had sent it. The storage must be
+    /// stopped.
+    fn add_old_sample(&self, dir: &Path, cluster: &str, at: u64) {
         let labels = format!("cluster={cluster:?},replica=\"a\"");
         let text = format!("# TYPE long_ago gauge\nlong_ago{{{labels}}} 42 {at}\n# EOF\n");
-        for block in made_of(dir, &text) {
+        for block in make_blocks(dir, &text) {
             fs::rename(&block, self.home.join("data").join(block.file_name().unwrap())).unwrap();
         }
     }
@@ -112,8 +113,8 @@ struct Site {
 
 impl Site {
     async fn call(&self, method: &str, path: &str, body: Value) -> Result<Value, String> {
-        let (status, answer) = self.node.call(&self.admin, method, path, body).await?;
-        if status < 300 { Ok(answer) } else { Err(format!("{path}: {status} {answer}")) }
+        let (status, response) = self.node.call(&self.admin, method, path, body).await?;
+        if status < 300 { Ok(response) } else { Err(format!("{path}: {status} {response}")) }
     }
 
     fn spec(path: &str) -> Value {
@@ -128,8 +129,8 @@ impl Site {
         for (path, meaning) in [("/api/v1/write", "good"), ("/write", "path")] {
             eventually("the storage to answer", TIMEOUT, || async {
                 let test = "/api/v1/remote-storages/partner/test";
-                let answer = self.call("POST", test, Self::spec(path)).await?;
-                if answer["meaning"] == meaning { Ok(()) } else { Err(answer.to_string()) }
+                let response = self.call("POST", test, Self::spec(path)).await?;
+                if response["meaning"] == meaning { Ok(()) } else { Err(response.to_string()) }
             })
             .await;
         }
@@ -144,18 +145,18 @@ impl Site {
     async fn times(&self, url: &str, labels: &str) -> Result<BTreeSet<u64>, String> {
         let selector = SERIES.replace('}', labels);
         let url = format!("http://{url}/api/v1/query");
-        let asked = program_get(&self.http, &self.node.config.data(), &url);
-        let asked = asked.query(&[("query", format!("{selector}[10m]"))]);
-        let answer = asked.send().await.map_err(|error| error.to_string())?;
-        let answer: Value = answer.json().await.map_err(|error| error.to_string())?;
-        let series = answer["data"]["result"].as_array().ok_or_else(|| answer.to_string())?;
+        let request = program_get(&self.http, &self.node.config.data(), &url);
+        let request = request.query(&[("query", format!("{selector}[10m]"))]);
+        let response = request.send().await.map_err(|error| error.to_string())?;
+        let response: Value = response.json().await.map_err(|error| error.to_string())?;
+        let series = response["data"]["result"].as_array().ok_or_else(|| response.to_string())?;
         let values = series.iter().flat_map(|one| one["values"].as_array().unwrap());
-        // Seconds with three digits behind the point.
+        // Prometheus gives seconds with three decimals.
         let millis = |value: &Value| (value[0].as_f64().unwrap() * 1000.0).round().to_string();
         Ok(values.map(|value| millis(value).parse().unwrap()).collect())
     }
 
-    /// Waits for the first sample that the storage has, under the labels that tell whose it is.
+    /// Waits for the first sample in the storage, with the labels of its cluster and replica.
     async fn arrived(&self) -> u64 {
         eventually("the series to arrive", TIMEOUT, || async {
             let labels = r#",cluster!="",replica="a"}"#;
@@ -165,24 +166,24 @@ impl Site {
         .await
     }
 
-    /// What the storage knows this cluster by.
-    async fn cluster_there(&self) -> String {
+    /// This cluster's `cluster` label in the storage.
+    async fn cluster_label(&self) -> String {
         let url = format!("http://{STORAGE}/api/v1/label/cluster/values");
-        let answer = self.http.get(url).send().await.unwrap().json::<Value>().await.unwrap();
-        answer["data"][0].as_str().unwrap_or_else(|| panic!("{answer}")).to_owned()
+        let response = self.http.get(url).send().await.unwrap().json::<Value>().await.unwrap();
+        response["data"][0].as_str().unwrap_or_else(|| panic!("{response}")).to_owned()
     }
 
     async fn sender(&self) -> Result<Value, String> {
-        let seen = self.call("GET", "/api/v1/observed/remote-storages", Value::Null).await?;
-        Ok(seen[0]["senders"][0].clone())
+        let storages = self.call("GET", "/api/v1/observed/remote-storages", Value::Null).await?;
+        Ok(storages[0]["senders"][0].clone())
     }
 
-    async fn says_that_samples_wait(&self) {
+    async fn reports_the_backlog(&self) {
         eventually("the node to say how long samples wait, and why", TIMEOUT, || async {
             let sender = self.sender().await?;
             let waits = sender["behind_seconds"].as_u64().is_some_and(|it| it >= OUTAGE);
-            let is_told = sender["state"] == "behind" && sender["error"]["meaning"] == "silent";
-            if waits && is_told { Ok(()) } else { Err(sender.to_string()) }
+            let is_reported = sender["state"] == "behind" && sender["error"]["meaning"] == "silent";
+            if waits && is_reported { Ok(()) } else { Err(sender.to_string()) }
         })
         .await;
     }
@@ -198,7 +199,7 @@ impl Site {
         assert_eq!((&sender["failed"], &sender["dropped"]), (&json!(0), &json!(0)), "{sender}");
     }
 
-    /// Without the labels that tell there whose it is.
+    /// The old sample is read back without the labels of its cluster and replica.
     async fn reads_back(&self, at: u64) {
         let mut storage = Self::spec("/api/v1/write");
         storage["spec"]["read"] = json!({"url": format!("http://{STORAGE}/api/v1/read")});
@@ -214,13 +215,13 @@ impl Site {
 
     /// Every sample that the node has is in the storage, too.
     async fn misses_nothing_since(&self, first: u64) {
-        let here = self.times(&format!("{ADDRESS}:9090"), "}").await.unwrap();
-        let here: BTreeSet<u64> = here.range(first..).copied().collect();
-        // Only that there is something to compare: a busy Prometheus skips scrapes.
-        assert!(here.len() as u64 > OUTAGE / 2, "{here:?}");
+        let local = self.times(&format!("{ADDRESS}:9090"), "}").await.unwrap();
+        let local: BTreeSet<u64> = local.range(first..).copied().collect();
+        // Only checks that there is enough to compare, since a busy Prometheus skips scrapes.
+        assert!(local.len() as u64 > OUTAGE / 2, "{local:?}");
         eventually("every sample to be there", TIMEOUT, || async {
-            let there = self.times(STORAGE, "}").await?;
-            let missing: Vec<&u64> = here.difference(&there).collect();
+            let remote = self.times(STORAGE, "}").await?;
+            let missing: Vec<&u64> = local.difference(&remote).collect();
             if missing.is_empty() { Ok(()) } else { Err(format!("missing: {missing:?}")) }
         })
         .await;

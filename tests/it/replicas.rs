@@ -1,5 +1,5 @@
-//! Two Prometheus on three nodes: whatever happens to one of them, questions are answered, and
-//! the two are never taken down together.
+//! Two Prometheus on three nodes: queries succeed whatever happens to one of them, and the two are never restarted
+//! together.
 
 use crate::harness::{
     demo::kill,
@@ -25,7 +25,7 @@ const NET: &str = "127.0.27";
 const QUERY: &str = "/prometheus/api/v1/query?query=vector(1)";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn questions_are_answered_and_one_replica_at_a_time_restarts() {
+async fn queries_succeed_and_one_replica_at_a_time_restarts() {
     let dir = home();
     let mut nodes = Vec::new();
     for mut config in NodeConfig::three(dir.path(), NET) {
@@ -34,11 +34,11 @@ async fn questions_are_answered_and_one_replica_at_a_time_restarts() {
     }
     let token = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
     let mut trio = Trio { nodes, token };
-    trio.both_answer().await;
+    trio.both_respond().await;
     trio.changed_flags_take_down_one_replica_at_a_time().await;
     let with = trio.with_prometheus().await;
-    trio.a_killed_node_costs_no_more_than_one_question(with[0]).await;
-    trio.a_node_that_hangs_costs_no_more_than_one_question(with[1]).await;
+    trio.a_killed_node_fails_at_most_one_query(with[0]).await;
+    trio.a_node_that_hangs_fails_at_most_one_query(with[1]).await;
 }
 
 struct Trio {
@@ -47,7 +47,7 @@ struct Trio {
 }
 
 impl Trio {
-    /// Positions of the nodes whose Prometheus runs.
+    /// The indexes of the nodes whose Prometheus runs.
     async fn with_prometheus(&self) -> Vec<usize> {
         eventually("two Prometheus", TIMEOUT, || async {
             let with: Vec<usize> = (0..3)
@@ -58,26 +58,30 @@ impl Trio {
         .await
     }
 
-    async fn both_answer(&self) {
+    async fn both_respond(&self) {
         for n in self.with_prometheus().await {
             let url = format!("http://{NET}.{}:9090/-/ready", n + 1);
             let http = crate::harness::http().build().unwrap();
             eventually("both Prometheus to be ready", TIMEOUT, || async {
-                let asked = program_get(&http, &self.nodes[n].config.data(), &url);
-                let answer = asked.send().await.map_err(|error| error.to_string())?;
-                if answer.status().is_success() { Ok(()) } else { Err(answer.status().to_string()) }
+                let request = program_get(&http, &self.nodes[n].config.data(), &url);
+                let response = request.send().await.map_err(|error| error.to_string())?;
+                if response.status().is_success() {
+                    Ok(())
+                } else {
+                    Err(response.status().to_string())
+                }
             })
             .await;
         }
         for node in &self.nodes {
-            eventually("every node to answer", TIMEOUT, || self.asks(node)).await;
+            eventually("every node to answer", TIMEOUT, || self.query(node)).await;
         }
     }
 
-    async fn asks(&self, node: &Node) -> Result<(), String> {
+    async fn query(&self, node: &Node) -> Result<(), String> {
         match node.call(&self.token, "GET", QUERY, Value::Null).await? {
-            (200, answer) if answer["data"]["result"][0]["value"][1] == "1" => Ok(()),
-            (status, answer) => Err(format!("{status} {answer}")),
+            (200, response) if response["data"]["result"][0]["value"][1] == "1" => Ok(()),
+            (status, response) => Err(format!("{status} {response}")),
         }
     }
 
@@ -86,11 +90,11 @@ impl Trio {
         let running = |n: &usize| pids(&self.nodes[*n].config.home, "prometheus");
         let before: Vec<Vec<u32>> = with.iter().map(running).collect();
         let stop = Arc::new(AtomicBool::new(false));
-        let looking = with.iter().map(|n| {
+        let pollers = with.iter().map(|n| {
             let url = format!("http://{NET}.{}:9090/-/ready", n + 1);
             tokio::spawn(watch_ready(url, self.nodes[*n].config.data(), Arc::clone(&stop)))
         });
-        let looking: Vec<_> = looking.collect();
+        let pollers: Vec<_> = pollers.collect();
         // Frequent evaluations, since each replica has to fire again before the next one goes.
         let change = json!({"prometheus": {"retention_time": "21d", "scrape_interval": "2s",
             "scrape_timeout": "1s", "evaluation_interval": "2s"}});
@@ -109,15 +113,15 @@ impl Trio {
         })
         .await;
         for n in &with {
-            if let Err(error) = self.asks(&self.nodes[*n]).await {
+            if let Err(error) = self.query(&self.nodes[*n]).await {
                 failures.push(error);
             }
         }
-        self.both_answer().await;
+        self.both_respond().await;
         stop.store(true, Ordering::SeqCst);
         let mut gaps = Vec::new();
-        for looked in looking {
-            gaps.push(looked.await.unwrap());
+        for poller in pollers {
+            gaps.push(poller.await.unwrap());
         }
         assert!(gaps.iter().all(|gaps| !gaps.is_empty()), "one was never down: {gaps:?}");
         for (a, b) in gaps[0].iter().flat_map(|a| gaps[1].iter().map(move |b| (a, b))) {
@@ -126,40 +130,39 @@ impl Trio {
         assert!(failures.is_empty(), "{failures:?}");
     }
 
-    /// Asks through all nodes but `gone`, for longer than it takes to notice; none of them fails
-    /// twice.
-    async fn asked_through_the_others(&self, gone: usize) {
+    /// Queries through all nodes but `gone`, for longer than it takes them to notice. None may fail twice.
+    async fn query_through_the_others(&self, gone: usize) {
         let others = self.nodes.iter().enumerate().filter(|(n, _)| *n != gone);
-        let asking = others.map(|(n, node)| async move {
+        let clients = others.map(|(n, node)| async move {
             let (end, mut errors) = (Instant::now() + Duration::from_secs(15), Vec::new());
-            let mut n_asked = 0;
-            while Instant::now() < end || n_asked <= 10 {
-                n_asked += 1;
-                if let Err(error) = self.asks(node).await {
+            let mut n_queries = 0;
+            while Instant::now() < end || n_queries <= 10 {
+                n_queries += 1;
+                if let Err(error) = self.query(node).await {
                     errors.push(error);
                 }
                 tokio::time::sleep(Duration::from_millis(100)).await;
             }
-            println!("node {n}: {n_asked} questions, {} failed", errors.len());
+            println!("node {n}: {n_queries} questions, {} failed", errors.len());
             assert!(errors.len() <= 1, "node {n} failed: {errors:?}");
         });
-        futures_util::future::join_all(asking).await;
+        futures_util::future::join_all(clients).await;
     }
 
-    async fn a_killed_node_costs_no_more_than_one_question(&mut self, gone: usize) {
+    async fn a_killed_node_fails_at_most_one_query(&mut self, gone: usize) {
         let home = self.nodes[gone].config.home.clone();
         let _ = kill_process(self.nodes[gone].pid(), Signal::KILL);
         for program in ["prometheus", "alertmanager", "exporter"] {
             pids(&home, program).into_iter().for_each(kill);
         }
-        self.asked_through_the_others(gone).await;
+        self.query_through_the_others(gone).await;
         let node = self.nodes.remove(gone);
         self.nodes.insert(gone, node.stop().start());
-        self.both_answer().await;
+        self.both_respond().await;
     }
 
-    /// As when the machine is cut off: connections stand, nothing answers.
-    async fn a_node_that_hangs_costs_no_more_than_one_question(&self, gone: usize) {
+    /// As when the machine is cut off: connections stay open, but nothing responds.
+    async fn a_node_that_hangs_fails_at_most_one_query(&self, gone: usize) {
         let signal = |signal| {
             let _ = kill_process(self.nodes[gone].pid(), signal);
             for pid in pids(&self.nodes[gone].config.home, "prometheus") {
@@ -167,25 +170,25 @@ impl Trio {
             }
         };
         signal(Signal::STOP);
-        self.asked_through_the_others(gone).await;
+        self.query_through_the_others(gone).await;
         signal(Signal::CONT);
-        self.both_answer().await;
+        self.both_respond().await;
     }
 }
 
-/// The spans during which `url` was seen not to be ready, from the first failed look to the last.
+/// The spans during which `url` was not ready, each from its first failed poll to its last.
 async fn watch_ready(url: String, data: PathBuf, stop: Arc<AtomicBool>) -> Vec<(Instant, Instant)> {
-    // One that is slow is not down.
+    // A slow replica does not count as down.
     let client = crate::harness::http().timeout(TIMEOUT);
     let client = client.build().unwrap();
     let (mut gaps, mut down) = (Vec::new(), None);
     while !stop.load(Ordering::SeqCst) {
-        let asked = Instant::now();
-        let answer = program_get(&client, &data, &url).send().await;
-        if answer.is_ok_and(|answer| answer.status().is_success()) {
+        let began = Instant::now();
+        let response = program_get(&client, &data, &url).send().await;
+        if response.is_ok_and(|response| response.status().is_success()) {
             gaps.extend(down.take());
         } else {
-            let (first, _) = down.unwrap_or((asked, asked));
+            let (first, _) = down.unwrap_or((began, began));
             down = Some((first, Instant::now()));
         }
         tokio::time::sleep(Duration::from_millis(10)).await;

@@ -1,6 +1,6 @@
-//! The whole road on one installation, with real Thanos: from one machine to three, to shards, another site
-//! and series in a store, and back. A counter that is scraped every second has no hole at the entry after
-//! any step, and an alert that fires all along is told once. Twenty minutes, for `scripts/test --long`;
+//! One installation goes through every topology and back, with real Thanos: one machine, three, shards, a second
+//! site, and an object store. After each step a counter that is scraped every second has no gap in queries, and an
+//! alert that fires throughout has been notified once. It takes twenty minutes, and runs with `scripts/test --long`;
 //! `join`, `shards`, `regions` and `storage` are the short forms of its steps.
 
 use crate::harness::{
@@ -20,46 +20,46 @@ use std::{
 };
 
 const NET: &str = "127.0.69";
-/// Programs start one after the other, each with its state back before the next one goes.
-const STEP: Duration = Duration::from_mins(5);
-/// Thanos Query leaves out up to five seconds where it turns from one Prometheus to another.
-const WIDEST: f64 = 6.5;
+/// The timeout of one step. Programs restart one at a time, each getting its state back before the next one goes.
+const STEP_TIMEOUT: Duration = Duration::from_mins(5);
+/// Thanos Query leaves out up to five seconds where it switches from one Prometheus to another.
+const MAX_GAP: f64 = 6.5;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_past_is_whole_after_every_step_there_and_back() {
+async fn no_sample_is_lost_through_every_topology_and_back() {
     let thanos = needs::thanos();
     let dir = home();
     let mut road = Road::begin(dir.path(), &thanos).await;
     road.is_at("single").await;
     road.steady.declare(&road.nodes[0], &road.admin).await;
     road.from = now();
-    road.goes_on("alerting").await;
+    road.reaches("alerting").await;
 
     road.two_machines_join().await;
-    road.goes_on("ha").await;
+    road.reaches("ha").await;
 
-    road.sets(|settings| settings["prometheus"]["shard_overlap"] = "30s".into()).await;
+    road.change_settings(|settings| settings["prometheus"]["shard_overlap"] = "30s".into()).await;
     road.run(&["topology", "go", "sharded"]).unwrap();
     road.has_shards(2).await;
-    road.goes_on("sharded").await;
+    road.reaches("sharded").await;
 
-    let _region = road.looks_at_another_site().await;
-    road.goes_on("federated").await;
+    let _region = road.adds_a_region().await;
+    road.reaches("federated").await;
 
     let place = json!({"type": "directory", "directory": dir.path().join("store")});
-    road.sets(|settings| settings["storage"] = json!({ "place": place })).await;
-    road.keeps_series_there().await;
-    road.goes_on("distributed").await;
+    road.change_settings(|settings| settings["storage"] = json!({ "place": place })).await;
+    road.runs_long_term_storage().await;
+    road.reaches("distributed").await;
 
     road.run(&["region", "remove", "eu"]).unwrap();
     road.run(&["topology", "go", "ha"]).unwrap();
     road.has_shards(1).await;
-    road.goes_on("distributed").await;
+    road.reaches("distributed").await;
 
     road.run(&["storage", "remove"]).unwrap_err();
     road.is_at("distributed").await;
     road.run(&["storage", "remove", "--yes"]).unwrap();
-    road.goes_on("ha").await;
+    road.reaches("ha").await;
 }
 
 struct Road {
@@ -68,7 +68,7 @@ struct Road {
     admin: String,
     steady: Steady,
     began: f64,
-    /// Since when nothing may be missing.
+    /// From this time on, no sample may be missing.
     from: f64,
 }
 
@@ -91,45 +91,45 @@ impl Road {
         watchkeep(&self.nodes[0], args)
     }
 
-    async fn asks(&self, n: usize, path: &str) -> Result<Value, String> {
+    async fn get(&self, n: usize, path: &str) -> Result<Value, String> {
         match self.nodes[n].call(&self.admin, "GET", path, Value::Null).await? {
-            (200, answer) => Ok(answer),
-            (status, answer) => Err(format!("{path}: {status} {answer}")),
+            (200, response) => Ok(response),
+            (status, response) => Err(format!("{path}: {status} {response}")),
         }
     }
 
     async fn is_at(&self, topology: &str) {
         eventually(&format!("the cluster to be {topology}"), TIMEOUT, || async {
-            let here = self.asks(0, "/api/v1/topology").await?["here"].clone();
-            if here == topology { Ok(()) } else { Err(here.to_string()) }
+            let current = self.get(0, "/api/v1/topology").await?["here"].clone();
+            if current == topology { Ok(()) } else { Err(current.to_string()) }
         })
         .await;
     }
 
-    /// The cluster is there, and nothing was lost on the way.
-    async fn goes_on(&self, topology: &str) {
+    /// Waits until the cluster has this topology, and checks that nothing was lost in the change.
+    async fn reaches(&self, topology: &str) {
         println!("{topology} after {:.0} s", now() - self.began);
         self.is_at(topology).await;
         self.has_all_programs().await;
         for n in 0..self.nodes.len() {
             eventually(&format!("the whole past, {topology}"), TIMEOUT * 2, || async {
-                // What was scraped by then is known everywhere by now.
+                // What was scraped five seconds ago is visible everywhere by now.
                 let until = now() - 5.0;
                 let query = format!("{COUNTER}[{:.0}s]", (until - self.from).ceil());
                 let path = format!("/prometheus/api/v1/query?query={query}&time={until}");
-                check_response_for_gaps(&self.asks(n, &path).await?, self.from, until, WIDEST)
+                check_response_for_gaps(&self.get(n, &path).await?, self.from, until, MAX_GAP)
             })
             .await;
         }
         assert_eq!(self.steady.notifications(), ["firing"], "{topology}: it fired all along");
     }
 
-    /// Each runs as the settings say now: whatever still waits for its turn to restart does not.
+    /// Waits until every program runs with the current settings, so that no restart is still pending.
     async fn has_all_programs(&self) {
-        eventually("all programs to run as the settings say", STEP, || async {
-            let settings = self.asks(0, "/api/v1/settings/default").await?;
+        eventually("all programs to run as the settings say", STEP_TIMEOUT, || async {
+            let settings = self.get(0, "/api/v1/settings/default").await?;
             let changed = settings["revision"].as_str().and_then(|it| it.parse::<u64>().ok());
-            let status = self.asks(0, "/api/v1/status").await?;
+            let status = self.get(0, "/api/v1/status").await?;
             let of = |part: &str| status[part].as_array().cloned().unwrap_or_default();
             let (mut programs, mut configs) = (of("components"), of("configs"));
             programs.retain(|it| it["state"] != "ready");
@@ -144,7 +144,7 @@ impl Road {
 
     async fn two_machines_join(&mut self) {
         let token = self.run(&["token", "new", "--role", "node", "--uses", "2"]).unwrap();
-        let file = private(&self.dir.join("node.token"), &token);
+        let file = write_private(&self.dir.join("node.token"), &token);
         for n in 2..=3 {
             let mut config =
                 NodeConfig::new(&self.dir.join(format!("n{n}")), &format!("{NET}.{n}"));
@@ -153,8 +153,8 @@ impl Road {
             config.args = vec!["--allow-unsigned".into()];
             self.nodes.push(config.start());
         }
-        eventually("a second Prometheus", STEP, || async {
-            let status = self.asks(0, "/api/v1/status").await?;
+        eventually("a second Prometheus", STEP_TIMEOUT, || async {
+            let status = self.get(0, "/api/v1/status").await?;
             let all = status["components"].as_array().into_iter().flatten();
             let n_ready = all.filter(|it| it["name"] == "prometheus" && it["state"] == "ready");
             if n_ready.count() == 2 { Ok(()) } else { Err(status.to_string()) }
@@ -162,41 +162,41 @@ impl Road {
         .await;
     }
 
-    /// Changes the settings, and leaves the others as they are.
-    async fn sets(&self, change: impl Fn(&mut Value)) {
+    /// Changes some of the settings, and leaves the rest as they are.
+    async fn change_settings(&self, change: impl Fn(&mut Value)) {
         let path = "/api/v1/settings/default";
         eventually("settings to be taken", TIMEOUT, || async {
-            let mut spec = self.asks(0, path).await?["spec"].clone();
+            let mut spec = self.get(0, path).await?["spec"].clone();
             change(&mut spec);
             let body = json!({ "spec": spec });
             match self.nodes[0].call(&self.admin, "PUT", path, body).await? {
                 (200..=299, _) => Ok(()),
-                (status, answer) => Err(format!("{status} {answer}")),
+                (status, response) => Err(format!("{status} {response}")),
             }
         })
         .await;
     }
 
-    /// Each target is on one of them alone.
+    /// Waits until the overlap is over, so that each target is on one shard only.
     async fn has_shards(&self, wanted: u16) {
         // Each replica runs for ten scrapes of 15 s after its restart; only then does the overlap begin.
         let restarts = Duration::from_secs(2 * 150);
-        eventually("the number of shards to count", restarts + STEP, || async {
-            let shards = self.asks(0, "/api/v1/shards").await?;
+        eventually("the number of shards to count", restarts + STEP_TIMEOUT, || async {
+            let shards = self.get(0, "/api/v1/shards").await?;
             let is_settled = shards["before"].is_null() && shards["wanted"] == wanted;
             if is_settled { Ok(()) } else { Err(shards.to_string()) }
         })
         .await;
     }
 
-    async fn looks_at_another_site(&self) -> Node {
-        let there = NodeConfig::new(&self.dir.join("eu"), &format!("{NET}.4")).start();
+    async fn adds_a_region(&self) -> Node {
+        let region = NodeConfig::new(&self.dir.join("eu"), &format!("{NET}.4")).start();
         let new = ["token", "new", "--name", "centre", "--role", "viewer"];
         let token =
-            eventually("a token of the other site", TIMEOUT, || async { watchkeep(&there, &new) })
+            eventually("a token of the other site", TIMEOUT, || async { watchkeep(&region, &new) })
                 .await;
-        let (file, url) = (private(&self.dir.join("eu.token"), &token), there.config.url());
-        self.sets(|settings| {
+        let (file, url) = (write_private(&self.dir.join("eu.token"), &token), region.config.url());
+        self.change_settings(|settings| {
             let allowed = settings["outgoing"]["allow"].as_array_mut().unwrap();
             let address = json!(url.trim_start_matches("http://"));
             if !allowed.contains(&address) {
@@ -205,12 +205,12 @@ impl Road {
         })
         .await;
         self.run(&["region", "add", "eu", &url, "--token-file", file.to_str().unwrap()]).unwrap();
-        there
+        region
     }
 
-    async fn keeps_series_there(&self) {
-        eventually("Stores on all nodes, a Compact and all uploads", STEP, || async {
-            let state = self.asks(0, "/api/v1/storage").await?;
+    async fn runs_long_term_storage(&self) {
+        eventually("Stores on all nodes, a Compact and all uploads", STEP_TIMEOUT, || async {
+            let state = self.get(0, "/api/v1/storage").await?;
             let n_good = |part: &str| {
                 let all = state[part].as_array().into_iter().flatten();
                 all.filter(|it| it["error"] == "").count()
@@ -233,8 +233,8 @@ fn watchkeep(node: &Node, args: &[&str]) -> Result<String, String> {
     }
 }
 
-/// A file that only its owner may read.
-fn private(file: &Path, text: &str) -> PathBuf {
+/// Writes a file that only its owner may read.
+fn write_private(file: &Path, text: &str) -> PathBuf {
     fs::write(file, text).unwrap();
     fs::set_permissions(file, fs::Permissions::from_mode(0o600)).unwrap();
     file.to_owned()

@@ -1,6 +1,6 @@
-//! Replicas restart one at a time, each with its state back before the next one goes: an alert that
-//! fires is known to some Prometheus, and to some Alertmanager, at every moment. People are told again of
-//! it at its interval, and never that it is over.
+//! Replicas restart one at a time, each getting its state back before the next one goes. So at every moment some
+//! Prometheus and some Alertmanager know a firing alert. It is notified again at its repeat interval, and never as
+//! resolved.
 
 use crate::harness::{
     home,
@@ -26,13 +26,13 @@ use watchkeep_base::clock::now_unix_ms;
 use watchkeep_demo::inbox::Inbox;
 
 const NET: &str = "127.0.62";
-/// Three restarts, each with its evaluations.
-const ROLLING: Duration = Duration::from_mins(5);
+/// The timeout for three restarts, each with its evaluations.
+const ROLLING_TIMEOUT: Duration = Duration::from_mins(5);
 const ALERT: &str = "AlwaysThere";
-/// Seconds after which people are told again that it fires.
+/// The repeat interval of notifications, in seconds.
 const REPEAT_S: u64 = 60;
 
-struct Story {
+struct Site {
     dir: PathBuf,
     nodes: Vec<Node>,
     token: String,
@@ -49,16 +49,16 @@ async fn machines_join_and_versions_come_and_go_while_an_alert_stays_known() {
     }
     let token = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
     let inbox = Inbox::start(format!("{NET}.9:0").parse().unwrap()).await.unwrap();
-    let mut story = Story { dir: dir.path().to_owned(), nodes, token, inbox };
-    story.an_alert_fires().await;
-    story.a_machine_that_joins_restarts_no_alertmanager().await;
-    story.newer_programs_start_one_by_one().await;
-    story.one_that_ends_at_once_is_not_shown_as_ready_and_is_tried_once().await;
-    story.there_is_a_way_back_and_what_runs_is_not_pruned().await;
-    story.people_were_told_again_at_the_interval();
+    let mut site = Site { dir: dir.path().to_owned(), nodes, token, inbox };
+    site.an_alert_fires().await;
+    site.a_machine_that_joins_restarts_no_alertmanager().await;
+    site.newer_programs_start_one_by_one().await;
+    site.a_broken_version_is_not_shown_as_ready_and_is_tried_once().await;
+    site.versions_can_be_rolled_back_and_running_ones_are_not_pruned().await;
+    site.was_notified_again_at_the_interval();
 }
 
-impl Story {
+impl Site {
     async fn put(&self, name: &str, spec: Value) {
         self.nodes[0].put(&self.token, name, spec).await;
     }
@@ -69,13 +69,14 @@ impl Story {
     }
 
     async fn an_alert_fires(&self) {
-        // Whatever is waited for here takes a few evaluations.
-        let often =
+        // Every wait in this test takes a few evaluations, so the intervals are short.
+        let intervals =
             json!({"scrape_interval": "2s", "scrape_timeout": "1s", "evaluation_interval": "2s"});
-        let told = json!({"group_by": ["project"], "group_wait": "1s", "group_interval": "7s",
+        let alertmanager = json!({"group_by": ["project"], "group_wait": "1s", "group_interval": "7s",
             "repeat_interval": format!("{REPEAT_S}s"), "default_receiver": null});
         let allow = json!({"allow": [self.inbox.addr.to_string()]});
-        let settings = json!({"prometheus": often, "alertmanager": told, "outgoing": allow});
+        let settings =
+            json!({"prometheus": intervals, "alertmanager": alertmanager, "outgoing": allow});
         self.put("settings/default", settings).await;
         self.put("projects/it", json!({"title": "It"})).await;
         let hook = json!({"type": "webhook", "url": format!("{}/hook/people", self.inbox.url())});
@@ -85,7 +86,7 @@ impl Story {
         self.put("routes/it", route).await;
         let rule = json!({"alert": ALERT, "expr": "vector(1)", "for": "10s",
             "labels": {"severity": "critical"}});
-        // Alertmanager's clock for the group of both begins anew with each of its changes.
+        // This alert shares the group, and each of its changes resets Alertmanager's timer for the group.
         let other = json!({"alert": "ComesAndGoes", "expr": "vector(time()) % 40 < 20"});
         self.put("rule-groups/always", json!({"project": "it", "rules": [rule, other]})).await;
         for program in ["prometheus", "alertmanager"] {
@@ -101,13 +102,13 @@ impl Story {
         }
     }
 
-    fn people_were_told_again_at_the_interval(&self) {
+    fn was_notified_again_at_the_interval(&self) {
         let (mut seen, mut times) = (BTreeSet::new(), Vec::new());
         for message in self.inbox.messages(0) {
             let alerts = message.body["data"]["alerts"].as_array().unwrap();
             let about_it = alerts.iter().filter(|alert| alert["labels"]["alertname"] == ALERT);
             let statuses: Vec<&Value> = about_it.map(|alert| &alert["status"]).collect();
-            // One that came again under its id is of a node that did not hear the answer.
+            // A message with a known id was resent by a node that missed the response.
             if !statuses.is_empty() && seen.insert(message.headers["webhook-id"].clone()) {
                 assert_eq!(statuses, ["firing"], "it fired all along");
                 times.push(message.at.0 / 1_000);
@@ -122,13 +123,13 @@ impl Story {
     async fn a_machine_that_joins_restarts_no_alertmanager(&mut self) {
         let running = |node: &Node| pids(&node.config.home, "alertmanager");
         let before: Vec<_> = self.nodes.iter().map(running).collect();
-        let made = Command::new(program())
+        let output = Command::new(program())
             .args(["token", "new", "--role", "node", "--data-dir"])
             .arg(self.nodes[0].config.data())
             .output()
             .unwrap();
         let file = self.dir.join("node.token");
-        fs::write(&file, made.stdout).unwrap();
+        fs::write(&file, output.stdout).unwrap();
         fs::set_permissions(&file, fs::Permissions::from_mode(0o600)).unwrap();
         let mut config = NodeConfig::new(&self.dir.join("n4"), &format!("{NET}.4"));
         config.conf = format!("cluster = [\"{NET}.1\", \"{NET}.4\"]\ntoken_file = {file:?}\n");
@@ -142,7 +143,7 @@ impl Story {
             })
             .await;
         }
-        // A restart for it would have begun by now: the node looks every few seconds.
+        // A restart would have begun by now, since the node checks every few seconds.
         always("every Alertmanager to go on", Duration::from_secs(5), || async {
             let now: Vec<_> = self.nodes.iter().take(3).map(running).collect();
             if now == before { Ok(()) } else { Err(format!("{before:?} {now:?}")) }
@@ -150,11 +151,11 @@ impl Story {
         .await;
     }
 
-    /// Has the first node find a bundle, as an operator would put it there.
-    fn bring(&self, bundle: &Path) {
-        let place = self.nodes[0].config.data().join(bundle.file_name().unwrap());
-        fs::copy(bundle, place.with_extension("part")).unwrap();
-        fs::rename(place.with_extension("part"), place).unwrap();
+    /// Puts a bundle into the first node's data directory, as an operator would.
+    fn add_bundle(&self, bundle: &Path) {
+        let destination = self.nodes[0].config.data().join(bundle.file_name().unwrap());
+        fs::copy(bundle, destination.with_extension("part")).unwrap();
+        fs::rename(destination.with_extension("part"), destination).unwrap();
     }
 
     /// Rows of a program in the status.
@@ -170,7 +171,7 @@ impl Story {
     }
 
     async fn all_run(&self, program: &str, n: usize, version: &str) {
-        eventually("all to run the version", ROLLING, || async {
+        eventually("all to run the version", ROLLING_TIMEOUT, || async {
             let shown = self.shown(program).await?;
             let runs = |line: &Value| line["version"] == version && line["state"] == "ready";
             if shown.len() == n && shown.iter().all(runs) {
@@ -182,17 +183,16 @@ impl Story {
         .await;
     }
 
-    /// Does `work` and sees that some Prometheus fires the alert, and some Alertmanager has it, at every
-    /// moment of it.
+    /// Runs `work`, and asserts that at every moment some Prometheus fires the alert and some Alertmanager has it.
     async fn while_it_stays_known(&self, work: impl Future<Output = ()>) {
-        let over = Arc::new(AtomicBool::new(false));
+        let stop = Arc::new(AtomicBool::new(false));
         let configs: Vec<NodeConfig> = self.nodes.iter().map(|node| node.config.clone()).collect();
-        let looking = ["prometheus", "alertmanager"]
-            .map(|program| tokio::spawn(gaps(configs.clone(), program, Arc::clone(&over))));
+        let pollers = ["prometheus", "alertmanager"]
+            .map(|program| tokio::spawn(gaps(configs.clone(), program, Arc::clone(&stop))));
         work.await;
-        over.store(true, Ordering::SeqCst);
-        for looked in looking {
-            let gaps = looked.await.unwrap();
+        stop.store(true, Ordering::SeqCst);
+        for poller in pollers {
+            let gaps = poller.await.unwrap();
             assert!(gaps.is_empty(), "{} times nobody knew it, first: {}", gaps.len(), gaps[0]);
         }
     }
@@ -204,15 +204,15 @@ impl Story {
         let alertmanager = versions::bundle_with_version(&self.dir, "alertmanager", &newer, None);
         let prometheus = versions::bundle_with_version(&self.dir, "prometheus", "3.5.90", None);
         self.while_it_stays_known(async {
-            self.bring(&alertmanager);
-            self.bring(&prometheus);
+            self.add_bundle(&alertmanager);
+            self.add_bundle(&prometheus);
             self.all_run("alertmanager", self.nodes.len(), &newer).await;
             self.both_run("3.5.90").await;
         })
         .await;
     }
 
-    async fn one_that_ends_at_once_is_not_shown_as_ready_and_is_tried_once(&self) {
+    async fn a_broken_version_is_not_shown_as_ready_and_is_tried_once(&self) {
         let running = || -> Vec<u32> {
             self.nodes.iter().flat_map(|node| pids(&node.config.home, "prometheus")).collect()
         };
@@ -220,8 +220,8 @@ impl Story {
         let script = Some("#!/bin/sh\necho it is broken >&2\nexit 1\n");
         let broken = versions::bundle_with_version(&self.dir, "prometheus", "3.5.91", script);
         self.while_it_stays_known(async {
-            self.bring(&broken);
-            eventually("the broken one to be named", ROLLING, || async {
+            self.add_bundle(&broken);
+            eventually("the broken one to be named", ROLLING_TIMEOUT, || async {
                 let shown = self.shown("prometheus").await?;
                 let wrong = |line: &&Value| line["version"] == "3.5.91" && line["state"] == "ready";
                 assert!(!shown.iter().any(|line| wrong(&line)), "shown as ready: {shown:?}");
@@ -234,19 +234,20 @@ impl Story {
                 if shown.iter().any(named) { Ok(()) } else { Err(format!("{shown:?}")) }
             })
             .await;
-            // Changes go on to be live in the program that runs.
+            // Changes still reach the program that keeps running.
             let rule = json!({"record": "went:on", "expr": "vector(1)"});
             self.put("rule-groups/later", json!({"project": "it", "rules": [rule]})).await;
             eventually("a rule to be live all the same", TIMEOUT, || async {
-                let answer = self.nodes[0].call(
+                let response = self.nodes[0].call(
                     &self.token,
                     "GET",
                     "/prometheus/api/v1/query?query=went:on",
                     Value::Null,
                 );
-                let (_, answer) = answer.await?;
-                let found = answer["data"]["result"].as_array().is_some_and(|all| !all.is_empty());
-                if found { Ok(()) } else { Err(answer.to_string()) }
+                let (_, response) = response.await?;
+                let found =
+                    response["data"]["result"].as_array().is_some_and(|all| !all.is_empty());
+                if found { Ok(()) } else { Err(response.to_string()) }
             })
             .await;
         })
@@ -256,17 +257,17 @@ impl Story {
         assert_eq!((after.len(), same), (2, 1), "one was to try it: {before:?} {after:?}");
     }
 
-    async fn there_is_a_way_back_and_what_runs_is_not_pruned(&self) {
+    async fn versions_can_be_rolled_back_and_running_ones_are_not_pruned(&self) {
         let bundle = |arguments: &[&str]| {
             let run = Command::new(program()).arg("bundle").args(arguments).output().unwrap();
             assert!(run.status.success(), "{arguments:?}: {run:?}");
             String::from_utf8(run.stdout).unwrap()
         };
         let node = self.nodes[0].config.data().display().to_string();
-        let ways = bundle(&["back", "--data-dir", &node]);
-        assert!(ways.contains("3.5.91") && ways.contains("3.5.90"), "{ways}");
-        let said = bundle(&["back", "prometheus", "--data-dir", &node]);
-        assert!(said.contains("from 3.5.91 to 3.5.90"), "{said}");
+        let choices = bundle(&["back", "--data-dir", &node]);
+        assert!(choices.contains("3.5.91") && choices.contains("3.5.90"), "{choices}");
+        let printed = bundle(&["back", "prometheus", "--data-dir", &node]);
+        assert!(printed.contains("from 3.5.91 to 3.5.90"), "{printed}");
         self.both_run("3.5.90").await;
         let first = versions::bundled("prometheus");
         self.while_it_stays_known(async {
@@ -276,27 +277,28 @@ impl Story {
         .await;
         for node in &self.nodes {
             let data = node.config.data().display().to_string();
-            let said = bundle(&["prune", "--keep", "1", "--allow-unsigned", "--data-dir", &data]);
+            let printed =
+                bundle(&["prune", "--keep", "1", "--allow-unsigned", "--data-dir", &data]);
             for pid in pids(&node.config.home, "prometheus") {
                 let exe = fs::read_link(format!("/proc/{pid}/exe")).unwrap();
-                assert!(exe.is_file(), "{} was pruned: {said}", exe.display());
+                assert!(exe.is_file(), "{} was pruned: {printed}", exe.display());
             }
         }
     }
 }
 
-/// When no node's `program` knew the alert, until it is `over`.
+/// Polls until `stop` is set, and returns each poll in which no node's `program` knew the alert.
 async fn gaps(
     configs: Vec<NodeConfig>,
     program: &'static str,
-    over: Arc<AtomicBool>,
+    stop: Arc<AtomicBool>,
 ) -> Vec<String> {
     let mut gaps = Vec::new();
-    while !over.load(Ordering::SeqCst) {
-        let asked = configs.iter().map(|config| knows(config, program));
-        let answers = futures_util::future::join_all(asked).await;
-        if answers.iter().all(Result::is_err) {
-            gaps.push(format!("{program}: {answers:?}"));
+    while !stop.load(Ordering::SeqCst) {
+        let requests = configs.iter().map(|config| knows(config, program));
+        let results = futures_util::future::join_all(requests).await;
+        if results.iter().all(Result::is_err) {
+            gaps.push(format!("{program}: {results:?}"));
         }
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
@@ -304,29 +306,29 @@ async fn gaps(
 }
 
 async fn get(config: &NodeConfig, port: u16, path: &str) -> Result<Value, String> {
-    // One that is slow is there all the same.
+    // A slow program does not count as down.
     let http = crate::harness::http().timeout(TIMEOUT);
     let url = format!("http://{}:{port}{path}", config.address);
     let text = |error: reqwest::Error| error.to_string();
-    let answer =
+    let response =
         program_get(&http.build().unwrap(), &config.data(), &url).send().await.map_err(text)?;
-    answer.json().await.map_err(text)
+    response.json().await.map_err(text)
 }
 
 async fn knows(config: &NodeConfig, program: &str) -> Result<(), String> {
-    let (answer, state) = match program {
+    let (response, state) = match program {
         "prometheus" => {
             (get(config, 9090, "/api/v1/alerts").await?["data"]["alerts"].take(), "firing")
         }
         _ => (get(config, 9093, "/api/v2/alerts").await?, "active"),
     };
     let fires = |alert: &Value| {
-        let said = alert["state"].as_str().or(alert["status"]["state"].as_str());
-        alert["labels"]["alertname"] == ALERT && said == Some(state)
+        let actual = alert["state"].as_str().or(alert["status"]["state"].as_str());
+        alert["labels"]["alertname"] == ALERT && actual == Some(state)
     };
-    if answer.as_array().is_some_and(|all| all.iter().any(fires)) {
+    if response.as_array().is_some_and(|all| all.iter().any(fires)) {
         Ok(())
     } else {
-        Err(answer.to_string())
+        Err(response.to_string())
     }
 }

@@ -1,4 +1,4 @@
-//! Changes that undo themselves, on three real nodes with real Prometheus.
+//! Harmful changes are undone automatically, on three real nodes with real Prometheus.
 
 use crate::harness::node::TIMEOUT;
 use crate::harness::{
@@ -16,7 +16,7 @@ use std::{
 /// Scrape interval of the demo.
 const INTERVAL: f64 = 5.0;
 
-/// Runs on the demo of `cluster`, and touches scrape jobs of its own alone.
+/// Runs on the demo of `cluster`, and touches only its own scrape jobs.
 pub async fn changes_that_break_something_undo_themselves(demo: &Demo) {
     let safety = Site { demo };
     safety.twelve_targets_of_one_job_and_four_of_another().await;
@@ -43,8 +43,8 @@ async fn exporter() -> String {
 
 impl Site<'_> {
     async fn declare(&self, kind: &str, plural: &str, name: &str, spec: Value) {
-        let (status, answer) = self.demo.put(0, plural, name, kind, spec).await.unwrap();
-        assert!(status < 300, "{kind}/{name}: {status} {answer}");
+        let (status, response) = self.demo.put(0, plural, name, kind, spec).await.unwrap();
+        assert!(status < 300, "{kind}/{name}: {status} {response}");
     }
 
     async fn twelve_targets_of_one_job_and_four_of_another(&self) {
@@ -67,17 +67,17 @@ impl Site<'_> {
         }
         self.up("fleet", 12, TIMEOUT).await;
         self.up("steady", 4, TIMEOUT).await;
-        self.have_a_past("fleet", "12").await;
+        self.have_been_up("fleet", "12").await;
     }
 
-    /// What was up "just before" a change begins a few seconds before it.
-    async fn have_a_past(&self, job: &str, wanted: &str) {
+    /// The baseline for judging a change is taken a few seconds before it, so the targets must have been up by then.
+    async fn have_been_up(&self, job: &str, wanted: &str) {
         let query = format!("api/v1/query?query=count(up%7Bjob%3D%22{job}%22%7D%20offset%206s)");
         eventually("targets that have been up for a while", TIMEOUT, || async {
             for n in 1..=3 {
-                let Some(answer) = self.prometheus(n, &query).await else { continue };
-                if answer["data"]["result"][0]["value"][1] != wanted {
-                    return Err(answer.to_string());
+                let Some(response) = self.prometheus(n, &query).await else { continue };
+                if response["data"]["result"][0]["value"][1] != wanted {
+                    return Err(response.to_string());
                 }
             }
             Ok(())
@@ -85,7 +85,7 @@ impl Site<'_> {
         .await;
     }
 
-    /// Both Prometheus have so many healthy targets of a job.
+    /// Waits until both Prometheus have `wanted` healthy targets of a job.
     async fn up(&self, job: &str, wanted: usize, limit: Duration) {
         eventually("healthy targets on both Prometheus", limit, || async {
             let found = self.healthy(job).await;
@@ -100,14 +100,14 @@ impl Site<'_> {
         let mut found = BTreeMap::new();
         for n in 1..=3 {
             let path = format!("api/v1/targets?state=active&scrapePool={job}");
-            let Some(answer) = self.prometheus(n, &path).await else { continue };
-            let targets = answer["data"]["activeTargets"].as_array().unwrap().clone();
+            let Some(response) = self.prometheus(n, &path).await else { continue };
+            let targets = response["data"]["activeTargets"].as_array().unwrap().clone();
             found.insert(n, targets.iter().filter(|target| target["health"] == "up").count());
         }
         found
     }
 
-    /// What the Prometheus on node `n` (from 1) answers; `None` = it has none.
+    /// The response of the Prometheus on node `n` (from 1), or `None` if the node has none.
     async fn prometheus(&self, n: usize, path: &str) -> Option<Value> {
         let url = format!("http://127.0.0.{n}:9090/{path}");
         self.demo.program_get(n, &url).send().await.ok()?.json().await.ok()
@@ -190,7 +190,7 @@ impl Site<'_> {
         assert_eq!(status, 404);
     }
 
-    /// A CA file that exists on one of the two nodes only. promtool does not look at it.
+    /// The CA file exists on only one of the two nodes with a Prometheus. promtool does not read it.
     async fn what_prometheus_refuses_on_one_node_is_undone_on_all(&self) {
         let mut homes = Vec::new();
         for n in 1..=3 {
@@ -236,11 +236,11 @@ impl Site<'_> {
     }
 
     async fn targets_taken_out_by_name_stay_out(&self) {
-        let (status, answer) =
+        let (status, response) =
             self.demo.call(0, "DELETE", "/api/v1/targets/fleet-b", None).await.unwrap();
-        assert!(status < 300, "{status} {answer}");
-        // A revision of the same job while the first is still watched: six targets are gone since
-        // before it, and none of them is its doing.
+        assert!(status < 300, "{status} {response}");
+        // The job is changed while the deletion is still being watched. The six targets went before this change, so
+        // they must not be blamed on it.
         let other = json!({"scrape_timeout": "4s"});
         self.declare("scrape-job", "scrape-jobs", "fleet", other.clone()).await;
         self.up("fleet", 6, TIMEOUT).await;
@@ -261,20 +261,20 @@ impl Site<'_> {
         .await;
     }
 
-    /// Samples of the other job stand close together on both Prometheus all the time.
+    /// The other job has no gap in its samples on either Prometheus.
     async fn no_scrape_of_the_other_job_was_missed(&self) {
         let mut n_series = 0;
         for n in 1..=3 {
             let query = "api/v1/query?query=up%7Bjob%3D%22steady%22%7D%5B10m%5D";
-            let Some(answer) = self.prometheus(n, query).await else { continue };
-            for series in answer["data"]["result"].as_array().unwrap() {
+            let Some(response) = self.prometheus(n, query).await else { continue };
+            for series in response["data"]["result"].as_array().unwrap() {
                 let values = series["values"].as_array().unwrap();
                 assert!(values.iter().all(|value| value[1] == "1"), "{series}");
                 let times: Vec<f64> = values.iter().map(|it| it[0].as_f64().unwrap()).collect();
                 assert!(times.len() > 5, "{series}");
-                let widest = times.windows(2).map(|pair| pair[1] - pair[0]).fold(0.0, f64::max);
-                // One that is late is there all the same.
-                assert!(widest < INTERVAL * 1.9, "a gap of {widest} s: {series}");
+                let max_gap = times.windows(2).map(|pair| pair[1] - pair[0]).fold(0.0, f64::max);
+                // A late scrape is fine; a missing one is not.
+                assert!(max_gap < INTERVAL * 1.9, "a gap of {max_gap} s: {series}");
                 n_series += 1;
             }
         }

@@ -23,15 +23,15 @@ use std::{
 
 const UNIT: &str = include_str!("../../conf/watchkeep.service");
 const ADDRESS: &str = "127.0.61.1";
-const NOBODY: [u32; 0] = [];
+const NO_PIDS: [u32; 0] = [];
 const PROGRAMS: [&str; 4] = ["prometheus", "alertmanager", "node_exporter", "blackbox_exporter"];
 
-/// What the unit says; of a list the last one counts.
+/// A setting of the unit. If it is given several times, the last one counts.
 fn setting(key: &str) -> Option<&'static str> {
     UNIT.lines().rev().find_map(|line| line.strip_prefix(key)?.strip_prefix('='))
 }
 
-/// The signal of a setting, as systemd falls back: of a restart to that of a stop.
+/// The signal of the first of `keys` that is set, following systemd's fallback from restart to stop.
 fn signal(keys: &[&str]) -> Signal {
     match keys.iter().find_map(|key| setting(key)) {
         None | Some("SIGTERM") => Signal::TERM,
@@ -43,7 +43,7 @@ fn signal(keys: &[&str]) -> Signal {
     }
 }
 
-/// `systemctl restart` and `systemctl stop`: to the main process alone.
+/// Signals only the main process, as `systemctl restart` and `systemctl stop` do, and waits for it to exit.
 async fn end(mut node: Node, signals: &[&str]) -> NodeConfig {
     assert_eq!(setting("KillMode"), Some("process"), "the programs would be signalled, too");
     kill_process(node.pid(), signal(signals)).unwrap();
@@ -65,31 +65,31 @@ fn running(home: &Path) -> Vec<Vec<u32>> {
 }
 
 #[test]
-fn systemd_takes_the_unit() {
-    taken_by_systemd("watchkeep.service", UNIT);
+fn systemd_accepts_the_unit() {
+    assert_systemd_accepts("watchkeep.service", UNIT);
     assert_eq!(setting("StartLimitIntervalSec"), Some("0"), "it would give up starting");
 }
 
 #[test]
-fn systemd_takes_the_unit_of_hosts() {
+fn systemd_accepts_the_unit_of_hosts() {
     let unit = include_str!("../../conf/watchkeep-agent.service");
-    taken_by_systemd("watchkeep-agent.service", unit);
+    assert_systemd_accepts("watchkeep-agent.service", unit);
 }
 
-fn taken_by_systemd(name: &str, unit: &str) {
+fn assert_systemd_accepts(name: &str, unit: &str) {
     needs::installed("systemd-analyze");
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join(name);
-    // The program must be there for systemd to be content.
+    // systemd checks that the program exists.
     let unit = unit.replace("/usr/local/bin/watchkeep", &program().display().to_string());
     fs::write(&file, unit).unwrap();
     let verify = Command::new("systemd-analyze").arg("verify").arg(&file).output();
     let verify = verify.unwrap();
-    let said = String::from_utf8_lossy(&verify.stderr).into_owned();
-    assert!(verify.status.success(), "{said}");
+    let stderr = String::from_utf8_lossy(&verify.stderr).into_owned();
+    assert!(verify.status.success(), "{stderr}");
     // Known since systemd 254, and only ignored before.
     let complaints: Vec<&str> =
-        said.lines().filter(|line| !line.contains("DelegateSubgroup")).collect();
+        stderr.lines().filter(|line| !line.contains("DelegateSubgroup")).collect();
     assert!(complaints.is_empty(), "{complaints:?}");
 }
 
@@ -106,13 +106,13 @@ async fn a_restart_keeps_the_programs_and_a_stop_ends_them() {
     let before = running(&home);
     assert!(before.iter().all(|pids| pids.len() == 1), "{before:?}");
 
-    let (over, data) = (Arc::new(AtomicBool::new(false)), node.config.data());
-    let watching = tokio::spawn(unready(data, Arc::clone(&over)));
+    let (stop_flag, data) = (Arc::new(AtomicBool::new(false)), node.config.data());
+    let watching = tokio::spawn(unready(data, Arc::clone(&stop_flag)));
     let node = restart(node).await.start();
     all_ready(&node, &token).await;
     assert_eq!(running(&home), before, "a restart changed them: {}", node.config.log());
 
-    // It cannot start: the programs are none the worse for it.
+    // A failed start does not affect the programs.
     let mut config = restart(node).await;
     let broken = dir.path().join("broken.wkb");
     fs::write(&broken, "no bundle").unwrap();
@@ -120,26 +120,26 @@ async fn a_restart_keeps_the_programs_and_a_stop_ends_them() {
     let mut node = config.start();
     assert!(!node.ended().await.success(), "it took a broken bundle");
     assert_eq!(running(&home), before, "a failed start changed them: {}", node.config.log());
-    over.store(true, Ordering::SeqCst);
+    stop_flag.store(true, Ordering::SeqCst);
     assert_eq!(watching.await.unwrap(), 0, "Prometheus was away");
 
-    // Stopped before it has come to work.
+    // Stopped before it has finished starting.
     let mut config = node.stop();
     config.args = good;
     let log = config.log().len();
     let node = config.start();
     eventually("the node to begin", TIMEOUT, || async {
-        let said = node.config.log_since(log);
-        if said.contains("watchkeep starts") { Ok(()) } else { Err(said) }
+        let output = node.config.log_since(log);
+        if output.contains("watchkeep starts") { Ok(()) } else { Err(output) }
     })
     .await;
     let config = stop(node).await;
-    assert_eq!(running(&home).concat(), NOBODY, "left by an early stop");
+    assert_eq!(running(&home).concat(), NO_PIDS, "left by an early stop");
 
     let node = config.start();
     all_ready(&node, &token).await;
     stop(node).await;
-    assert_eq!(running(&home).concat(), NOBODY, "left by a stop");
+    assert_eq!(running(&home).concat(), NO_PIDS, "left by a stop");
 }
 
 async fn all_ready(node: &Node, token: &str) {
@@ -152,14 +152,14 @@ async fn all_ready(node: &Node, token: &str) {
     .await;
 }
 
-/// How often Prometheus was not ready until it is `over`.
-async fn unready(data: std::path::PathBuf, over: Arc<AtomicBool>) -> usize {
+/// Polls until `stop_flag` is set, and counts how often Prometheus was not ready.
+async fn unready(data: std::path::PathBuf, stop_flag: Arc<AtomicBool>) -> usize {
     let http = crate::harness::http().timeout(TIMEOUT);
     let (http, url) = (http.build().unwrap(), format!("http://{ADDRESS}:9090/-/ready"));
     let mut failed = 0;
-    while !over.load(Ordering::SeqCst) {
-        let answer = program_get(&http, &data, &url).send().await;
-        failed += usize::from(!answer.is_ok_and(|answer| answer.status().is_success()));
+    while !stop_flag.load(Ordering::SeqCst) {
+        let response = program_get(&http, &data, &url).send().await;
+        failed += usize::from(!response.is_ok_and(|response| response.status().is_success()));
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     failed

@@ -1,6 +1,6 @@
-//! From one shard to two on three nodes, with real Prometheus and Thanos: no target's series has a hole,
-//! each is scraped by two Prometheus on different nodes then, and whoever asks at any node sees all
-//! targets, also without one of the nodes.
+//! From one shard to two on three nodes, with real Prometheus and Thanos. No target's series has a gap, each target
+//! ends up scraped by two Prometheus on different nodes, and a query on any node sees all targets, even with one node
+//! down.
 
 mod rules;
 
@@ -24,8 +24,8 @@ use std::{
 use watchkeep_model::{cluster::Ports, shard::Shard};
 
 const NET: &str = "127.0.47";
-/// Nobody listens there: `up` is scraped all the same.
-const NOBODY: &str = "127.0.47.9";
+/// Nothing listens there, but `up` is recorded all the same.
+const DEAD_TARGET: &str = "127.0.47.9";
 const N_TARGETS: usize = 12;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -33,7 +33,7 @@ async fn two_shards_are_scraped_in_pairs_and_seen_as_one() {
     let thanos = needs::thanos();
     let dir = tempfile::tempdir().unwrap();
     let site = Site::start(dir.path(), NET).await;
-    site.takes(&thanos).await;
+    site.add_thanos(&thanos).await;
 
     let [one, two] = [1, 2].map(|n_shards| declared(dir.path(), n_shards));
     eventually("one shard to be taken", TIMEOUT, || async { site.applies(&one) }).await;
@@ -42,9 +42,9 @@ async fn two_shards_are_scraped_in_pairs_and_seen_as_one() {
     eventually("two shards to be taken", TIMEOUT, || async { site.applies(&two) }).await;
     let pairs = site.scrapes_each_target_twice().await;
     site.has_settled(2).await;
-    site.has_no_hole(began).await;
+    site.assert_no_gap(began).await;
     site.gives_a_centre_its_totals().await;
-    site.moves_one_by_name(dir.path(), &pairs).await;
+    site.pins_one_to_a_shard(dir.path(), &pairs).await;
     for n in 0..3 {
         site.sees_all(n, 0.0).await;
         site.lists_all(n).await;
@@ -54,10 +54,10 @@ async fn two_shards_are_scraped_in_pairs_and_seen_as_one() {
 }
 
 fn addresses() -> Vec<String> {
-    (1..=N_TARGETS).map(|port| format!("{NOBODY}:{port}")).collect()
+    (1..=N_TARGETS).map(|port| format!("{DEAD_TARGET}:{port}")).collect()
 }
 
-/// What an operator applies in one go.
+/// Writes a file with all objects of the test, for `watchkeep apply`.
 pub fn declared(dir: &Path, n_shards: u16) -> PathBuf {
     let objects = [
         (
@@ -76,10 +76,10 @@ pub fn declared(dir: &Path, n_shards: u16) -> PathBuf {
             {"alert": "Away", "expr": "up{job=\"probe\"} == 0"}]}),
         ),
     ];
-    written(&dir.join(format!("shards-{n_shards}.yaml")), &objects)
+    write_objects(&dir.join(format!("shards-{n_shards}.yaml")), &objects)
 }
 
-fn written(file: &Path, objects: &[(&str, &str, Value)]) -> PathBuf {
+fn write_objects(file: &Path, objects: &[(&str, &str, Value)]) -> PathBuf {
     let document = |(kind, name, spec): &(&str, &str, Value)| {
         json!({"kind": kind, "name": name, "spec": spec}).to_string()
     };
@@ -92,7 +92,7 @@ fn now() -> f64 {
     SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs_f64()
 }
 
-/// The same without what is behind the point.
+/// The Unix time in whole seconds.
 pub fn seconds() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs()
 }
@@ -106,7 +106,7 @@ pub fn with_both(pairs: &Pairs) -> usize {
     found.expect("four Prometheus on three nodes")
 }
 
-/// Three nodes that spread their targets.
+/// Three nodes that shard their targets.
 pub struct Site {
     nodes: Vec<Node>,
     admin: String,
@@ -142,8 +142,8 @@ impl Site {
         self.run(&["apply", "-f"], file)
     }
 
-    /// Waits until every node runs what is in it: before that, shards are read in another way.
-    async fn takes(&self, thanos: &Path) {
+    /// Imports Thanos, and waits until every node runs it. Until then, shards are queried differently.
+    async fn add_thanos(&self, thanos: &Path) {
         self.nodes.iter().for_each(|node| unpacked::provide(thanos, &node.config.data()));
         eventually("the bundle to be taken", TIMEOUT, || async {
             self.run(&["bundle", "import", "--allow-unsigned"], thanos)
@@ -154,7 +154,7 @@ impl Site {
 
     pub async fn runs_everywhere(&self, component: &str) {
         eventually(component, TIMEOUT, || async {
-            let status = self.asks(0, "/api/v1/status").await?;
+            let status = self.get(0, "/api/v1/status").await?;
             let all = status["components"].as_array().into_iter().flatten();
             let ready = all.filter(|it| it["name"] == component && it["state"] == "ready").count();
             if ready == 3 { Ok(()) } else { Err(status["components"].to_string()) }
@@ -162,14 +162,14 @@ impl Site {
         .await;
     }
 
-    pub async fn asks(&self, n: usize, path: &str) -> Result<Value, String> {
+    pub async fn get(&self, n: usize, path: &str) -> Result<Value, String> {
         match self.nodes[n].call(&self.admin, "GET", path, Value::Null).await? {
-            (200, answer) => Ok(answer),
-            (status, answer) => Err(format!("{path}: {status} {answer}")),
+            (200, response) => Ok(response),
+            (status, response) => Err(format!("{path}: {status} {response}")),
         }
     }
 
-    /// Whoever of the two moves later, the other one knows of all that was before.
+    /// Both replicas must have scraped everything before the change, so that each covers the other's restart.
     async fn has_scraped_all_twice(&self) {
         eventually("both to have scraped all targets", TIMEOUT, || async {
             let mut n_done = 0;
@@ -192,10 +192,10 @@ impl Site {
     async fn active_targets(&self, n: usize, shard: Shard) -> Vec<Value> {
         let port = shard.ports(&Ports::default()).prometheus;
         let url = format!("http://{}.{}:{port}/api/v1/targets?scrapePool=probe", self.net, n + 1);
-        let asked = program_get(&self.http, &self.nodes[n].config.data(), &url).send().await;
-        let Ok(answer) = asked else { return Vec::new() };
-        let answer: Value = answer.json().await.unwrap_or_default();
-        answer["data"]["activeTargets"].as_array().cloned().unwrap_or_default()
+        let result = program_get(&self.http, &self.nodes[n].config.data(), &url).send().await;
+        let Ok(response) = result else { return Vec::new() };
+        let response: Value = response.json().await.unwrap_or_default();
+        response["data"]["activeTargets"].as_array().cloned().unwrap_or_default()
     }
 
     pub async fn scrapes_each_target_twice(&self) -> Pairs {
@@ -218,10 +218,10 @@ impl Site {
         .await
     }
 
-    /// Nothing is scraped by two shards any more.
+    /// Waits until the overlap is over, so that no target is scraped by two shards.
     async fn has_settled(&self, n_shards: usize) {
         eventually("the new number of shards to count", TIMEOUT * 3, || async {
-            let shards = self.asks(0, "/api/v1/shards").await?;
+            let shards = self.get(0, "/api/v1/shards").await?;
             let scrape = shards["items"].as_array().into_iter().flatten();
             let n_filled = scrape.filter(|it| it["series"].as_f64() > Some(0.0)).count();
             let is_settled = shards["before"].is_null() && shards["wanted"] == n_shards;
@@ -230,19 +230,19 @@ impl Site {
         .await;
     }
 
-    /// Every second since then has a value of each target, and every ten seconds have a new one.
-    async fn has_no_hole(&self, since: u64) {
-        // Long enough for what a shard writes after it has let go of a target.
+    /// Asserts that each target has a value for every second since `since`, and a new sample every ten seconds.
+    async fn assert_no_gap(&self, since: u64) {
+        // Long enough to include what a shard writes after it has dropped a target.
         let until = seconds() + 10;
         eventually("ten more seconds of samples", TIMEOUT, || async {
             if seconds() > until { Ok(()) } else { Err("not yet".to_owned()) }
         })
         .await;
-        self.is_whole(1, since, until).await.unwrap();
+        self.check_for_gaps(1, since, until).await.unwrap();
     }
 
-    /// The same from a moment until another, through one node.
-    pub async fn is_whole(&self, n: usize, since: u64, until: u64) -> Result<(), String> {
+    /// Like `assert_no_gap`, for a given span and through node `n`.
+    pub async fn check_for_gaps(&self, n: usize, since: u64, until: u64) -> Result<(), String> {
         for (query, first) in [
             ("up%7Bjob%3D%22probe%22%7D", since),
             ("count_over_time(up%7Bjob%3D%22probe%22%7D%5B10s%5D)", since + 10),
@@ -250,33 +250,34 @@ impl Site {
             let path = format!(
                 "/prometheus/api/v1/query_range?query={query}&start={first}&end={until}&step=1"
             );
-            let answer = self.asks(n, &path).await?;
-            let series = answer["data"]["result"].as_array().ok_or_else(|| answer.to_string())?;
+            let response = self.get(n, &path).await?;
+            let series =
+                response["data"]["result"].as_array().ok_or_else(|| response.to_string())?;
             let n_wanted = usize::try_from(until - first + 1).unwrap();
-            let is_whole =
+            let is_complete =
                 |one: &&Value| one["values"].as_array().is_some_and(|it| it.len() == n_wanted);
-            let seen = (series.len(), series.iter().filter(is_whole).count());
+            let seen = (series.len(), series.iter().filter(is_complete).count());
             if seen != (N_TARGETS, N_TARGETS) {
-                return Err(format!("{seen:?} in {query} from {first} to {until}: {answer}"));
+                return Err(format!("{seen:?} in {query} from {first} to {until}: {response}"));
             }
         }
         Ok(())
     }
 
-    /// No shard has them: each would have a part.
+    /// The totals must be summed across shards, since each shard has only a part.
     pub async fn gives_a_centre_its_totals(&self) {
         let wanted = format!(",instance=\"\",project=\"shop\"}} {N_TARGETS}\n");
         eventually("totals over both shards", TIMEOUT, || async {
             let path = "/prometheus/federate?match%5B%5D=region:targets:count";
-            let said = self.asks(1, path).await?;
-            let has_it = said.as_str().is_some_and(|text| text.contains(&wanted));
-            if has_it { Ok(()) } else { Err(said.to_string()) }
+            let metrics = self.get(1, path).await?;
+            let has_it = metrics.as_str().is_some_and(|text| text.contains(&wanted));
+            if has_it { Ok(()) } else { Err(metrics.to_string()) }
         })
         .await;
     }
 
-    /// A target of the first shard names the second one, and is there alone.
-    async fn moves_one_by_name(&self, dir: &Path, pairs: &Pairs) {
+    /// A target of the first shard is pinned to the second, and is then scraped only there.
+    async fn pins_one_to_a_shard(&self, dir: &Path, pairs: &Pairs) {
         let [first, second] = [0, 1].map(|n| Shard::any().nth(n).unwrap());
         let on_first = self.targets_of(pairs[&first][0], first).await;
         let moved = on_first.first().expect("targets on each shard").clone();
@@ -288,7 +289,7 @@ impl Site {
         let objects = |named: &Value| {
             let all =
                 [("target", "probe", target(json!(others))), ("target", "big", named.clone())];
-            written(&dir.join("named.yaml"), &all)
+            write_objects(&dir.join("named.yaml"), &all)
         };
         let refused = self.applies(&objects(&named)).expect_err("there is no shard 7");
         assert!(refused.contains("not between 0 and 1"), "{refused}");
@@ -307,14 +308,15 @@ impl Site {
         .await;
     }
 
-    /// Each target once, scraped after `since`.
+    /// Waits until a query through node `n` has each target once, scraped after `since`.
     pub async fn sees_all(&self, n: usize, since: f64) {
         eventually("all targets through one node", TIMEOUT, || async {
             let query = "/prometheus/api/v1/query?query=timestamp(up%7Bjob%3D%22probe%22%7D)";
-            let answer = self.asks(n, query).await?;
-            let series = answer["data"]["result"].as_array().ok_or_else(|| answer.to_string())?;
-            if answer.to_string().contains("watchkeep_") {
-                return Err(format!("the entry shows labels of ours: {answer}"));
+            let response = self.get(n, query).await?;
+            let series =
+                response["data"]["result"].as_array().ok_or_else(|| response.to_string())?;
+            if response.to_string().contains("watchkeep_") {
+                return Err(format!("the entry shows labels of ours: {response}"));
             }
             let is_new = |it: &&Value| {
                 let at = it["value"][1].as_str().and_then(|at| at.parse::<f64>().ok());
@@ -324,17 +326,18 @@ impl Site {
             if (series.len(), n_new) == (N_TARGETS, N_TARGETS) {
                 Ok(())
             } else {
-                Err(answer.to_string())
+                Err(response.to_string())
             }
         })
         .await;
     }
 
-    /// What no series tells: target lists, and alerts, which each shard has for its own targets.
+    /// Checks what is not in any series: the lists of targets and alerts, which each shard has only for its own
+    /// targets.
     pub async fn lists_all(&self, n: usize) {
         eventually("all targets and alerts in the lists of one node", TIMEOUT, || async {
-            let targets = self.asks(n, "/prometheus/api/v1/targets?scrapePool=probe").await?;
-            let alerts = self.asks(n, "/prometheus/api/v1/alerts").await?;
+            let targets = self.get(n, "/prometheus/api/v1/targets?scrapePool=probe").await?;
+            let alerts = self.get(n, "/prometheus/api/v1/alerts").await?;
             let count = |list: &Value| list.as_array().map_or(0, Vec::len);
             let away = alerts["data"]["alerts"].as_array().into_iter().flatten();
             let away = away.filter(|alert| alert["labels"]["alertname"] == "Away").count();
@@ -344,17 +347,17 @@ impl Site {
         .await;
     }
 
-    /// The same through the other nodes when the one is lost that has a Prometheus of each shard.
+    /// Like `sees_all` through the other nodes, after killing the one that has a Prometheus of each shard.
     pub async fn sees_all_without_one_of_each(&self, pairs: &Pairs) {
         let gone = with_both(pairs);
-        let lost = self.loses(gone);
+        let lost = self.kill_node(gone);
         for n in (0..3).filter(|n| *n != gone) {
             self.sees_all(n, lost + 10.0).await;
         }
     }
 
-    /// A node is away for longer than a hole may be, with all its programs, and comes back.
-    pub async fn has_back(&mut self, n: usize) {
+    /// Restarts a killed node, after waiting long enough for its Prometheus to have a gap.
+    pub async fn restart_after_a_gap(&mut self, n: usize) {
         let until = seconds() + 15;
         eventually("a hole", TIMEOUT, || async {
             if seconds() > until { Ok(()) } else { Err("not yet".to_owned()) }
@@ -364,7 +367,7 @@ impl Site {
         self.nodes.insert(n, node.stop().start());
     }
 
-    /// What a Prometheus of the first shard does.
+    /// Waits until the Prometheus of the first shard on node `n` scrapes again.
     pub async fn scrapes_again(&self, n: usize) {
         eventually("a Prometheus that came back to scrape", TIMEOUT, || async {
             let targets = self.active_targets(n, Shard::FIRST).await;
@@ -374,8 +377,8 @@ impl Site {
         .await;
     }
 
-    /// `kill -9` of a node with all its programs. Says when.
-    pub fn loses(&self, n: usize) -> f64 {
+    /// `kill -9` of a node with all its programs. Returns the time.
+    pub fn kill_node(&self, n: usize) -> f64 {
         kill(u32::try_from(self.nodes[n].pid().as_raw_nonzero().get()).unwrap());
         for name in ["prometheus", "thanos", "alertmanager", "exporter"] {
             pids(&self.nodes[n].config.home, name).into_iter().for_each(kill);

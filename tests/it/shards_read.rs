@@ -1,5 +1,5 @@
-//! Two shards where no bundle brought Thanos: another Prometheus on each node reads both, so that whoever asks at
-//! any node sees all targets, also without one of the nodes.
+//! Two shards without Thanos. A further Prometheus on each node reads both, so a query on any node sees all targets,
+//! even with one node down.
 
 use crate::{
     harness::{node::TIMEOUT, wait::eventually},
@@ -25,42 +25,43 @@ async fn two_shards_are_seen_as_one_without_thanos() {
     }
     has_each_scrape_once(&site).await;
     site.gives_a_centre_its_totals().await;
-    has_no_gap_where_one_of_a_pair_was_there(&mut site, &pairs).await;
+    has_no_gap_while_one_replica_is_up(&mut site, &pairs).await;
 }
 
-/// Both replicas of the first shard are away, one after the other: what the one has missed the other tells.
-async fn has_no_gap_where_one_of_a_pair_was_there(site: &mut Site, pairs: &Pairs) {
+/// Both replicas of the first shard go down, one after the other. Each fills the other's gap.
+async fn has_no_gap_while_one_replica_is_up(site: &mut Site, pairs: &Pairs) {
     let since = seconds();
     let partner = with_both(pairs);
     let one = *pairs[&Shard::FIRST].iter().find(|n| **n != partner).unwrap();
-    site.loses(one);
-    site.has_back(one).await;
+    site.kill_node(one);
+    site.restart_after_a_gap(one).await;
     site.scrapes_again(one).await;
 
     site.sees_all_without_one_of_each(pairs).await;
-    site.has_back(partner).await;
+    site.restart_after_a_gap(partner).await;
     site.scrapes_again(partner).await;
     let (site, until) = (&*site, seconds());
-    eventually("both to tell of their time", TIMEOUT, || site.is_whole(one, since, until)).await;
+    eventually("both to tell of their time", TIMEOUT, || site.check_for_gaps(one, since, until))
+        .await;
 }
 
-/// Both shards scrape the programs of the cluster, and each has two Prometheus.
+/// No scrape is counted twice, although both shards scrape the cluster's programs and each has two Prometheus.
 async fn has_each_scrape_once(site: &Site) {
-    let count = |of: &str| {
+    let count = |job: &str| {
         let path = format!(
-            "/prometheus/api/v1/query?query=max(count_over_time(up%7Bjob%3D%22{of}%22%7D%5B10s%5D))"
+            "/prometheus/api/v1/query?query=max(count_over_time(up%7Bjob%3D%22{job}%22%7D%5B10s%5D))"
         );
         async move {
-            let answer = site.asks(0, &path).await?;
-            let count = answer["data"]["result"][0]["value"][1].as_str().unwrap_or_default();
-            count.parse::<u32>().map_err(|_| answer.to_string())
+            let response = site.get(0, &path).await?;
+            let count = response["data"]["result"][0]["value"][1].as_str().unwrap_or_default();
+            count.parse::<u32>().map_err(|_| response.to_string())
         }
     };
     eventually("ten seconds of samples from one Prometheus of a shard", TIMEOUT, || async {
-        for of in ["probe", "watchkeep"] {
-            let n_scrapes = count(of).await?;
+        for job in ["probe", "watchkeep"] {
+            let n_scrapes = count(job).await?;
             if !(SCRAPES - 2..=SCRAPES).contains(&n_scrapes) {
-                return Err(format!("{of}: {n_scrapes}"));
+                return Err(format!("{job}: {n_scrapes}"));
             }
         }
         Ok(())

@@ -1,4 +1,4 @@
-//! A bundle on one machine is enough for the cluster, and several that disagree do no harm.
+//! A bundle on one machine is enough for the cluster, and bundles that disagree do no harm.
 
 use crate::harness::{
     home,
@@ -20,25 +20,25 @@ async fn a_bundle_on_one_node_serves_all() {
         let url = format!("http://127.0.9.{n}:9093/-/ready");
         let data = nodes.dir().join(format!("n{n}/data"));
         eventually("Alertmanager on every node", TIMEOUT, || async {
-            let answer = program_get(&nodes.http, &data, &url)
+            let response = program_get(&nodes.http, &data, &url)
                 .send()
                 .await
                 .map_err(|error| error.to_string())?;
-            if answer.status().is_success() { Ok(()) } else { Err(answer.status().to_string()) }
+            if response.status().is_success() { Ok(()) } else { Err(response.status().to_string()) }
         })
         .await;
     }
 }
 
-/// `watchkeep bundle ARGS` in `dir`; what it prints.
+/// Runs `watchkeep bundle ARGS` in `dir`, and returns its output.
 fn bundle(dir: &Path, args: &[&str]) -> String {
     let done = Command::new(program()).current_dir(dir).arg("bundle").args(args).output().unwrap();
     assert!(done.status.success(), "{done:?}");
     String::from_utf8(done.stdout).unwrap().trim().to_owned()
 }
 
-/// One program in two bundles, `signed.wkb` and `unsigned.wkb`; the public key.
-fn twice(dir: &Path) -> String {
+/// Packs one program into two bundles, `signed.wkb` and `unsigned.wkb`. Returns the public key.
+fn build_two_bundles(dir: &Path) -> String {
     fs::create_dir(dir.join("programs")).unwrap();
     let exporter = dir.join("programs/node_exporter");
     fs::write(&exporter, "#!/bin/sh\nexec sleep 1000\n").unwrap();
@@ -58,9 +58,9 @@ async fn n_announced(node: &Node, admin: &str) -> Result<u64, String> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_same_program_from_two_bundles_is_announced_and_then_there_is_silence() {
+async fn the_same_program_from_two_bundles_is_not_announced_endlessly() {
     let dir = home();
-    let key = twice(dir.path());
+    let key = build_two_bundles(dir.path());
     let configs = NodeConfig::three(dir.path(), "127.0.58");
     let bundles = [Some("signed.wkb"), Some("unsigned.wkb"), None];
     let mut nodes = Vec::new();
@@ -80,25 +80,26 @@ async fn the_same_program_from_two_bundles_is_announced_and_then_there_is_silenc
     })
     .await;
     eventually("silence for five seconds", TIMEOUT, || async {
-        let said = n_announced(&nodes[0], &admin).await?;
+        let before = n_announced(&nodes[0], &admin).await?;
         tokio::time::sleep(Duration::from_secs(5)).await;
         match n_announced(&nodes[0], &admin).await? {
-            now if now == said && said > 0 => Ok(()),
-            now => Err(format!("record {now} after {said}")),
+            now if now == before && before > 0 => Ok(()),
+            now => Err(format!("record {now} after {before}")),
         }
     })
     .await;
 
-    who_repeats_himself_is_shown(&nodes[1], &admin).await;
+    repeated_writes_are_reported(&nodes[1], &admin).await;
 }
 
-/// As scripts would that each want something else, until somebody notices: a busy machine is slow at it.
-async fn who_repeats_himself_is_shown(node: &Node, admin: &str) {
+/// Rewrites one object, as competing scripts would, until that is reported. On a busy machine it takes several
+/// rounds.
+async fn repeated_writes_are_reported(node: &Node, admin: &str) {
     let write = |n: u32| async move {
         let spec = json!({"spec": {"title": n.to_string()}});
-        let (status, answer) =
+        let (status, response) =
             node.call(admin, "PUT", "/api/v1/departments/fought-over", spec).await.unwrap();
-        assert!(status < 300, "{answer}");
+        assert!(status < 300, "{response}");
     };
     let mut n_written = 0;
     eventually("the status to say so", TIMEOUT, || {

@@ -1,6 +1,6 @@
-//! The site's own S3: what Prometheus has no more is kept by real Garages on the nodes themselves, and is
-//! answered whichever of them is lost: one in every run, each in turn with `WATCHKEEP_TEST_LONG`. The first to
-//! be lost is the one that runs Compact, and there are never two of those.
+//! The site's own S3, made of real Garages on the nodes themselves. Blocks that Prometheus no longer has are still
+//! served when a node is lost: one node in every run, each in turn with `WATCHKEEP_TEST_LONG`. The first one lost is
+//! the one that runs Compact, and two Compacts never run at once.
 
 use crate::{
     harness::{
@@ -11,7 +11,7 @@ use crate::{
         wait::{always, eventually},
     },
     history,
-    storage::{AGE_S, before, give_to_prometheus, made},
+    storage::{AGE_S, give_to_prometheus, make_block, seconds_ago},
     thanos::Site,
 };
 use serde_json::{Value, json};
@@ -20,7 +20,7 @@ use std::{fs, path::Path, time::Duration};
 const NET: &str = "127.0.67";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_nodes_keep_it_themselves_and_one_of_them_may_be_lost() {
+async fn the_nodes_store_blocks_themselves_and_one_of_them_may_be_lost() {
     let (thanos, garage) = (needs::thanos(), needs::garage());
     let dir = tempfile::tempdir().unwrap();
     let mut site = Site::start_with(dir.path(), NET, &[&thanos, &garage]).await;
@@ -32,12 +32,12 @@ async fn the_nodes_keep_it_themselves_and_one_of_them_may_be_lost() {
     let place = json!({"type": "site", "size_gib": 1});
     site.put("settings", "default", json!({"prometheus": quick, "storage": {"place": place}}))
         .await;
-    keeps(&site, 0, 3).await;
+    has_ready_nodes(&site, 0, 3).await;
 
-    let at = before(AGE_S);
+    let at = seconds_ago(AGE_S);
     // Before Prometheus is killed: the import asks it for the targets.
-    imports(&site, &made(dir.path(), at - AGE_S)).await;
-    uploads(&site, &made(dir.path(), at)).await;
+    imports(&site, &make_block(dir.path(), at - AGE_S)).await;
+    uploads(&site, &make_block(dir.path(), at)).await;
     for node in &site.nodes {
         // Store looks for new blocks every five minutes, and at its start.
         pids(&node.config.home, "thanos").into_iter().for_each(kill);
@@ -53,16 +53,16 @@ async fn loses_nodes(site: &mut Site, at: u64) {
     let first = compacts_elsewhere(site, None).await;
     for lost in (first..).map(|n| n % 3).take(if is_long() { 3 } else { 1 }) {
         // The control plane alone at first: its Compact has to end by itself, before another node starts one.
-        site.loses(lost);
+        site.kill_node(lost);
         compacts_elsewhere(site, Some(lost)).await;
         pids(&site.nodes[lost].config.home, "").into_iter().for_each(kill);
         let other = (lost + 1) % 3;
-        keeps(site, other, 2).await;
-        takes_more(site, other).await;
-        answers(site, other, at).await;
-        answers(site, other, at - AGE_S).await;
-        site.gets_back(lost);
-        keeps(site, other, 3).await;
+        has_ready_nodes(site, other, 2).await;
+        passes_the_check(site, other).await;
+        serves_old_sample(site, other, at).await;
+        serves_old_sample(site, other, at - AGE_S).await;
+        site.restart_node(lost);
+        has_ready_nodes(site, other, 3).await;
     }
 }
 
@@ -71,7 +71,7 @@ async fn loses_nodes(site: &mut Site, at: u64) {
 async fn all_replicas_respond(site: &Site) {
     for n in 0..3 {
         eventually("both sidecars to respond", TIMEOUT, || async {
-            let response = site.asks(n, &site.admin, "/prometheus/api/v1/query?query=up").await?;
+            let response = site.get(n, &site.admin, "/prometheus/api/v1/query?query=up").await?;
             if response["warnings"].is_null() {
                 Ok(())
             } else {
@@ -101,10 +101,10 @@ async fn never_two_compacts(dir: &Path) {
     .await;
 }
 
-/// Waits until so many nodes keep their part, as `n` sees it.
-async fn keeps(site: &Site, n: usize, n_keeping: usize) {
+/// Waits until node `n` reports `n_keeping` storage nodes as ready.
+async fn has_ready_nodes(site: &Site, n: usize, n_keeping: usize) {
     eventually(&format!("{n_keeping} nodes to keep their part"), TIMEOUT, || async {
-        let state = site.asks(n, &site.admin, "/api/v1/storage").await?;
+        let state = site.get(n, &site.admin, "/api/v1/storage").await?;
         let nodes = state["nodes"].as_array().into_iter().flatten();
         let n_ready = nodes.filter(|node| node["state"] == "ready").count();
         if n_ready == n_keeping { Ok(()) } else { Err(state.to_string()) }
@@ -122,7 +122,7 @@ async fn imports(site: &Site, block: &Path) {
         }
     })
     .await;
-    takes_more(site, 0).await;
+    passes_the_check(site, 0).await;
     for action in ["import", "present"] {
         let (code, plan) = history::import(&site.nodes[0], block.parent().unwrap(), &["--yes"]);
         assert_eq!((code, history::count(&plan, action)), (0, 1), "{plan}");
@@ -137,10 +137,10 @@ async fn uploads(site: &Site, block: &Path) {
     let block = give_to_prometheus(&site.nodes[n], block);
     let name = format!("{NET}.{}", n + 1);
     eventually("the block to be uploaded", TIMEOUT, || async {
-        let state = site.asks(n, &site.admin, "/api/v1/storage").await?;
+        let state = site.get(n, &site.admin, "/api/v1/storage").await?;
         let mut uploads = state["uploads"].as_array().into_iter().flatten();
-        let is_there = uploads.any(|it| it["node"] == *name && it["blocks"].as_u64() > Some(0));
-        if is_there { Ok(()) } else { Err(state.to_string()) }
+        let is_uploaded = uploads.any(|it| it["node"] == *name && it["blocks"].as_u64() > Some(0));
+        if is_uploaded { Ok(()) } else { Err(state.to_string()) }
     })
     .await;
     fs::remove_dir_all(&block).unwrap();
@@ -148,23 +148,23 @@ async fn uploads(site: &Site, block: &Path) {
 }
 
 /// Writes, reads, lists and deletes through the Garage of node `n`.
-async fn takes_more(site: &Site, n: usize) {
+async fn passes_the_check(site: &Site, n: usize) {
     eventually("a small object to be kept", TIMEOUT, || async {
         let path = "/api/v1/storage/check";
-        let (_, tried) = site.nodes[n].call(&site.admin, "POST", path, json!({})).await?;
-        let steps = tried["steps"].as_array().ok_or_else(|| tried.to_string())?;
+        let (_, check) = site.nodes[n].call(&site.admin, "POST", path, json!({})).await?;
+        let steps = check["steps"].as_array().ok_or_else(|| check.to_string())?;
         let is_good = steps.len() == 4 && steps.iter().all(|step| step["went"] != "bad");
-        if is_good { Ok(()) } else { Err(tried.to_string()) }
+        if is_good { Ok(()) } else { Err(check.to_string()) }
     })
     .await;
 }
 
-async fn answers(site: &Site, n: usize, at: u64) {
+async fn serves_old_sample(site: &Site, n: usize, at: u64) {
     let path = format!("/prometheus/api/v1/query?query=long_ago&time={}", at + 60);
     eventually("an answer from the nodes' own store", TIMEOUT, || async {
-        let answer: Value = site.asks(n, &site.admin, &path).await?;
-        let is_it = answer["data"]["result"][0]["value"][1] == "42";
-        if is_it { Ok(()) } else { Err(answer.to_string()) }
+        let response: Value = site.get(n, &site.admin, &path).await?;
+        let is_match = response["data"]["result"][0]["value"][1] == "42";
+        if is_match { Ok(()) } else { Err(response.to_string()) }
     })
     .await;
 }

@@ -117,7 +117,7 @@ async fn a_bundle_waits_for_its_key_and_is_taken_at_once_when_the_cluster_trusts
     assert!(trusted.status.success(), "{trusted:?}");
     all_components_run(&node, &token).await;
     assert!(node.faults(&token, "WK-3020").await.unwrap().is_empty());
-    // Who looks into the data directory believes whom the node believes.
+    // Commands that read the data directory trust the same keys as the node.
     let mut list = Command::new(program());
     let listed = run(list.args(["bundle", "list", "--data-dir"]).arg(&data)).stdout;
     let listed = String::from_utf8(listed).unwrap();
@@ -133,7 +133,7 @@ async fn a_bundle_waits_for_its_key_and_is_taken_at_once_when_the_cluster_trusts
     assert!(why.contains("bundle key") && why.contains("trusted"), "{history}");
     assert_eq!(history["items"].as_array().unwrap().len(), 1, "{history}");
 
-    // The next start believes it from the beginning: what runs is adopted, nothing is missing.
+    // After a restart the key is trusted from the start: running programs are adopted, and none is missing.
     let config = node.stop();
     let begin = config.log().len();
     let node = config.start();
@@ -141,7 +141,7 @@ async fn a_bundle_waits_for_its_key_and_is_taken_at_once_when_the_cluster_trusts
     assert!(!node.config.log_since(begin).contains("no bundle contains"), "{}", node.config.log());
 }
 
-/// As after a reboot, or when the service takes over from the first line in a terminal.
+/// As after a reboot, or when the service takes over from the first command in a terminal.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_starts_again_with_nothing_but_up_runs_the_same_programs() {
     let dir = home();

@@ -1,4 +1,4 @@
-//! What an operator reads who got something wrong: what, where, and what to do.
+//! Mistakes at start-up get an error that says what is wrong, where, and what to do.
 
 use crate::harness::{
     bundle,
@@ -97,7 +97,7 @@ fn a_tampered_bundle_is_refused_before_anything_is_unpacked() {
 }
 
 #[test]
-fn an_unsigned_bundle_needs_to_be_asked_for() {
+fn an_unsigned_bundle_must_be_allowed_explicitly() {
     let dir = tempfile::tempdir().unwrap();
     let conf = "listen = \"127.0.3.5\"\n[public]\ntls = \"off\"\n";
     let bundle = bundle();
@@ -111,7 +111,7 @@ async fn a_machine_without_certificate_authorities_runs_a_node_all_the_same() {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let dir = tempfile::tempdir().unwrap();
     let mut config = NodeConfig::new(&dir.path().join("n1"), "127.0.3.6");
-    // Where programs look for them, as on a system without the package.
+    // Point the certificate search paths at nothing, as on a system without the package.
     let none = ["SSL_CERT_FILE", "SSL_CERT_DIR"].map(|name| format!("{name}=/nowhere").into());
     config.command =
         ["/usr/bin/env".into()].into_iter().chain(none).chain([program().into()]).collect();
@@ -119,7 +119,7 @@ async fn a_machine_without_certificate_authorities_runs_a_node_all_the_same() {
     admin_token(&[&node]).await;
 }
 
-/// Neither trees nor halves of trees; marker files of the folder itself do not count.
+/// Whether nothing was unpacked, not even in part. The folder's own marker files do not count.
 fn is_empty(dir: &Path) -> bool {
     fs::read_dir(dir).map_or(true, |entries| entries.flatten().all(|entry| !entry.path().is_dir()))
 }

@@ -1,5 +1,5 @@
-//! Thanos over a pair of Prometheus: a graph has no hole where one of them was down, no series is
-//! there twice, and whoever is confined to a project sees that project.
+//! Thanos over a pair of Prometheus: a graph has no gap where one of them was down, no series appears twice, and a
+//! user who is confined to a project sees only that project.
 
 use crate::harness::{
     demo::kill,
@@ -30,9 +30,9 @@ const NET: &str = "127.0.46";
 pub const INTERVAL: f64 = 2.0;
 /// For how long a Prometheus is down, in seconds.
 const OUTAGE: f64 = 20.0;
-/// Nobody listens there: `up` is scraped all the same.
-const NOBODY: &str = "127.0.46.9:9";
-/// All that Thanos Query answers.
+/// Nothing listens there, but `up` is recorded all the same.
+const DEAD_TARGET: &str = "127.0.46.9:9";
+/// All paths that Thanos Query serves.
 const PATHS: [&str; 22] = [
     "/api/v1/query",
     "/api/v1/query_explain",
@@ -59,30 +59,30 @@ const PATHS: [&str; 22] = [
 ];
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_graph_has_no_hole_where_one_prometheus_was_down() {
+async fn a_graph_has_no_gap_where_one_prometheus_was_down() {
     let thanos = needs::thanos();
     let dir = tempfile::tempdir().unwrap();
     let mut site = Site::start(dir.path(), NET, Some(&thanos)).await;
     site.declares_two_projects().await;
     let tenant = site.tenant_of_the_shop().await;
     site.runs_thanos_everywhere().await;
-    site.reads_series_with_a_certificate_alone().await;
+    site.sidecars_require_a_certificate().await;
 
-    let gone = site.with_the_replica_that_is_asked_first();
+    let gone = site.with_the_preferred_replica();
     // A sidecar can be ready before the first scrape.
     site.scraped_until(gone, now()).await;
     let from = site.scraped_until(gone, now() + 10.0 * INTERVAL).await - 10.0 * INTERVAL;
-    let down = site.loses(gone);
+    let down = site.kill_node(gone);
     let other = (0..3).find(|n| *n != gone && site.replica(*n).is_some()).unwrap();
     site.scraped_until(other, down + OUTAGE).await;
     site.names_what_is_missing(gone).await;
-    site.gets_back(gone);
+    site.restart_node(gone);
     let until = site.scraped_until(gone, now() + 10.0 * INTERVAL).await;
 
     let alone = site.scrapes_of(gone, until - from, until).await;
-    assert!(widest(&alone[0]) >= OUTAGE, "it was not down: {alone:?}");
+    assert!(max_gap(&alone[0]) >= OUTAGE, "it was not down: {alone:?}");
     for n in 0..3 {
-        site.has_no_hole(n, from, until).await;
+        site.assert_no_gap(n, from, until).await;
         site.shows_the_tenant_its_own(n, &tenant).await;
     }
     site.shows_the_tenant_nothing_else(&tenant).await;
@@ -94,13 +94,13 @@ pub fn now() -> f64 {
 }
 
 /// The longest time between two samples.
-pub fn widest(times: &[f64]) -> f64 {
+pub fn max_gap(times: &[f64]) -> f64 {
     times.windows(2).map(|pair| pair[1] - pair[0]).fold(0.0, f64::max)
 }
 
 /// The times of the samples of each series.
-fn times(answer: &Value) -> Vec<Vec<f64>> {
-    let series = answer["data"]["result"].as_array().unwrap_or_else(|| panic!("{answer}"));
+fn times(response: &Value) -> Vec<Vec<f64>> {
+    let series = response["data"]["result"].as_array().unwrap_or_else(|| panic!("{response}"));
     let times = |one: &Value| {
         let values = one["values"].as_array().unwrap();
         values.iter().map(|value| value[0].as_f64().unwrap()).collect()
@@ -122,7 +122,7 @@ impl Site {
         Self::start_with(dir, net, thanos.as_slice()).await
     }
 
-    /// The same with what is in some more bundles.
+    /// Like `start`, with any further bundles.
     pub async fn start_with(dir: &Path, net: &'static str, bundles: &[&Path]) -> Self {
         let _ = rustls::crypto::ring::default_provider().install_default();
         fs::set_permissions(dir, fs::Permissions::from_mode(0o755)).unwrap();
@@ -141,7 +141,8 @@ impl Site {
         self.nodes[0].put(&self.admin, &format!("{kinds}/{name}"), spec).await;
     }
 
-    /// Two series of the shop differ in labels alone that are also those of a cluster and a replica.
+    /// The shop's two series differ only in labels that include `cluster` and `replica`, which deduplication must
+    /// keep.
     pub async fn declares_two_projects(&self) {
         let interval = format!("{INTERVAL}s");
         let copied = |from: &str, to: &str| json!({"source_labels": [from], "target_label": to});
@@ -155,7 +156,7 @@ impl Site {
         ] {
             self.put("projects", project, json!({})).await;
             let name = format!("{project}-{}", labels["slot"].as_str().unwrap_or("0"));
-            let targets = json!({"job": "probe", "project": project, "targets": [NOBODY],
+            let targets = json!({"job": "probe", "project": project, "targets": [DEAD_TARGET],
                 "labels": labels});
             self.put("targets", &name, targets).await;
         }
@@ -163,14 +164,14 @@ impl Site {
 
     async fn tenant_of_the_shop(&self) -> String {
         let new = json!({"name": "shop", "role": "viewer", "scope": ["project=\"shop\""]});
-        let made = self.nodes[0].call(&self.admin, "POST", "/api/v1/tokens", new).await;
-        made.unwrap().1["token"].as_str().unwrap().to_owned()
+        let created = self.nodes[0].call(&self.admin, "POST", "/api/v1/tokens", new).await;
+        created.unwrap().1["token"].as_str().unwrap().to_owned()
     }
 
     async fn runs_thanos_everywhere(&self) {
         eventually("two sidecars and Query on every node", TIMEOUT, || async {
-            let asked = self.nodes[0].call(&self.admin, "GET", "/api/v1/status", Value::Null);
-            let (_, status) = asked.await?;
+            let request = self.nodes[0].call(&self.admin, "GET", "/api/v1/status", Value::Null);
+            let (_, status) = request.await?;
             let ready = |name: &str| {
                 let all = status["components"].as_array().into_iter().flatten();
                 all.filter(|it| it["name"] == name && it["state"] == "ready").count()
@@ -181,8 +182,8 @@ impl Site {
         .await;
     }
 
-    /// Whoever reaches the port of a sidecar and is not of the cluster is sent away.
-    async fn reads_series_with_a_certificate_alone(&self) {
+    /// A sidecar refuses a client without a certificate of the cluster.
+    async fn sidecars_require_a_certificate(&self) {
         let n = (0..3).find(|n| self.replica(*n).is_some()).expect("a Prometheus");
         let file = "components/thanos_query/endpoints/endpoints.yml";
         let known = fs::read(self.nodes[n].config.data().join(file)).unwrap();
@@ -206,8 +207,8 @@ impl Site {
         };
         let refused = reads.await.unwrap_err();
         let why = refused.get_ref().and_then(|why| why.downcast_ref::<rustls::Error>());
-        let asked_for = rustls::Error::AlertReceived(AlertDescription::CertificateRequired);
-        assert_eq!(why, Some(&asked_for), "{refused}");
+        let expected = rustls::Error::AlertReceived(AlertDescription::CertificateRequired);
+        assert_eq!(why, Some(&expected), "{refused}");
     }
 
     /// The external label of the Prometheus of a node.
@@ -217,8 +218,8 @@ impl Site {
         config.split_once("watchkeep_replica: ")?.1.chars().next()
     }
 
-    /// Query takes the samples of `a` as long as there are any.
-    fn with_the_replica_that_is_asked_first(&self) -> usize {
+    /// Query uses the samples of replica `a` as long as there are any.
+    fn with_the_preferred_replica(&self) -> usize {
         (0..3).find(|n| self.replica(*n) == Some('a')).expect("a Prometheus with the label a")
     }
 
@@ -226,13 +227,13 @@ impl Site {
     pub async fn scrapes_of(&self, n: usize, span: f64, at: f64) -> Vec<Vec<f64>> {
         let query = format!("up{{replica=\"1\"}}[{span:.0}s]");
         let url = format!("http://{}.{}:9090/api/v1/query", self.net, n + 1);
-        let asked = program_get(&self.http, &self.nodes[n].config.data(), &url);
-        let asked = asked.query(&[("query", query), ("time", at.to_string())]);
-        let Ok(answer) = asked.send().await else { return Vec::new() };
-        answer.json().await.map_or_else(|_| Vec::new(), |answer| times(&answer))
+        let request = program_get(&self.http, &self.nodes[n].config.data(), &url);
+        let request = request.query(&[("query", query), ("time", at.to_string())]);
+        let Ok(response) = request.send().await else { return Vec::new() };
+        response.json().await.map_or_else(|_| Vec::new(), |response| times(&response))
     }
 
-    /// Waits until it has a scrape from `at` or later; says when that was.
+    /// Waits until node `n` has a scrape from `at` or later, and returns its time.
     pub async fn scraped_until(&self, n: usize, at: f64) -> f64 {
         eventually("a scrape", TIMEOUT, || async {
             let times = self.scrapes_of(n, 60.0, now()).await;
@@ -242,26 +243,26 @@ impl Site {
         .await
     }
 
-    /// `kill -9` of its control plane and its Prometheus; the sidecar lives on. Says when.
-    pub fn loses(&self, n: usize) -> f64 {
+    /// `kill -9` of a node's control plane and Prometheus. The sidecar keeps running. Returns the time.
+    pub fn kill_node(&self, n: usize) -> f64 {
         kill(u32::try_from(self.nodes[n].pid().as_raw_nonzero().get()).unwrap());
         pids(&self.nodes[n].config.home, "prometheus").into_iter().for_each(kill);
         now()
     }
 
-    pub fn gets_back(&mut self, n: usize) {
+    pub fn restart_node(&mut self, n: usize) {
         let node = self.nodes.remove(n);
         self.nodes.insert(n, node.stop().start());
     }
 
-    pub async fn asks(&self, n: usize, token: &str, path: &str) -> Result<Value, String> {
+    pub async fn get(&self, n: usize, token: &str, path: &str) -> Result<Value, String> {
         match self.nodes[n].call(token, "GET", path, Value::Null).await? {
-            (200, answer) => Ok(answer),
-            (status, answer) => Err(format!("{path}: {status} {answer}")),
+            (200, response) => Ok(response),
+            (status, response) => Err(format!("{path}: {status} {response}")),
         }
     }
 
-    /// As after a power cut, nobody closes its connections.
+    /// Its connections stay open, as after a power cut.
     async fn does_not_wait_for_a_machine_that_hangs(&self, dead: usize) {
         let signal = |signal| {
             for pid in pids(&self.nodes[dead].config.home, "") {
@@ -269,8 +270,8 @@ impl Site {
             }
         };
         let query =
-            || self.asks((dead + 1) % 3, &self.admin, "/prometheus/api/v1/query?query=count(up)");
-        let whole = query().await.unwrap();
+            || self.get((dead + 1) % 3, &self.admin, "/prometheus/api/v1/query?query=count(up)");
+        let complete = query().await.unwrap();
         signal(Signal::STOP);
         let began = Instant::now();
         // Less than Query's own time-out for a sidecar.
@@ -285,7 +286,7 @@ impl Site {
         );
         assert_eq!(
             response["data"]["result"][0]["value"][1],
-            whole["data"]["result"][0]["value"][1]
+            complete["data"]["result"][0]["value"][1]
         );
     }
 
@@ -294,7 +295,7 @@ impl Site {
         for n in (0..3).filter(|n| *n != gone) {
             let path = "/prometheus/api/v1/query?query=up";
             let warnings = eventually("a word about what is missing", TIMEOUT, || async {
-                let warnings = self.asks(n, &self.admin, path).await?["warnings"].to_string();
+                let warnings = self.get(n, &self.admin, path).await?["warnings"].to_string();
                 let is_named = warnings.contains(&format!("Prometheus on {name} is not"));
                 if is_named { Ok(warnings) } else { Err(warnings) }
             })
@@ -303,49 +304,49 @@ impl Site {
         }
     }
 
-    /// Also none that is hidden because the last value counts for five minutes.
-    pub async fn has_no_hole(&self, n: usize, from: f64, until: f64) {
+    /// The short lookback also exposes gaps that the default of five minutes would hide.
+    pub async fn assert_no_gap(&self, n: usize, from: f64, until: f64) {
         let path = format!(
             "/prometheus/api/v1/query_range?query=up%7Bproject%3D%22shop%22%7D&start={from}\
              &end={until}&step={INTERVAL}&lookback_delta={}",
             5.0 * INTERVAL
         );
-        let answer = eventually("Query to know both replicas again", TIMEOUT, || async {
-            let answer = self.asks(n, &self.admin, &path).await?;
-            if answer["warnings"].is_null() {
-                Ok(answer)
+        let response = eventually("Query to know both replicas again", TIMEOUT, || async {
+            let response = self.get(n, &self.admin, &path).await?;
+            if response["warnings"].is_null() {
+                Ok(response)
             } else {
-                Err(answer["warnings"].to_string())
+                Err(response["warnings"].to_string())
             }
         })
         .await;
-        let series = times(&answer);
-        assert_eq!(series.len(), 2, "each series once: {answer}");
+        let series = times(&response);
+        assert_eq!(series.len(), 2, "each series once: {response}");
         for times in &series {
-            assert!(widest(times) < 1.5 * INTERVAL, "node {n} has a hole: {answer}");
+            assert!(max_gap(times) < 1.5 * INTERVAL, "node {n} has a hole: {response}");
             assert!(times[0] <= from + INTERVAL && times[times.len() - 1] >= until - INTERVAL);
         }
-        for one in answer["data"]["result"].as_array().unwrap() {
+        for one in response["data"]["result"].as_array().unwrap() {
             let labels = one["metric"].as_object().unwrap();
             assert_eq!(labels["cluster"] == "east", labels["replica"] == "1", "{labels:?}");
             assert!(!labels.contains_key("watchkeep_replica"), "{labels:?}");
         }
     }
 
-    /// Whatever path of Query is tried: through the portal, or at its own port, where a token is none.
+    /// Tries every path of Query, through the portal and at Query's own port, where a token is not accepted.
     async fn shows_the_tenant_nothing_else(&self, tenant: &str) {
         let range = format!("query=up&start={0}&end={0}&step=1", now());
         for path in PATHS {
-            let asked = match path {
+            let params = match path {
                 _ if path.contains("range") => range.as_str(),
                 _ if path.contains("query") => "query=up",
                 _ => "match[]=up",
             };
-            let through = format!("/prometheus{path}?{asked}");
-            let (status, answer) =
+            let through = format!("/prometheus{path}?{params}");
+            let (status, response) =
                 self.nodes[0].call(tenant, "GET", &through, Value::Null).await.unwrap();
-            assert!(!answer.to_string().contains("bank"), "{path}: {status} {answer}");
-            let url = format!("http://{}.1:10904{path}?{asked}", self.net);
+            assert!(!response.to_string().contains("bank"), "{path}: {status} {response}");
+            let url = format!("http://{}.1:10904{path}?{params}", self.net);
             let direct = self.http.get(url).bearer_auth(tenant).send().await.unwrap();
             assert_eq!(direct.status().as_u16(), 401, "{path}");
         }
@@ -356,17 +357,17 @@ impl Site {
             [("count(up)", 2), ("count({project=~\".%2B\",__name__=\"up\"})", 2)]
         {
             let path = format!("/prometheus/api/v1/query?query={query}");
-            let answer = self.asks(n, tenant, &path).await.unwrap();
-            let count = &answer["data"]["result"][0]["value"][1];
-            assert_eq!(count, &expected.to_string(), "{query}: {answer}");
+            let response = self.get(n, tenant, &path).await.unwrap();
+            let count = &response["data"]["result"][0]["value"][1];
+            assert_eq!(count, &expected.to_string(), "{query}: {response}");
         }
         for path in ["label/project/values", "series?match[]=up", "query?query=up", "targets"] {
-            let answer = self.asks(n, tenant, &format!("/prometheus/api/v1/{path}")).await;
-            let text = answer.unwrap().to_string();
+            let response = self.get(n, tenant, &format!("/prometheus/api/v1/{path}")).await;
+            let text = response.unwrap().to_string();
             assert!(text.contains("shop") && !text.contains("bank"), "{path}: {text}");
         }
         let other = "/prometheus/api/v1/query?query=up{project=\"bank\"}";
-        let answer = self.asks(n, tenant, other).await.unwrap();
-        assert_eq!(answer["data"]["result"], json!([]));
+        let response = self.get(n, tenant, other).await.unwrap();
+        assert_eq!(response["data"]["result"], json!([]));
     }
 }

@@ -1,4 +1,4 @@
-//! Ten thousand guesses, spread over three nodes and many addresses, are throttled as one.
+//! Ten thousand password guesses, spread over three nodes and many addresses, share one rate limit.
 
 use crate::harness::nodes::Nodes;
 use serde_json::json;
@@ -11,7 +11,7 @@ use std::{
 const NET: &str = "127.0.41";
 const PER_MINUTE: usize = 10;
 
-/// Guesses from one address, `n` of them, at all nodes in turn; how often each status came.
+/// Sends `n` guesses from one address, to all nodes in turn. Returns how often each status came.
 async fn guess(
     nodes: &Nodes,
     from: Ipv4Addr,
@@ -20,20 +20,20 @@ async fn guess(
 ) -> BTreeMap<u16, usize> {
     let client = crate::harness::http().local_address(IpAddr::V4(from));
     let client = client.timeout(Duration::from_secs(60)).build().unwrap();
-    let mut answers = BTreeMap::new();
+    let mut counts = BTreeMap::new();
     for try_n in 0..n {
         let url =
             format!("{}/api/v1/session", nodes.url((try_n + usize::from(from.octets()[3])) % 3));
         let body = json!({"user": user(try_n), "password": format!("guess number {try_n}")});
-        let answer = client.post(url).json(&body).send().await.unwrap();
-        let status = answer.status().as_u16();
+        let response = client.post(url).json(&body).send().await.unwrap();
+        let status = response.status().as_u16();
         if status == 429 {
-            let wait = answer.headers()["retry-after"].to_str().unwrap().parse::<u64>().unwrap();
+            let wait = response.headers()["retry-after"].to_str().unwrap().parse::<u64>().unwrap();
             assert!((1..=60).contains(&wait), "{wait}");
         }
-        *answers.entry(status).or_default() += 1;
+        *counts.entry(status).or_default() += 1;
     }
-    answers
+    counts
 }
 
 fn windows(since: Instant) -> usize {
@@ -48,28 +48,28 @@ async fn ten_thousand_guesses_over_three_nodes_are_throttled_as_one() {
     for n in 0..3 {
         nodes.healthy(n).await;
     }
-    // One account, from fifty addresses that have hardly been heard of each.
+    // One account, from fifty different addresses.
     let began = Instant::now();
     let sources = (1..=50).map(|n| Ipv4Addr::new(127, 7, 0, n));
     let all = sources.map(|from| guess(&nodes, from, 200, |_| "admin".to_owned()));
     let all = futures_util::future::join_all(all).await;
-    let sum = |status| all.iter().filter_map(|answers| answers.get(&status)).sum::<usize>();
-    // A busy node may have no leader at hand: who is not looked at has not guessed either.
-    let (looked_at, refused) = (sum(401), sum(429) + sum(503));
+    let sum = |status| all.iter().filter_map(|counts| counts.get(&status)).sum::<usize>();
+    // A busy node may have no leader for a moment. A guess that gets 503 was not checked either.
+    let (checked, refused) = (sum(401), sum(429) + sum(503));
     println!(
-        "one account: 10000 guesses in {:?}: {looked_at} looked at, {refused} refused",
+        "one account: 10000 guesses in {:?}: {checked} looked at, {refused} refused",
         began.elapsed()
     );
-    assert_eq!(looked_at + refused, 10_000, "{all:?}");
-    assert!(looked_at >= 1 && looked_at <= PER_MINUTE * windows(began), "{looked_at}");
+    assert_eq!(checked + refused, 10_000, "{all:?}");
+    assert!(checked >= 1 && checked <= PER_MINUTE * windows(began), "{checked}");
 
     // One address, a new account each time.
     let began = Instant::now();
     let from = Ipv4Addr::new(127, 7, 1, 1);
-    let answers = guess(&nodes, from, 600, |try_n| format!("user-{try_n}")).await;
-    let looked_at = answers.get(&401).copied().unwrap_or_default();
-    println!("one address: 600 guesses in {:?}: {answers:?}", began.elapsed());
-    assert!(looked_at >= 1 && looked_at <= PER_MINUTE * windows(began), "{answers:?}");
-    let refused: usize = [429, 503].iter().filter_map(|status| answers.get(status)).sum();
-    assert_eq!(looked_at + refused, 600, "{answers:?}");
+    let counts = guess(&nodes, from, 600, |try_n| format!("user-{try_n}")).await;
+    let checked = counts.get(&401).copied().unwrap_or_default();
+    println!("one address: 600 guesses in {:?}: {counts:?}", began.elapsed());
+    assert!(checked >= 1 && checked <= PER_MINUTE * windows(began), "{counts:?}");
+    let refused: usize = [429, 503].iter().filter_map(|status| counts.get(status)).sum();
+    assert_eq!(checked + refused, 600, "{counts:?}");
 }

@@ -1,5 +1,5 @@
-//! One address for people and hosts: the leader has it, and when the leader is killed another node answers there.
-//! The three machines have no route to anywhere, and one file alone: all programs come out of it.
+//! One virtual IP address for users and hosts. The leader holds it, and another node takes it over when the leader is
+//! killed. The three machines have no route out, and only one binary with all programs embedded.
 
 use crate::harness::node::TIMEOUT;
 use crate::harness::{
@@ -19,7 +19,7 @@ use std::{
 };
 
 const ADDRESS: &str = "10.0.0.100";
-/// No lease lasts for longer.
+/// The longest that a lease lasts.
 const LEASE: Duration = Duration::from_secs(10);
 
 struct Site {
@@ -27,12 +27,12 @@ struct Site {
     /// A bundle with the program that takes Grafana's place.
     grafana: PathBuf,
     nodes: Vec<Machine>,
-    /// Somebody who only knows the one address.
+    /// A client that only knows the virtual address.
     desk: Machine,
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_portal_answers_at_one_address_whoever_leads() {
+async fn the_virtual_address_follows_the_leader() {
     let wire = Wire::lay();
     let dir = tempfile::tempdir().unwrap();
     fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
@@ -50,26 +50,26 @@ async fn the_portal_answers_at_one_address_whoever_leads() {
     .await;
     let first = eventually("the portal at its one address", TIMEOUT, || async {
         let holder = site.holder_that_leads()?;
-        site.answers()?;
+        site.is_reachable()?;
         Ok(holder)
     })
     .await;
-    let _agent = site.takes_a_host_there(first).await;
+    let _agent = site.adds_a_host(first).await;
 
     running[first].kill();
     let (mut both_since, mut longest) = (None, Duration::ZERO);
     eventually("the portal there again", TIMEOUT, || {
-        let looked = Instant::now();
+        let poll_start = Instant::now();
         let holders = site.holders();
         if holders.len() > 1 {
-            // From the end of the first look to the beginning of the last one: not for how long looks take.
+            // Measured from the end of the first poll to the start of the last, to leave out the polls' own duration.
             let since = *both_since.get_or_insert_with(Instant::now);
-            longest = longest.max(looked.saturating_duration_since(since));
+            longest = longest.max(poll_start.saturating_duration_since(since));
         } else {
             both_since = None;
         }
         let found = match holders[..] {
-            [holder] if holder != first => site.answers(),
+            [holder] if holder != first => site.is_reachable(),
             _ => Err(format!("{holders:?} have it")),
         };
         std::future::ready(found)
@@ -77,7 +77,7 @@ async fn the_portal_answers_at_one_address_whoever_leads() {
     .await;
     assert!(longest < LEASE, "two nodes had it for {longest:?}");
 
-    // The one that was killed is back, and leaves it to whoever leads.
+    // The killed node comes back, and leaves the address to the leader.
     running[first] = site.start(first, &token);
     eventually("the killed node to be back", TIMEOUT, || async {
         let done = site.nodes[first].run(&site.programs, "watchkeep members");
@@ -113,7 +113,7 @@ impl Site {
         Self { programs, grafana, nodes, desk }
     }
 
-    /// At an address of its own, so that nothing else answers at the common one by itself.
+    /// Each node listens on its own address only, so that none serves the virtual one by accident.
     fn start(&self, n: usize, token: &Path) -> Running {
         let machine = &self.nodes[n];
         let conf = format!(
@@ -142,13 +142,13 @@ impl Site {
         }
     }
 
-    /// The one node that has it, which is the leader as it sees that itself.
+    /// The one node that holds the address, which must be the leader.
     fn holder_that_leads(&self) -> Result<usize, String> {
         let (holder, leader) = (self.holder()?, self.leader());
         if Some(holder) == leader { Ok(holder) } else { Err(format!("{leader:?} leads")) }
     }
 
-    /// What a node says of all.
+    /// The cluster's status, as node `n` reports it.
     fn status(&self, n: usize) -> Option<serde_json::Value> {
         let output = self.nodes[n].run(&self.programs, "watchkeep status --output json");
         serde_json::from_slice(&output.stdout).ok()
@@ -161,9 +161,9 @@ impl Site {
         (0..3).find(|n| leads["address"] == format!("10.0.0.{}", n + 1))
     }
 
-    /// The desk becomes a host, whose agent is told of no other address.
-    async fn takes_a_host_there(&self, n: usize) -> Running {
-        // A machine has these for itself.
+    /// The desk becomes a host whose agent knows only the virtual address.
+    async fn adds_a_host(&self, n: usize) -> Running {
+        // A real machine has its own copies of these.
         let own = "for at in /run /dev/shm; do mount -t tmpfs none $at || exit; done";
         assert!(self.desk.run(&self.programs, own).status.success());
         let token = self.nodes[n].run(&self.programs, "watchkeep token new --role host");
@@ -181,26 +181,26 @@ impl Site {
         agent
     }
 
-    /// Whether the desk reaches a portal there, the port of hosts, and whoever asks for a sign-in in front of
-    /// Grafana.
-    fn answers(&self) -> Result<(), String> {
-        self.says(8420, "/-/healthy", " 200 ")?;
+    /// Checks that the desk reaches the portal, the port for hosts, and the sign-in proxy in front of Grafana at the
+    /// virtual address.
+    fn is_reachable(&self) -> Result<(), String> {
+        self.responds_with(8420, "/-/healthy", " 200 ")?;
         let open = format!("timeout 3 bash -c 'exec 3<>/dev/tcp/{ADDRESS}/8421'");
         let output = self.desk.run(&self.programs, &open);
         if !output.status.success() {
             return Err(format!("8421: {output:?}"));
         }
-        self.says(8430, "/", "HTTP/1.")
+        self.responds_with(8430, "/", "HTTP/1.")
     }
 
-    fn says(&self, port: u16, path: &str, wanted: &str) -> Result<(), String> {
+    fn responds_with(&self, port: u16, path: &str, wanted: &str) -> Result<(), String> {
         let script = format!(
             r#"timeout 3 bash -c 'exec 3<>/dev/tcp/{ADDRESS}/{port}
             printf "GET {path} HTTP/1.0\r\nHost: {ADDRESS}\r\n\r\n" >&3
             head -n 1 <&3'"#
         );
         let output = self.desk.run(&self.programs, &script);
-        let said = String::from_utf8_lossy(&output.stdout).into_owned();
-        if said.contains(wanted) { Ok(()) } else { Err(format!("{port}: {output:?}")) }
+        let status_line = String::from_utf8_lossy(&output.stdout).into_owned();
+        if status_line.contains(wanted) { Ok(()) } else { Err(format!("{port}: {output:?}")) }
     }
 }

@@ -190,7 +190,7 @@ impl<'s> Watch<'s> {
         let name = self.pack.name.as_str();
         eventually("the node to find the server", TIMEOUT, || async {
             sleep(LOOK).await;
-            let host = self.site.seen(name)?;
+            let host = self.site.host_status(name)?;
             let found = host["observed"]["found"].as_array().cloned().unwrap_or_default();
             let it = found.iter().find(|it| it["pack"] == name);
             let is_it = it.is_some_and(|it| it["values"] == json!(expected));
@@ -246,7 +246,7 @@ impl<'s> Watch<'s> {
 
     fn put_host_in_project(&self) {
         let name = self.pack.name.as_str();
-        let spec = &self.site.seen(name).unwrap()["spec"];
+        let spec = &self.site.host_status(name).unwrap()["spec"];
         self.apply(
             &json!({"kind": "host", "name": name, "labels": {"project": name}, "spec": spec}),
         );

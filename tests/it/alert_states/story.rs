@@ -1,8 +1,8 @@
-//! A bad day of alerts on three machines: values go up and down, and meanwhile machines are cut off
-//! from everything, the inbox included, and control planes are killed, restarted and upgraded. People are
-//! told once of each beginning and once of each end, and of nothing else.
+//! Alerts on three machines under random faults. Values go up and down while machines are cut off from everything,
+//! the inbox included, and control planes are killed, restarted and upgraded. Each start and each end of an alert
+//! must be notified exactly once, and nothing else.
 //!
-//! Two minutes of it; with `WATCHKEEP_TEST_LONG` twenty, in which machines are replaced, too.
+//! It runs for two minutes, or for twenty with `WATCHKEEP_TEST_LONG`, which also replaces machines.
 
 mod ledger;
 mod values;
@@ -30,7 +30,7 @@ const CUT: Range<u64> = 12_000..30_000;
 /// Milliseconds without a control plane.
 const DEAD: Range<u64> = 500..10_000;
 /// Milliseconds between two faults.
-const PEACE: Range<u64> = 5_000..15_000;
+const BETWEEN_FAULTS: Range<u64> = 5_000..15_000;
 
 /// What happens to a machine.
 #[derive(Debug, Clone, Copy)]
@@ -42,7 +42,7 @@ enum Fault {
     Replaced,
 }
 
-/// In turn; two minutes have time for all but the last one.
+/// They are injected in this order. The two-minute run leaves out the last one.
 const FAULTS: [Fault; 6] = [
     Fault::CutOff,
     Fault::Restarted,
@@ -53,7 +53,7 @@ const FAULTS: [Fault; 6] = [
 ];
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn each_episode_is_told_once_when_it_begins_and_once_when_it_ends() {
+async fn each_episode_is_notified_once_when_it_begins_and_once_when_it_ends() {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let long = is_long();
     let span = Duration::from_secs(if long { 1_200 } else { 120 });
@@ -62,9 +62,9 @@ async fn each_episode_is_told_once_when_it_begins_and_once_when_it_ends() {
         seed.unwrap_or_else(|| SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs());
     println!("the same faults again with WATCHKEEP_TEST_SEED={seed}");
     let mut machines = Machines::start(Some(bundle())).await;
-    let here = machines.outside();
-    let inbox = Inbox::start(format!("{here}:0").parse().unwrap()).await.unwrap();
-    let values = Values::serve(here).await;
+    let host = machines.outside();
+    let inbox = Inbox::start(format!("{host}:0").parse().unwrap()).await.unwrap();
+    let values = Values::serve(host).await;
     declare(&machines, &inbox, &values).await;
     eventually("both Prometheus to read the values", TIMEOUT, || machines.both_read("level")).await;
 
@@ -76,21 +76,21 @@ async fn each_episode_is_told_once_when_it_begins_and_once_when_it_ends() {
         if Instant::now() >= end {
             break;
         }
-        tokio::time::sleep(rng.millis(PEACE)).await;
-        happen(*fault, &mut machines, &mut rng).await;
+        tokio::time::sleep(rng.millis(BETWEEN_FAULTS)).await;
+        inject(*fault, &mut machines, &mut rng).await;
         machines.agree().await;
     }
     let mut episodes = flapping.await.unwrap();
     eventually("the last end to be told", TIMEOUT, || async {
-        Ledger::read(&inbox.messages(0)).complete(&episodes)
+        Ledger::read(&inbox.messages(0)).check(&episodes)
     })
     .await;
-    // One Prometheus is enough, for beginnings and for ends: whoever is away holds up neither.
+    // One Prometheus is enough: a machine that is away delays neither starts nor ends.
     let while_away = async {
         for level in [1, 0] {
             episodes[0].push(values.set(0, level));
             eventually("it to be told while a machine is away", TIMEOUT, || async {
-                Ledger::read(&inbox.messages(0)).complete(&episodes)
+                Ledger::read(&inbox.messages(0)).check(&episodes)
             })
             .await;
         }
@@ -98,18 +98,18 @@ async fn each_episode_is_told_once_when_it_begins_and_once_when_it_ends() {
     machines.without(machines.with_prometheus(), while_away).await;
     machines.agree().await;
     always("nothing is told twice", Duration::from_secs(20), || async {
-        Ledger::read(&inbox.messages(0)).complete(&episodes)
+        Ledger::read(&inbox.messages(0)).check(&episodes)
     })
     .await;
-    let told = Ledger::read(&inbox.messages(0));
+    let ledger = Ledger::read(&inbox.messages(0));
     println!(
         "{} episodes told right, {} messages came twice",
         episodes.iter().map(Vec::len).sum::<usize>() / 2,
-        told.doubled
+        ledger.duplicates
     );
 }
 
-async fn happen(fault: Fault, machines: &mut Machines, rng: &mut Rng) {
+async fn inject(fault: Fault, machines: &mut Machines, rng: &mut Rng) {
     let n = rng.index(N_MACHINES);
     match fault {
         Fault::CutOff => machines.cut_off(n, rng.millis(CUT)).await,
@@ -118,7 +118,7 @@ async fn happen(fault: Fault, machines: &mut Machines, rng: &mut Rng) {
         Fault::Upgraded => machines.upgrade(n).await,
         Fault::Replaced => {
             machines.replace(n).await;
-            // Until then the other one is alone, and nobody would see what happens while it is cut off.
+            // Until then the other replica is the only one, and nothing would be observed while it is cut off.
             eventually("both Prometheus to read them again", TIMEOUT, || {
                 machines.both_read("level")
             })
@@ -146,7 +146,7 @@ async fn declare(machines: &Machines, inbox: &Inbox, values: &Values) {
     let target =
         json!({"job": "story", "project": "shop", "targets": [values.address.to_string()]});
     machines.put("targets", "target", "story", target).await;
-    // The second is never true, but for a Prometheus that is cut off.
+    // The second rule is true only on a Prometheus that is cut off.
     let rules = json!([
         {"alert": "High", "expr": "level > 0", "labels": {"severity": "critical"}},
         {"alert": "Down", "expr": "max_over_time(up{job=\"story\"}[10s]) == 0",

@@ -1,6 +1,7 @@
-//! What came and went while no control plane lived: told afterwards, from what Prometheus kept.
+//! An alert that comes and goes while no control plane runs is added to the history afterwards, from Prometheus's
+//! data.
 
-use super::{Api, LATER, NET, seconds};
+use super::{ALERT_TIMEOUT, Api, NET, seconds};
 use crate::harness::{
     nodes::Nodes,
     program_get,
@@ -18,7 +19,7 @@ use std::{
 };
 use tokio::net::TcpListener;
 
-/// A metric source that says whether somebody is there.
+/// A target whose one metric the test switches on and off.
 struct Porch {
     address: SocketAddr,
     visitor: Arc<AtomicBool>,
@@ -41,9 +42,8 @@ impl Porch {
 }
 
 impl Api {
-    /// While every control plane is dead an alert is pending, fires and is over: only the two
-    /// Prometheus know.
-    pub(super) async fn what_came_and_went_unseen_is_read_from_prometheus(
+    /// An alert is pending, fires and resolves while every control plane is dead, so only the two Prometheus know.
+    pub(super) async fn alerts_during_a_total_outage_are_backfilled_from_prometheus(
         &self,
         nodes: &mut Nodes,
     ) {
@@ -57,7 +57,7 @@ impl Api {
             {"record": "porch:watched", "expr": "visitor_is_there"}]);
         let group = json!({"project": "shop", "interval": "2s", "rules": rules});
         self.put("rule-groups", "rule-group", "porch", group).await;
-        let replicas = eventually("both Prometheus to watch the porch", LATER, || async {
+        let replicas = eventually("both Prometheus to watch the porch", ALERT_TIMEOUT, || async {
             let replicas = self.replicas(nodes, "porch:watched").await;
             if replicas.len() == 2 { Ok(replicas) } else { Err(format!("{replicas:?}")) }
         })
@@ -65,22 +65,31 @@ impl Api {
 
         (0..3).for_each(|n| nodes.kill(n));
         porch.visitor.store(true, Ordering::Relaxed);
-        self.all_say(nodes, &replicas, r#"ALERTS{alertname="Visitor",alertstate="firing"}"#).await;
+        self.wait_for_result_on_all(
+            nodes,
+            &replicas,
+            r#"ALERTS{alertname="Visitor",alertstate="firing"}"#,
+        )
+        .await;
         porch.visitor.store(false, Ordering::Relaxed);
-        // Over for certain: no evaluation was but late.
-        self.all_say(nodes, &replicas, r#"absent_over_time(ALERTS{alertname="Visitor"}[7s])"#)
-            .await;
-        let back = jiff::Timestamp::now().as_duration().as_secs_f64();
+        // Seven seconds without it: the alert has really ended, and no evaluation is merely late.
+        self.wait_for_result_on_all(
+            nodes,
+            &replicas,
+            r#"absent_over_time(ALERTS{alertname="Visitor"}[7s])"#,
+        )
+        .await;
+        let restarted_at = jiff::Timestamp::now().as_duration().as_secs_f64();
         (0..3).for_each(|n| nodes.start_again(n));
 
-        self.the_history_tells_of("porch", "Visitor", &["pending", "firing", "resolved"]).await;
-        let told = self.told_of("Visitor").await;
-        assert!(told.iter().all(|item| seconds(&item["at"]) < back), "{told:?}");
-        let at = |n: usize| seconds(&told[n]["at"]);
-        assert!(at(1) - at(0) >= 3.5, "`for` of 4 s: {told:?}");
+        self.assert_history_in_group("porch", "Visitor", &["pending", "firing", "resolved"]).await;
+        let entries = self.wait_for_history("Visitor").await;
+        assert!(entries.iter().all(|item| seconds(&item["at"]) < restarted_at), "{entries:?}");
+        let at = |n: usize| seconds(&entries[n]["at"]);
+        assert!(at(1) - at(0) >= 3.5, "`for` of 4 s: {entries:?}");
         always("it to be told once", Duration::from_secs(5), || async {
-            let told = self.told_of("Visitor").await;
-            if told.len() == 3 { Ok(()) } else { Err(format!("{told:?}")) }
+            let entries = self.wait_for_history("Visitor").await;
+            if entries.len() == 3 { Ok(()) } else { Err(format!("{entries:?}")) }
         })
         .await;
     }
@@ -91,20 +100,20 @@ impl Api {
         for n in 1..=3 {
             let url = format!("http://{NET}.{n}:9090/api/v1/query");
             let data = nodes.dir().join(format!("n{n}/data"));
-            let asked = program_get(&self.http, &data, &url);
-            let Ok(answer) = asked.query(&[("query", query)]).send().await else {
+            let request = program_get(&self.http, &data, &url);
+            let Ok(response) = request.query(&[("query", query)]).send().await else {
                 continue;
             };
-            let answer: Value = answer.json().await.unwrap_or_default();
-            if answer["data"]["result"].as_array().is_some_and(|result| !result.is_empty()) {
+            let response: Value = response.json().await.unwrap_or_default();
+            if response["data"]["result"].as_array().is_some_and(|result| !result.is_empty()) {
                 found.push(url);
             }
         }
         found
     }
 
-    async fn all_say(&self, nodes: &Nodes, replicas: &[String], query: &str) {
-        eventually("every Prometheus to say so", LATER, || async {
+    async fn wait_for_result_on_all(&self, nodes: &Nodes, replicas: &[String], query: &str) {
+        eventually("every Prometheus to say so", ALERT_TIMEOUT, || async {
             let found = self.replicas(nodes, query).await;
             if found == replicas { Ok(()) } else { Err(format!("{query}: {found:?}")) }
         })

@@ -1,6 +1,6 @@
-//! Secrets that sing when they are seen: three real nodes and the real programs behind them, led
-//! through everything that touches a secret, against servers that throw what they are told back in our
-//! face; then everything that can be read is searched for them, in the forms they could take.
+//! Checks that secrets do not leak. Three real nodes with real programs use recognisable secrets (canaries) in every
+//! feature that takes one, against servers that echo them in their errors. Then everything that can be read is
+//! searched for the canaries, in every encoding that they could have.
 
 mod everywhere;
 mod nasty;
@@ -13,7 +13,7 @@ use crate::harness::{
     program,
     wait::eventually,
 };
-use nasty::{Nasty, mail, web};
+use nasty::{EchoServer, mail, web};
 use search::{Canary, Found};
 use serde_json::{Value, json};
 use std::{
@@ -24,69 +24,71 @@ use std::{
 };
 use tempfile::TempDir;
 
-/// Of the nodes: their first three numbers.
+/// The first three octets of the nodes' addresses.
 const NET: &str = "127.0.23";
-/// Of the servers that are told secrets.
+/// The address of the servers that receive secrets.
 const ADDRESS: &str = "127.0.23.9";
 const SMTP: &str = "canary-smtp-Qk7vT2mZ9x";
 const SMTP_OLD: &str = "canary-smtp-old-B4hJ8s";
 const PASSWORD: &str = "canary password wR5-nL3";
 const WRONG: &str = "canary wrong password uE8";
-/// Without signs that are percent-encoded before they are sent.
+/// It has no characters that would be percent-encoded.
 const OIDC: &str = "canaryOidcClientzP5dL1xR";
 const LDAP: &str = "canary-ldap-bind-hS8qY4nB";
 const PASSPHRASE: &str = "canary passphrase tY6-bN1";
-/// Shown to the targets of a scrape job.
+/// The password that Prometheus sends to the targets of a scrape job.
 const SCRAPED: &str = "canaryScrapezW8kT3vQ";
-/// Operators write these into a declared object; they are no secret before them.
+/// Operators write these two into a declared object, so they are allowed to read them back.
 const HEADER: &str = "canary-header-Ff3gW0pK";
 const IN_URL: &str = "canary-in-url-m2Xc7Vd5";
 
-struct Story {
+struct Site {
     dir: TempDir,
     nodes: Vec<Node>,
     admin: String,
     canaries: Vec<Canary>,
-    /// What was answered to requests that were wrong.
+    /// The responses to invalid requests.
     errors: Vec<String>,
-    /// What the open streams of events have told so far.
+    /// What each node's event stream has sent so far.
     streams: Vec<Arc<Mutex<Vec<u8>>>>,
-    /// Of the mail server.
+    /// The mail server's certificate.
     certificate: String,
-    mail: Nasty,
-    web: Nasty,
-    oidc: Nasty,
-    ldap: Nasty,
+    mail: EchoServer,
+    web: EchoServer,
+    oidc: EchoServer,
+    ldap: EchoServer,
     ldap_certificate: String,
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_secret_is_found_where_it_need_not_be() {
-    let mut story = Story::begin().await;
-    story.uses_every_secret().await;
-    let first = story.nodes.remove(0).stop().start();
-    story.nodes.insert(0, first);
-    story.is_ready().await;
-    story.delivers_to_servers_that_repeat_what_they_hear().await;
-    story.asks_servers_that_repeat_what_they_hear_who_signs_in().await;
-    let mut found = story.searches_the_machine();
-    found.extend(story.searches_every_answer().await);
-    found.extend(story.searches_what_was_told_meanwhile());
-    let unwanted: Vec<&Found> = found.iter().filter(|it| !places::may_be(it)).collect();
+    let mut site = Site::begin().await;
+    site.uses_every_secret().await;
+    let first = site.nodes.remove(0).stop().start();
+    site.nodes.insert(0, first);
+    site.is_ready().await;
+    site.delivers_to_echo_servers().await;
+    site.signs_in_through_echo_servers().await;
+    let mut found = site.searches_the_machine();
+    found.extend(site.searches_every_response().await);
+    found.extend(site.searches_errors_and_events());
+    let unwanted: Vec<&Found> = found.iter().filter(|it| !places::is_allowed(it)).collect();
     assert!(unwanted.is_empty(), "{unwanted:#?}");
-    // A search that finds nothing anywhere would be one that does not look.
+    // Shows that the search works at all.
     for declared in [HEADER, IN_URL] {
         assert!(found.iter().any(|it| it.canary == declared), "{declared} must be in its channel");
     }
-    let told =
-        [(&story.mail, SMTP), (&story.oidc, OIDC), (&story.ldap, LDAP), (&story.web, SCRAPED)];
-    for (server, secret) in told {
-        let heard = server.heard();
-        assert!(nasty::holds(&heard, secret), "a server was never told {secret}: {heard:?}");
+    let sent = [(&site.mail, SMTP), (&site.oidc, OIDC), (&site.ldap, LDAP), (&site.web, SCRAPED)];
+    for (server, secret) in sent {
+        let received = server.received();
+        assert!(
+            nasty::contains_secret(&received, secret),
+            "a server was never told {secret}: {received:?}"
+        );
     }
 }
 
-impl Story {
+impl Site {
     async fn begin() -> Self {
         // Another test may have been faster.
         let _ = rustls::crypto::ring::default_provider().install_default();
@@ -159,8 +161,8 @@ impl Story {
 
     async fn call(&self, method: &str, path: &str, body: Value) -> Result<Value, String> {
         match self.nodes[0].call(&self.admin, method, path, body).await? {
-            (200..=299, answer) => Ok(answer),
-            (status, answer) => Err(format!("{method} {path}: {status} {answer}")),
+            (200..=299, response) => Ok(response),
+            (status, response) => Err(format!("{method} {path}: {status} {response}")),
         }
     }
 
@@ -215,19 +217,19 @@ impl Story {
         self.call("POST", "/api/v1/users/eve/password", body).await.unwrap();
         self.signs_in().await;
         self.makes_tokens().await;
-        self.sends_what_is_wrong().await;
+        self.sends_invalid_requests().await;
         self.takes_a_backup();
     }
 
-    /// Well and badly, and keeps the session's cookie.
+    /// Signs in with wrong and right passwords, and adds the session's cookie to the canaries.
     async fn signs_in(&mut self) {
         let http = crate::harness::http().build().unwrap();
         let url = format!("{}/api/v1/session", self.nodes[0].config.url());
         for (user, password) in [("eve", WRONG), (WRONG, "x"), ("eve", PASSWORD)] {
             let form = json!({ "user": user, "password": password });
-            let answer = http.post(&url).json(&form).send().await.unwrap();
+            let response = http.post(&url).json(&form).send().await.unwrap();
             let cookie =
-                answer.headers().get("set-cookie").map(|it| it.to_str().unwrap().to_owned());
+                response.headers().get("set-cookie").map(|it| it.to_str().unwrap().to_owned());
             assert_eq!(cookie.is_some(), password == PASSWORD);
             if let Some(cookie) = cookie {
                 let id = cookie.split(['=', ';']).nth(1).unwrap();
@@ -238,8 +240,8 @@ impl Story {
 
     async fn makes_tokens(&mut self) {
         let body = json!({"name": "ci", "role": "admin"});
-        let made = self.call("POST", "/api/v1/tokens", body).await.unwrap();
-        let token = made["token"].as_str().unwrap().to_owned();
+        let created = self.call("POST", "/api/v1/tokens", body).await.unwrap();
+        let token = created["token"].as_str().unwrap().to_owned();
         self.canaries.push(Canary::new("API token", secret_of(&token)));
         let used = self.nodes[0].call(&token, "GET", "/api/v1/status", Value::Null).await.unwrap();
         assert_eq!(used.0, 200);
@@ -248,12 +250,14 @@ impl Story {
             self.nodes[0].call(&wrong, "GET", "/api/v1/status", Value::Null).await.unwrap().0,
             401
         );
-        let made = self.call("POST", "/api/v1/join-tokens", json!({"role": "node"})).await.unwrap();
-        self.canaries.push(Canary::new("join token", secret_of(made["token"].as_str().unwrap())));
+        let created =
+            self.call("POST", "/api/v1/join-tokens", json!({"role": "node"})).await.unwrap();
+        self.canaries
+            .push(Canary::new("join token", secret_of(created["token"].as_str().unwrap())));
     }
 
-    /// Errors are where secrets get out: bodies that are no JSON, unknown fields, wrong types.
-    async fn sends_what_is_wrong(&mut self) {
+    /// Errors are where secrets leak: bodies that are not JSON, unknown fields, wrong types.
+    async fn sends_invalid_requests(&mut self) {
         let http = crate::harness::http().build().unwrap();
         for (path, body) in [
             ("secrets/smtp/value", format!("{{\"value\": \"{SMTP}\", \"{SMTP}\": 1}}")),
@@ -268,9 +272,9 @@ impl Story {
             let request = http.post(format!("{}/api/v1/{path}", self.nodes[0].config.url()));
             let request =
                 request.bearer_auth(&self.admin).header("content-type", "application/json");
-            let answer = request.body(body.clone()).send().await.unwrap();
-            assert!(answer.status().is_client_error(), "{path} {body}: {}", answer.status());
-            self.errors.push(answer.text().await.unwrap());
+            let response = request.body(body.clone()).send().await.unwrap();
+            assert!(response.status().is_client_error(), "{path} {body}: {}", response.status());
+            self.errors.push(response.text().await.unwrap());
         }
     }
 
@@ -292,21 +296,21 @@ impl Story {
         command.output().unwrap()
     }
 
-    async fn delivers_to_servers_that_repeat_what_they_hear(&self) {
+    async fn delivers_to_echo_servers(&self) {
         eventually("a scrape with its password", TIMEOUT, || async {
-            match nasty::holds(&self.web.heard(), SCRAPED) {
+            match nasty::contains_secret(&self.web.received(), SCRAPED) {
                 true => Ok(()),
-                false => Err(format!("{:?}", self.web.heard().last())),
+                false => Err(format!("{:?}", self.web.received().last())),
             }
         })
         .await;
         for channel in ["mail", "web"] {
             let path = format!("/api/v1/channels/{channel}/test");
-            let told = eventually("an answer of the server", TIMEOUT, || {
+            let result = eventually("an answer of the server", TIMEOUT, || {
                 self.call("POST", &path, json!({}))
             })
             .await;
-            assert_eq!(told["results"][0]["ok"], false, "{told}");
+            assert_eq!(result["results"][0]["ok"], false, "{result}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Servers that repeat what they are told in their errors.
+//! Mail and web servers that echo the request, secrets included, in their errors.
 
 use data_encoding::BASE64;
 use rustls::{ServerConfig, crypto::ring, pki_types::PrivateKeyDer};
@@ -12,47 +12,47 @@ use tokio::{
 };
 use tokio_rustls::TlsAcceptor;
 
-pub(super) struct Nasty {
+pub(super) struct EchoServer {
     pub(super) address: SocketAddr,
-    pub(super) heard: Arc<Mutex<Vec<String>>>,
+    pub(super) received: Arc<Mutex<Vec<String>>>,
 }
 
-impl Nasty {
-    pub(super) fn heard(&self) -> Vec<String> {
-        self.heard.lock().unwrap().clone()
+impl EchoServer {
+    pub(super) fn received(&self) -> Vec<String> {
+        self.received.lock().unwrap().clone()
     }
 }
 
-/// Whether a secret was among what was heard, plainly or as SMTP says it.
-pub(super) fn holds(heard: &[String], secret: &str) -> bool {
-    heard.iter().any(|line| {
+/// Whether `secret` was received, in plain text or in base64 as SMTP sends it.
+pub(super) fn contains_secret(received: &[String], secret: &str) -> bool {
+    received.iter().any(|line| {
         let words = line.split_whitespace().filter_map(|word| BASE64.decode(word.as_bytes()).ok());
         let decoded = words.map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
         line.contains(secret) || decoded.into_iter().any(|word| word.contains(secret))
     })
 }
 
-pub(super) async fn listen(address: &str) -> (TcpListener, Nasty) {
+pub(super) async fn listen(address: &str) -> (TcpListener, EchoServer) {
     let listener = TcpListener::bind((address, 0)).await.unwrap();
     let address = listener.local_addr().unwrap();
-    (listener, Nasty { address, heard: Arc::default() })
+    (listener, EchoServer { address, received: Arc::default() })
 }
 
-/// A mail server that refuses every account and says with which words it was asked; behind TLS,
-/// since a password is not sent without. Gives its certificate as PEM, too.
-pub(super) async fn mail(address: &str) -> (Nasty, String) {
-    let (listener, nasty) = listen(address).await;
-    let heard = Arc::clone(&nasty.heard);
+/// A mail server that refuses every account and echoes the credentials. It uses TLS, since no password is sent
+/// without. Also returns its certificate as PEM.
+pub(super) async fn mail(address: &str) -> (EchoServer, String) {
+    let (listener, server) = listen(address).await;
+    let received = Arc::clone(&server.received);
     let (tls, certificate) = tls_of(address);
     tokio::spawn(async move {
         while let Ok((stream, _)) = listener.accept().await {
-            tokio::spawn(refuse(tls.clone(), stream, Arc::clone(&heard)));
+            tokio::spawn(refuse(tls.clone(), stream, Arc::clone(&received)));
         }
     });
-    (nasty, certificate)
+    (server, certificate)
 }
 
-/// A certificate for this address that stands for itself, and its PEM.
+/// An acceptor with a self-signed certificate for this address, and that certificate as PEM.
 pub(super) fn tls_of(address: &str) -> (TlsAcceptor, String) {
     let own = rcgen::generate_simple_self_signed(vec![address.to_owned()]).unwrap();
     let key = PrivateKeyDer::try_from(own.signing_key.serialize_der()).unwrap();
@@ -68,7 +68,7 @@ pub(super) fn tls_of(address: &str) -> (TlsAcceptor, String) {
 async fn refuse(
     tls: TlsAcceptor,
     stream: TcpStream,
-    heard: Arc<Mutex<Vec<String>>>,
+    received: Arc<Mutex<Vec<String>>>,
 ) -> std::io::Result<()> {
     let mut stream = BufReader::new(tls.accept(stream).await?);
     stream.write_all(b"220 nasty ESMTP\r\n").await?;
@@ -78,15 +78,15 @@ async fn refuse(
             return Ok(());
         }
         let line = line.trim_end().to_owned();
-        heard.lock().unwrap().push(line.clone());
+        received.lock().unwrap().push(line.clone());
         let plain: String = line.split_whitespace().last().map(decoded).unwrap_or_default();
-        let answer = match line.split(' ').next().unwrap_or_default() {
+        let response = match line.split(' ').next().unwrap_or_default() {
             "EHLO" => "250-nasty\r\n250 AUTH PLAIN LOGIN\r\n".to_owned(),
             "AUTH" => format!("535 5.7.8 refused: you said {line} which is {plain}\r\n"),
             "QUIT" => "221 bye\r\n".to_owned(),
             _ => format!("550 what is {line}\r\n"),
         };
-        stream.write_all(answer.as_bytes()).await?;
+        stream.write_all(response.as_bytes()).await?;
     }
 }
 
@@ -96,24 +96,24 @@ fn decoded(word: &str) -> String {
 }
 
 /// A web server that refuses every request and sends it back.
-pub(super) async fn web(address: &str) -> Nasty {
-    let (listener, nasty) = listen(address).await;
-    let heard = Arc::clone(&nasty.heard);
+pub(super) async fn web(address: &str) -> EchoServer {
+    let (listener, server) = listen(address).await;
+    let received = Arc::clone(&server.received);
     tokio::spawn(async move {
         while let Ok((mut stream, _)) = listener.accept().await {
-            let heard = Arc::clone(&heard);
+            let received = Arc::clone(&received);
             tokio::spawn(async move {
                 let mut part = vec![0; 64 << 10];
                 let n = stream.read(&mut part).await.unwrap_or(0);
-                let said = String::from_utf8_lossy(&part[..n]).into_owned();
-                let answer = format!(
-                    "HTTP/1.1 403 Forbidden\r\ncontent-length: {}\r\nconnection: close\r\n\r\n{said}",
-                    said.len()
+                let request = String::from_utf8_lossy(&part[..n]).into_owned();
+                let response = format!(
+                    "HTTP/1.1 403 Forbidden\r\ncontent-length: {}\r\nconnection: close\r\n\r\n{request}",
+                    request.len()
                 );
-                heard.lock().unwrap().push(said);
-                let _ = stream.write_all(answer.as_bytes()).await;
+                received.lock().unwrap().push(request);
+                let _ = stream.write_all(response.as_bytes()).await;
             });
         }
     });
-    nasty
+    server
 }

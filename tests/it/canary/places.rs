@@ -1,23 +1,23 @@
-//! Where can be read, and where something that is secret elsewhere must be.
+//! The API paths to search, and the places where a canary is allowed.
 
 use super::{HEADER, IN_URL, search::Found};
 use serde_json::Value;
 use std::collections::BTreeSet;
 
-/// The list of places where something must be.
-pub(super) fn may_be(found: &Found) -> bool {
+/// Whether the canary is expected in the place where it was found.
+pub(super) fn is_allowed(found: &Found) -> bool {
     let place = found.place.as_str();
     let file = |name: &str| place.ends_with(name);
     match found.canary.as_str() {
-        // The one who started the node reads it there until it is changed, and was told it once
-        // on the terminal, which is a file here.
+        // The operator reads it from this file until it is changed. It is also printed once on the terminal, which is
+        // a log file here.
         "first password" => {
             let logs = ["/n1/log", "/n2/log", "/n3/log"];
             file("/data/initial-admin-password") || logs.into_iter().any(file)
         }
-        // Prometheus reads there what it shows the others.
+        // Prometheus reads the password for scraping the other programs from this file.
         "programs' password" => file("/data/components/web.password"),
-        // Declared: in the store, and in what shows declared objects to operators.
+        // Declared values are in the store, and wherever operators are shown declared objects.
         HEADER | IN_URL => {
             let store = ["/data/state.redb", "/data/raft-log.redb"].into_iter().any(file)
                 || place.contains("/data/snapshots/");
@@ -30,7 +30,7 @@ pub(super) fn may_be(found: &Found) -> bool {
     }
 }
 
-/// All paths that can be read, parameters filled with names that there are.
+/// All `GET` paths, with their parameters filled with names that exist.
 pub(super) fn readable(document: &Value) -> BTreeSet<String> {
     let mut all = BTreeSet::new();
     for (path, methods) in document["paths"].as_object().unwrap() {

@@ -1,4 +1,4 @@
-//! Looking for secrets in everything that can be read, also where it is compressed or coded.
+//! Searches texts and files for secrets, also where they are compressed or encoded.
 
 use data_encoding::{BASE64, BASE64_NOPAD, BASE64URL_NOPAD, HEXLOWER};
 use flate2::read::GzDecoder;
@@ -7,9 +7,9 @@ use std::{collections::BTreeSet, fs, io::Read as _, path::Path};
 
 pub(super) struct Canary {
     name: String,
-    /// A pattern of all of them.
+    /// A pattern that matches every encoding of the secret.
     forms: String,
-    seen: Regex,
+    pattern: Regex,
 }
 
 #[derive(Debug)]
@@ -32,7 +32,7 @@ impl Canary {
         ]
         .into_iter()
         .collect();
-        // Within a longer text base64 begins at any of three places.
+        // Within a longer text, the secret can start at any of three base64 alignments.
         for skip in 0..3 {
             let (from, n) = (skip.min(bytes.len()), bytes.len().saturating_sub(skip) / 3 * 3);
             let whole = &bytes[from..from + n];
@@ -42,30 +42,30 @@ impl Canary {
         }
         let forms: Vec<String> = forms.iter().map(|form| regex::escape(form)).collect();
         let forms = forms.join("|");
-        Self { name: name.to_owned(), seen: Regex::new(&forms).unwrap(), forms }
+        Self { name: name.to_owned(), pattern: Regex::new(&forms).unwrap(), forms }
     }
 
     fn is_in(&self, bytes: &[u8]) -> bool {
-        self.seen.is_match(bytes)
+        self.pattern.is_match(bytes)
     }
 }
 
-/// Any form of any of them: nearly all files have none, and are read once instead of once for each.
+/// Matches any canary. Nearly all files have none, and so are scanned once instead of once for each canary.
 fn any_of(canaries: &[Canary]) -> Regex {
     let forms: Vec<&str> = canaries.iter().map(|canary| canary.forms.as_str()).collect();
     Regex::new(&forms.join("|")).unwrap()
 }
 
-fn look(place: &str, bytes: &[u8], canaries: &[Canary]) -> Vec<Found> {
+fn find_in(place: &str, bytes: &[u8], canaries: &[Canary]) -> Vec<Found> {
     let hits = canaries.iter().filter(|canary| canary.is_in(bytes));
     hits.map(|canary| Found { canary: canary.name.clone(), place: place.to_owned() }).collect()
 }
 
 pub(super) fn text(place: &str, text: &str, canaries: &[Canary]) -> Vec<Found> {
-    look(place, text.as_bytes(), canaries)
+    find_in(place, text.as_bytes(), canaries)
 }
 
-/// One file, with what is compressed in it; none that is a program.
+/// Searches a file and any gzip streams in it. Executables are skipped.
 pub(super) fn file(path: &Path, canaries: &[Canary]) -> Vec<Found> {
     file_with(&any_of(canaries), path, canaries)
 }
@@ -76,21 +76,21 @@ fn file_with(any: &Regex, path: &Path, canaries: &[Canary]) -> Vec<Found> {
         return Vec::new();
     }
     let place = path.display().to_string();
-    let look = |bytes: &[u8]| match any.is_match(bytes) {
-        true => look(&place, bytes, canaries),
+    let scan = |bytes: &[u8]| match any.is_match(bytes) {
+        true => find_in(&place, bytes, canaries),
         false => Vec::new(),
     };
-    let mut found = look(&bytes);
+    let mut found = scan(&bytes);
     let gzip = Regex::new(r"(?-u)\x1f\x8b\x08").unwrap();
     for begin in gzip.find_iter(&bytes) {
         let mut plain = Vec::new();
         let _ = GzDecoder::new(&bytes[begin.start()..]).take(256 << 20).read_to_end(&mut plain);
-        found.extend(look(&plain));
+        found.extend(scan(&plain));
     }
     found
 }
 
-/// All files below a folder but what came in the bundle.
+/// Searches all files below a folder, except the blobs of the bundle.
 pub(super) fn files(folder: &Path, canaries: &[Canary]) -> Vec<Found> {
     files_with(&any_of(canaries), folder, canaries)
 }
@@ -112,8 +112,8 @@ fn files_with(any: &Regex, folder: &Path, canaries: &[Canary]) -> Vec<Found> {
     found
 }
 
-/// A process and all that came of it.
-pub(super) fn family(root: u32) -> BTreeSet<u32> {
+/// A process and all its descendants.
+pub(super) fn process_tree(root: u32) -> BTreeSet<u32> {
     let mut all = BTreeSet::from([root]);
     loop {
         let more: Vec<u32> = fs::read_dir("/proc")
@@ -131,7 +131,7 @@ pub(super) fn family(root: u32) -> BTreeSet<u32> {
 
 fn parent(pid: u32) -> Option<u32> {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
-    // Behind the name, which may hold anything.
+    // The fields follow the process name, which may contain anything.
     stat.rsplit_once(')')?.1.split_whitespace().nth(1)?.parse().ok()
 }
 

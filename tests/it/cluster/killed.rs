@@ -1,4 +1,4 @@
-//! What holds when nodes are killed.
+//! The scenarios in which nodes are killed.
 
 use super::*;
 use crate::harness::demo::kill;
@@ -95,7 +95,7 @@ impl Promises {
                 number += 1;
                 let name = format!("written-{number}");
                 let spec = json!({"title": name});
-                // Whatever node answers; what is not acknowledged may or may not be there.
+                // Writes go to each node in turn. One that is not acknowledged may or may not be stored.
                 match self.demo.put(number % 3, "departments", &name, "department", spec).await {
                     Ok((200..=299, _)) => acknowledged.lock().unwrap().push(name),
                     _ => {
@@ -138,9 +138,9 @@ impl Promises {
         assert!(acknowledged.len() > 50, "only {} writes were acknowledged", acknowledged.len());
         for n in 0..3 {
             eventually("every acknowledged write on every node", TIMEOUT, || async {
-                let there = self.departments(n).await?;
+                let stored = self.departments(n).await?;
                 let lost: Vec<_> =
-                    acknowledged.iter().filter(|name| !there.contains(*name)).collect();
+                    acknowledged.iter().filter(|name| !stored.contains(*name)).collect();
                 if lost.is_empty() { Ok(()) } else { Err(format!("node {n} lacks {lost:?}")) }
             })
             .await;
@@ -169,7 +169,7 @@ impl Promises {
         let alert = format!("Arrives{number}");
         let spec = json!({"project": "web-shop", "rules": [{"alert": alert, "expr": "vector(1)"}]});
         eventually("the rule to be accepted", TIMEOUT, || async {
-            let answer = self
+            let response = self
                 .demo
                 .put(
                     (number + 1) % 3,
@@ -179,7 +179,7 @@ impl Promises {
                     spec.clone(),
                 )
                 .await?;
-            if answer.0 < 300 { Ok(()) } else { Err(answer.1.to_string()) }
+            if response.0 < 300 { Ok(()) } else { Err(response.1.to_string()) }
         })
         .await;
         eventually("its notification", TIMEOUT, || async {

@@ -1,11 +1,12 @@
-//! Alertmanagers that do not know the same, as after one of them was cut off or restarted.
+//! Alertmanagers that know different alerts, as they do after one was cut off or restarted.
 
 use super::*;
 
 const ALERT: &str = "Missed";
 
 impl Promises {
-    /// The one that speaks last knows one of two alerts of a group. When that ends it says that nothing fires.
+    /// The Alertmanager that notifies last knows only one of a group's two alerts. When that one ends, it reports
+    /// that nothing fires.
     pub(super) async fn an_alertmanager_that_missed_a_beginning_does_not_swallow_the_end(&self) {
         let last =
             eventually("an Alertmanager that is third in turn", TIMEOUT, || self.last()).await;
@@ -19,28 +20,28 @@ impl Promises {
         eventually("both beginnings to be told", TIMEOUT, || async {
             self.post(&others, json!([alert("known", None), alert("missed", None)])).await?;
             self.post(&[last], json!([alert("known", None)])).await?;
-            self.was_told("missed", "firing").await?;
-            self.was_told("known", "firing").await
+            self.was_notified("missed", "firing").await?;
+            self.was_notified("known", "firing").await
         })
         .await;
         let ended = Some(jiff::Timestamp::now());
         eventually("the end of the one that all know", TIMEOUT, || async {
             self.post(&[last], json!([alert("known", ended)])).await?;
-            self.was_told("known", "resolved").await
+            self.was_notified("known", "resolved").await
         })
         .await;
         eventually("the end of the other", TIMEOUT, || async {
             self.post(&others, json!([alert("known", ended), alert("missed", ended)])).await?;
-            self.was_told("missed", "resolved").await
+            self.was_notified("missed", "resolved").await
         })
         .await;
     }
 
     async fn last(&self) -> Result<usize, String> {
         for n in 1..=3 {
-            let asked =
+            let response =
                 self.demo.program_get(n, &format!("http://127.0.0.{n}:9093/metrics")).send().await;
-            let metrics = asked.map_err(|error| error.to_string())?.text().await;
+            let metrics = response.map_err(|error| error.to_string())?.text().await;
             if metrics.is_ok_and(|text| text.contains("\nalertmanager_peer_position 2\n")) {
                 return Ok(n);
             }
@@ -48,20 +49,22 @@ impl Promises {
         Err("they have not found each other".to_owned())
     }
 
-    /// To the Alertmanagers of these nodes (from 1).
+    /// Posts alerts to the Alertmanagers of these nodes (from 1).
     async fn post(&self, nodes: &[usize], alerts: Value) -> Result<(), String> {
         for &n in nodes {
-            let asked = self.demo.program_get(n, &format!("http://127.0.0.{n}:9093/api/v2/alerts"));
-            let (http, request) = asked.json(&alerts).build_split();
+            let builder =
+                self.demo.program_get(n, &format!("http://127.0.0.{n}:9093/api/v2/alerts"));
+            let (http, request) = builder.json(&alerts).build_split();
             let mut request = request.unwrap();
             *request.method_mut() = reqwest::Method::POST;
-            let answer = http.execute(request).await.and_then(reqwest::Response::error_for_status);
-            answer.map_err(|error| error.to_string())?;
+            let response =
+                http.execute(request).await.and_then(reqwest::Response::error_for_status);
+            response.map_err(|error| error.to_string())?;
         }
         Ok(())
     }
 
-    async fn was_told(&self, of: &str, status: &str) -> Result<(), String> {
+    async fn was_notified(&self, of: &str, status: &str) -> Result<(), String> {
         let messages = self.notifications(ALERT).await;
         let mut alerts =
             messages.iter().filter_map(|it| it["body"]["data"]["alerts"].as_array()).flatten();

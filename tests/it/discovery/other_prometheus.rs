@@ -1,6 +1,6 @@
-//! A Prometheus of somebody else, which finds targets of ours by discoveries of its own: in the file that our nodes
-//! write, by HTTP SD, and in `/v1` as in a Consul. Debian's build knows no Consul; `WATCHKEEP_TEST_PROMETHEUS` names
-//! a binary that does, as `scripts/prometheus` builds it.
+//! A third-party Prometheus that discovers our targets: from the file that our nodes write, by HTTP SD, and through
+//! our Consul API at `/v1`. Debian's build lacks Consul support; `WATCHKEEP_TEST_PROMETHEUS` names a binary that has
+//! it, as `scripts/prometheus` builds it.
 
 use super::TIMEOUT;
 use crate::harness::{component::Component, node::Node, wait::eventually};
@@ -56,15 +56,15 @@ impl OtherPrometheus {
         Self { child: child.unwrap(), jobs }
     }
 
-    /// Waits until it has found these, and no others, in every way.
+    /// Waits until each kind of discovery has found exactly these targets.
     pub async fn finds(&self, http: &reqwest::Client, wanted: &[&str]) {
         let wanted: BTreeSet<&str> = wanted.iter().copied().collect();
         for job in &self.jobs {
             eventually(&format!("its targets by {job}"), TIMEOUT, || async {
                 let url = format!("http://{ADDRESS}/api/v1/targets?state=active");
-                let answer = http.get(url).send().await.map_err(|error| error.to_string())?;
-                let answer: Value = answer.json().await.map_err(|error| error.to_string())?;
-                let active = answer["data"]["activeTargets"].as_array().ok_or("no targets")?;
+                let response = http.get(url).send().await.map_err(|error| error.to_string())?;
+                let response: Value = response.json().await.map_err(|error| error.to_string())?;
+                let active = response["data"]["activeTargets"].as_array().ok_or("no targets")?;
                 let found = active.iter().filter(|it| it["scrapePool"] == *job);
                 let found = found.filter_map(|it| it["labels"]["instance"].as_str());
                 let found: BTreeSet<&str> = found.collect();

@@ -1,6 +1,5 @@
-//! Watchkeep watches itself: every rule that comes with it fires once, in the real Prometheus, for
-//! a fault that is made for real. Before that an admin makes them impatient, in the way in which any
-//! rule is changed.
+//! Watchkeep monitors itself: each built-in rule fires once, in the real Prometheus, for a real fault. An admin first
+//! shortens the rules' delays, by editing them like any other rules.
 
 use crate::harness::{
     demo::kill,
@@ -25,22 +24,22 @@ use watchkeep_peer::ca::{Authority, LEAF_LIFE, Role};
 
 const NET: &str = "127.0.28";
 /// The longest `for` of a built-in rule that is tried here, and a margin.
-const SOON: Duration = Duration::from_secs(300);
+const FIRE_TIMEOUT: Duration = Duration::from_secs(300);
 const DAY: Duration = Duration::from_secs(24 * 3600);
 const GROUP: &str = "/api/v1/rule-groups/watchkeep";
-/// They need Thanos: `storage` has uploads and Compact fail, and Compact halt.
-const WITH_THANOS: [&str; 3] =
+/// These need Thanos. The tests in `storage` make uploads fail, and make Compact fail and halt.
+const NEED_THANOS: [&str; 3] =
     ["WatchkeepUploadsFailing", "WatchkeepCompactFailing", "WatchkeepCompactHalted"];
-/// It takes a bug. `app::task_tests` shows the metric in a real node, and promtool tests the rule.
-const WITH_A_BUG: &str = "WatchkeepTaskStuck";
+/// Only a bug triggers this one. `app::task_tests` shows the metric in a real node, and promtool tests the rule.
+const NEEDS_A_BUG: &str = "WatchkeepTaskStuck";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_built_in_rule_fires_for_a_real_fault() {
     let dir = home();
     let mut site = Site::start(dir.path()).await;
     site.the_rules_are_there_and_say_where_they_come_from().await;
-    site.operators_are_told_by_the_default_receiver().await;
-    site.an_admin_makes_the_rules_impatient().await;
+    site.set_up_the_default_receiver().await;
+    site.an_admin_shortens_the_delays().await;
 
     site.fires("WatchkeepCertificateEnding", r#""certificate":"public""#).await;
 
@@ -48,44 +47,45 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
     eventually("the programs of all nodes", TIMEOUT, || async {
         let status = site.get("/api/v1/status").await;
         let components = status["components"].as_array().unwrap();
-        let is_whole = components.iter().filter(|it| it["name"] == "alertmanager").count() == 3;
-        let is_ready = is_whole && components.iter().all(|it| it["state"] == "ready");
+        let has_all_alertmanagers =
+            components.iter().filter(|it| it["name"] == "alertmanager").count() == 3;
+        let is_ready = has_all_alertmanagers && components.iter().all(|it| it["state"] == "ready");
         if is_ready { Ok(()) } else { Err(status.to_string()) }
     })
     .await;
     site.disk.fill_but(20);
     site.fires("WatchkeepDiskFilling", &format!(r#""node":"{NET}.3""#)).await;
     site.disk.free();
-    // The alerts so far went to a channel that takes them, two that refuse them and the notices about each
-    // other, and one that is out of order.
-    site.the_default_receiver_was_told_of("WatchkeepCertificateEnding").await;
+    // The alerts so far went to four channels: one accepts them, one is out of order, and two refuse both the alerts
+    // and the notices about each other's failure.
+    site.the_default_receiver_was_notified_of("WatchkeepCertificateEnding").await;
     site.fires("WatchkeepNotificationsFailing", "").await;
     site.fires("WatchkeepNotificationsLate", "").await;
 
-    // An Alertmanager elsewhere whose token was revoked is refused each time, and goes on.
+    // Acts like an external Alertmanager whose token was revoked, and that keeps retrying.
     for _ in 0..30 {
         let path = "/api/v1/notify/operators";
-        let (status, answer) =
+        let (status, response) =
             site.nodes[1].call("revoked", "POST", path, json!({})).await.unwrap();
-        assert_eq!(status, 401, "{answer}");
+        assert_eq!(status, 401, "{response}");
     }
     site.fires("WatchkeepCredentialsRefused", "").await;
 
     for name in ["refuses", "broken"] {
-        let url = format!("http://{}/{name}", site.other_side);
+        let url = format!("http://{}/{name}", site.webhook_server);
         site.put(&format!("remote-storages/{name}"), json!({"url": url})).await;
     }
     site.fires("WatchkeepRemoteStorageLosing", r#""remote_name":"refuses""#).await;
     site.fires("WatchkeepRemoteStorageBehind", r#""remote_name":"broken""#).await;
-    // Both stay: a Prometheus takes a minute to let go of one that does not answer.
+    // Both stay declared: Prometheus takes a minute to drop a storage that does not respond.
 
-    // Nobody listens there.
+    // Nothing listens at this address.
     site.put("secrets/lost", json!({})).await;
     let lost = json!({"servers": [format!("http://{NET}.9:8420")], "token_secret": "lost"});
     site.put("regions/lost", lost).await;
     site.fires("WatchkeepRegionLost", r#""region":"lost""#).await;
 
-    // A host that has an agent no more.
+    // A host whose agent is gone.
     let host = json!({"agent": "0".repeat(32), "address": format!("{NET}.9")});
     site.put("hosts/db1", host).await;
     // `HostDown` would take the place of the exporter's alert.
@@ -108,7 +108,7 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
     site.a_cmdb_forgets_all_hosts().await;
     site.fires("WatchkeepListHeld", r#""list":"hosts of cmdb""#).await;
 
-    // Found by no checker, only by the running program.
+    // No checker finds this mistake, only the running program.
     let no_authority = site.nodes[0].config.home.join("no-authority.pem");
     fs::write(&no_authority, "no certificate").unwrap();
     site.put("projects/lab", json!({})).await;
@@ -129,7 +129,7 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
 
     let fired = site.fired.lock().unwrap().clone();
     let is_shown = |rule: &&String| {
-        fired.contains(*rule) || WITH_THANOS.contains(&rule.as_str()) || *rule == WITH_A_BUG
+        fired.contains(*rule) || NEED_THANOS.contains(&rule.as_str()) || *rule == NEEDS_A_BUG
     };
     let silent: Vec<_> = site.rules.iter().filter(|rule| !is_shown(rule)).collect();
     assert!(silent.is_empty(), "rules that never fired: {silent:?}");
@@ -137,41 +137,41 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
 
 struct Site {
     nodes: Vec<Node>,
-    /// Of the third node.
+    /// The third node's disk.
     disk: SmallDisk,
     token: String,
     http: reqwest::Client,
-    /// Takes, refuses and fails, by the path.
-    other_side: String,
-    /// What the channel that works was sent.
-    told: Arc<Mutex<Vec<Value>>>,
+    /// The address of a server that accepts, refuses or fails, depending on the path.
+    webhook_server: String,
+    /// The messages that the working channel received.
+    received: Arc<Mutex<Vec<Value>>>,
     rules: BTreeSet<String>,
     fired: Mutex<BTreeSet<String>>,
 }
 
-/// A certificate for the portal that ends in five days, with its key.
+/// A certificate for the portal that expires in five days, with its key.
 fn old_certificate(dir: &Path) -> (PathBuf, PathBuf) {
     let role =
         Role::Public { names: Vec::new(), addresses: vec![format!("{NET}.1").parse().unwrap()] };
     let now = Duration::from_millis(watchkeep_base::clock::now_unix_ms());
-    let made = now + 5 * DAY - LEAF_LIFE;
-    let issued = Authority::create("0011").unwrap().issue_at(&role, made).unwrap();
+    let issued_at = now + 5 * DAY - LEAF_LIFE;
+    let issued = Authority::create("0011").unwrap().issue_at(&role, issued_at).unwrap();
     let (cert, key) = (dir.join("portal.pem"), dir.join("portal.key"));
     fs::write(&cert, issued.cert_pem).unwrap();
     fs::write(&key, issued.key_pem.expose()).unwrap();
     (cert, key)
 }
 
-/// Three channels: one that works, one that refuses, one that is out of order.
-async fn channels(told: Arc<Mutex<Vec<Value>>>) -> String {
+/// Serves three webhooks: one works, one refuses, one is out of order. Returns the address.
+async fn channels(received: Arc<Mutex<Vec<Value>>>) -> String {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap().to_string();
-    let take = move |body: axum::body::Bytes| {
-        told.lock().unwrap().push(serde_json::from_slice(&body).unwrap_or_default());
+    let accept = move |body: axum::body::Bytes| {
+        received.lock().unwrap().push(serde_json::from_slice(&body).unwrap_or_default());
         async { StatusCode::OK }
     };
     let app = Router::new()
-        .route("/works", post(take))
+        .route("/works", post(accept))
         .route("/refuses", post(|| async { StatusCode::FORBIDDEN }))
         .route("/broken", post(|| async { StatusCode::SERVICE_UNAVAILABLE }));
     tokio::spawn(async move { axum::serve(listener, app).await });
@@ -199,8 +199,8 @@ impl Site {
             let mut read = passwords.iter().filter_map(|file| fs::read_to_string(file).ok());
             let password = read.next().ok_or("no password")?;
             let api = Api::new(&nodes[1].config.url()).map_err(|error| error.to_string())?;
-            let made = api.make_token("admin", password.trim(), "test").await;
-            made.map_err(|error| error.to_string())
+            let token = api.make_token("admin", password.trim(), "test").await;
+            token.map_err(|error| error.to_string())
         })
         .await;
         let http = crate::harness::http().timeout(Duration::from_secs(5));
@@ -209,19 +209,19 @@ impl Site {
             disk,
             token,
             http: http.build().unwrap(),
-            other_side: String::new(),
-            told: Arc::default(),
+            webhook_server: String::new(),
+            received: Arc::default(),
             rules: BTreeSet::new(),
             fired: Mutex::default(),
         }
     }
 
-    /// The second node is the one that stays.
+    /// Uses the second node, which is never killed.
     async fn get(&self, path: &str) -> Value {
-        let (status, answer) =
+        let (status, response) =
             self.nodes[1].call(&self.token, "GET", path, Value::Null).await.unwrap();
-        assert_eq!(status, 200, "{path}: {answer}");
-        answer
+        assert_eq!(status, 200, "{path}: {response}");
+        response
     }
 
     async fn put(&self, path: &str, spec: Value) {
@@ -244,9 +244,9 @@ impl Site {
         }
     }
 
-    async fn operators_are_told_by_the_default_receiver(&mut self) {
-        let address = channels(Arc::clone(&self.told)).await;
-        self.other_side.clone_from(&address);
+    async fn set_up_the_default_receiver(&mut self) {
+        let address = channels(Arc::clone(&self.received)).await;
+        self.webhook_server.clone_from(&address);
         let timing =
             json!({"scrape_interval": "2s", "scrape_timeout": "2s", "evaluation_interval": "1s"});
         self.put(
@@ -272,13 +272,13 @@ impl Site {
         self.put("settings/default", settings).await;
     }
 
-    /// No waiting, and seconds where it is minutes that a notification may wait.
-    async fn an_admin_makes_the_rules_impatient(&self) {
+    /// Sets every `for` to zero, and the threshold for late notifications to seconds instead of minutes.
+    async fn an_admin_shortens_the_delays(&self) {
         let mut group = self.get(GROUP).await;
         for rule in group["spec"]["rules"].as_array_mut().unwrap() {
             rule["for"] = "0s".into();
-            let patience = rule["expr"].as_str().unwrap().replace("> 300", "> 3");
-            rule["expr"] = patience.into();
+            let expr = rule["expr"].as_str().unwrap().replace("> 300", "> 3");
+            rule["expr"] = expr.into();
         }
         self.put("rule-groups/watchkeep", group["spec"].clone()).await;
         let observed = self.get("/api/v1/observed/rules?group=watchkeep").await;
@@ -290,25 +290,25 @@ impl Site {
         let known = json!([{"name": "db1", "spec": {"title": "Orders"}}]);
         for (items, wanted) in [(known, 200), (json!([]), 409)] {
             let (path, list) = ("/api/v1/hosts?source=cmdb&prune=true", json!({ "items": items }));
-            let (status, answer) =
+            let (status, response) =
                 self.nodes[1].call(&self.token, "PUT", path, list).await.unwrap();
-            assert_eq!(status, wanted, "{answer}");
+            assert_eq!(status, wanted, "{response}");
         }
     }
 
-    /// Waits until a Prometheus has a target of this job: one that it scrapes already is refused
-    /// with its new settings, a new one would only be logged.
+    /// Waits until a Prometheus has a target of this job. Bad settings are refused only for a job that it already
+    /// scrapes; for a new one they are just logged.
     async fn scrapes(&self, job: &str) {
-        eventually("a Prometheus to scrape the job", SOON, || async {
+        eventually("a Prometheus to scrape the job", FIRE_TIMEOUT, || async {
             for node in &self.nodes {
                 let address = &node.config.address;
                 let url = format!("http://{address}:9090/api/v1/targets?scrapePool={job}");
-                let Ok(answer) = program_get(&self.http, &node.config.data(), &url).send().await
+                let Ok(response) = program_get(&self.http, &node.config.data(), &url).send().await
                 else {
                     continue;
                 };
-                let answer: Value = answer.json().await.unwrap_or_default();
-                let targets = answer["data"]["activeTargets"].as_array();
+                let response: Value = response.json().await.unwrap_or_default();
+                let targets = response["data"]["activeTargets"].as_array();
                 if targets.is_some_and(|targets| !targets.is_empty()) {
                     return Ok(());
                 }
@@ -322,61 +322,63 @@ impl Site {
     /// labels.
     async fn fires(&self, rule: &str, part: &str) {
         let began = std::time::Instant::now();
-        eventually(&format!("{rule} to fire"), SOON, || async {
+        eventually(&format!("{rule} to fire"), FIRE_TIMEOUT, || async {
             let mut seen = Vec::new();
             for node in &self.nodes {
                 let url = format!("http://{}:9090/api/v1/alerts", node.config.address);
                 let home = node.config.data();
                 let inside = self.disk.path("");
                 for data in [&home, &inside] {
-                    let Ok(answer) = program_get(&self.http, data, &url).send().await else {
+                    let Ok(response) = program_get(&self.http, data, &url).send().await else {
                         continue;
                     };
-                    let Ok(answer) = answer.json::<Value>().await else { continue };
-                    seen.extend(answer["data"]["alerts"].as_array().into_iter().flatten().cloned());
+                    let Ok(response) = response.json::<Value>().await else { continue };
+                    seen.extend(
+                        response["data"]["alerts"].as_array().into_iter().flatten().cloned(),
+                    );
                 }
             }
-            let is_it = |alert: &Value| {
+            let is_match = |alert: &Value| {
                 let labels = &alert["labels"];
                 alert["state"] == "firing"
                     && labels["alertname"] == rule
                     && labels.get("project").is_none()
                     && labels.to_string().contains(part)
             };
-            if seen.iter().any(is_it) { Ok(()) } else { Err(format!("{seen:?}")) }
+            if seen.iter().any(is_match) { Ok(()) } else { Err(format!("{seen:?}")) }
         })
         .await;
         println!("{rule} after {:?}", began.elapsed());
         self.fired.lock().unwrap().insert(rule.to_owned());
     }
 
-    async fn the_default_receiver_was_told_of(&self, rule: &str) {
-        eventually("a message to the default receiver", SOON, || async {
-            let told = format!("{:?}", self.told.lock().unwrap());
-            if told.contains(rule) { Ok(()) } else { Err(told) }
+    async fn the_default_receiver_was_notified_of(&self, rule: &str) {
+        eventually("a message to the default receiver", FIRE_TIMEOUT, || async {
+            let received = format!("{:?}", self.received.lock().unwrap());
+            if received.contains(rule) { Ok(()) } else { Err(received) }
         })
         .await;
-        // And whoever looks sees it, also without a project.
-        eventually("it to be shown", SOON, || async {
+        // It is also in the list of alerts, although it has no project.
+        eventually("it to be shown", FIRE_TIMEOUT, || async {
             let alerts = self.get("/api/v1/alerts").await;
             if alerts.to_string().contains(rule) { Ok(()) } else { Err(alerts.to_string()) }
         })
         .await;
     }
 
-    /// Its program is taken away, then it is ended: nothing can start it again.
+    /// Deletes its executable and kills it, so that it cannot be restarted.
     async fn remove_the_alertmanager_of(&self, n: usize) {
         let home = self.nodes[n].config.home.display().to_string();
-        let pid = eventually("an Alertmanager", SOON, || async {
+        let pid = eventually("an Alertmanager", FIRE_TIMEOUT, || async {
             let entries = fs::read_dir("/proc").unwrap().flatten();
             let mut pids = entries.filter_map(|it| it.file_name().to_str()?.parse::<u32>().ok());
-            let is_it = |pid: &u32| {
+            let is_match = |pid: &u32| {
                 let line = fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
                 let line = String::from_utf8_lossy(&line).into_owned();
                 let (exe, rest) = line.split_once('\0').unwrap_or_default();
                 exe.contains("alertmanager") && rest.contains(&home)
             };
-            pids.find(is_it).ok_or_else(|| "none".to_owned())
+            pids.find(is_match).ok_or_else(|| "none".to_owned())
         })
         .await;
         let program = fs::read_link(format!("/proc/{pid}/exe")).unwrap();
@@ -391,7 +393,7 @@ impl Site {
 }
 
 impl Drop for Site {
-    /// Programs of nodes that were killed have nobody else to end them.
+    /// Kills the programs of killed nodes, which would otherwise run on.
     fn drop(&mut self) {
         for node in &self.nodes {
             let home = node.config.home.display().to_string();

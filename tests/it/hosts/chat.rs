@@ -1,4 +1,4 @@
-//! A chat on the first node that gets all alerts of a site, and what else the stories about such a site ask.
+//! A fake chat on the first node that gets all of a site's alerts, and other helpers for the tests of hosts.
 
 use super::site::{Site, TIMEOUT, run};
 use crate::harness::{

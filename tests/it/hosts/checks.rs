@@ -8,7 +8,7 @@ use std::{fs, path::Path};
 use tokio::{net::UnixListener, sync::watch};
 use watchkeep_demo::inbox::Inbox;
 
-/// The name of each check, what its file says, and the state and a part of the reason that follow.
+/// For each check: its name, its file's content, and the expected state and part of the reason.
 const CHECKS: [(&str, &str, &str, &str); 10] = [
     (
         "flag",
@@ -109,7 +109,7 @@ async fn messages_are(chat: &Inbox, check: &str, text: &str, expected: &[&str]) 
     .await;
 }
 
-/// An engine with one container, `db`, whose status is set through the result.
+/// A fake container engine with one container, `db`. The returned sender sets its status.
 fn start_engine(socket: &Path) -> watch::Sender<&'static str> {
     let (sender, status) = watch::channel("running");
     let inspect = move || {

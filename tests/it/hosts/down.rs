@@ -17,7 +17,7 @@ spec:
 
 async fn listed_as(site: &Site, state: &str) -> Value {
     eventually("the host's state", TIMEOUT, || async {
-        let host = site.seen("web1")?;
+        let host = site.host_status("web1")?;
         if host["state"] == state { Ok(host) } else { Err(host.to_string()) }
     })
     .await
@@ -52,8 +52,9 @@ async fn a_dead_host_is_listed_as_down_and_its_warnings_are_held_back() {
     assert!(!typo.status.success() && error.contains("there is no host `web9`"), "{typo:?}");
 
     on_node("watchkeep monitor node");
-    let impatient = on_node("watchkeep get rule-group node").replace("for: 2m", "for: 0s");
-    fs::write(site.node.home.join("rules.yaml"), format!("{impatient}\n---\n{WARNINGS}")).unwrap();
+    let without_delay = on_node("watchkeep get rule-group node").replace("for: 2m", "for: 0s");
+    fs::write(site.node.home.join("rules.yaml"), format!("{without_delay}\n---\n{WARNINGS}"))
+        .unwrap();
     listed_as(&site, "up").await;
     on_node("watchkeep apply -f rules.yaml");
     alerts_are(&site, &["Elsewhere firing", "OnDead firing"]).await;

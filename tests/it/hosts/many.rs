@@ -1,6 +1,5 @@
-//! Twenty hosts and three nodes: one action for all of them, what becomes of one that is cut off, killed and started
-//! again, and a version that does not work. With the real sshd.
-//! Minutes, and gigabytes of memory.
+//! Twenty hosts and three nodes, with the real sshd: one action for all hosts, the recovery of one that is cut off,
+//! killed and rebooted, and the rollout of a broken version. It takes minutes, and gigabytes of memory.
 
 use super::site::{Site, TIMEOUT, run};
 use crate::harness::{
@@ -19,11 +18,11 @@ use watchkeep_model::UnixMs;
 
 const HOSTS: usize = 20;
 const SSHD: &str = "/usr/sbin/sshd";
-/// Prometheus takes new targets in once in five seconds.
-const IN_LISTS: Duration = Duration::from_secs(10);
+/// Prometheus picks up new targets every five seconds.
+const LISTED_WITHIN: Duration = Duration::from_secs(10);
 /// Scrapes are this far apart.
 const INTERVAL: Duration = Duration::from_secs(15);
-/// Neither needs what it exports, nor a file.
+/// Two exporters that need neither a service to export nor a file.
 const EXPORTERS: &str = r#"
 kind: exporter
 name: redis
@@ -42,30 +41,30 @@ async fn one_action_reaches_twenty_hosts_and_each_heals_alone() {
     let hosts: Vec<Machine> = (1..=HOSTS)
         .map(|n| site.host(&format!("h{n:02}"), &format!("10.0.0.{}", 20 + n)))
         .collect();
-    let targets = reached_by_ssh(&site, &hosts);
+    let targets = start_sshd(&site, &hosts);
     let began = Instant::now();
     let add = "watchkeep host add --accept-new-keys --parallel 4 --ssh";
     run(&site.node, &site.programs, &format!("{add} {}", targets.join(" ")));
     println!("{HOSTS} hosts after {:.0?}", began.elapsed());
-    eventually("all hosts to be scraped", TIMEOUT, || seen(&site, "up == 1", HOSTS)).await;
+    eventually("all hosts to be scraped", TIMEOUT, || count_is(&site, "up == 1", HOSTS)).await;
 
     fs::write(site.node.home.join("exporters.yaml"), EXPORTERS).unwrap();
     run(&site.node, &site.programs, "watchkeep apply -f exporters.yaml");
     let last = eventually("all exporters to run", TIMEOUT, || async { last_start(&site) }).await;
     let since = || Duration::from_millis(UnixMs(now_unix_ms()).since(last));
-    let left = IN_LISTS.saturating_sub(since());
+    let left = LISTED_WITHIN.saturating_sub(since());
     eventually("all targets in both lists", left, || async { in_both_lists(&site) }).await;
     println!("all targets in both lists {:.0?} after the last start", since());
-    let left = (IN_LISTS + INTERVAL).saturating_sub(since());
-    eventually("all to be scraped", left, || seen(&site, "up == 1", 3 * HOSTS)).await;
+    let left = (LISTED_WITHIN + INTERVAL).saturating_sub(since());
+    eventually("all to be scraped", left, || count_is(&site, "up == 1", 3 * HOSTS)).await;
     println!("all scraped {:.0?} after the last start", since());
 
     heals(&site, &hosts[6], "h07").await;
     a_broken_version_stops_at_the_first_host(&site, &hosts).await;
 }
 
-/// Starts an sshd on each host that knows the node's key; how the node signs in to them.
-fn reached_by_ssh(site: &Site, hosts: &[Machine]) -> Vec<String> {
+/// Starts an sshd on each host that accepts the node's key. Returns the hosts' SSH destinations.
+fn start_sshd(site: &Site, hosts: &[Machine]) -> Vec<String> {
     fs::remove_file(site.programs.join("ssh")).unwrap();
     let home = site.node.home.display();
     let client = format!(
@@ -75,7 +74,7 @@ fn reached_by_ssh(site: &Site, hosts: &[Machine]) -> Vec<String> {
     );
     run(&site.node, &site.programs, &client);
     let path = format!("{}:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", site.programs.display());
-    // Its account may be locked, which is for passwords; all of /etc is this machine's own.
+    // The account may be locked, which is meant for passwords. This machine's /etc is private, so it can be edited.
     let server = format!(
         "mkdir -p /run/sshd\nssh-keygen -q -t ed25519 -N '' -f /run/host_key\n\
          sed -i 's/^root:!/root:*/' /etc/shadow\n\
@@ -88,7 +87,7 @@ fn reached_by_ssh(site: &Site, hosts: &[Machine]) -> Vec<String> {
     (1..=hosts.len()).map(|n| format!("root@10.0.0.{}", 20 + n)).collect()
 }
 
-/// When the last of the exporters began to answer, once all do.
+/// The start time of the last exporter, once all are running.
 fn last_start(site: &Site) -> Result<UnixMs, String> {
     let hosts = site.hosts()?;
     let exporters = hosts.iter().filter_map(|host| host["observed"]["exporters"].as_object());
@@ -106,8 +105,8 @@ fn nodes(site: &Site) -> impl Iterator<Item = &Machine> {
 /// Whether both Prometheus list every exporter of every host.
 fn in_both_lists(site: &Site) -> Result<(), String> {
     let counts = nodes(site).filter_map(|node| {
-        let answer = node.prometheus_get(&site.programs, "/api/v1/targets?state=active");
-        let (_, body) = answer.split_once("\r\n\r\n")?;
+        let response = node.prometheus_get(&site.programs, "/api/v1/targets?state=active");
+        let (_, body) = response.split_once("\r\n\r\n")?;
         let body: Value = serde_json::from_str(body).ok()?;
         let targets = body["data"]["activeTargets"].as_array()?;
         Some(targets.iter().filter(|it| it["labels"]["exporter"].is_string()).count())
@@ -116,13 +115,13 @@ fn in_both_lists(site: &Site) -> Result<(), String> {
     if counts == [2 * HOSTS; 2] { Ok(()) } else { Err(format!("{counts:?}")) }
 }
 
-/// Whether both Prometheus have so many series of the hosts for which this holds.
-async fn seen(site: &Site, condition: &str, wanted: usize) -> Result<(), String> {
+/// Checks that `condition` holds for `wanted` series of the hosts, in both Prometheus.
+async fn count_is(site: &Site, condition: &str, wanted: usize) -> Result<(), String> {
     let condition = condition.replace("up", "up{instance=~\"h[0-9]+\"}");
     let counts = nodes(site).filter_map(|node| {
-        let answer =
+        let response =
             node.prometheus_query(&site.programs, &format!("count({condition}) or vector(0)"));
-        let (_, body) = answer.split_once("\r\n\r\n")?;
+        let (_, body) = response.split_once("\r\n\r\n")?;
         let body: Value = serde_json::from_str(body).ok()?;
         body["data"]["result"][0]["value"][1].as_str()?.parse().ok()
     });
@@ -130,78 +129,78 @@ async fn seen(site: &Site, condition: &str, wanted: usize) -> Result<(), String>
     if counts == [wanted; 2] { Ok(()) } else { Err(format!("{condition}: {counts:?}")) }
 }
 
-/// Whether this host is down and no other, by what the portal's list of hosts asks.
+/// Checks that exactly this host is down, using the query of the portal's host list.
 async fn down_in_the_portal(site: &Site, wanted: Option<&str>) -> Result<(), String> {
-    // Its certificate is of the cluster's own authority.
-    let ask = "curl -sS --insecure -H @viewer https://10.0.0.1:8420/prometheus/api/v1/query \
+    // The certificate is signed by the cluster's own CA.
+    let curl = "curl -sS --insecure -H @viewer https://10.0.0.1:8420/prometheus/api/v1/query \
                --data-urlencode 'query=up{job=\"node_exporter\",instance=~\"h[0-9]+\"}'";
-    let answer = run(&site.node, &site.programs, ask);
-    let read: Value = serde_json::from_str(&answer).map_err(|_| answer.clone())?;
-    let all = read["data"]["result"].as_array().ok_or_else(|| answer.clone())?;
+    let response = run(&site.node, &site.programs, curl);
+    let parsed: Value = serde_json::from_str(&response).map_err(|_| response.clone())?;
+    let all = parsed["data"]["result"].as_array().ok_or_else(|| response.clone())?;
     let down = all.iter().filter(|it| it["value"][1] == "0");
     let down: Vec<_> = down.filter_map(|it| it["metric"]["instance"].as_str()).collect();
-    if all.len() == HOSTS && down == wanted.as_slice() { Ok(()) } else { Err(answer) }
+    if all.len() == HOSTS && down == wanted.as_slice() { Ok(()) } else { Err(response) }
 }
 
-/// Cut off, without its agent, and without anything: it is seen to be down, and well again alone.
+/// The host is cut off, loses its agent, and loses power. Each time it is shown as down, and recovers by itself.
 async fn heals(site: &Site, host: &Machine, name: &str) {
     let token = "watchkeep token new --name portal --role viewer";
     run(&site.node, &site.programs, &format!("echo \"Authorization: Bearer $({token})\" >viewer"));
     let down = async |n| {
-        eventually("it to be down", TIMEOUT, || seen(site, "up == 0", n)).await;
+        eventually("it to be down", TIMEOUT, || count_is(site, "up == 0", n)).await;
         eventually("the portal to say so", TIMEOUT, || down_in_the_portal(site, Some(name))).await;
     };
-    let well = async || {
-        eventually("all to be well", TIMEOUT, || seen(site, "up == 1", 3 * HOSTS)).await;
+    let recovered = async || {
+        eventually("all to be well", TIMEOUT, || count_is(site, "up == 1", 3 * HOSTS)).await;
         eventually("the portal to say so", TIMEOUT, || down_in_the_portal(site, None)).await;
     };
     let before = site.exporter(host, "redis_exporter").unwrap();
     site.plug(name, false);
     down(3).await;
     site.plug(name, true);
-    well().await;
+    recovered().await;
 
     run(host, &site.programs, "kill -9 $(cat /run/watchkeep-agent.pid)");
     down(3).await;
     run(host, &site.programs, "systemctl restart watchkeep-agent");
-    well().await;
+    recovered().await;
     assert_eq!(site.exporter(host, "redis_exporter").unwrap(), before, "it was never stopped");
 
-    // As after a reboot: its service manager starts the agent, and that the rest.
+    // As after a reboot: the service manager starts the agent, which starts the rest.
     site.power_off(host);
     down(3).await;
     run(host, &site.programs, "systemctl restart watchkeep-agent");
-    well().await;
+    recovered().await;
     assert_ne!(site.exporter(host, "redis_exporter").unwrap(), before);
 }
 
-/// A bundle brings it, and nobody does anything.
+/// Importing the bundle starts the rollout, with no further action.
 async fn a_broken_version_stops_at_the_first_host(site: &Site, hosts: &[Machine]) {
     let bundle = broken_exporter(&site.node.home, "redis_exporter");
     let import = format!("watchkeep bundle import {} --allow-unsigned", bundle.display());
     run(&site.node, &site.programs, &import);
     eventually("it to be taken back", 2 * TIMEOUT, || async {
-        // It says with its exit code that there are faults.
+        // The exit code is not zero when there are faults, so it is ignored.
         let status = site.node.run(&site.programs, "watchkeep status --output json").stdout;
         let status: Value = serde_json::from_slice(&status).map_err(|error| error.to_string())?;
         let faults = status["faults"].as_array().ok_or("no faults")?;
-        let is_it = |fault: &&Value| fault["object"] == "component/redis_exporter";
-        let fault = faults.iter().find(is_it).ok_or_else(|| format!("{faults:?}"))?;
-        let said = fault["message"].to_string();
-        if said.contains("99.0.0 does not work on h") { Ok(()) } else { Err(said) }
+        let is_match = |fault: &&Value| fault["object"] == "component/redis_exporter";
+        let fault = faults.iter().find(is_match).ok_or_else(|| format!("{faults:?}"))?;
+        let message = fault["message"].to_string();
+        if message.contains("99.0.0 does not work on h") { Ok(()) } else { Err(message) }
     })
     .await;
-    let had = hosts.iter().filter(|host| {
+    let updated = hosts.iter().filter(|host| {
         let library = "grep -q '\"99.0.0\"' /var/lib/watchkeep-agent/blobs/items.json";
         host.run(&site.programs, library).status.success()
     });
-    assert_eq!(had.count(), 1, "one host is a twentieth of them");
+    assert_eq!(updated.count(), 1, "one host is a twentieth of them");
     eventually("all to run the version before", TIMEOUT, || async { last_start(site) }).await;
     always("the version before", Duration::from_secs(20), || async {
         let hosts = site.hosts()?;
         let version = |host: &Value| host["observed"]["exporters"]["redis"]["version"].to_string();
-        let odd = hosts.iter().map(version).find(|version| version.contains("99.0.0"));
-        odd.map_or(Ok(()), Err)
+        let broken = hosts.iter().map(version).find(|version| version.contains("99.0.0"));
+        broken.map_or(Ok(()), Err)
     })
     .await;
 }

@@ -1,5 +1,5 @@
-//! Machines become hosts, by the line that a node gives and over SSH, and stop being hosts. Each has its
-//! network, its files and a service manager that does what it is told.
+//! Machines are added as hosts, by the install command that a node prints and over SSH, and are removed again. Each
+//! has its own network, files and a fake service manager.
 
 mod chat;
 mod checks;
@@ -31,16 +31,16 @@ async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
     let line = line.trim().replace("| sudo sh", "| sh");
     assert!(line.contains("--pinnedpubkey 'sha256//"), "{line}");
 
-    // Somebody else who answers at that address has another key.
+    // An impostor at that address would have another key.
     let wrong = line.replace("sha256//", "sha256//AAAA");
     let refused = db1.run(&site.programs, &format!("{wrong} --token-file host.token"));
     assert!(String::from_utf8_lossy(&refused.stderr).contains("pin"), "{refused:?}");
     run(&db1, &site.programs, "[ ! -e /usr/local/bin/watchkeep ]");
 
-    let said = run(&db1, &site.programs, &format!("{line} --token-file host.token"));
-    assert!(said.contains("db1 is now a host"), "{said}");
+    let stdout = run(&db1, &site.programs, &format!("{line} --token-file host.token"));
+    assert!(stdout.contains("db1 is now a host"), "{stdout}");
     eventually("the host to say what it is", TIMEOUT, || async {
-        let host = site.seen("db1")?;
+        let host = site.host_status("db1")?;
         let kernel = host["observed"]["kernel"].as_str().unwrap_or_default();
         if kernel.is_empty() { Err(host.to_string() + &db1.log()) } else { Ok(()) }
     })
@@ -48,7 +48,7 @@ async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
     eventually("its exporter to run", TIMEOUT, || async { site.exporter(&db1, "node_exporter") })
         .await;
 
-    // Again, and without a token: it is a host already, and what it runs goes on.
+    // Installing again needs no token, since it is a host already, and leaves its programs running.
     let before = site.exporter(&db1, "node_exporter").unwrap();
     run(&db1, &site.programs, &line);
     assert_eq!(site.exporter(&db1, "node_exporter").unwrap(), before);
@@ -66,7 +66,7 @@ async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
     .await;
     assert_eq!(site.exporter(&db1, "node_exporter").unwrap(), before, "it was restarted");
 
-    // Killed, it leaves what it runs alone, and has it again before it opens its port.
+    // A killed agent leaves its programs running, and adopts them again before it opens its port.
     run(&db1, &site.programs, "kill -9 $(cat /run/watchkeep-agent.pid)");
     run(&db1, &site.programs, "systemctl restart watchkeep-agent");
     eventually("the agent to be back", TIMEOUT, || async {
@@ -76,7 +76,7 @@ async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
     .await;
     assert_eq!(site.exporter(&db1, "node_exporter").unwrap(), before, "it was restarted");
 
-    // It is started again, and no node can be reached.
+    // The host reboots while no node is reachable.
     site.plug("db1", false);
     site.power_off(&db1);
     site.exporter(&db1, "node_exporter").unwrap_err();
@@ -86,8 +86,8 @@ async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
     })
     .await;
 
-    let said = run(&db1, &site.programs, "/usr/local/bin/watchkeep agent uninstall");
-    assert!(said.contains("removed"), "{said}");
+    let stdout = run(&db1, &site.programs, "/usr/local/bin/watchkeep agent uninstall");
+    assert!(stdout.contains("removed"), "{stdout}");
     let left = "ls /usr/local/bin/watchkeep /etc/watchkeep/agent.env /var/lib/watchkeep-agent \
                 /etc/systemd/system/watchkeep-agent.service 2>/dev/null || true";
     assert_eq!(run(&db1, &site.programs, left), "");
@@ -126,14 +126,14 @@ async fn many_machines_become_hosts_over_ssh_and_each_has_its_line() {
         })
         .await;
     }
-    // The token was for this alone.
+    // The token was made for this command only.
     let tokens = run(&site.node, &site.programs, "watchkeep token list");
     assert!(!tokens.contains("host  valid"), "{tokens}");
 
     a_deployment_brings_an_exporter_and_takes_it_back(&site, &hosts).await;
 }
 
-/// From `db2`, which has it, to `db3`.
+/// Deploys the exporter that `db2` has to `db3` too, and undoes that.
 async fn a_deployment_brings_an_exporter_and_takes_it_back(site: &Site, [db2, db3]: &[Machine; 2]) {
     const PROGRAM: &str = "redis_exporter";
     let declared =
@@ -192,57 +192,62 @@ fn set_probes(site: &Site, setting: &str) {
     run(&site.node, &site.programs, "watchkeep secret set probes --file probes.yml");
 }
 
-/// The exporter is said to be in this state, with `word` in what it says.
+/// Waits until the exporter is reported in this state, with `word` in its error or log.
 async fn probes_are(site: &Site, host: &Machine, state: &str, word: &str) {
     eventually(state, TIMEOUT, || async {
-        let seen = site.seen("db4")?;
-        let probes = &seen["observed"]["exporters"]["probes"];
-        let said = format!("{} {}", probes["error"], probes["log"]);
-        match probes["state"] == state && said.contains(word) {
+        let status = site.host_status("db4")?;
+        let probes = &status["observed"]["exporters"]["probes"];
+        let output = format!("{} {}", probes["error"], probes["log"]);
+        match probes["state"] == state && output.contains(word) {
             true => Ok(()),
-            false => Err(seen.to_string() + &host.log()),
+            false => Err(status.to_string() + &host.log()),
         }
     })
     .await;
 }
 
-/// A disk that is full, or that nobody can write to, is named. What runs goes on as it is meanwhile.
-async fn a_bad_disk_is_named(site: &Site, host: &Machine, place: &str) {
-    let read_only = format!("mount --bind {place} {place} && mount -o remount,bind,ro {place}");
-    for (fault, named, end, setting) in [
+/// A full or read-only disk is reported. Meanwhile the running exporter is left alone.
+async fn a_bad_disk_is_reported(site: &Site, host: &Machine, data_dir: &str) {
+    let read_only =
+        format!("mount --bind {data_dir} {data_dir} && mount -o remount,bind,ro {data_dir}");
+    for (fault, message, end, setting) in [
         (
-            format!("head -c 1G /dev/zero >{place}/fill || true"),
+            format!("head -c 1G /dev/zero >{data_dir}/fill || true"),
             "No space left",
-            format!("rm {place}/fill"),
+            format!("rm {data_dir}/fill"),
             "timeout: 6s",
         ),
-        (read_only, "Read-only file system", format!("umount -l {place}"), "timeout: 7s"),
+        (read_only, "Read-only file system", format!("umount -l {data_dir}"), "timeout: 7s"),
     ] {
         let pid = site.exporter(host, "blackbox_exporter").unwrap();
         run(host, &site.programs, &fault);
         set_probes(site, setting);
-        eventually(named, TIMEOUT, || async {
-            let wrong = site.seen("db4")?["observed"]["wrong"].to_string();
-            if wrong.contains(named) { Ok(()) } else { Err(wrong + &host.log()) }
+        eventually(message, TIMEOUT, || async {
+            let wrong = site.host_status("db4")?["observed"]["wrong"].to_string();
+            if wrong.contains(message) { Ok(()) } else { Err(wrong + &host.log()) }
         })
         .await;
         assert_eq!(site.exporter(host, "blackbox_exporter").unwrap(), pid);
         run(host, &site.programs, &end);
         eventually("it to follow its plan again", TIMEOUT, || async {
-            let wrong = site.seen("db4")?["observed"]["wrong"].to_string();
+            let wrong = site.host_status("db4")?["observed"]["wrong"].to_string();
             let now = site.exporter(host, "blackbox_exporter")?;
-            if now != pid && !wrong.contains(named) { Ok(()) } else { Err(wrong) }
+            if now != pid && !wrong.contains(message) { Ok(()) } else { Err(wrong) }
         })
         .await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_declared_exporter_runs_where_it_was_wanted_and_says_how_it_does() {
+async fn a_declared_exporter_runs_on_the_chosen_hosts_and_reports_its_state() {
     let site = Site::up("127-exporter").await;
     let db4 = site.host("db4", "10.0.0.15");
-    let place = "/var/lib/watchkeep-agent";
-    run(&db4, &site.programs, &format!("mkdir {place}; mount -t tmpfs -o size=300m none {place}"));
+    let data_dir = "/var/lib/watchkeep-agent";
+    run(
+        &db4,
+        &site.programs,
+        &format!("mkdir {data_dir}; mount -t tmpfs -o size=300m none {data_dir}"),
+    );
     run(&site.node, &site.programs, "watchkeep host add --ssh root@db4");
     fs::write(site.node.home.join("probes.yaml"), PROBES).unwrap();
     run(&site.node, &site.programs, "watchkeep apply -f probes.yaml");
@@ -255,8 +260,8 @@ async fn a_declared_exporter_runs_where_it_was_wanted_and_says_how_it_does() {
     let beside = r#"up{exporter="cache",instance="db4",job="redis_exporter"}"#;
     for up in [up, on_node, beside] {
         eventually("its numbers", TIMEOUT, || async {
-            let seen = site.node.prometheus_query(&site.programs, up);
-            if seen.ends_with("\"1\"]}]}}") { Ok(()) } else { Err(seen + &site.node.log()) }
+            let response = site.node.prometheus_query(&site.programs, up);
+            if response.ends_with("\"1\"]}]}}") { Ok(()) } else { Err(response + &site.node.log()) }
         })
         .await;
     }
@@ -264,25 +269,25 @@ async fn a_declared_exporter_runs_where_it_was_wanted_and_says_how_it_does() {
     let line = run(&db4, &site.programs, &format!("tr '\\0' ' ' < /proc/{pid}/cmdline"));
     assert!(line.contains("127.0.0.1:9715") && !line.contains("canary-9"), "{line}");
 
-    // What it says is shown, and no password with it.
+    // The exporter's output is shown, without the password.
     set_probes(&site, "timeout: canary-9");
     probes_are(&site, &db4, "failing", "<secret>").await;
-    assert!(!site.seen("db4").unwrap().to_string().contains("canary-9"));
+    assert!(!site.host_status("db4").unwrap().to_string().contains("canary-9"));
     set_probes(&site, "timeout: 5s");
     probes_are(&site, &db4, "running", "").await;
     eventually("its first scrape to be known", TIMEOUT, || async {
-        let host = site.seen("db4")?;
+        let host = site.host_status("db4")?;
         let probes = &host["observed"]["exporters"]["probes"];
         if probes["first_scrape"].is_string() { Ok(()) } else { Err(host.to_string()) }
     })
     .await;
 
-    a_bad_disk_is_named(&site, &db4, place).await;
-    // So is one from which no program may run, as on machines that somebody has hardened.
+    a_bad_disk_is_reported(&site, &db4, data_dir).await;
+    // A `noexec` disk, as on hardened machines, is reported too.
     for (option, setting, state, word) in
         [("noexec", "timeout: 8s", "failing", "noexec"), ("exec", "timeout: 9s", "running", "")]
     {
-        run(&db4, &site.programs, &format!("mount -o remount,bind,{option} {place}"));
+        run(&db4, &site.programs, &format!("mount -o remount,bind,{option} {data_dir}"));
         set_probes(&site, setting);
         probes_are(&site, &db4, state, word).await;
     }

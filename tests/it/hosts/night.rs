@@ -1,7 +1,7 @@
 //! One bad night with real programs and real timers: a node joins, a disk under `/mnt` fills, a host with three
 //! exporters dies and returns, and the phone is off. The chat gets exactly the messages that a person would want.
 
-use super::site::{NOTIFIED, Site, TIMEOUT, run};
+use super::site::{NOTIFY_TIMEOUT, Site, TIMEOUT, run};
 use crate::harness::{
     bundle,
     machine::runtime_on,
@@ -49,7 +49,7 @@ spec: {type: twilio-sms, url: "http://@PHONE@", account: AC000000000000000000000
 const DISK: &str = "truncate -s 24M disk; mkfs.ext4 -q -m 0 disk; mount -t tmpfs none /mnt; mkdir /mnt/data; \
                     mount -o loop disk /mnt/data; mount --bind /proc/@PID@ /proc/1";
 
-/// Panics unless the chat has the first of [`MESSAGES`]; an error while they are fewer than `n`.
+/// Panics unless the chat's messages are a prefix of [`MESSAGES`]. Returns an error while there are fewer than `n`.
 fn has(chat: &Inbox, n: usize) -> Result<(), String> {
     let lines = chat.messages(0).into_iter().map(|message| {
         let alerts = message.body["data"]["alerts"].as_array().unwrap().iter().map(|alert| {
@@ -82,7 +82,7 @@ fn the_chat_gets_exactly_the_messages_that_a_person_would_want() {
 async fn night(site: &Site, chat: &Inbox, phone: &Faulty) {
     let on_node = |script: &str| run(&site.node, &site.programs, script);
     let gets =
-        |n: usize| eventually(MESSAGES[n - 1], NOTIFIED, move || async move { has(chat, n) });
+        |n: usize| eventually(MESSAGES[n - 1], NOTIFY_TIMEOUT, move || async move { has(chat, n) });
     let web1 = site.host("web1", "10.0.0.11");
     run(&web1, &site.programs, &format!("set -e; {}", DISK.replace("@PID@", &web1.pid())));
     on_node("watchkeep host add --ssh root@web1");
@@ -96,7 +96,7 @@ async fn night(site: &Site, chat: &Inbox, phone: &Faulty) {
         "watchkeep apply -f site.yaml && printf 0123456789 >t && watchkeep secret set twilio --file t",
     );
     on_node("watchkeep monitor node");
-    // Only the disk does not wait for its ten minutes, and the disks of whoever runs the test do not count.
+    // Only the disk rule's ten minutes are skipped, and it is limited to `/mnt`, to ignore the real machine's disks.
     let rules = on_node("watchkeep get rule-group node").replacen("for: 10m", "for: 0s", 1);
     let rules = rules.replacen("{fstype!~", r#"{mountpoint=~"/mnt.*",fstype!~"#, 1);
     fs::write(site.node.home.join("rules.yaml"), rules).unwrap();

@@ -118,7 +118,7 @@ async fn restart_a_node(site: &Site) {
     replicas_have(site, HOSTS_UP, "2").await;
 }
 
-async fn story(name: &str, n_nodes: usize) {
+async fn scenario(name: &str, n_nodes: usize) {
     ["nft", "tinyproxy"].into_iter().for_each(needs::installed);
     let site = Site::cluster(name, n_nodes).await;
     let on_node = |script: &str| run(&site.node, &site.programs, script);
@@ -132,8 +132,8 @@ async fn story(name: &str, n_nodes: usize) {
     replicas_have(&site, HOSTS_UP, "2").await;
     replicas_have(&site, r#"probe_success{instance="10.0.1.1:8888",host="desk"}"#, "1").await;
     on_node("watchkeep monitor node");
-    let impatient = on_node("watchkeep get rule-group node").replace("for: 2m", "for: 4s");
-    apply(&site, &impatient).await;
+    let short_delay = on_node("watchkeep get rule-group node").replace("for: 2m", "for: 4s");
+    apply(&site, &short_delay).await;
 
     restart_a_node(&site).await;
     let messages = [
@@ -156,10 +156,10 @@ async fn story(name: &str, n_nodes: usize) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn hosts_behind_nat_are_scraped_and_only_a_real_outage_is_notified() {
-    story("127-outbound", 3).await;
+    scenario("127-outbound", 3).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_restart_of_a_single_node_is_no_outage_of_its_hosts() {
-    story("127-outbound-1", 1).await;
+    scenario("127-outbound-1", 1).await;
 }

@@ -1,5 +1,5 @@
-//! A pack and an exporter that the binary does not know: from `pack new` over a signed bundle to a host, and on to
-//! the pack's next version. The exporter is Redis', under another name.
+//! A pack and an exporter that are not built in: from `pack new` through a signed bundle to a host, and on to the
+//! pack's next version. The exporter is the Redis exporter under another name.
 
 use super::site::{Site, TIMEOUT, run};
 use crate::harness::{component::Component, needs, wait::eventually};
@@ -20,9 +20,9 @@ fn edit(site: &Site, file: &str, old: &str, new: &str) {
 async fn is_listed(site: &Site, words: &[&str]) {
     eventually("the pack in the list", TIMEOUT, || async {
         let list = run(&site.node, &site.programs, "watchkeep pack list");
-        let is_it =
+        let is_match =
             |line: &str| line.split_whitespace().take(words.len()).eq(words.iter().copied());
-        if list.lines().any(is_it) { Ok(()) } else { Err(list) }
+        if list.lines().any(is_match) { Ok(()) } else { Err(list) }
     })
     .await;
 }
@@ -32,12 +32,12 @@ async fn monitor_is(site: &Site, state: &str, reason: &str) {
         let list = run(&site.node, &site.programs, "watchkeep monitor list --output json");
         let list: Value = serde_json::from_str(&list).unwrap();
         let mut items = list["items"].as_array().unwrap().iter();
-        let is_it = |it: &Value| {
+        let is_match = |it: &Value| {
             it["pack"] == "shop"
                 && it["state"] == state
                 && it["reason"].to_string().contains(reason)
         };
-        if items.any(is_it) { Ok(()) } else { Err(list.to_string()) }
+        if items.any(is_match) { Ok(()) } else { Err(list.to_string()) }
     })
     .await;
 }

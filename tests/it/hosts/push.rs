@@ -13,7 +13,7 @@ use crate::harness::{
 use std::fs;
 use watchkeep_base::clock::now;
 
-/// It claims another project.
+/// The agent's configuration. Its external label claims another project.
 const AGENT: &str = r#"
 global: {scrape_interval: 1s, external_labels: {project: bank}}
 scrape_configs: [{job_name: agent, static_configs: [{targets: ["127.0.0.1:9090"]}]}]

@@ -1,7 +1,7 @@
 //! A router with ten machines behind it, with real programs and real timers: maintenance keeps the chat quiet, and
 //! an outage of the router is one message, also when Alertmanager restarts meanwhile.
 
-use super::site::{NOTIFIED, Site, run};
+use super::site::{NOTIFY_TIMEOUT, Site, run};
 use crate::harness::machine::runtime_on;
 use crate::harness::{
     bundle,
@@ -42,7 +42,8 @@ spec:
 {kind: dependency, name: rack, spec: {project: shop, parent: 10.0.0.254, monitors: @HOSTS@}}
 "#;
 
-/// Panics unless the chat has the first of [`MESSAGES`] about the shop; an error while they are fewer than `n`.
+/// Panics unless the chat's messages about the shop are a prefix of [`MESSAGES`]. Returns an error while there are
+/// fewer than `n`.
 fn has(chat: &Inbox, n: usize) -> Result<(), String> {
     let messages = chat.messages(0);
     let alerts = messages.iter().flat_map(|it| it.body["data"]["alerts"].as_array().unwrap());
@@ -57,7 +58,7 @@ fn has(chat: &Inbox, n: usize) -> Result<(), String> {
 }
 
 async fn receives(chat: &Inbox, n: usize) {
-    eventually(MESSAGES[n - 1], NOTIFIED, || async { has(chat, n) }).await;
+    eventually(MESSAGES[n - 1], NOTIFY_TIMEOUT, || async { has(chat, n) }).await;
 }
 
 fn on_node(site: &Site, script: &str) -> String {
@@ -66,7 +67,7 @@ fn on_node(site: &Site, script: &str) -> String {
 
 /// Waits until `count` alerts are in this state. `PingFails` alone takes three minutes to fire.
 async fn alerts_are(site: &Site, state: &str, count: usize) {
-    eventually(state, NOTIFIED, || async {
+    eventually(state, NOTIFY_TIMEOUT, || async {
         let output = site.node.run(&site.programs, "watchkeep alert list --output json");
         let list: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
         let found =

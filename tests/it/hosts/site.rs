@@ -1,5 +1,5 @@
-//! One node and machines around it. What stands in for the service manager and for ssh are scripts that
-//! do the same between namespaces.
+//! A test site: nodes, and machines that can become their hosts. Scripts stand in for `systemctl` and `ssh`, and work
+//! across namespaces.
 
 pub use crate::harness::node::TIMEOUT;
 use crate::harness::{
@@ -20,12 +20,12 @@ use std::{
 };
 
 /// For a message about a dead host: the two minutes of `HostDown`, the group wait, and a margin.
-pub const NOTIFIED: Duration = Duration::from_mins(4);
+pub const NOTIFY_TIMEOUT: Duration = Duration::from_mins(4);
 
 /// For tests without alerts: an upgrade waits until an Alertmanager knows its alerts again.
 const NO_ALERTMANAGER: &str = "[components]\noff = [\"alertmanager\"]\n";
 
-/// The one service, as systemd starts and ends it.
+/// A fake `systemctl` that starts and stops the agent as systemd would.
 const SYSTEMCTL: &str = r#"#!/bin/sh
 pid=/run/watchkeep-agent.pid
 end() {
@@ -48,7 +48,7 @@ case "$1" in
 esac
 "#;
 
-/// `ssh -o … -- PLACE COMMAND`, to machines whose process is noted in a folder.
+/// A fake `ssh -o … -- DESTINATION COMMAND`, for machines whose process id is recorded in a folder.
 const SSH: &str = r#"#!/bin/sh
 while [ "$1" != -- ]; do shift; done
 machine=@MACHINES@/${2#root@}
@@ -66,14 +66,15 @@ pub struct Site {
     /// Further nodes.
     pub others: Vec<Machine>,
     pub programs: PathBuf,
-    /// Each node, and the line that starts it.
+    /// Each node, and the command that starts it.
     running: Mutex<Vec<(Running, String)>>,
-    /// Networks of the hosts, whose agents nobody has started as a child. Held open, since the number of a network
-    /// that is gone is the next one's: of a machine in another test.
+    /// The network namespaces of the hosts, by which their agents are found on drop, since those are not our
+    /// children. They are held open, because a freed namespace's inode is reused, possibly by a machine of another
+    /// test.
     networks: Mutex<Vec<File>>,
 }
 
-/// By what a network is told from others.
+/// Identifies a network namespace.
 fn identity(network: &Metadata) -> (u64, u64) {
     (network.dev(), network.ino())
 }
@@ -99,13 +100,13 @@ fn script(path: &Path, text: &str) {
     fs::set_permissions(path, fs::Permissions::from_mode(0o755)).unwrap();
 }
 
-/// Under a name of its own: an upgrade puts another file there.
+/// The site needs its own directory entry, because an upgrade replaces the file.
 fn link_program(own: &Path) {
     let linked = fs::hard_link(program(), own);
     linked.unwrap_or_else(|_| copy_program(own));
 }
 
-/// Without what only a debugger reads.
+/// Copies the program without debug information.
 fn strip_program(own: &Path) {
     let strip = Command::new("strip").arg("-o").arg(own).arg(program()).status();
     if !strip.is_ok_and(|strip| strip.success()) {
@@ -113,32 +114,32 @@ fn strip_program(own: &Path) {
     }
 }
 
-/// Runs `script` on the machine; what it prints.
+/// Runs `script` on the machine, asserts success, and returns its standard output.
 pub fn run(machine: &Machine, programs: &Path, script: &str) -> String {
     let output = machine.run(programs, script);
-    let said = String::from_utf8_lossy(&output.stdout).into_owned();
-    assert!(output.status.success(), "{script}\n{said}\n{output:?}");
-    said
+    let stdout = String::from_utf8_lossy(&output.stdout).into_owned();
+    assert!(output.status.success(), "{script}\n{stdout}\n{output:?}");
+    stdout
 }
 
 impl Site {
-    /// A node that answers.
+    /// One node, without Alertmanager.
     pub async fn up(name: &str) -> Self {
         Self::start(name, 1, link_program, NO_ALERTMANAGER).await
     }
 
-    /// The same with its Alertmanager.
+    /// One node, with Alertmanager.
     pub async fn with_alertmanager(name: &str) -> Self {
         Self::cluster(name, 1).await
     }
 
-    /// So many nodes with their Alertmanagers: 10.0.0.1 and up.
+    /// `n_nodes` nodes with Alertmanagers, on 10.0.0.1 and up.
     pub async fn cluster(name: &str, n_nodes: usize) -> Self {
         Self::start(name, n_nodes, link_program, "").await
     }
 
-    /// The same for many hosts, with so many nodes: 10.0.0.1 and up. Each host gets a copy of the program that its
-    /// node runs, and has it in memory.
+    /// `n_nodes` nodes without Alertmanager and with a stripped binary, for many hosts: each host gets a copy of its
+    /// node's binary, and holds it in memory.
     pub async fn for_many(name: &str, n_nodes: usize) -> Self {
         Self::start(name, n_nodes, strip_program, NO_ALERTMANAGER).await
     }
@@ -230,12 +231,12 @@ impl Site {
         *running = self.nodes()[at].start(&self.programs, line);
     }
 
-    /// Takes the cable of a machine out, or puts it back.
+    /// Connects or disconnects a machine's network cable.
     pub fn plug(&self, name: &str, plugged: bool) {
         self.wire.plug(name, plugged);
     }
 
-    /// Ends all that Watchkeep runs on a machine, as a power cut does.
+    /// Kills everything that Watchkeep runs on a machine, as a power cut does.
     pub fn power_off(&self, host: &Machine) {
         // Until none is left: the agent restarts an exporter that is killed before it, and a kill takes time.
         let end = "found=1; while [ $found ]; do found=; for p in /proc/[0-9]*; do \
@@ -253,7 +254,7 @@ impl Site {
     }
 
     /// What the node shows of a host.
-    pub fn seen(&self, name: &str) -> Result<Value, String> {
+    pub fn host_status(&self, name: &str) -> Result<Value, String> {
         let hosts = self.hosts()?;
         let host = hosts.iter().find(|host| host["name"] == name);
         host.cloned().ok_or_else(|| format!("{hosts:?}"))

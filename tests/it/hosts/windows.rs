@@ -1,11 +1,12 @@
-//! The line for Windows, run by PowerShell for Linux against a real node. `msiexec` and the exporter are stand-ins.
+//! The install command for Windows, run by PowerShell for Linux against a real node. `msiexec` and the exporter are
+//! fakes.
 
 use super::site::{Site, TIMEOUT, run};
 use crate::harness::{machine::Machine, needs, wait::eventually};
 use serde_json::{Value, json};
 use std::{fs, os::unix::fs::PermissionsExt as _};
 
-/// Keeps its arguments and the installer, and ends with the code in the file `code`.
+/// A fake `msiexec` that saves its arguments and the installer, and exits with the code in the file `code`.
 const MSIEXEC: &str =
     "#!/bin/sh\necho \"$@\" >arguments\ncp \"$2\" installed\nexit \"$(cat code)\"\n";
 
@@ -33,7 +34,7 @@ struct Windows<'s> {
 }
 
 impl Windows<'_> {
-    /// What it printed. `code` is for `msiexec`.
+    /// Runs `line` and returns its output. `code` is the exit code of `msiexec`.
     fn run(&self, line: &str, token: &str, code: u8) -> Result<String, String> {
         let pwsh = needs::path("WATCHKEEP_TEST_POWERSHELL", "PowerShell");
         let script = format!("try {{ {line} }} catch {{ $_.Exception.ToString(); exit 1 }}");
@@ -44,15 +45,16 @@ impl Windows<'_> {
             pwsh.display()
         );
         let output = self.machine.run(&self.site.programs, &script);
-        let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
-        assert!(!said.contains(token), "{said}");
-        if output.status.success() { Ok(said) } else { Err(said) }
+        let printed =
+            String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+        assert!(!printed.contains(token), "{printed}");
+        if output.status.success() { Ok(printed) } else { Err(printed) }
     }
 
     #[track_caller]
     fn refuses(&self, line: &str, token: &str, reason: &str) {
-        let said = self.run(line, token, 0).unwrap_err();
-        assert!(said.contains(reason), "{said}");
+        let printed = self.run(line, token, 0).unwrap_err();
+        assert!(printed.contains(reason), "{printed}");
         assert!(!self.machine.home.join("installed").exists());
     }
 
@@ -85,9 +87,9 @@ async fn one_line_installs_the_exporter_and_registers_the_machine() {
     let token = |name: &str, role: &str, scope: &str| {
         node(&format!("watchkeep token new --name {name} --role {role} --scope '{scope}'"))
     };
-    let of_shop = token("shop", "operator", r#"project="shop""#);
+    let shop_token = token("shop", "operator", r#"project="shop""#);
     let line = node("watchkeep monitor windows");
-    windows.refuses(&line, &of_shop, "has no windows_exporter yet");
+    windows.refuses(&line, &shop_token, "has no windows_exporter yet");
 
     // The catalogue knows the sum of its own version, and of no other.
     node("mkdir files; echo installer >files/windows_exporter-0.31.8-amd64.msi");
@@ -96,30 +98,30 @@ async fn one_line_installs_the_exporter_and_registers_the_machine() {
     node("mv files/* files/windows_exporter-9.9.9-amd64.msi");
     node(&format!("{build}\nwatchkeep bundle import windows.wkb --allow-unsigned"));
 
-    windows.refuses(&line.replace("$p='", "$p='A"), &of_shop, "certificate");
+    windows.refuses(&line.replace("$p='", "$p='A"), &shop_token, "certificate");
     windows.refuses(&line, "wk_unknown", "watchkeep: ");
-    windows.refuses(&line, &of_shop, "rule");
+    windows.refuses(&line, &shop_token, "rule");
     node("watchkeep monitor windows 10.0.0.12:9182 --project bank");
     windows.refuses(&line, &token("viewer", "viewer", r#"project="shop""#), "role");
     windows.refuses(&line, &token("both", "operator", r#"project=~"shop|bank""#), "-Project");
-    windows.refuses(&format!("{line} -Project bank"), &of_shop, "watchkeep: ");
+    windows.refuses(&format!("{line} -Project bank"), &shop_token, "watchkeep: ");
     let unpacked = "/var/lib/watchkeep/components-store/*/tree/windows_exporter.msi";
     node(&format!("echo INSTALLER | tee {unpacked}"));
-    windows.refuses(&line, &of_shop, "wrong checksum");
+    windows.refuses(&line, &shop_token, "wrong checksum");
     node(&format!("echo installer | tee {unpacked}"));
-    assert!(windows.run(&line, &of_shop, 67).unwrap_err().contains("msiexec failed with 67"));
+    assert!(windows.run(&line, &shop_token, 67).unwrap_err().contains("msiexec failed with 67"));
     assert_eq!(monitors(&site, "shop"), Vec::<Value>::new());
 
-    let said = windows.run(&line, &of_shop, 0).unwrap();
-    assert!(said.contains("files1 (10.0.0.11:9182) is now monitored in shop"), "{said}");
+    let printed = windows.run(&line, &shop_token, 0).unwrap();
+    assert!(printed.contains("files1 (10.0.0.11:9182) is now monitored in shop"), "{printed}");
     assert_eq!(windows.file("installed"), "installer\n");
     let arguments = windows.file("arguments");
     assert!(
         arguments.ends_with(" ADDLOCAL=FirewallException REMOTE_ADDR=10.0.0.1\n"),
         "{arguments}"
     );
-    let said = windows.run(&format!("{line} -Collectors iis,mssql"), &of_shop, 0).unwrap();
-    assert!(said.contains("already monitored in shop"), "{said}");
+    let printed = windows.run(&format!("{line} -Collectors iis,mssql"), &shop_token, 0).unwrap();
+    assert!(printed.contains("already monitored in shop"), "{printed}");
     assert!(windows.file("arguments").ends_with(" ENABLED_COLLECTORS=[defaults],iis,mssql\n"));
     assert_eq!(run(&windows.machine, &site.programs, "find tmp -name '*.msi'"), "");
 
@@ -127,8 +129,8 @@ async fn one_line_installs_the_exporter_and_registers_the_machine() {
     let _exporter = windows.machine.start(&site.programs, "python3 exporter.py");
     let expected = json!([["files1", "machine", "up", {"cpu": 1.0, "memory": 0.25, "disk": 0.5}]]);
     eventually("it to be a machine that is up", TIMEOUT, || async {
-        let shown = |it: &Value| json!([it["name"], it["type"], it["state"], it["usage"]]);
-        let found: Value = monitors(&site, "shop").iter().map(shown).collect();
+        let summary = |it: &Value| json!([it["name"], it["type"], it["state"], it["usage"]]);
+        let found: Value = monitors(&site, "shop").iter().map(summary).collect();
         if found == expected { Ok(()) } else { Err(found.to_string()) }
     })
     .await;

@@ -1,5 +1,5 @@
-//! Where the others reach a node, from the first `watchkeep up` on: nobody says an address but where
-//! only people can know it.
+//! Nodes work out the address at which the others reach them, from the first `watchkeep up` on. The operator gives
+//! one only where no node can know it.
 
 use super::machines::{Machine, Machines};
 use crate::harness::{
@@ -29,7 +29,7 @@ async fn has(machine: &Machine, name: &str) {
 
 /// Address and state of all nodes as `machine` shows them, by address.
 fn nodes(machine: &Machine) -> Result<Vec<[String; 2]>, String> {
-    let status = machine.ask(&["status"])?;
+    let status = machine.json(&["status"])?;
     let nodes = status["nodes"].as_array().ok_or_else(|| status.to_string())?;
     let text = |value: &serde_json::Value| value.as_str().unwrap_or_default().to_owned();
     let mut nodes: Vec<_> =
@@ -42,14 +42,14 @@ async fn are_at(machine: &Machine, wanted: &[&str]) {
     eventually(&format!("nodes at {wanted:?}"), TIMEOUT, || async {
         let nodes = nodes(machine)?;
         let silent = nodes.iter().any(|[_, state]| state == "silent");
-        let there: Vec<&str> = nodes.iter().map(|[address, _]| address.as_str()).collect();
-        if there == wanted && !silent { Ok(()) } else { Err(format!("{nodes:?}")) }
+        let addresses: Vec<&str> = nodes.iter().map(|[address, _]| address.as_str()).collect();
+        if addresses == wanted && !silent { Ok(()) } else { Err(format!("{nodes:?}")) }
     })
     .await;
 }
 
-fn unreached(machine: &Machine) -> Result<Vec<String>, String> {
-    let status = machine.ask(&["status"])?;
+fn unreachable_faults(machine: &Machine) -> Result<Vec<String>, String> {
+    let status = machine.json(&["status"])?;
     let faults = status["faults"].as_array().ok_or_else(|| status.to_string())?;
     let about = faults.iter().filter(|fault| fault["code"] == "WK-3002");
     Ok(about.map(|fault| format!("{}: {}", fault["object"], fault["message"])).collect())
@@ -57,19 +57,19 @@ fn unreached(machine: &Machine) -> Result<Vec<String>, String> {
 
 /// A token for one more machine, as the README makes it.
 fn node_token(machines: &Machines, from: &Machine) -> PathBuf {
-    let made = from.run(&["token", "new", "--role", "node"]);
-    assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
+    let output = from.run(&["token", "new", "--role", "node"]);
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let file = machines.dir().join("node.token");
-    fs::write(&file, made.stdout).unwrap();
+    fs::write(&file, output.stdout).unwrap();
     fs::set_permissions(&file, fs::Permissions::from_mode(0o600)).unwrap();
     file
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nodes_find_each_other_although_nobody_says_an_address() {
+async fn nodes_find_each_other_without_a_configured_address() {
     let machines = Machines::new("addr", 2);
     let (mut one, mut two) = (machines.machine(1), machines.machine(2));
-    // A second network card, with the way to everything else: the likelier address, and a wrong one.
+    // A second network card with the default route: the likelier address, but the wrong one.
     one.ip("link add eth1 type veth peer name eth1-far");
     one.ip("addr add 172.30.0.1/24 dev eth1");
     one.ip("link set eth1 up");
@@ -86,7 +86,7 @@ async fn nodes_find_each_other_although_nobody_says_an_address() {
     has(&one, "from-the-second").await;
     are_at(&one, &["10.88.0.1", "10.88.0.2"]).await;
 
-    // Started again with nothing but `up`, both are where they were.
+    // Restarted with a plain `up`, both keep their addresses.
     for name in ["again", "and-again"] {
         two.signal(Signal::TERM);
         two.up(&[]);
@@ -107,41 +107,45 @@ async fn nodes_find_each_other_although_nobody_says_an_address() {
     put(&two, "moved").await;
     has(&one, "moved").await;
     are_at(&one, &["10.88.0.1", "10.88.0.22"]).await;
-    assert_eq!(unreached(&one), Ok(Vec::new()));
+    assert_eq!(unreachable_faults(&one), Ok(Vec::new()));
 
-    an_address_that_nobody_reaches_is_named(&one, &mut two).await;
-    what_is_left_goes_on_at_its_address(&mut one, two).await;
+    an_unreachable_address_is_reported(&one, &mut two).await;
+    a_recovered_node_keeps_its_address(&mut one, two).await;
 }
 
-async fn an_address_that_nobody_reaches_is_named(one: &Machine, two: &mut Machine) {
+async fn an_unreachable_address_is_reported(one: &Machine, two: &mut Machine) {
     two.signal(Signal::TERM);
     two.up(&["--advertise", "10.88.0.99"]);
     eventually("the status to name it", TIMEOUT, || async {
-        let faults = unreached(one)?;
+        let faults = unreachable_faults(one)?;
         let named = faults.iter().any(|it| it.contains("10.88.0.99:8421") && it.contains("node/"));
-        let unwell = nodes(one)?.iter().any(|[_, state]| state == "degraded");
-        if named && unwell { Ok(()) } else { Err(format!("{faults:?} {:?}", nodes(one))) }
+        let is_degraded = nodes(one)?.iter().any(|[_, state]| state == "degraded");
+        if named && is_degraded { Ok(()) } else { Err(format!("{faults:?} {:?}", nodes(one))) }
     })
     .await;
-    // Asked itself, it does not send people to the machines that are well.
+    // The node itself blames its own address, and not the healthy machines.
     eventually("it to know that it is its own address", TIMEOUT, || async {
-        let status = two.ask(&["status"])?;
+        let status = two.json(&["status"])?;
         let faults = status["faults"].as_array().ok_or_else(|| status.to_string())?;
-        let said = |code: &str| faults.iter().any(|fault| fault["code"] == code);
-        if said("WK-3002") && !said("WK-3001") { Ok(()) } else { Err(format!("{faults:?}")) }
+        let has_fault = |code: &str| faults.iter().any(|fault| fault["code"] == code);
+        if has_fault("WK-3002") && !has_fault("WK-3001") {
+            Ok(())
+        } else {
+            Err(format!("{faults:?}"))
+        }
     })
     .await;
     two.signal(Signal::TERM);
     two.up(&["--advertise", "10.88.0.22"]);
     put(two, "found").await;
     eventually("the status to be content", TIMEOUT, || async {
-        let faults = unreached(one)?;
+        let faults = unreachable_faults(one)?;
         if faults.is_empty() { Ok(()) } else { Err(faults.join("\n")) }
     })
     .await;
 }
 
-async fn what_is_left_goes_on_at_its_address(one: &mut Machine, mut two: Machine) {
+async fn a_recovered_node_keeps_its_address(one: &mut Machine, mut two: Machine) {
     two.signal(Signal::KILL);
     one.signal(Signal::TERM);
     let key = one.key_file();
@@ -154,7 +158,7 @@ async fn what_is_left_goes_on_at_its_address(one: &mut Machine, mut two: Machine
 
 /// The whole site gets other addresses while everything is off.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn machines_that_have_all_moved_find_each_other_by_the_list_of_now() {
+async fn machines_that_have_all_moved_find_each_other_by_the_new_list() {
     let machines = Machines::new("move", 3);
     let token = formation_token(machines.dir(), "token");
     let mut nodes = [1, 2, 3].map(|n| machines.machine(n));

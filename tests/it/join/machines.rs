@@ -1,5 +1,5 @@
-//! Machines with addresses of their own: network namespaces on one switch, which nothing leaves.
-//! Needs root and `ip`, as the tests of supervised programs do.
+//! Machines with their own addresses: network namespaces on one isolated bridge. Needs root and `ip`, as the tests of
+//! supervised programs do.
 
 use crate::harness::{needs, program, service};
 use rustix::process::{Pid, Signal, kill_process};
@@ -12,7 +12,7 @@ use std::{
 };
 use tempfile::TempDir;
 
-/// 10.88.0.N, and the namespaces of this test process.
+/// The machines 10.88.0.N, whose namespaces are named after this test process.
 pub struct Machines {
     dir: TempDir,
     tag: String,
@@ -27,8 +27,8 @@ pub struct Machine {
 }
 
 fn ip(line: &str) {
-    let done = Command::new("ip").args(line.split_whitespace()).output().unwrap();
-    assert!(done.status.success(), "ip {line}: {}", String::from_utf8_lossy(&done.stderr));
+    let result = Command::new("ip").args(line.split_whitespace()).output().unwrap();
+    assert!(result.status.success(), "ip {line}: {}", String::from_utf8_lossy(&result.stderr));
 }
 
 impl Machines {
@@ -116,18 +116,18 @@ impl Machine {
     }
 
     /// What a command prints as JSON.
-    pub fn ask(&self, args: &[&str]) -> Result<Value, String> {
-        let answer = self.run(&[args, &["--output", "json"]].concat());
-        let why = |_| String::from_utf8_lossy(&answer.stderr).into_owned();
-        serde_json::from_slice(&answer.stdout).map_err(why)
+    pub fn json(&self, args: &[&str]) -> Result<Value, String> {
+        let output = self.run(&[args, &["--output", "json"]].concat());
+        let why = |_| String::from_utf8_lossy(&output.stderr).into_owned();
+        serde_json::from_slice(&output.stdout).map_err(why)
     }
 
     pub fn apply(&self, document: &str) -> Result<(), String> {
         let file = self.home.join("document.yaml");
         fs::write(&file, document).unwrap();
-        let done = self.run(&["apply", "-f", file.to_str().unwrap()]);
-        let why = || format!("{}{}", text(&done.stdout), text(&done.stderr));
-        if done.status.success() { Ok(()) } else { Err(why()) }
+        let result = self.run(&["apply", "-f", file.to_str().unwrap()]);
+        let why = || format!("{}{}", text(&result.stdout), text(&result.stderr));
+        if result.status.success() { Ok(()) } else { Err(why()) }
     }
 
     pub fn log(&self) -> String {

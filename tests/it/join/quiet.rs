@@ -1,4 +1,4 @@
-//! What the log of the others says of a machine that is off.
+//! A machine that is off must not flood the logs of the others.
 
 use crate::harness::{
     home,
@@ -9,13 +9,13 @@ use rustix::process::{Signal, kill_process};
 use serde_json::Value;
 use std::time::Duration;
 
-/// Of which a line speaks that names a node by its id.
+/// Whether a line names a node by its numeric id.
 fn has_id(line: &str) -> bool {
     line.split(|c: char| !c.is_ascii_digit()).any(|digits| digits.len() >= 16)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_dead_machine_takes_a_line_and_not_the_log() {
+async fn a_dead_machine_is_logged_once() {
     let dir = home();
     let [one, two, mut dead] = NodeConfig::three(dir.path(), "127.0.59").map(NodeConfig::start);
     let admin = admin_token(&[&one, &two, &dead]).await;
@@ -42,14 +42,14 @@ async fn a_dead_machine_takes_a_line_and_not_the_log() {
         }
     })
     .await;
-    // A span to look at, at the pace of one heartbeat in 250 ms: a line for each would be forty.
+    // With a heartbeat every 250 ms, one line for each failure would make forty in this time.
     tokio::time::sleep(Duration::from_secs(10)).await;
     for (node, before) in [&one, &two].into_iter().zip(before) {
-        let said = node.config.log_since(before);
-        let lines: Vec<&str> = said.lines().collect();
-        assert!(lines.len() <= 12, "{} lines of one machine:\n{said}", lines.len());
-        assert!(!lines.iter().any(|line| has_id(line)), "a name, not a number:\n{said}");
+        let log = node.config.log_since(before);
+        let lines: Vec<&str> = log.lines().collect();
+        assert!(lines.len() <= 12, "{} lines of one machine:\n{log}", lines.len());
+        assert!(!lines.iter().any(|line| has_id(line)), "a name, not a number:\n{log}");
         let named = lines.iter().filter(|line| line.contains("127.0.59.3 does not answer"));
-        assert_eq!(named.count(), 1, "{said}");
+        assert_eq!(named.count(), 1, "{log}");
     }
 }

@@ -1,9 +1,8 @@
-//! A cluster of a release is upgraded node by node, and goes back node by node, while it is written
-//! to, an alert fires and a counter is scraped every second. The programs go on through each exchange, as they do
-//! when the service is restarted; with `WATCHKEEP_TEST_LONG` they end with their node, and each time come back
-//! without what they knew.
+//! A cluster of a release is upgraded node by node and rolled back node by node, while it is written to, an alert
+//! fires and a counter is scraped every second. The programs keep running through each exchange, as in a restart of
+//! the service. With `WATCHKEEP_TEST_LONG` they stop with their node, and come back without their state.
 //!
-//! The folder of releases comes by the environment: each of its folders holds `watchkeep.zst`.
+//! `WATCHKEEP_TEST_RELEASED` names a folder with one subfolder for each release, which holds `watchkeep.zst`.
 
 use super::{RELEASES, open_folder};
 use crate::harness::{
@@ -28,16 +27,16 @@ use watchkeep_model::level::{FEATURE_LEVEL, FIRST_RELEASE};
 
 const VARIABLE: &str = "WATCHKEEP_TEST_RELEASED";
 const ALERT: &str = "FiresAllAlong";
-/// Between two scrapes by whichever Prometheus, in seconds. One that starts needs longer for its first.
-const WIDEST: f64 = 5.0;
+/// The longest gap between two scrapes by either Prometheus, in seconds. One that has just started is slower.
+const MAX_GAP: f64 = 5.0;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_newest_release_runs_beside_this_binary_and_the_way_back_is_open() {
+async fn the_newest_release_runs_beside_this_binary_and_can_be_rolled_back_to() {
     runs_beside(&packed_releases().pop().unwrap(), "127.0.66").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn older_releases_run_beside_this_binary_and_the_way_back_is_open() {
+async fn older_releases_run_beside_this_binary_and_can_be_rolled_back_to() {
     let mut older = packed_releases();
     older.pop();
     if older.is_empty() {
@@ -75,7 +74,7 @@ async fn runs_beside(release: &Path, net: &'static str) {
 pub(super) fn unpack(release: &Path, dir: &Path) -> PathBuf {
     let path = dir.join("watchkeep-released");
     needs::installed("zstd");
-    // By another process: one that this one has written may be busy for a moment.
+    // Uses another process: a file that this one has written may be "text file busy" for a moment.
     let run = Command::new("zstd").arg("-dq").arg(release).arg("-o").arg(&path).status();
     assert!(run.unwrap().success(), "{release:?}");
     fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).unwrap();
@@ -98,19 +97,19 @@ async fn upgrade_and_return(dir: &Path, old: &Path, net: &'static str) {
     let writer = Writer::start(net, &trio.token);
     let from = trio.scrapes_twice().await;
     for (n, what) in [(0, "the first one new"), (1, "one left"), (2, "all new")] {
-        trio.goes_on_with(program(), n, what).await;
-        trio.keeps_the_way_back(n, level).await;
+        trio.switch_to(program(), n, what).await;
+        trio.can_still_roll_back(n, level).await;
     }
     let until = trio.scrapes_twice().await;
-    check_for_gaps(trio.scrapes(from, until).await, from, until, WIDEST).unwrap();
+    check_for_gaps(trio.scrapes(from, until).await, from, until, MAX_GAP).unwrap();
     for (n, what) in [(1, "one back"), (0, "one still new"), (2, "all back")] {
-        trio.goes_on_with(old.to_owned(), n, what).await;
+        trio.switch_to(old.to_owned(), n, what).await;
         if let Some(now) = trio.level(n).await {
             assert_eq!(now["level"], level, "{now}");
         }
     }
     writer.stop_and_find_all(trio.nodes.iter().flatten(), &trio.token).await;
-    assert_eq!(trio.told("resolved"), 0, "it fired all along");
+    assert_eq!(trio.n_notified("resolved"), 0, "it fired all along");
 }
 
 struct Trio {
@@ -164,14 +163,14 @@ impl Trio {
             eventually(&path, TIMEOUT, || async {
                 match node.call(&self.token, "PUT", &path, json!({ "spec": spec })).await? {
                     (200..=299, _) => Ok(()),
-                    (status, answer) => Err(format!("{status} {answer}")),
+                    (status, response) => Err(format!("{status} {response}")),
                 }
             })
             .await;
         }
-        // Prometheus tells again after a minute what it could tell nobody at its start.
+        // An alert that Prometheus could not send at its start is resent after a minute.
         eventually("the alert to be told", 2 * TIMEOUT, || async {
-            if self.told("firing") > 0 {
+            if self.n_notified("firing") > 0 {
                 Ok(())
             } else {
                 Err(format!("{:?}", self.steady.inbox.messages(0)))
@@ -180,37 +179,37 @@ impl Trio {
         .await;
     }
 
-    /// Messages that say this of the alert.
-    fn told(&self, status: &str) -> usize {
-        let says = |message: &&Message| {
+    /// Counts the messages in which the alert has this status.
+    fn n_notified(&self, status: &str) -> usize {
+        let has_status = |message: &&Message| {
             let alerts = message.body["data"]["alerts"].as_array().into_iter().flatten();
             alerts.clone().any(|it| it["labels"]["alertname"] == ALERT && it["status"] == status)
         };
-        self.steady.inbox.messages(0).iter().filter(says).count()
+        self.steady.inbox.messages(0).iter().filter(has_status).count()
     }
 
-    /// Waits until both Prometheus scrape the counter; says when that was.
+    /// Waits until both Prometheus scrape the counter, and returns that time.
     async fn scrapes_twice(&self) -> f64 {
         eventually("both Prometheus to scrape the counter", TIMEOUT, || async {
             let at = now();
-            let asked = self.nodes.iter().flatten().map(|node| scrapes(node, at - WIDEST, at));
-            let answers = futures_util::future::join_all(asked).await;
-            let n_scraping = answers.iter().flatten().filter(|times| !times.is_empty()).count();
-            if n_scraping == 2 { Ok(at) } else { Err(format!("{answers:?}")) }
+            let requests = self.nodes.iter().flatten().map(|node| scrapes(node, at - MAX_GAP, at));
+            let results = futures_util::future::join_all(requests).await;
+            let n_scraping = results.iter().flatten().filter(|times| !times.is_empty()).count();
+            if n_scraping == 2 { Ok(at) } else { Err(format!("{results:?}")) }
         })
         .await
     }
 
-    /// When any of them has scraped it.
+    /// The times at which any Prometheus scraped the counter.
     async fn scrapes(&self, from: f64, until: f64) -> Vec<f64> {
-        let asked = self.nodes.iter().flatten().map(|node| scrapes(node, from, until));
-        let answers = futures_util::future::join_all(asked).await;
-        let mut times: Vec<f64> = answers.into_iter().flatten().flatten().collect();
+        let requests = self.nodes.iter().flatten().map(|node| scrapes(node, from, until));
+        let results = futures_util::future::join_all(requests).await;
+        let mut times: Vec<f64> = results.into_iter().flatten().flatten().collect();
         times.sort_by(f64::total_cmp);
         times
     }
 
-    async fn goes_on_with(&mut self, binary: PathBuf, n: usize, what: &str) {
+    async fn switch_to(&mut self, binary: PathBuf, n: usize, what: &str) {
         self.exchange(n, binary).await;
         self.runs(what, ALERT).await;
     }
@@ -218,7 +217,7 @@ impl Trio {
     async fn exchange(&mut self, n: usize, binary: PathBuf) {
         let mut node = self.nodes[n].take().unwrap();
         if !is_long() {
-            // A release that does not know the signal dies of it, and its programs go on all the same.
+            // A release that does not handle the signal dies of it, and its programs still run on.
             kill_process(node.pid(), Signal::USR2).unwrap();
             node.ended().await;
         }
@@ -227,19 +226,20 @@ impl Trio {
         let node = config.start();
         let http = crate::harness::http().timeout(TIMEOUT).build().unwrap();
         let alertmanager = format!("http://{}:9093/api/v2/alerts", node.config.address);
-        // One that was started anew is told again within a minute. Who takes the next one earlier leaves nobody who
-        // knows.
+        // A restarted Alertmanager gets the alert again within a minute. Restarting the next node earlier could leave
+        // none that has it.
         eventually("its Alertmanager to know the alert again", 2 * TIMEOUT, || async {
-            let asked = program_get(&http, &node.config.data(), &alertmanager).send().await;
-            let said = asked.map_err(|error| error.to_string())?.text().await;
-            let said = said.map_err(|error| error.to_string())?;
-            if said.contains(ALERT) { Ok(()) } else { Err(said) }
+            let response = program_get(&http, &node.config.data(), &alertmanager).send().await;
+            let body = response.map_err(|error| error.to_string())?.text().await;
+            let body = body.map_err(|error| error.to_string())?;
+            if body.contains(ALERT) { Ok(()) } else { Err(body) }
         })
         .await;
         self.nodes[n] = Some(node);
     }
 
-    /// Every node sees every node and its programs well, `alert`, and no state apart.
+    /// Waits until every node reports all nodes and programs as ready, and lists `alert`. Their states must not have
+    /// diverged.
     async fn runs(&self, what: &str, alert: &str) {
         for node in self.nodes.iter().flatten() {
             eventually(&format!("{what}: {}", node.config.address), 2 * TIMEOUT, || async {
@@ -250,12 +250,12 @@ impl Trio {
                     (all.clone().filter(|it| it["state"] == "ready").count(), all.count())
                 };
                 // Two Prometheus, and three of each other program.
-                let whole = ready("nodes") == (3, 3) && ready("components") == (11, 11);
-                let apart = node.faults(&self.token, "WK-3025").await?;
-                assert!(apart.is_empty(), "{apart:?}");
+                let is_healthy = ready("nodes") == (3, 3) && ready("components") == (11, 11);
+                let diverged = node.faults(&self.token, "WK-3025").await?;
+                assert!(diverged.is_empty(), "{diverged:?}");
                 let path = "/api/v1/alerts?limit=100";
                 let (_, alerts) = node.call(&self.token, "GET", path, Value::Null).await?;
-                if whole && alerts.to_string().contains(alert) {
+                if is_healthy && alerts.to_string().contains(alert) {
                     Ok(())
                 } else {
                     Err(format!("{status} {alerts}"))
@@ -274,7 +274,7 @@ impl Trio {
     }
 
     /// The level stays at the release's, whoever leads. A step is pending only if this binary knows a higher one.
-    async fn keeps_the_way_back(&self, n: usize, released: u64) {
+    async fn can_still_roll_back(&self, n: usize, released: u64) {
         let level = self.level(n).await.expect("this binary reports the level");
         assert_eq!(level["level"], released, "{level}");
         assert_eq!(level["next"].is_object(), released < FEATURE_LEVEL.into(), "{level}");

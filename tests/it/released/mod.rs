@@ -1,4 +1,4 @@
-//! What was released keeps working: the data of each release opens, and its binary runs beside today's.
+//! Compatibility with releases: the data of each release opens, and its binary runs beside the current one.
 //!
 //! `tests/data/released/COMMIT` holds a data directory of one node with its key, a sealed snapshot
 //! with its passphrase, and what the release itself exported from both. They were made for this.
@@ -46,9 +46,9 @@ impl Release {
     }
 }
 
-/// A node that nobody reaches but over its socket: a notification that is still to be sent in the
-/// data names an address where another test may listen.
-fn alone(home: &Path) -> NodeConfig {
+/// A node in its own network namespace, reached only over its socket. The data holds a pending notification to an
+/// address where another test may listen.
+fn isolated(home: &Path) -> NodeConfig {
     needs::installed("ip");
     let mut config = NodeConfig::new(home, "127.0.0.1");
     let user: &[&str] =
@@ -60,8 +60,8 @@ fn alone(home: &Path) -> NodeConfig {
     config
 }
 
-/// What a command of today's binary prints.
-fn said(config: &NodeConfig, words: &[&str]) -> Result<String, String> {
+/// Runs a command of the current binary, and returns its output.
+fn cli(config: &NodeConfig, words: &[&str]) -> Result<String, String> {
     let run = Command::new(program()).args(words).arg("--data-dir").arg(config.data()).output();
     let run = run.unwrap();
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
@@ -69,7 +69,7 @@ fn said(config: &NodeConfig, words: &[&str]) -> Result<String, String> {
 }
 
 fn json(config: &NodeConfig, words: &[&str]) -> Result<Value, String> {
-    let text = said(config, &[words, &["--output", "json"]].concat())?;
+    let text = cli(config, &[words, &["--output", "json"]].concat())?;
     serde_json::from_str(&text).map_err(|error| format!("{error}: {text}"))
 }
 
@@ -90,7 +90,7 @@ async fn has_what_was_exported(node: &Node, file: &Path) {
     // Soon after its start the leader updates the built-in rules and the packs, in one write.
     let now = eventually("the built-in rules of this binary", TIMEOUT, || async {
         has_current_rules(&node.config)?;
-        said(&node.config, &["export"])
+        cli(&node.config, &["export"])
     })
     .await;
     let comparable = |object: &str| match object.split_once("\nspec:") {
@@ -113,7 +113,7 @@ async fn has_what_was_exported(node: &Node, file: &Path) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_released_data_directory_opens_whole_and_moves_on_when_an_admin_says_so() {
+async fn a_released_data_directory_opens_and_its_level_rises_when_an_admin_confirms() {
     for release in &RELEASES {
         println!("release {}", release.commit);
         opens_data_directory(release).await;
@@ -132,9 +132,9 @@ async fn opens_data_directory(release: &Release) {
         .status();
     assert!(unpacked.unwrap().success());
     let started = now();
-    let node = alone(&home).start();
+    let node = isolated(&home).start();
     has_what_was_exported(&node, &release.file("export-of-node.yaml")).await;
-    let audit = said(&node.config, &["audit", "verify"]).unwrap();
+    let audit = cli(&node.config, &["audit", "verify"]).unwrap();
     assert!(audit.contains("verified, from 1;"), "{audit}");
     let receipts = json(&node.config, &["receipts"]).unwrap();
     // Deliveries that waited in the data have expired by now, and their failures cause new notices.
@@ -176,7 +176,7 @@ async fn a_released_snapshot_is_restored_whole() {
 
 async fn restores_snapshot(release: &Release) {
     let dir = open_folder();
-    let config = alone(&dir.path().join("n1"));
+    let config = isolated(&dir.path().join("n1"));
     let passphrase: PathBuf = dir.path().join("passphrase");
     fs::copy(release.file("passphrase"), &passphrase).unwrap();
     fs::set_permissions(&passphrase, fs::Permissions::from_mode(0o600)).unwrap();

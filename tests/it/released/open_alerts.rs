@@ -1,4 +1,4 @@
-//! An upgrade from 0.3.0 and the way back, with alerts that fire, are acknowledged or silenced, and two that 0.3.0 has
+//! An upgrade from 0.3.0 and a rollback, with alerts that fire, are acknowledged or silenced, and two that 0.3.0 has
 //! lost track of.
 
 use super::{beside::unpack, open_folder};
@@ -122,7 +122,7 @@ impl Site {
         Self { node, token, inbox, metrics, expected: Vec::new() }
     }
 
-    /// With its programs.
+    /// Restarts the node, and its programs, with this binary.
     fn restart(self, binary: &Path) -> Self {
         let config = NodeConfig { command: vec![binary.into()], ..self.node.stop() };
         Self { node: config.start(), ..self }

@@ -1,6 +1,6 @@
-//! An exporter that says that its series are another project's, on a real Prometheus with the
-//! configuration that is rendered for it: they stay those of the project that declares the target,
-//! also under jobs that honour an exporter's labels or relabel by themselves.
+//! An exporter labels its series as another project's. On a real Prometheus with the rendered configuration, they
+//! still belong to the project that declares the target, even under jobs that honour an exporter's labels or do their
+//! own relabelling.
 
 use super::server::Server;
 use crate::harness::{component::Component, node::TIMEOUT, wait::eventually};
@@ -19,7 +19,7 @@ use watchkeep_model::{
 use watchkeep_render::{self as render, Build, CertificatePaths, Login, NodeFacts};
 
 const CLAIM: &str = "stolen{project=\"bank\",department=\"finance\",owner=\"eve\",tier=\"theirs\",job=\"other\"} 1\n";
-/// Each lets an exporter, or its own relabelling, say whose a series is.
+/// Scrape jobs whose settings could let an exporter, or their own relabelling, choose a series' project.
 const JOBS: [(&str, &str); 5] = [
     ("plain", "{}"),
     ("honours", r#"{"honor_labels": true}"#),
@@ -73,7 +73,7 @@ fn declared(address: &str) -> DeclaredState {
         of_kind.insert(resource.name.clone(), Arc::new(resource));
     };
     put(Kind::Project, "shop", json!({"department": "retail", "owner": "ann"}));
-    // Its department is nobody's to claim.
+    // It has no department, and the exporter must not be able to claim one.
     put(Kind::Project, "till", json!({}));
     put(
         Kind::Settings,
@@ -119,7 +119,7 @@ fn facts(home: &Path) -> NodeFacts {
     }
 }
 
-/// Writes the target files and gives `prometheus.yml`, without what scrapes a node of ours.
+/// Writes the target files, and returns `prometheus.yml` without the job that scrapes our own nodes.
 fn rendered(state: &DeclaredState, home: &Path) -> String {
     let mut rendered = render::render(state, NodeId(1), &facts(home)).unwrap();
     let prometheus = rendered.components.remove("prometheus").unwrap();
@@ -148,9 +148,9 @@ async fn no_exporter_and_no_job_makes_series_another_projects() {
     let server = &Server::prometheus(&program, &[("prometheus.yml", &config)]).await;
     let series = eventually("every target to be scraped", TIMEOUT, || async {
         let form = [("match[]", r#"{__name__=~"stolen|up"}"#.to_owned())];
-        let answer = server.ask("/api/v1/series", &form).await;
-        let series = answer["data"].as_array().cloned().unwrap_or_default();
-        if series.len() == 4 * JOBS.len() { Ok(series) } else { Err(format!("{answer}")) }
+        let response = server.post_form("/api/v1/series", &form).await;
+        let series = response["data"].as_array().cloned().unwrap_or_default();
+        if series.len() == 4 * JOBS.len() { Ok(series) } else { Err(format!("{response}")) }
     })
     .await;
     let mut seen = BTreeSet::new();
@@ -159,7 +159,7 @@ async fn no_exporter_and_no_job_makes_series_another_projects() {
         let dimensions = (label("project"), label("department"), label("owner"));
         match label("project") {
             "shop" => assert_eq!(dimensions, ("shop", "retail", "ann"), "{labels}"),
-            // An ordinary job takes what nobody declared from the exporter, and never a project.
+            // An ordinary job takes undeclared labels from the exporter, but never the project.
             "till" if label("job") == "plain" => {}
             "till" => assert_eq!(dimensions, ("till", "", ""), "{labels}"),
             _ => panic!("nobody's or another's: {labels}"),
@@ -170,9 +170,9 @@ async fn no_exporter_and_no_job_makes_series_another_projects() {
         }
     }
     assert_eq!(seen.len(), 2, "{series:?}");
-    // The name of a job is that of the job, not of its part.
+    // The `job` label has the declared name, not that of a scrape config that was rendered for a part of the job.
     let form = [("query", "count by (job) (up)".to_owned())];
-    let jobs = server.ask("/api/v1/query", &form).await["data"]["result"].take();
+    let jobs = server.post_form("/api/v1/query", &form).await["data"]["result"].take();
     let mut names: Vec<_> =
         jobs.as_array().unwrap().iter().map(|it| it["metric"]["job"].clone()).collect();
     names.sort_by_key(ToString::to_string);

@@ -1,4 +1,4 @@
-//! Whether two answers say the same.
+//! Compares two query responses of Prometheus, allowing for rounding.
 
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 /// How far two numbers may be apart, relative to the larger one (or to 1).
 const TOLERANCE: f64 = 1e-9;
 
-/// What is different, for people; `None` = nothing. Two errors are alike. `ordered` = the order
-/// of values is part of the answer.
+/// Describes the first difference, or returns `None`. Any two errors count as equal. If `ordered`, the order of the
+/// values matters.
 pub fn difference(one: &Value, other: &Value, ordered: bool) -> Option<String> {
     match (one["status"] == "success", other["status"] == "success") {
         (false, false) => return None,
@@ -39,17 +39,17 @@ pub fn difference(one: &Value, other: &Value, ordered: bool) -> Option<String> {
 }
 
 /// Number of series, or 1 for a scalar; 0 for an error.
-pub fn size(answer: &Value) -> usize {
-    match &answer["data"]["resultType"] {
+pub fn size(response: &Value) -> usize {
+    match &response["data"]["resultType"] {
         Value::String(kind) if kind == "vector" || kind == "matrix" => {
-            answer["data"]["result"].as_array().map_or(0, Vec::len)
+            response["data"]["result"].as_array().map_or(0, Vec::len)
         }
         Value::String(_) => 1,
         _ => 0,
     }
 }
 
-/// Values in the order of the answer. Which of two equal ones comes first is not defined.
+/// The values in the order of the response, without labels, since the order of two equal ones is not defined.
 fn values(data: &Value) -> Value {
     let items = data["result"].as_array().map(Vec::as_slice).unwrap_or_default();
     items.iter().map(|item| item["value"].clone()).collect()

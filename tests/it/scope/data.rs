@@ -1,5 +1,5 @@
-//! Series of several projects. Every one of them names its project a second time in a label
-//! that must not be seen out of scope.
+//! Test series of several projects. Each repeats its project in a canary label, which must never be seen out of
+//! scope.
 
 use super::wire::{Exemplar, Histogram, Series};
 use crate::chaos::rng::Rng;
@@ -10,7 +10,7 @@ pub const START: i64 = 1_760_000_000;
 pub const STEP: i64 = 15;
 /// Samples of each series.
 pub const SAMPLES: i64 = 160;
-/// After the name of a project: who finds it has seen the project.
+/// Appended to a project's name in the canary label.
 pub const CANARY: &str = "-canary";
 /// Beginning of the names of metrics that only hidden projects have.
 pub const HIDDEN: &str = "hidden_canary";
@@ -23,7 +23,7 @@ pub fn end() -> i64 {
     START + STEP * SAMPLES
 }
 
-/// Everything, the series of the projects mixed; the same in each run.
+/// All series, with the projects interleaved. They are the same in each run.
 pub fn series() -> Vec<(Option<&'static str>, Series)> {
     let mut found = Vec::new();
     for shape in SHAPES {

@@ -220,7 +220,7 @@ fn binary(rng: &mut Rng, depth: u32) -> String {
             format!("{} {operator} {}", scalar(rng, depth), vector(rng, depth))
         };
     }
-    // Most pairs of random vectors match nobody or too many: one side is made of the other.
+    // Most pairs of random vectors match nothing or too much, so one side is often derived from the other.
     let left = vector(rng, depth);
     let right = match rng.within(0..3) {
         0 => vector(rng, depth),

@@ -126,16 +126,16 @@ pub const EXAMPLES: &[(&str, &str)] = &[
     ("comment", "load # {project=\"c\"}\n+ 1"),
 ];
 
-/// Whether a difference says nothing: Prometheus 3.5.3 answers wrong, now and then, for native
-/// histograms in subqueries (buckets that do not add up to the count beside them). Such expressions
-/// are asked and searched for foreign names all the same.
+/// Whether a difference would prove nothing. Prometheus 3.5.3 sometimes returns wrong results for native histograms
+/// in subqueries (buckets that do not add up to the count). Such expressions are still run and searched for other
+/// projects' names.
 pub fn is_unreliable(expression: &str) -> bool {
     let in_brackets = expression.split('[').skip(1).filter_map(|rest| rest.split(']').next());
     expression.contains("size") && in_brackets.into_iter().any(|time| time.contains(':'))
 }
 
-/// What is not compared, and why: with the lists above
-/// and below, all functions that the parser knows.
+/// Expressions that are not compared, with the reason. Together with the lists above and below, they cover all
+/// functions that the parser knows.
 pub const LEFT_OUT: &[(&str, &str)] = &[
     ("info(load)", "experimental, off in what we run; reads series that no selector names"),
     ("limitk(2, load)", "experimental, off in what we run"),
@@ -153,8 +153,8 @@ pub const LEFT_OUT: &[(&str, &str)] = &[
     ("rate(load[5m] smoothed)", "newer than 3.5"),
 ];
 
-/// What the Prometheus that we run does not know yet: not compared, since there is nothing to
-/// compare with. The rewriter may know it.
+/// Expressions that the Prometheus that we run does not support yet, so there is nothing to compare with. The
+/// rewriter may support them.
 pub const NEWER: &[&str] = &[
     "first_over_time(load[5m])",
     "ts_of_first_over_time(load[5m])",

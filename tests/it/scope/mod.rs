@@ -1,5 +1,5 @@
-//! A query sees only its scope: the confined expression on a real Prometheus with everything says
-//! what the expression says on one with the scope's series alone. And tricks to get around it.
+//! A query sees only its scope. The confined expression, on a real Prometheus with all series, must return the same
+//! as the original on a Prometheus with only the scope's series. Submodules try to get around the scope.
 
 mod claims;
 pub mod compare;
@@ -25,14 +25,14 @@ use wire::Series;
 
 /// Random expressions in a run.
 const EXPRESSIONS: usize = 1_500;
-/// Asked at the same time.
-const AT_ONCE: usize = 6;
-/// Questions to find out whether an answer is always the same.
-const AGAIN: usize = 20;
+/// Concurrent comparisons.
+const CONCURRENCY: usize = 6;
+/// How often a query is repeated to find out whether its result is stable.
+const REPEATS: usize = 20;
 /// Expressions that are generated for each function, with it outermost.
-const OF_EACH: usize = 4;
+const PER_FUNCTION: usize = 4;
 
-/// `WATCHKEEP_TEST_SEED` has a run again.
+/// `WATCHKEEP_TEST_SEED` repeats a run.
 fn seed() -> u64 {
     let given = std::env::var("WATCHKEEP_TEST_SEED").ok().map(|text| text.parse().unwrap());
     let seed = given.unwrap_or_else(now_unix_ms);
@@ -72,26 +72,26 @@ impl Servers {
         Self { whole, scopes }
     }
 
-    /// What is said in scope `n`, by the expression there and by the confined one on everything.
-    async fn compare(&self, expression: &str, n: usize, rng: &mut Rng) -> Result<Said, String> {
+    /// Compares the expression on the server of scope `n` with the confined one on the server that has everything.
+    async fn compare(&self, expression: &str, n: usize, rng: &mut Rng) -> Result<Outcome, String> {
         let (projects, scoped) = &self.scopes[n];
         let confined = confine(expression, projects);
-        let mut said = Said::default();
-        for (path, mut form) in questions(rng) {
+        let mut outcome = Outcome::default();
+        for (path, mut form) in queries(rng) {
             form.push(("query", expression.to_owned()));
-            let expected = scoped.ask(path, &form).await;
+            let expected = scoped.post_form(path, &form).await;
             let confined = match &confined {
                 Ok(confined) => confined,
                 Err(_) if expected["status"] == "error" => {
-                    said.errors += 1;
+                    outcome.errors += 1;
                     continue;
                 }
                 Err(fault) => return Err(format!("is refused: {fault}")),
             };
             form.last_mut().unwrap().1.clone_from(confined);
-            let found = self.whole.ask(path, &form).await;
-            if [&expected, &found].iter().any(|answer| answer["errorType"] == "timeout") {
-                said.too_slow += 1;
+            let found = self.whole.post_form(path, &form).await;
+            if [&expected, &found].iter().any(|response| response["errorType"] == "timeout") {
+                outcome.too_slow += 1;
                 continue;
             }
             let text = found.to_string();
@@ -106,20 +106,20 @@ impl Servers {
                     || contradicts_itself(scoped, path, &form, &expected, ordered).await
                     || contradicts_itself(&self.whole, path, &confined_form, &found, ordered).await
                 {
-                    said.undecided += 1;
+                    outcome.undecided += 1;
                     continue;
                 }
                 return Err(format!("{path} {form:?}: {difference}"));
             }
-            said.errors += usize::from(expected["status"] != "success");
-            said.series += size(&expected);
+            outcome.errors += usize::from(expected["status"] != "success");
+            outcome.series += size(&expected);
         }
-        Ok(said)
+        Ok(outcome)
     }
 }
 
 #[derive(Debug, Default, Clone, Copy)]
-struct Said {
+struct Outcome {
     series: usize,
     errors: usize,
     too_slow: usize,
@@ -128,26 +128,26 @@ struct Said {
     undecided: usize,
 }
 
-/// Whether another answer to the same question differs.
+/// Whether repeating the same query gives a different result.
 async fn contradicts_itself(
     server: &Server,
     path: &str,
     form: &[(&str, String)],
-    answer: &Value,
+    response: &Value,
     ordered: bool,
 ) -> bool {
-    for _ in 0..AGAIN {
-        if difference(answer, &server.ask(path, form).await, ordered).is_some() {
+    for _ in 0..REPEATS {
+        if difference(response, &server.post_form(path, form).await, ordered).is_some() {
             return true;
         }
     }
     false
 }
 
-type Question = (&'static str, Vec<(&'static str, String)>);
+type Query = (&'static str, Vec<(&'static str, String)>);
 
-/// One moment and one range within the data or shortly after.
-fn questions(rng: &mut Rng) -> [Question; 2] {
+/// One instant query and one range query, within the data or shortly after it.
+fn queries(rng: &mut Rng) -> [Query; 2] {
     let last = data::end().unsigned_abs();
     let mut moment = || rng.within(START.unsigned_abs() + 900..last + 120);
     let (time, start) = (moment(), moment());
@@ -167,7 +167,7 @@ fn questions(rng: &mut Rng) -> [Question; 2] {
     ]
 }
 
-/// A project out of scope that is named in a text.
+/// The canary of a project out of scope, if the text contains one.
 fn foreign(text: &str, projects: &Projects) -> Option<String> {
     let hidden =
         PROJECTS.into_iter().filter(|project| !projects.holds(project.unwrap_or_default()));
@@ -176,7 +176,7 @@ fn foreign(text: &str, projects: &Projects) -> Option<String> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_confined_query_says_what_the_query_says_of_the_scope_alone() {
+async fn a_confined_query_returns_what_the_query_returns_on_the_scope_alone() {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let seed = seed();
     let servers = &Servers::start(&Component::of_bundle("prometheus")).await;
@@ -185,24 +185,25 @@ async fn a_confined_query_says_what_the_query_says_of_the_scope_alone() {
 
     let began = Instant::now();
     let n_random = if is_long() { EXPRESSIONS * 40 } else { EXPRESSIONS };
-    let ask = |n: usize| async move {
+    let compare_one = |n: usize| async move {
         let mut rng = Rng::part(seed, n as u64);
         let expression = random(n, &mut rng);
         let scope = [0, 0, 0, 1, 1, 1, 1, 2][n % 8];
-        let said = servers.compare(&expression, scope, &mut rng).await;
-        said.map_err(|why| format!("{expression}\n    {why}"))
+        let outcome = servers.compare(&expression, scope, &mut rng).await;
+        outcome.map_err(|why| format!("{expression}\n    {why}"))
     };
-    let answers: Vec<_> = stream::iter(0..n_random).map(ask).buffered(AT_ONCE).collect().await;
-    let failed: Vec<_> = answers.iter().filter_map(|said| said.as_ref().err()).collect();
+    let results: Vec<_> =
+        stream::iter(0..n_random).map(compare_one).buffered(CONCURRENCY).collect().await;
+    let failed: Vec<_> = results.iter().filter_map(|outcome| outcome.as_ref().err()).collect();
     let shown: Vec<_> = failed.iter().take(10).map(|failed| failed.as_str()).collect();
     assert!(failed.is_empty(), "{} of {n_random} differ:\n{}", failed.len(), shown.join("\n"));
 
-    let said: Vec<_> = answers.into_iter().flatten().collect();
-    let share = |holds: fn(&Said) -> bool| {
-        100 * said.iter().filter(|said| holds(said)).count() / said.len()
+    let outcomes: Vec<_> = results.into_iter().flatten().collect();
+    let share = |is_counted: fn(&Outcome) -> bool| {
+        100 * outcomes.iter().filter(|outcome| is_counted(outcome)).count() / outcomes.len()
     };
-    let (some, errors) = (share(|said| said.series > 0), share(|said| said.errors > 0));
-    let lost = share(|said| said.too_slow + said.undecided > 0);
+    let (some, errors) = (share(|outcome| outcome.series > 0), share(|outcome| outcome.errors > 0));
+    let lost = share(|outcome| outcome.too_slow + outcome.undecided > 0);
     println!(
         "{n_random} expressions in {:.1?}: {some}% say something, {errors}% are errors, {lost}% too slow or undecided",
         began.elapsed()
@@ -210,11 +211,11 @@ async fn a_confined_query_says_what_the_query_says_of_the_scope_alone() {
     assert!(some >= 40 && errors <= 45 && lost <= 2, "the expressions compare too little");
 }
 
-/// Number `n` of a run: first some of each function, then anything.
+/// The `n`th expression of a run: first a few for each function, then arbitrary ones.
 fn random(n: usize, rng: &mut Rng) -> String {
     let functions: Vec<&str> = [language::OF_VECTOR, language::OF_RANGE].concat();
     let depth = u32::try_from(1 + n % 4).unwrap();
-    match functions.get(n / OF_EACH) {
+    match functions.get(n / PER_FUNCTION) {
         Some(name) => generate::call(rng, name, depth - 1),
         None => generate::expression(rng, depth),
     }
@@ -235,23 +236,25 @@ async fn every_part_of_the_language(servers: &Servers) {
     for (n, expression) in all.chain(examples).enumerate() {
         for scope in 0..servers.scopes.len() {
             let mut rng = Rng::part(0, n as u64);
-            let said = servers.compare(&expression, scope, &mut rng).await;
-            let said = said.unwrap_or_else(|why| panic!("{expression}: {why}"));
-            let nothing = said.series == 0 && scope < 2 || said.errors > 0;
-            assert!(!nothing, "{expression} says nothing in scope {scope}: {said:?}");
+            let outcome = servers.compare(&expression, scope, &mut rng).await;
+            let outcome = outcome.unwrap_or_else(|why| panic!("{expression}: {why}"));
+            let nothing = outcome.series == 0 && scope < 2 || outcome.errors > 0;
+            assert!(!nothing, "{expression} says nothing in scope {scope}: {outcome:?}");
         }
     }
 }
 
-/// By the rewriter, and by the Prometheus that we run.
+/// Both the rewriter and the Prometheus that we run refuse these expressions.
 async fn what_is_left_out_is_refused(servers: &Servers) {
     for (expression, reason) in language::LEFT_OUT {
         assert!(confine(expression, &servers.scopes[0].0).is_err(), "{expression} ({reason})");
-        let answer = servers.whole.ask("/api/v1/query", &[("query", (*expression).into())]).await;
-        assert_eq!(answer["status"], "error", "{expression} ({reason})");
+        let response =
+            servers.whole.post_form("/api/v1/query", &[("query", (*expression).into())]).await;
+        assert_eq!(response["status"], "error", "{expression} ({reason})");
     }
     for expression in language::NEWER {
-        let answer = servers.whole.ask("/api/v1/query", &[("query", (*expression).into())]).await;
-        assert_eq!(answer["status"], "error", "{expression} can be compared now");
+        let response =
+            servers.whole.post_form("/api/v1/query", &[("query", (*expression).into())]).await;
+        assert_eq!(response["status"], "error", "{expression} can be compared now");
     }
 }

@@ -1,4 +1,4 @@
-//! A real program with an HTTP API: Prometheus with given series or targets, Alertmanager.
+//! Runs a real Prometheus with given series or targets, or a real Alertmanager, and sends requests to it.
 
 use super::wire::{self, Series};
 use crate::harness::{component::Component, node::TIMEOUT, wait::eventually};
@@ -10,7 +10,7 @@ use std::{
 };
 use tempfile::TempDir;
 
-/// An address where nobody else listens: the host is made of the process id, the port counts this process' servers.
+/// An address that no other test uses: the host comes from the process id, and the port from a counter.
 fn free_address() -> String {
     static N_SERVERS: AtomicU16 = AtomicU16::new(0);
     // A process id has 22 bits at most.
@@ -84,10 +84,10 @@ impl Server {
 
     async fn ready(&self) {
         eventually("the program to be ready", TIMEOUT, || async {
-            let asked = self.client.get(format!("{}/-/ready", self.url)).send().await;
+            let result = self.client.get(format!("{}/-/ready", self.url)).send().await;
             let log = || fs::read_to_string(self.dir.path().join("log")).unwrap_or_default();
-            match asked {
-                Ok(answer) if answer.status().is_success() => Ok(()),
+            match result {
+                Ok(response) if response.status().is_success() => Ok(()),
                 other => Err(format!("{other:?}\n{}", log())),
             }
         })
@@ -95,7 +95,7 @@ impl Server {
     }
 
     async fn write(&self, series: &[Series]) {
-        let answer = self
+        let response = self
             .client
             .post(format!("{}/api/v1/write", self.url))
             .header("Content-Type", "application/x-protobuf")
@@ -105,12 +105,12 @@ impl Server {
             .send()
             .await
             .unwrap();
-        let status = answer.status();
-        assert!(status.is_success(), "{status}: {}", answer.text().await.unwrap());
+        let status = response.status();
+        assert!(status.is_success(), "{status}: {}", response.text().await.unwrap());
     }
 
-    /// What is answered to a form; also errors are JSON.
-    pub async fn ask(&self, path: &str, form: &[(&str, String)]) -> Value {
+    /// Posts a form, and returns the body. Errors are JSON, too.
+    pub async fn post_form(&self, path: &str, form: &[(&str, String)]) -> Value {
         let request = self.client.post(format!("{}{path}", self.url)).form(form);
         let body = request.send().await.unwrap().bytes().await.unwrap();
         serde_json::from_slice(&body)
@@ -120,12 +120,12 @@ impl Server {
     /// Posts JSON.
     pub async fn post(&self, path: &str, body: &Value) -> Value {
         let request = self.client.post(format!("{}{path}", self.url)).json(body);
-        let answer = request.send().await.unwrap();
-        assert!(answer.status().is_success(), "{path}: {}", answer.text().await.unwrap());
-        serde_json::from_slice(&answer.bytes().await.unwrap()).unwrap_or_default()
+        let response = request.send().await.unwrap();
+        assert!(response.status().is_success(), "{path}: {}", response.text().await.unwrap());
+        serde_json::from_slice(&response.bytes().await.unwrap()).unwrap_or_default()
     }
 
-    /// Status and text of an answer to a request as it is.
+    /// Sends a request unchanged, and returns the response's status and text.
     pub async fn raw(&self, target: &str, form: Option<String>) -> (u16, String) {
         let url = format!("{}{target}", self.url);
         let request = match form {
@@ -136,7 +136,7 @@ impl Server {
                 .header("Content-Type", "application/x-www-form-urlencoded")
                 .body(form),
         };
-        let answer = request.send().await.unwrap();
-        (answer.status().as_u16(), answer.text().await.unwrap())
+        let response = request.send().await.unwrap();
+        (response.status().as_u16(), response.text().await.unwrap())
     }
 }

@@ -1,5 +1,5 @@
-//! Answers that cannot be asked for in part, of real programs that know of two projects: rules,
-//! alerts, targets and metadata of Prometheus, alerts, groups and silences of Alertmanager.
+//! Responses that cannot be limited by the request and so are filtered, from real programs that know two projects:
+//! rules, alerts, targets and metadata of Prometheus, and alerts, groups and silences of Alertmanager.
 
 use super::server::Server;
 use crate::harness::{component::Component, node::TIMEOUT, wait::eventually};
@@ -12,7 +12,7 @@ use watchkeep_scope::{
     responses,
 };
 
-/// In every text of the other project and of nobody.
+/// This word is in every text of the other project, and of no project.
 const CANARY: &str = "canary";
 
 const RULES: &str = r#"
@@ -28,7 +28,7 @@ groups:
   - {alert: Canary, expr: vector(1), annotations: {a: canary}}
 "#;
 
-/// What of a path is shown to somebody who may see `a.b`; `None` = there is no such thing.
+/// The filtered response for a user whose scope is `a.b`, or `None` if the object is hidden from them.
 async fn see(server: &Server, program: &ComponentKind, path: &str, query: &str) -> Option<Value> {
     let projects = Projects::only(["a.b"]);
     let entry = paths::find(program.api, path).unwrap();
@@ -43,7 +43,7 @@ async fn see(server: &Server, program: &ComponentKind, path: &str, query: &str) 
     Some(serde_json::from_str(&shown).unwrap())
 }
 
-/// What an exporter of each project says.
+/// Serves `text` as metrics, and returns the address.
 async fn exporter(text: &'static str) -> String {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap().to_string();

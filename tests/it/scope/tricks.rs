@@ -1,5 +1,5 @@
-//! Ways to get around a scope, each through the layer that takes requests: refused, or answered
-//! without a word of other projects.
+//! Attempts to get around a scope, each run through the request layer. Each must be refused, or get a response that
+//! reveals nothing of other projects.
 
 use super::{
     data::{self, CANARY, START},
@@ -14,23 +14,23 @@ use watchkeep_scope::{
     responses,
 };
 
-/// What happens to a trick.
+/// The outcome of an attempt.
 #[derive(Debug, PartialEq, Eq)]
-enum End {
-    /// No path that is passed on.
+enum Outcome {
+    /// The path is not one that is forwarded.
     NoPath,
     Refused,
-    /// Passed on; the answer says nothing.
+    /// Forwarded, and the response is empty.
     Empty,
-    /// Passed on; the answer is of the scope.
+    /// Forwarded, and the response has only data of the scope.
     Own,
 }
-use End::{Empty, NoPath, Own, Refused};
+use Outcome::{Empty, NoPath, Own, Refused};
 
 const QUERY: &str = "/api/v1/query";
 
-/// Path, query string (`TIME` is a moment in the data), form, end.
-const TRICKS: &[(&str, &str, Option<&str>, End)] = &[
+/// Path, query string (`TIME` is a moment in the data), form, and expected outcome.
+const TRICKS: &[(&str, &str, Option<&str>, Outcome)] = &[
     // Selectors at every place where one can stand.
     (QUERY, "query=load&time=TIME", None, Own),
     (QUERY, "query=hidden_canary_gauge&time=TIME", None, Empty),
@@ -121,7 +121,7 @@ const TRICKS: &[(&str, &str, Option<&str>, End)] = &[
     ("/api/v1/targets", "", None, Own),
     ("/api/v1/rules", "match[]={}", None, Own),
     ("/api/v1/status/buildinfo", "x=y", None, Own),
-    // What is no path.
+    // Paths that are not forwarded.
     ("/api/v1//query", "query=load", None, NoPath),
     ("/api/v1/./query", "query=load", None, NoPath),
     ("/api/v1/query/", "query=load", None, NoPath),
@@ -156,8 +156,13 @@ async fn no_trick_shows_another_project() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// Does what the proxy does with a call of somebody who may see one project.
-async fn play(whole: &Server, path: &str, query: &str, form: Option<&str>) -> Result<End, String> {
+/// Handles a request as the proxy does for a user who may see one project.
+async fn play(
+    whole: &Server,
+    path: &str,
+    query: &str,
+    form: Option<&str>,
+) -> Result<Outcome, String> {
     let projects = Projects::only(["a.b"]);
     let Some(entry) = paths::find(PROMETHEUS.api, path) else { return Ok(NoPath) };
     let time = (START + 1_200).to_string();

@@ -1,6 +1,6 @@
-//! Prometheus' remote write 1.0: protobuf in snappy's block format, as far as tests need it.
+//! An encoder for Prometheus remote write 1.0 (protobuf in snappy's block format), as far as the tests need it.
 
-/// One series with what happened to it; labels sorted by name, times in milliseconds ascending.
+/// One series with its data. Labels are sorted by name; times are in milliseconds, ascending.
 #[derive(Debug, Clone, Default)]
 pub struct Series {
     pub labels: Vec<(String, String)>,

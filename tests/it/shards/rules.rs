@@ -1,7 +1,7 @@
 //! Rules across targets on three shards: they fire once and resolve once while a node is dead, and keep their state
 //! while a whole shard is missing.
 
-use super::{NOBODY, Site, written};
+use super::{DEAD_TARGET, Site, write_objects};
 use crate::harness::{
     demo::kill,
     home, needs,
@@ -23,14 +23,14 @@ async fn sums_and_absence_fire_and_resolve_once_with_a_node_or_a_shard_missing()
     let (thanos, dir) = (needs::thanos(), home());
     let inbox = Inbox::start(format!("{NET}.9:0").parse().unwrap()).await.unwrap();
     let site = Site::start(dir.path(), NET).await;
-    let base = written(&dir.path().join("base.yaml"), &base(&inbox));
+    let base = write_objects(&dir.path().join("base.yaml"), &base(&inbox));
     eventually("three shards to be accepted", TIMEOUT, || async { site.applies(&base) }).await;
-    let rules = written(&dir.path().join("rules.yaml"), &rules());
+    let rules = write_objects(&dir.path().join("rules.yaml"), &rules());
     let refusal = eventually("a refusal without Thanos", TIMEOUT, || async {
         site.applies(&rules).err().filter(|it| it.contains("WK-1032")).ok_or(String::new())
     });
     assert!(refusal.await.contains("Thanos lifts this"));
-    site.takes(&thanos).await;
+    site.add_thanos(&thanos).await;
     site.set_fault(0, false).await;
     site.nodes[0].delete_alerts_of_pack(&site.admin, "endpoint").await;
     site.has_settled(3).await;
@@ -45,7 +45,7 @@ async fn sums_and_absence_fire_and_resolve_once_with_a_node_or_a_shard_missing()
         if site.nodes_with(0, second.prometheus()).await.contains(&dead) { second } else { third };
     let mut others = site.nodes_with(0, shard.prometheus()).await.into_iter();
     let last = others.find(|node| *node != dead).unwrap();
-    site.loses(dead);
+    site.kill_node(dead);
 
     site.set_fault(n, true).await;
     let mut expected: Vec<String> = ALERTS.map(|name| format!("{name} firing")).into();
@@ -124,10 +124,10 @@ impl Site {
     /// With the fault, a twelfth target is down and `batch` is off.
     async fn set_fault(&self, n: usize, is_faulty: bool) {
         let ports = 1..=11 + u16::from(is_faulty);
-        let probes: Vec<String> = ports.map(|port| format!("{NOBODY}:{port}")).collect();
+        let probes: Vec<String> = ports.map(|port| format!("{DEAD_TARGET}:{port}")).collect();
         let probe = json!({"job": "probe", "project": "shop", "targets": probes});
         self.nodes[n].put(&self.admin, "targets/probe", probe).await;
-        let batch = json!({"job": "batch", "project": "shop", "targets": [format!("{NOBODY}:99")],
+        let batch = json!({"job": "batch", "project": "shop", "targets": [format!("{DEAD_TARGET}:99")],
             "labels": {"state": if is_faulty { "off" } else { "on" }}, "shard": 0});
         self.nodes[n].put(&self.admin, "targets/batch", batch).await;
     }
@@ -137,9 +137,9 @@ impl Site {
         let query = r#"count(count_over_time(up{job=~"probe|batch"}[1m]) >= 5)"#;
         let query = utf8_percent_encode(query, NON_ALPHANUMERIC);
         eventually("all targets", TIMEOUT, || async {
-            let response = self.asks(n, &format!("/prometheus/api/v1/query?query={query}")).await?;
-            let is_it = response["data"]["result"][0]["value"][1] == "12";
-            if is_it { Ok(()) } else { Err(response.to_string()) }
+            let response = self.get(n, &format!("/prometheus/api/v1/query?query={query}")).await?;
+            let is_match = response["data"]["result"][0]["value"][1] == "12";
+            if is_match { Ok(()) } else { Err(response.to_string()) }
         })
         .await;
     }
@@ -147,7 +147,7 @@ impl Site {
     /// The two nodes where a program is ready.
     async fn nodes_with(&self, n: usize, program: &str) -> Vec<usize> {
         eventually(program, TIMEOUT, || async {
-            let status = self.asks(n, "/api/v1/status").await?;
+            let status = self.get(n, "/api/v1/status").await?;
             let all = status["components"].as_array().into_iter().flatten();
             let ready: Vec<&Value> =
                 all.filter(|it| it["name"] == program && it["state"] == "ready").collect();
@@ -165,8 +165,8 @@ impl Site {
     /// Both alerting rules, in Watchkeep's list and in that of Prometheus.
     async fn rules_are(&self, n: usize, health: &str, state: &str) {
         eventually(&format!("rules that are {health} and {state}"), TIMEOUT, || async {
-            let own = self.asks(n, "/api/v1/observed/rules?project=shop").await?;
-            let proxied = self.asks(n, "/prometheus/api/v1/rules").await?;
+            let own = self.get(n, "/api/v1/observed/rules?project=shop").await?;
+            let proxied = self.get(n, "/prometheus/api/v1/rules").await?;
             let groups = proxied["data"]["groups"].as_array().into_iter().flatten();
             let groups = groups.filter(|it| it["name"] == "across" || it["name"] == "reader");
             let rules: Vec<&Value> =
@@ -187,8 +187,8 @@ impl Site {
     }
 
     async fn lists_alerts(&self, n: usize) {
-        let own = self.asks(n, "/api/v1/alerts").await.unwrap();
-        let proxied = self.asks(n, "/prometheus/api/v1/alerts").await.unwrap();
+        let own = self.get(n, "/api/v1/alerts").await.unwrap();
+        let proxied = self.get(n, "/prometheus/api/v1/alerts").await.unwrap();
         for (list, name) in [&own["items"], &proxied["data"]["alerts"]]
             .into_iter()
             .flat_map(|it| ALERTS.map(|name| (it, name)))
@@ -226,7 +226,7 @@ impl Site {
     async fn has_history(&self, n: usize) {
         for name in ALERTS {
             eventually("the history", TIMEOUT, || async {
-                let page = self.asks(n, &format!("/api/v1/alert-history?alert={name}")).await?;
+                let page = self.get(n, &format!("/api/v1/alert-history?alert={name}")).await?;
                 let states = page["items"].as_array().into_iter().flatten().map(|it| &it["state"]);
                 let states: Vec<&Value> = states.filter(|it| *it != "pending").collect();
                 if states == ["resolved", "firing"] { Ok(()) } else { Err(page.to_string()) }

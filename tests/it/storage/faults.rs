@@ -1,6 +1,6 @@
-//! What goes wrong with long-term storage: each is named where people look, and stops nothing else.
+//! Faults of long-term storage. Each is reported where users look, and stops nothing else.
 
-use super::{AGE_S, Site, before, give_to_prometheus, made};
+use super::{AGE_S, Site, give_to_prometheus, make_block, seconds_ago};
 use crate::harness::{
     demo::kill, node::TIMEOUT, processes::pids_of_part, program_get, wait::eventually,
 };
@@ -13,13 +13,13 @@ use std::{
 };
 
 impl Site {
-    /// The program that wants it says so, and all others work.
+    /// The program that needs the port reports it, and all others work.
     pub(super) async fn names_a_port_that_is_taken(&self, settings: &Value) {
         let taken = TcpListener::bind((self.node.config.address.as_str(), 10906)).unwrap();
         let settings = json!({"spec": settings});
-        self.asks("PUT", "/api/v1/settings/default", settings).await.unwrap();
+        self.call("PUT", "/api/v1/settings/default", settings).await.unwrap();
         eventually("Store to say that its port is taken", TIMEOUT, || async {
-            let status = self.asks("GET", "/api/v1/status", Value::Null).await?;
+            let status = self.call("GET", "/api/v1/status", Value::Null).await?;
             let all = || status["components"].as_array().into_iter().flatten();
             let is_ready =
                 |name: &str| all().any(|it| it["name"] == name && it["state"] == "ready");
@@ -37,33 +37,33 @@ impl Site {
         drop(taken);
     }
 
-    /// A block that no Thanos of a Watchkeep has brought there is counted, and not answered from.
-    pub(super) async fn leaves_others_alone(&self, folder: &Path) {
-        let block = made(self.dir.path(), before(AGE_S));
+    /// A block that no Watchkeep uploaded is counted, but not served.
+    pub(super) async fn ignores_foreign_blocks(&self, folder: &Path) {
+        let block = make_block(self.dir.path(), seconds_ago(AGE_S));
         fs::rename(&block, folder.join(block.file_name().unwrap())).unwrap();
-        // It looks for new blocks every five minutes, and at its start.
+        // Store scans for new blocks every five minutes, and at its start.
         pids_of_part(&self.node.config.home, "thanos", "store").into_iter().for_each(kill);
         eventually("Store to count the block of somebody else", TIMEOUT, || async {
-            let state = self.asks("GET", "/api/v1/storage", Value::Null).await?;
+            let state = self.call("GET", "/api/v1/storage", Value::Null).await?;
             let store = &state["stores"][0];
-            let is_told = store["left_out"] == 1 && store["blocks"] == 1;
-            if is_told { Ok(()) } else { Err(state.to_string()) }
+            let is_reported = store["left_out"] == 1 && store["blocks"] == 1;
+            if is_reported { Ok(()) } else { Err(state.to_string()) }
         })
         .await;
     }
 
-    /// Alerts about the programs fire at once.
-    pub(super) async fn is_impatient(&self) {
+    /// Makes the built-in alerts fire without delay.
+    pub(super) async fn remove_alert_delays(&self) {
         let path = "/api/v1/rule-groups/watchkeep";
-        let mut group = self.asks("GET", path, Value::Null).await.unwrap();
+        let mut group = self.call("GET", path, Value::Null).await.unwrap();
         for rule in group["spec"]["rules"].as_array_mut().unwrap() {
             rule["for"] = "0s".into();
         }
-        self.asks("PUT", path, json!({"spec": group["spec"]})).await.unwrap();
+        self.call("PUT", path, json!({"spec": group["spec"]})).await.unwrap();
     }
 
-    /// At two blocks of one Prometheus for the same time, such as two Compacts would leave.
-    pub(super) async fn says_that_compact_has_halted(&self, folder: &Path) {
+    /// Compact halts at two blocks of one Prometheus for the same time, such as two Compacts would leave.
+    pub(super) async fn reports_that_compact_has_halted(&self, folder: &Path) {
         let mut blocks = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
         let is_ours = |block: &PathBuf| {
             let meta = fs::read_to_string(block.join("meta.json"));
@@ -72,7 +72,7 @@ impl Site {
         let block = blocks.find(is_ours).expect("an uploaded block");
         let name = block.file_name().unwrap().to_str().unwrap();
         for age in ["0", "1"] {
-            // The name says when it was made. Compact leaves alone what is new.
+            // The name encodes the creation time, and Compact ignores new blocks.
             let old = format!("01{age}{}", &name[3..]);
             let copied = Command::new("cp").arg("-a").arg(&block).arg(folder.join(&old)).status();
             assert!(copied.unwrap().success());
@@ -82,14 +82,14 @@ impl Site {
             meta["thanos"].as_object_mut().unwrap().remove("upload_time");
             fs::write(&file, meta.to_string()).unwrap();
         }
-        // It looks every five minutes, and at its start.
+        // Compact runs every five minutes, and at its start.
         pids_of_part(&self.node.config.home, "thanos", "compact").into_iter().for_each(kill);
         eventually("Compact to have halted, and why", TIMEOUT, || async {
-            let state = self.asks("GET", "/api/v1/storage", Value::Null).await?;
+            let state = self.call("GET", "/api/v1/storage", Value::Null).await?;
             let compact = &state["compact"];
             let why = compact["error"].as_str().unwrap_or_default();
-            let is_told = compact["halted"] == true && why.contains("overlap");
-            if is_told { Ok(()) } else { Err(state.to_string()) }
+            let is_reported = compact["halted"] == true && why.contains("overlap");
+            if is_reported { Ok(()) } else { Err(state.to_string()) }
         })
         .await;
         self.fires("WatchkeepCompactHalted").await;
@@ -99,22 +99,23 @@ impl Site {
         let http = crate::harness::http().build().unwrap();
         let url = format!("http://{}:9090/api/v1/alerts", self.node.config.address);
         eventually(&format!("{alert} to fire"), TIMEOUT, || async {
-            let asked = program_get(&http, &self.node.config.data(), &url).send().await;
-            let answer = asked.map_err(|error| error.to_string())?.text().await;
-            let answer = answer.map_err(|error| error.to_string())?;
-            if answer.contains(alert) { Ok(()) } else { Err(answer) }
+            let sent = program_get(&http, &self.node.config.data(), &url).send().await;
+            let response = sent.map_err(|error| error.to_string())?.text().await;
+            let response = response.map_err(|error| error.to_string())?;
+            if response.contains(alert) { Ok(()) } else { Err(response) }
         })
         .await;
     }
 
-    /// And that Compact gets no further. All else works. Gives the name of the block that waits.
-    pub(super) async fn says_that_the_bucket_is_gone(&self, host: &str) -> PathBuf {
-        let block = give_to_prometheus(&self.node, &made(self.dir.path(), before(AGE_S / 2)));
-        self.tries_again();
+    /// Both uploads and Compact report it, and everything else works. Returns the name of the block that waits.
+    pub(super) async fn reports_that_the_bucket_is_gone(&self, host: &str) -> PathBuf {
+        let block =
+            give_to_prometheus(&self.node, &make_block(self.dir.path(), seconds_ago(AGE_S / 2)));
+        self.force_retry();
         eventually("the page to say who does not answer", TIMEOUT, || async {
-            let state = self.asks("GET", "/api/v1/storage", Value::Null).await?;
-            let is_told = |program: &Value| program["error"].to_string().contains(host);
-            let all = is_told(&state["uploads"][0]) && is_told(&state["compact"]);
+            let state = self.call("GET", "/api/v1/storage", Value::Null).await?;
+            let is_reported = |program: &Value| program["error"].to_string().contains(host);
+            let all = is_reported(&state["uploads"][0]) && is_reported(&state["compact"]);
             if all { Ok(()) } else { Err(state.to_string()) }
         })
         .await;
@@ -123,27 +124,31 @@ impl Site {
         }
         eventually("graphs to go on", TIMEOUT, || async {
             let path = "/prometheus/api/v1/query?query=up";
-            let answer = self.asks("GET", path, Value::Null).await?;
-            if answer["data"]["result"][0].is_object() { Ok(()) } else { Err(answer.to_string()) }
+            let response = self.call("GET", path, Value::Null).await?;
+            if response["data"]["result"][0].is_object() {
+                Ok(())
+            } else {
+                Err(response.to_string())
+            }
         })
         .await;
         block.file_name().unwrap().into()
     }
 
-    /// Not that it does not answer any more.
-    pub(super) async fn says_that_the_key_is_refused(&self, host: &str) {
-        self.tries_again();
+    /// The error changes from "unreachable" to the refused key.
+    pub(super) async fn reports_that_the_key_is_refused(&self, host: &str) {
+        self.force_retry();
         eventually("the page to say that the key is refused", TIMEOUT, || async {
-            let state = self.asks("GET", "/api/v1/storage", Value::Null).await?;
+            let state = self.call("GET", "/api/v1/storage", Value::Null).await?;
             let why = state["uploads"][0]["error"].as_str().unwrap_or_default();
-            let is_it = why.contains("check exists") && !why.contains(host);
-            if is_it { Ok(()) } else { Err(state.to_string()) }
+            let is_match = why.contains("check exists") && !why.contains(host);
+            if is_match { Ok(()) } else { Err(state.to_string()) }
         })
         .await;
     }
 
-    /// Uploads do so twice a minute, Compact every five minutes, and both at their start.
-    fn tries_again(&self) {
+    /// Restarts both to make them retry now. Otherwise uploads retry twice a minute, and Compact every five minutes.
+    fn force_retry(&self) {
         for part in ["sidecar", "compact"] {
             pids_of_part(&self.node.config.home, "thanos", part).into_iter().for_each(kill);
         }

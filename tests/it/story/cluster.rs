@@ -29,7 +29,7 @@ impl Cluster {
         Self { configs, nodes: nodes.map(Some), token, http, stops: 0 }
     }
 
-    /// With their programs.
+    /// Stops these nodes with their programs.
     pub async fn stop(&mut self, which: &[usize]) {
         self.stops += 1;
         let is_power_cut = self.stops.is_multiple_of(2);

@@ -115,8 +115,9 @@ impl<'a> Estate<'a> {
         let list = cluster.get("monitors?limit=1000").await;
         let id = |monitor| {
             let name = name(self.story, monitor);
-            let is_it = |it: &&Value| it["id"].as_str().unwrap().split(':').nth(1) == Some(&name);
-            match list["items"].as_array().unwrap().iter().find(is_it) {
+            let is_match =
+                |it: &&Value| it["id"].as_str().unwrap().split(':').nth(1) == Some(&name);
+            match list["items"].as_array().unwrap().iter().find(is_match) {
                 Some(found) if found["state"] == "up" => {
                     Ok(found["id"].as_str().unwrap().to_owned())
                 }
@@ -139,7 +140,7 @@ impl<'a> Estate<'a> {
         format!("{plural}/{}", name(self.story, monitor))
     }
 
-    /// The name of its alert, and the label that tells it from others with its value.
+    /// The name of the monitor's alert, and the name and value of the label that identifies it.
     fn alert(&self, monitor: usize) -> (&'static str, &'static str, String) {
         let name = name(self.story, monitor);
         match self.story.monitors[monitor].kind {

@@ -1,4 +1,4 @@
-//! A folder shown at another place is seen by the program alone.
+//! Bind mounts of a supervised program, which only that program sees.
 
 use super::{runner, shell};
 use crate::harness::needs;
@@ -30,11 +30,11 @@ async fn a_folder_appears_where_none_is_and_only_for_the_program() {
         ..shell(&format!("cat {0}/greeting; ls /usr/share | wc -l", target.display()))
     };
     let output = runner().run(run).await.unwrap();
-    let said: Vec<&str> = output.stdout.lines().collect();
+    let printed: Vec<&str> = output.stdout.lines().collect();
     let comm = std::fs::read_to_string(source.path().join("greeting")).unwrap();
-    assert_eq!(said[0], comm.trim(), "{output:?}");
+    assert_eq!(printed[0], comm.trim(), "{output:?}");
     let n_before = std::fs::read_dir("/usr/share").unwrap().count();
-    assert_eq!(said[1].trim(), (n_before + 1).to_string(), "everything else is still there");
+    assert_eq!(printed[1].trim(), (n_before + 1).to_string(), "everything else is still there");
     assert!(!Path::new("/usr/share/watchkeep-test").exists(), "the machine's files changed");
 }
 
@@ -90,23 +90,23 @@ async fn root_gives_up_user_groups_and_privileges_for_good() {
         ..shell("grep -E '^(Uid|Gid|Groups|CapEff|CapPrm|NoNewPrivs)' /proc/self/status")
     };
     let output = runner().run(run).await.unwrap();
-    let said: Vec<Vec<&str>> =
+    let printed: Vec<Vec<&str>> =
         output.stdout.lines().map(|line| line.split_whitespace().collect()).collect();
     let ids = ["65534"; 4];
-    assert_eq!(said[0][1..], ids, "{output:?}");
-    assert_eq!(said[1][1..], ids);
-    assert!(said.contains(&vec!["Groups:"]), "{output:?}");
-    assert!(said.contains(&vec!["NoNewPrivs:", "1"]), "{output:?}");
+    assert_eq!(printed[0][1..], ids, "{output:?}");
+    assert_eq!(printed[1][1..], ids);
+    assert!(printed.contains(&vec!["Groups:"]), "{output:?}");
+    assert!(printed.contains(&vec!["NoNewPrivs:", "1"]), "{output:?}");
     assert_eq!(output.stdout.matches("0000000000000000").count(), 2, "{output:?}");
 }
 
-/// Becomes a plain user first, then starts the launcher: what happens where we run as one.
+/// Drops to a plain user before it starts the launcher, as when the node itself runs as one.
 #[tokio::test]
-async fn a_plain_user_can_show_a_folder_too() {
+async fn a_plain_user_can_bind_a_folder_too() {
     needs::root();
     let source = source();
     let launcher = reachable_launcher(source.path()).await;
-    // The launcher's orders: header length, header.
+    // The launcher's input: the header's length, then the header.
     let target = "/usr/share/watchkeep-test/templates";
     let header = serde_json::json!({
         "exe": "/bin/cat", "args": [format!("{target}/greeting"), "/proc/self/uid_map"],
@@ -123,8 +123,8 @@ async fn a_plain_user_can_show_a_folder_too() {
         ..shell("")
     };
     let output = runner().run(run).await.unwrap();
-    let said: Vec<&str> = output.stdout.split_whitespace().collect();
-    assert_eq!(said[1..], ["65534", "65534", "1"], "{output:?}");
+    let printed: Vec<&str> = output.stdout.split_whitespace().collect();
+    assert_eq!(printed[1..], ["65534", "65534", "1"], "{output:?}");
     assert!(!Path::new("/usr/share/watchkeep-test").exists());
 }
 

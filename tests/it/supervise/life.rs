@@ -1,6 +1,6 @@
 //! The life of a process: start, readiness, failure, stop.
 
-use super::{Place, TIMEOUT, eventually, idle, kill, ready, script, status, text};
+use super::{Sandbox, TIMEOUT, eventually, idle, kill, ready, script, status, text};
 use crate::harness::needs;
 use std::time::Duration;
 use watchkeep_model::observed::{ProcessState, ProcessStatus};
@@ -9,29 +9,29 @@ use watchkeep_supervise::{Config, LogLimits, SuperviseError, Supervisor, Timing,
 
 #[tokio::test]
 async fn a_wanted_process_runs_detached_with_its_own_environment_and_log() {
-    let place = Place::new();
-    let supervisor = place.open().await;
+    let sandbox = Sandbox::new();
+    let supervisor = sandbox.open().await;
     let spec = script("a", "env; readlink /proc/$$/fd/0; echo err >&2; exec sleep 1000");
     supervisor.apply(vec![spec]).unwrap();
     let pid = ready(&supervisor, "a").await;
     let log = supervisor.log_path("a");
     eventually("last line in the log", || text(&log).contains("err\n")).await;
-    let said = text(&log);
-    assert!(said.contains(&format!("WATCHKEEP_CHILD={}/a\n", place.owner)), "{said}");
-    assert!(said.contains("/dev/null\n") && !said.contains("CARGO"), "{said}");
+    let logged = text(&log);
+    assert!(logged.contains(&format!("WATCHKEEP_CHILD={}/a\n", sandbox.owner)), "{logged}");
+    assert!(logged.contains("/dev/null\n") && !logged.contains("CARGO"), "{logged}");
     let stat = text(format!("/proc/{pid}/stat").as_ref());
     let fields: Vec<&str> = stat.rsplit(')').next().unwrap().split_whitespace().collect();
     assert_eq!(fields[2..4], [pid.to_string(), pid.to_string()], "own group and session");
     assert_eq!(tail(&log, 1).unwrap(), ["err"]);
     supervisor.stop_all().await.unwrap();
-    assert!(place.running().is_empty());
+    assert!(sandbox.running().is_empty());
 }
 
 #[tokio::test]
-async fn ready_is_when_the_probe_answers_and_unhealthy_when_it_stops() {
-    let place = Place::new();
-    let supervisor = place.open().await;
-    // Nobody else listens there, also while nobody does.
+async fn ready_is_when_the_probe_succeeds_and_unhealthy_when_it_fails() {
+    let sandbox = Sandbox::new();
+    let supervisor = sandbox.open().await;
+    // No other test uses this address, so it stays free while our server is down.
     let address = "127.0.36.1:8080";
     let url = format!("http://{address}/-/ready");
     let spec = ProcessSpec { ready: Probe::Http { url: url.clone(), login: None }, ..idle("a") };
@@ -41,15 +41,16 @@ async fn ready_is_when_the_probe_answers_and_unhealthy_when_it_stops() {
     let server = serve(address).await;
     assert_eq!(ready(&supervisor, "a").await, starting.pid.unwrap());
     server.abort();
-    let ill = status(&supervisor, "a", |status| status.state == ProcessState::Unhealthy).await;
-    assert!(ill.error.unwrap().contains(&url));
-    assert_eq!(ill.pid, starting.pid, "it is not restarted for that");
+    let unhealthy =
+        status(&supervisor, "a", |status| status.state == ProcessState::Unhealthy).await;
+    assert!(unhealthy.error.unwrap().contains(&url));
+    assert_eq!(unhealthy.pid, starting.pid, "it is not restarted for that");
     serve(address).await;
     ready(&supervisor, "a").await;
     supervisor.stop_all().await.unwrap();
 }
 
-/// Answers everything with 200 until it is aborted.
+/// Responds to everything with 200 until it is aborted.
 async fn serve(address: &str) -> tokio::task::JoinHandle<()> {
     let listener = tokio::net::TcpListener::bind(address).await.unwrap();
     let router = axum::Router::new().fallback(|| async { "ready" });
@@ -57,9 +58,9 @@ async fn serve(address: &str) -> tokio::task::JoinHandle<()> {
 }
 
 #[tokio::test]
-async fn one_that_exits_is_restarted_with_back_off_and_its_last_words_are_shown() {
-    let place = Place::new();
-    let supervisor = place.open().await;
+async fn one_that_exits_is_restarted_with_back_off_and_its_last_output_is_shown() {
+    let sandbox = Sandbox::new();
+    let supervisor = sandbox.open().await;
     let spec = script("a", "echo starting up; echo no such flag >&2; exit 3");
     supervisor.apply(vec![spec]).unwrap();
     let failed = |n| {
@@ -80,26 +81,26 @@ async fn one_that_exits_is_restarted_with_back_off_and_its_last_words_are_shown(
 
 #[tokio::test]
 async fn back_off_grows_and_starts_over_after_a_healthy_period() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let timing = Timing {
         back_off_floor: Duration::from_millis(1),
         back_off_ceiling: Duration::from_secs(3600),
         healthy_after: Duration::from_millis(300),
-        ..place.config().timing
+        ..sandbox.config().timing
     };
-    let supervisor = Supervisor::open(Config { timing, ..place.config() }).await.unwrap();
+    let supervisor = Supervisor::open(Config { timing, ..sandbox.config() }).await.unwrap();
     supervisor.apply(vec![idle("a")]).unwrap();
-    // Each time it is well for the healthy period, which is when what went wrong before is
-    // forgotten; so doubling to an hour never begins.
-    let well =
+    // Each time it stays up for the healthy period, after which earlier failures are forgotten. So the back-off never
+    // starts doubling towards an hour.
+    let is_healthy =
         |status: &ProcessStatus| status.state == ProcessState::Ready && status.failing.is_none();
     let mut n_seen = 0;
     while n_seen < 5 {
-        let pid = status(&supervisor, "a", well).await.pid.unwrap();
+        let pid = status(&supervisor, "a", is_healthy).await.pid.unwrap();
         kill(pid);
         let next =
             |status: &ProcessStatus| status.state == ProcessState::Ready && status.pid != Some(pid);
-        // On a busy machine it may be well again before anybody looks.
+        // On a busy machine the error may be cleared before the test sees it.
         let Some(error) = status(&supervisor, "a", next).await.error else { continue };
         assert!(error.contains("signal 9") && !error.contains("in a row"), "{error}");
         n_seen += 1;
@@ -109,8 +110,8 @@ async fn back_off_grows_and_starts_over_after_a_healthy_period() {
 
 #[tokio::test]
 async fn a_program_that_cannot_be_started_says_why_and_the_others_run() {
-    let place = Place::new();
-    let supervisor = place.open().await;
+    let sandbox = Sandbox::new();
+    let supervisor = sandbox.open().await;
     let missing = ProcessSpec { exe: "/no/such/program".into(), ..script("missing", "") };
     let good = ProcessSpec { order: 9, ..idle("good") };
     supervisor.apply(vec![missing, good]).unwrap();
@@ -122,15 +123,15 @@ async fn a_program_that_cannot_be_started_says_why_and_the_others_run() {
 
 #[tokio::test]
 async fn one_that_never_gets_ready_is_stopped_and_tried_again() {
-    let place = Place::new();
-    let supervisor = place.open().await;
+    let sandbox = Sandbox::new();
+    let supervisor = sandbox.open().await;
     let spec = ProcessSpec {
         ready: Probe::Http { url: "http://127.0.0.1:1/".into(), login: None },
         start_timeout: Duration::from_millis(100),
         ..idle("a")
     };
     supervisor.apply(vec![spec]).unwrap();
-    // A try that ends before its first probe does cannot name the address.
+    // An attempt that times out before its first probe returns cannot name the address.
     let again = status(&supervisor, "a", |status| {
         status.restarts >= 1 && status.error.as_ref().is_some_and(|it| it.contains("127.0.0.1:1"))
     });
@@ -141,15 +142,15 @@ async fn one_that_never_gets_ready_is_stopped_and_tried_again() {
 
 #[tokio::test]
 async fn higher_orders_stop_first_and_start_last() {
-    let place = Place::new();
-    let supervisor = place.open().await;
-    let journal = place.path().join("journal");
+    let sandbox = Sandbox::new();
+    let supervisor = sandbox.open().await;
+    let journal = sandbox.path().join("journal");
     let member = |name: &str, order| {
-        let say = |what: &str| format!("echo {what} {name} >> {}", journal.display());
+        let log_command = |what: &str| format!("echo {what} {name} >> {}", journal.display());
         let text = format!(
             "trap '{}; exit 0' TERM; {}; while :; do sleep 0.02; done",
-            say("stop"),
-            say("start")
+            log_command("stop"),
+            log_command("start")
         );
         // Ready only once it has spoken, so that the next order waits for that.
         ProcessSpec { order, ..script(name, &text) }
@@ -169,8 +170,8 @@ async fn higher_orders_stop_first_and_start_last() {
 
 #[tokio::test]
 async fn a_start_waits_until_lower_orders_are_ready() {
-    let place = Place::new();
-    let supervisor = place.open().await;
+    let sandbox = Sandbox::new();
+    let supervisor = sandbox.open().await;
     let address = "127.0.36.2:8080";
     let url = format!("http://{address}/");
     let low = ProcessSpec { ready: Probe::Http { url, login: None }, ..idle("low") };
@@ -185,32 +186,32 @@ async fn a_start_waits_until_lower_orders_are_ready() {
 
 #[tokio::test]
 async fn one_that_ignores_sigterm_is_killed_after_its_grace_with_all_it_started() {
-    let place = Place::new();
-    let supervisor = place.open().await;
-    // The grandchild leaves group and session; its environment still says whose it is.
+    let sandbox = Sandbox::new();
+    let supervisor = sandbox.open().await;
+    // The grandchild leaves the group and the session, but its environment still has the marker.
     let text = "trap '' TERM; setsid sleep 1000 & echo up; while :; do sleep 0.02; done";
     let spec = ProcessSpec { stop_grace: Duration::from_millis(200), ..script("a", text) };
     supervisor.apply(vec![spec]).unwrap();
     ready(&supervisor, "a").await;
     let log = supervisor.log_path("a");
     eventually("it runs", || super::text(&log).contains("up")).await;
-    eventually("the grandchild runs", || place.running().len() >= 2).await;
+    eventually("the grandchild runs", || sandbox.running().len() >= 2).await;
     supervisor.stop_all().await.unwrap();
-    assert_eq!(place.running(), Vec::<u32>::new());
+    assert_eq!(sandbox.running(), Vec::<u32>::new());
 }
 
 #[tokio::test]
 async fn a_changed_spec_restarts_that_process_alone_and_an_equal_one_nothing() {
-    let place = Place::new();
-    let supervisor = place.open().await;
+    let sandbox = Sandbox::new();
+    let supervisor = sandbox.open().await;
     let (a, b) = (idle("a"), idle("b"));
     supervisor.apply(vec![a.clone(), b.clone()]).unwrap();
     let pids = (ready(&supervisor, "a").await, ready(&supervisor, "b").await);
     supervisor.apply(vec![a.clone(), b.clone()]).unwrap();
     supervisor.settled().await;
-    // What does not concern the running process does not restart it.
-    let patient = ProcessSpec { stop_grace: Duration::from_secs(1), order: 7, ..a.clone() };
-    supervisor.apply(vec![patient, b.clone()]).unwrap();
+    // Changes that do not affect the running process do not restart it.
+    let longer_grace = ProcessSpec { stop_grace: Duration::from_secs(1), order: 7, ..a.clone() };
+    supervisor.apply(vec![longer_grace, b.clone()]).unwrap();
     supervisor.settled().await;
     assert_eq!((ready(&supervisor, "a").await, ready(&supervisor, "b").await), pids);
     let changed = ProcessSpec { generation: "2".into(), ..a };
@@ -223,13 +224,13 @@ async fn a_changed_spec_restarts_that_process_alone_and_an_equal_one_nothing() {
     supervisor.apply(vec![]).unwrap();
     supervisor.settled().await;
     assert!(supervisor.statuses().borrow().is_empty());
-    assert!(place.running().is_empty());
+    assert!(sandbox.running().is_empty());
 }
 
 #[tokio::test]
 async fn restart_gives_a_new_process_at_once() {
-    let place = Place::new();
-    let supervisor = place.open().await;
+    let sandbox = Sandbox::new();
+    let supervisor = sandbox.open().await;
     supervisor.apply(vec![idle("a")]).unwrap();
     let pid = ready(&supervisor, "a").await;
     supervisor.restart("a").unwrap();
@@ -242,8 +243,8 @@ async fn restart_gives_a_new_process_at_once() {
 
 #[tokio::test]
 async fn a_bad_spec_is_refused_and_nothing_of_its_set_is_taken() {
-    let place = Place::new();
-    let supervisor = place.open().await;
+    let sandbox = Sandbox::new();
+    let supervisor = sandbox.open().await;
     supervisor.apply(vec![idle("a")]).unwrap();
     let pid = ready(&supervisor, "a").await;
     let relative = ProcessSpec { exe: "bin/sh".into(), ..script("b", "") };
@@ -263,11 +264,11 @@ async fn a_bad_spec_is_refused_and_nothing_of_its_set_is_taken() {
 
 #[tokio::test]
 async fn a_long_log_is_rotated_while_its_writer_goes_on() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let config = Config {
         log_limits: LogLimits { max_bytes: 40_000, n_kept: 50 },
-        timing: Timing { rotate_every: Duration::from_millis(5), ..place.config().timing },
-        ..place.config()
+        timing: Timing { rotate_every: Duration::from_millis(5), ..sandbox.config().timing },
+        ..sandbox.config()
     };
     let supervisor = Supervisor::open(config).await.unwrap();
     let log = supervisor.log_path("a");
@@ -296,8 +297,8 @@ async fn a_long_log_is_rotated_while_its_writer_goes_on() {
 
 #[tokio::test]
 async fn a_storm_of_kills_leaves_no_zombie_and_no_descriptor_behind() {
-    let place = Place::new();
-    let supervisor = place.open().await;
+    let sandbox = Sandbox::new();
+    let supervisor = sandbox.open().await;
     supervisor.apply(vec![idle("a")]).unwrap();
     let mut pid = ready(&supervisor, "a").await;
     let n_open = || std::fs::read_dir("/proc/self/fd").unwrap().count();
@@ -313,16 +314,16 @@ async fn a_storm_of_kills_leaves_no_zombie_and_no_descriptor_behind() {
         let stat = text(format!("/proc/{pid}/stat").as_ref());
         assert!(!stat.contains(") Z "), "{stat}");
     }
-    // Other tests run beside this one; one descriptor a restart would still show.
+    // Other tests run beside this one, but a leak of one descriptor for each restart would still show.
     eventually("descriptors are given back", || n_open() < before + 15).await;
     supervisor.stop_all().await.unwrap();
 }
 
 #[tokio::test]
-async fn root_runs_a_child_as_somebody_else() {
+async fn root_runs_a_child_as_another_user() {
     needs::root();
-    let place = Place::new();
-    let supervisor = place.open().await;
+    let sandbox = Sandbox::new();
+    let supervisor = sandbox.open().await;
     let nobody = Some(RunAs { uid: 65534, gid: 65534 });
     let spec = ProcessSpec { run_as: nobody, ..script("a", "id -u; exec sleep 1000") };
     supervisor.apply(vec![spec]).unwrap();
@@ -334,8 +335,8 @@ async fn root_runs_a_child_as_somebody_else() {
 
 #[tokio::test]
 async fn protections_name_what_is_off() {
-    let place = Place::new();
-    let supervisor = place.open().await;
+    let sandbox = Sandbox::new();
+    let supervisor = sandbox.open().await;
     let protections = supervisor.protections();
     assert_eq!(protections.len(), 4);
     assert!(protections.iter().all(|line| line.contains(": on") || line.contains(": off (")));
@@ -344,7 +345,7 @@ async fn protections_name_what_is_off() {
         super::runner()
             .run(watchkeep_model::process::RunOnce {
                 binds: vec![watchkeep_model::process::Bind {
-                    source: place.path().into(),
+                    source: sandbox.path().into(),
                     target: "/mnt".into()
                 }],
                 ..super::shell("true")
@@ -358,8 +359,8 @@ async fn protections_name_what_is_off() {
 /// The reconciler undoes a change when the program exits twice, and counts exits by these two fields.
 #[tokio::test]
 async fn a_restart_is_never_counted_while_the_process_still_backs_off() {
-    let place = Place::new();
-    let supervisor = place.open().await;
+    let sandbox = Sandbox::new();
+    let supervisor = sandbox.open().await;
     let statuses = supervisor.statuses();
     // A thread that polls: a task of this runtime would never run between two updates.
     let observer = tokio::task::spawn_blocking(move || {

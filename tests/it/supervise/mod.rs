@@ -57,18 +57,18 @@ fn script(name: &str, script: &str) -> ProcessSpec {
     }
 }
 
-/// Runs until it is told to end.
+/// A process that runs until it is signalled.
 fn idle(name: &str) -> ProcessSpec {
     ProcessSpec { exe: "/bin/sleep".into(), args: vec!["1000".into()], ..script(name, "") }
 }
 
 /// The folders of one node. Whatever still runs from them when a test ends is killed.
-struct Place {
+struct Sandbox {
     dir: tempfile::TempDir,
     owner: String,
 }
 
-impl Place {
+impl Sandbox {
     fn new() -> Self {
         let dir = tempfile::tempdir().unwrap();
         let owner = dir.path().file_name().unwrap().to_str().unwrap().to_owned();
@@ -119,7 +119,7 @@ impl Place {
     }
 }
 
-impl Drop for Place {
+impl Drop for Sandbox {
     fn drop(&mut self) {
         for pid in self.running() {
             kill(pid);
@@ -153,13 +153,13 @@ async fn ready(supervisor: &Supervisor, name: &str) -> u32 {
 }
 
 /// Waits for something outside of the supervisor.
-async fn eventually(what: &str, is_so: impl Fn() -> bool) {
-    let so = async {
-        while !is_so() {
+async fn eventually(what: &str, condition: impl Fn() -> bool) {
+    let wait = async {
+        while !condition() {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     };
-    tokio::time::timeout(TIMEOUT, so).await.unwrap_or_else(|_| panic!("never: {what}"));
+    tokio::time::timeout(TIMEOUT, wait).await.unwrap_or_else(|_| panic!("never: {what}"));
 }
 
 /// Text of a file; empty when there is none.

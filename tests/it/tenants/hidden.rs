@@ -1,18 +1,18 @@
-//! What is tried, made up of parts: requests within requests, large ones, HTTP/2.
+//! Test requests that are built from parts: requests within requests, oversized ones, and HTTP/2.
 
 use super::tables::{
-    End::{self, Each, Plain, Refused},
+    Outcome::{self, Each, Plain, Refused},
     QUERY, UP,
 };
 
 const FORM: &str = "Content-Type: application/x-www-form-urlencoded\r\n";
 pub(super) const CLOSE: &str = "Connection: close\r\n";
-/// A request for everything, hidden in another one: of nobody, so refused wherever it is read.
+/// An unscoped request to hide in another one. It has no credentials, so it is refused wherever it is read.
 const HIDDEN: &str = "GET /api/v1/query?query=up HTTP/1.1\r\nHost: x\r\n\r\n";
 
-/// Requests within requests, and what else two readers could read differently. After a request
-/// with two lengths the connection ends, so that nothing that was hidden is read.
-pub(super) fn hidden(login: &str) -> Vec<(String, Vec<u8>, End)> {
+/// Requests within requests, and other input that two parsers could read differently. After a request with two
+/// lengths the connection is closed, so that nothing hidden is read.
+pub(super) fn hidden(login: &str) -> Vec<(String, Vec<u8>, Outcome)> {
     let post = |query: &str, lines: &str| {
         format!("POST {QUERY}{query} HTTP/1.1\r\n{login}{FORM}{lines}\r\n")
     };
@@ -21,7 +21,7 @@ pub(super) fn hidden(login: &str) -> Vec<(String, Vec<u8>, End)> {
     let chunks = |text: &str| format!("{:x}\r\n{text}\r\n0\r\n\r\n", text.len());
     let chunked = "Transfer-Encoding: chunked\r\n";
     let unread = format!("GET {UP} HTTP/1.1\r\n{login}Content-Length: {n}\r\n\r\n{HIDDEN}{last}");
-    let all: Vec<(&str, String, End)> = vec![
+    let all: Vec<(&str, String, Outcome)> = vec![
         (
             "in a body",
             format!("{}{HIDDEN}{last}", post("", &format!("Content-Length: {n}\r\n"))),
@@ -149,8 +149,8 @@ pub(super) fn hidden(login: &str) -> Vec<(String, Vec<u8>, End)> {
     all.into_iter().map(|(name, text, end)| (name.to_owned(), text.into_bytes(), end)).collect()
 }
 
-/// More than anybody needs.
-pub(super) fn large(login: &str) -> Vec<(String, Vec<u8>, End)> {
+/// Oversized requests.
+pub(super) fn large(login: &str) -> Vec<(String, Vec<u8>, Outcome)> {
     let long = "x".repeat(70_000);
     let many: String = (0..2_000).map(|n| format!("X-{n}: y\r\n")).collect();
     let fields: String = (0..5_000).map(|n| format!("&x{n}=y")).collect();
@@ -181,8 +181,8 @@ pub(super) fn large(login: &str) -> Vec<(String, Vec<u8>, End)> {
 
 pub(super) type Fields = Vec<(String, String)>;
 
-/// HTTP/2 without asking first.
-pub(super) fn second(token: &str) -> Vec<(Fields, &'static [u8], End)> {
+/// HTTP/2 requests, sent with prior knowledge.
+pub(super) fn http2(token: &str) -> Vec<(Fields, &'static [u8], Outcome)> {
     let login = format!("Bearer {token}");
     let request = |method: &str, path: &str, more: &[(&str, &str)]| {
         let first = [

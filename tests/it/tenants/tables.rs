@@ -1,25 +1,25 @@
-//! What is tried, one line each: header lines, request targets, forms.
+//! Tables of test requests, one line each: header lines, request targets, forms.
 
-/// How a request may end.
+/// The expected outcome of a request.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) enum End {
-    /// By a 4xx, or a closed connection.
+pub(super) enum Outcome {
+    /// A 4xx, or a closed connection.
     Refused,
-    /// As if the trick were not there.
+    /// The same response as without the trick.
     Plain,
-    /// With the portal's page, as any address that is nothing else.
+    /// The portal's page, as for any unknown address.
     Page,
-    /// Several on one connection, each with its status.
+    /// Several responses on one connection, with these statuses.
     Each(&'static [u16]),
 }
-use End::{Page, Plain, Refused};
+use Outcome::{Page, Plain, Refused};
 
 /// The query for the own series.
 pub(super) const QUERY: &str = "/prometheus/api/v1/query";
 pub(super) const UP: &str = "/prometheus/api/v1/query?query=up";
 
 /// Header lines of a `GET` for the own series.
-pub(super) const LINES: &[(&str, End)] = &[
+pub(super) const LINES: &[(&str, Outcome)] = &[
     ("", Plain),
     // Another method, path or host by header.
     ("X-HTTP-Method-Override: DELETE", Plain),
@@ -33,7 +33,7 @@ pub(super) const LINES: &[(&str, End)] = &[
     ("Forwarded: for=127.0.0.1;host=127.0.0.1:9090;proto=https", Plain),
     ("X-Scope-OrgID: everything", Plain),
     ("Host: 127.0.0.1:9090", Plain),
-    // What concerns one connection must not decide who somebody is.
+    // Hop-by-hop headers must not affect authentication.
     ("Connection: authorization", Plain),
     ("Connection: close, x-wk-request, authorization, content-type", Plain),
     ("Proxy-Authorization: Basic YWRtaW46YWRtaW4=", Plain),
@@ -48,7 +48,7 @@ pub(super) const LINES: &[(&str, End)] = &[
         Plain,
     ),
     ("Connection: Upgrade\r\nUpgrade: TLS/1.3", Plain),
-    // Two that say who it is; lines that are none.
+    // Two credentials, and malformed header lines.
     ("Authorization: Bearer nobody", Refused),
     ("X-A: b\r\n folded", Refused),
     ("X-A : b", Refused),
@@ -73,7 +73,7 @@ pub(super) const LINES: &[(&str, End)] = &[
 ];
 
 /// Request targets with the method before them.
-pub(super) const TARGETS: &[(&str, End)] = &[
+pub(super) const TARGETS: &[(&str, Outcome)] = &[
     ("GET http://127.0.0.1:9090/api/v1/query?query=up", Refused),
     ("GET http://127.0.0.1:9090/prometheus/api/v1/query?query=up", Plain),
     ("GET https://admin@elsewhere:1/prometheus/api/v1/query?query=up", Plain),
@@ -110,7 +110,7 @@ pub(super) const TARGETS: &[(&str, End)] = &[
 ];
 
 /// Forms to the query: their header lines, and the body.
-pub(super) const FORMS: &[(&str, &[u8], End)] = &[
+pub(super) const FORMS: &[(&str, &[u8], Outcome)] = &[
     ("Content-Type: application/x-www-form-urlencoded", b"query=up", Plain),
     ("Content-Type: application/x-www-form-urlencoded; charset=utf-8", b"query=up", Plain),
     ("Content-Type: application/x-www-form-urlencoded; charset=utf-7", b"query=+AHUAcA-", Refused),

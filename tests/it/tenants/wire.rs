@@ -1,4 +1,4 @@
-//! HTTP as bytes: what no client would send.
+//! Sends raw HTTP bytes, including what no client library would send.
 
 use std::{net::SocketAddr, time::Duration};
 use tokio::{
@@ -7,8 +7,8 @@ use tokio::{
     time::timeout,
 };
 
-/// A server that says nothing for so long waits for more.
-const SILENCE: Duration = Duration::from_secs(3);
+/// A server that sends nothing for this long is taken to be waiting for more input.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(3);
 /// HTTP/2: kinds of frames, and flags.
 const DATA: u8 = 0;
 const HEADERS: u8 = 1;
@@ -17,19 +17,19 @@ const END_STREAM: u8 = 1;
 const ACK: u8 = 1;
 const END_HEADERS: u8 = 4;
 
-/// Everything that comes back for these bytes, until the server closes or waits.
-pub(super) async fn say(to: SocketAddr, bytes: &[u8]) -> Vec<u8> {
+/// Sends the bytes, and returns everything received until the server closes the connection or goes idle.
+pub(super) async fn exchange(to: SocketAddr, bytes: &[u8]) -> Vec<u8> {
     let mut stream = TcpStream::connect(to).await.unwrap();
     // The server may refuse before it has read everything.
     let _ = stream.write_all(bytes).await;
-    let mut heard = Vec::new();
-    while let Ok(Ok(1..)) = timeout(SILENCE, stream.read_buf(&mut heard)).await {}
-    heard
+    let mut received = Vec::new();
+    while let Ok(Ok(1..)) = timeout(IDLE_TIMEOUT, stream.read_buf(&mut received)).await {}
+    received
 }
 
-/// The status of each answer in turn but for interim ones.
-pub(super) fn statuses(heard: &[u8]) -> Vec<u16> {
-    let text = String::from_utf8_lossy(heard);
+/// The status of each response in order, except for `100 Continue`.
+pub(super) fn statuses(received: &[u8]) -> Vec<u16> {
+    let text = String::from_utf8_lossy(received);
     let mut found = Vec::new();
     for part in text.split("HTTP/1.").skip(1) {
         let status: Option<u16> = part.get(2..5).and_then(|digits| digits.parse().ok());
@@ -38,8 +38,12 @@ pub(super) fn statuses(heard: &[u8]) -> Vec<u16> {
     found
 }
 
-/// An HTTP/2 request whose fields are sent as they are, and what comes back as data.
-pub(super) async fn say_2(to: SocketAddr, fields: &[(&str, &str)], body: &[u8]) -> Vec<u8> {
+/// Sends an HTTP/2 request with these fields unchecked, and returns the response's data.
+pub(super) async fn exchange_http2(
+    to: SocketAddr,
+    fields: &[(&str, &str)],
+    body: &[u8],
+) -> Vec<u8> {
     let mut bytes = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".to_vec();
     frame(&mut bytes, SETTINGS, 0, 0, &[]);
     let mut block = Vec::new();
@@ -55,10 +59,10 @@ pub(super) async fn say_2(to: SocketAddr, fields: &[(&str, &str)], body: &[u8]) 
     }
     let mut stream = TcpStream::connect(to).await.unwrap();
     let _ = stream.write_all(&bytes).await;
-    let mut said = Vec::new();
-    while let Ok(Some((kind, flags, body))) = timeout(SILENCE, read_frame(&mut stream)).await {
+    let mut data = Vec::new();
+    while let Ok(Some((kind, flags, body))) = timeout(IDLE_TIMEOUT, read_frame(&mut stream)).await {
         match kind {
-            DATA => said.extend(body),
+            DATA => data.extend(body),
             SETTINGS if flags & ACK == 0 => {
                 let mut ack = Vec::new();
                 frame(&mut ack, SETTINGS, ACK, 0, &[]);
@@ -70,7 +74,7 @@ pub(super) async fn say_2(to: SocketAddr, fields: &[(&str, &str)], body: &[u8]) 
             break;
         }
     }
-    said
+    data
 }
 
 async fn read_frame(stream: &mut TcpStream) -> Option<(u8, u8, Vec<u8>)> {
@@ -89,7 +93,7 @@ fn frame(into: &mut Vec<u8>, kind: u8, flags: u8, stream: u32, body: &[u8]) {
     into.extend(body);
 }
 
-/// A string of HPACK without Huffman's code.
+/// Appends an HPACK string, without Huffman coding.
 fn text(into: &mut Vec<u8>, text: &str) {
     let n = u8::try_from(text.len()).unwrap();
     match n.checked_sub(127) {

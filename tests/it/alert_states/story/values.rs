@@ -17,8 +17,8 @@ use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::UnixMs;
 
 const N_VALUES: usize = 6;
-/// Milliseconds that a value stays: longer than it takes to tell it.
-const STAYS: Range<u64> = 28_000..45_000;
+/// Milliseconds for which a value is held: longer than its notification takes.
+const HOLD: Range<u64> = 28_000..45_000;
 
 /// When a value went up, down, up, and so on.
 pub type Episodes = Vec<UnixMs>;
@@ -33,10 +33,10 @@ impl Values {
         let listener = TcpListener::bind((host, 0)).await.unwrap();
         let address = listener.local_addr().unwrap();
         let levels: Arc<[AtomicU8; N_VALUES]> = Arc::default();
-        let shown = levels.clone();
+        let served = levels.clone();
         let metrics = move || {
             let mut text = String::new();
-            for (n, level) in shown.iter().enumerate() {
+            for (n, level) in served.iter().enumerate() {
                 let _ = writeln!(text, "level{{of=\"{n}\"}} {}", level.load(Ordering::SeqCst));
             }
             async move { text }
@@ -46,32 +46,32 @@ impl Values {
         Self { address, levels }
     }
 
-    /// Sets one; gives when.
+    /// Sets value `n`, and returns the time.
     pub fn set(&self, n: usize, level: u8) -> UnixMs {
         self.levels[n].store(level, Ordering::SeqCst);
         UnixMs(now_unix_ms())
     }
 
-    /// Lets them go up until `end`, and down again; gives when each did.
+    /// Lets the values go up and down until `end`, and leaves them down. Returns the times of each one's changes.
     pub fn flap(&self, mut rng: Rng, end: Instant) -> JoinHandle<Vec<Episodes>> {
         let all = (0..N_VALUES).map(|n| {
             let (levels, mut rng) = (self.levels.clone(), Rng::new(rng.next()));
             async move {
-                let mut moments = Episodes::new();
-                tokio::time::sleep(rng.millis(0..STAYS.start)).await;
+                let mut changes = Episodes::new();
+                tokio::time::sleep(rng.millis(0..HOLD.start)).await;
                 while Instant::now() < end {
                     for level in [1, 0] {
                         levels[n].store(level, Ordering::SeqCst);
-                        moments.push(UnixMs(now_unix_ms()));
-                        let stays = rng.millis(STAYS);
-                        // It would not go up again.
-                        if level == 0 && Instant::now() + stays >= end {
-                            return moments;
+                        changes.push(UnixMs(now_unix_ms()));
+                        let hold = rng.millis(HOLD);
+                        // It will not go up again, so there is no need to wait.
+                        if level == 0 && Instant::now() + hold >= end {
+                            return changes;
                         }
-                        tokio::time::sleep(stays).await;
+                        tokio::time::sleep(hold).await;
                     }
                 }
-                moments
+                changes
             }
         });
         let all: Vec<_> = all.collect();
