@@ -1,5 +1,5 @@
-//! One client: reads and writes keys through any node, repeats what it got no answer to under the
-//! same idempotency key as a good client library would, and writes down what it was told.
+//! A client of the chaos run. It reads and writes keys through any node, and records every operation with its result.
+//! Like a good client library, it retries an unanswered write with the same idempotency key.
 
 use super::{
     cluster::Cluster,
@@ -19,9 +19,9 @@ use std::{
 };
 
 const N_KEYS: u64 = 50;
-/// A write is repeated for so long.
+/// A write is retried for this long.
 const WRITE_DEADLINE: Duration = Duration::from_secs(12);
-/// Acknowledged writes of which one may be sent again.
+/// How many acknowledged writes are remembered, to be sent again.
 const REMEMBERED: usize = 20;
 
 pub struct Client {
@@ -35,7 +35,7 @@ pub struct Client {
     acknowledged: VecDeque<(Write, u64)>,
     n_writes: u32,
     history: Vec<Op>,
-    complaints: Vec<String>,
+    unexpected: Vec<String>,
 }
 
 /// A write, the same each time it is sent.
@@ -48,7 +48,7 @@ struct Write {
     idempotency_key: String,
 }
 
-enum Answer {
+enum Reply {
     Status(u16, HeaderMap, Value),
     /// Nothing was sent.
     NotSent,
@@ -66,7 +66,7 @@ impl Client {
         let http = reqwest::Client::builder().no_proxy().connect_timeout(Duration::from_secs(1));
         let http = http.timeout(Duration::from_secs(9)).build().unwrap();
         let (known, acknowledged) = (HashMap::new(), VecDeque::new());
-        let (history, complaints, n_writes) = (Vec::new(), Vec::new(), 0);
+        let (history, unexpected, n_writes) = (Vec::new(), Vec::new(), 0);
         Self {
             cluster,
             http,
@@ -78,11 +78,11 @@ impl Client {
             acknowledged,
             n_writes,
             history,
-            complaints,
+            unexpected,
         }
     }
 
-    /// Works until told to stop; what it did, and answers that should never be given.
+    /// Runs until `stop` is set. Returns the history, and the responses that should never occur.
     pub async fn run(mut self) -> (Vec<Op>, Vec<String>) {
         while !self.stop.load(Ordering::SeqCst) {
             let name = format!("c{}-{}", self.round, self.rng.within(0..N_KEYS));
@@ -96,7 +96,7 @@ impl Client {
             }
             tokio::time::sleep(self.rng.millis(5..60)).await;
         }
-        (self.history, self.complaints)
+        (self.history, self.unexpected)
     }
 
     fn write_of(&mut self, name: String, condition: Option<(&'static str, String)>) -> Write {
@@ -108,8 +108,10 @@ impl Client {
 
     async fn put(&mut self, name: String) {
         let write = self.write_of(name, None);
-        self.write(write, |value, told| {
-            let Told::Done(revision) = told else { return Exchange::Put { value, revision: 0 } };
+        self.write(write, |value, result| {
+            let WriteResult::Done(revision) = result else {
+                return Exchange::Put { value, revision: 0 };
+            };
             Exchange::Put { value, revision }
         })
         .await;
@@ -120,7 +122,7 @@ impl Client {
         self.swap_from(name, expected).await;
     }
 
-    /// An object that nobody writes again: it must be there at the end.
+    /// Creates an object that is never written again, so it must exist at the end.
     async fn create(&mut self) {
         let name = format!("u{}-{}-{}", self.round, self.id, self.n_writes);
         self.swap_from(name, None).await;
@@ -132,9 +134,9 @@ impl Client {
             None => ("if-none-match", "*".to_owned()),
         };
         let write = self.write_of(name, Some(condition));
-        self.write(write, |value, told| {
-            let outcome = match told {
-                Told::Done(revision) => Swapped::Done(revision),
+        self.write(write, |value, result| {
+            let outcome = match result {
+                WriteResult::Done(revision) => Swapped::Done(revision),
                 _ => Swapped::Lost,
             };
             Exchange::Swap { expected, value, outcome }
@@ -142,16 +144,16 @@ impl Client {
         .await;
     }
 
-    async fn write(&mut self, write: Write, what: impl FnOnce(String, Told) -> Exchange) {
+    async fn write(&mut self, write: Write, what: impl FnOnce(String, WriteResult) -> Exchange) {
         let call_us = self.cluster.now_us();
-        let (node, told) = self.deliver(&write).await;
-        let end = match told {
-            Told::Done(_) | Told::Lost => End::Ok,
-            Told::NotSent => End::Fail,
-            Told::Unknown => End::Info,
+        let (node, result) = self.deliver(&write).await;
+        let end = match result {
+            WriteResult::Done(_) | WriteResult::Lost => End::Ok,
+            WriteResult::NotSent => End::Fail,
+            WriteResult::Unknown => End::Info,
         };
-        self.note(node, &write.name, call_us, end, what(write.value.clone(), told));
-        if let Told::Done(revision) = told {
+        self.record(node, &write.name, call_us, end, what(write.value.clone(), result));
+        if let WriteResult::Done(revision) = result {
             let seen = Seen { value: write.value.clone(), revision };
             self.known.insert(write.name.clone(), seen);
             self.acknowledged.push_back((write, revision));
@@ -163,32 +165,32 @@ impl Client {
         }
     }
 
-    /// Sends it to one node after the other until one gives an answer.
-    async fn deliver(&mut self, write: &Write) -> (usize, Told) {
-        let until = Instant::now() + WRITE_DEADLINE;
+    /// Sends the write to one node after the other until one gives a definite response.
+    async fn deliver(&mut self, write: &Write) -> (usize, WriteResult) {
+        let deadline = Instant::now() + WRITE_DEADLINE;
         let mut node = self.rng.index(N_NODES);
         let mut sent = false;
         loop {
             match self.send(self.request(node, write)).await {
-                Answer::Status(200 | 201, headers, _) => {
+                Reply::Status(200 | 201, headers, _) => {
                     let Some(revision) = etag(&headers) else {
-                        self.complaints.push("a write was answered without an ETag".to_owned());
-                        return (node, Told::Unknown);
+                        self.unexpected.push("a write was answered without an ETag".to_owned());
+                        return (node, WriteResult::Unknown);
                     };
-                    return (node, Told::Done(revision));
+                    return (node, WriteResult::Done(revision));
                 }
-                Answer::Status(409 | 412, ..) if write.condition.is_some() => {
-                    return (node, Told::Lost);
+                Reply::Status(409 | 412, ..) if write.condition.is_some() => {
+                    return (node, WriteResult::Lost);
                 }
-                Answer::Status(503, ..) | Answer::Nothing => sent = true,
-                Answer::NotSent => {}
-                Answer::Status(status, _, body) => {
-                    self.complaints.push(format!("node {node} answered a write {status}: {body}"));
+                Reply::Status(503, ..) | Reply::Nothing => sent = true,
+                Reply::NotSent => {}
+                Reply::Status(status, _, body) => {
+                    self.unexpected.push(format!("node {node} answered a write {status}: {body}"));
                     sent = true;
                 }
             }
-            if Instant::now() > until || self.stop.load(Ordering::SeqCst) {
-                return (node, if sent { Told::Unknown } else { Told::NotSent });
+            if Instant::now() > deadline || self.stop.load(Ordering::SeqCst) {
+                return (node, if sent { WriteResult::Unknown } else { WriteResult::NotSent });
             }
             tokio::time::sleep(self.rng.millis(30..150)).await;
             node = (node + 1) % N_NODES;
@@ -199,13 +201,13 @@ impl Client {
         let node = self.rng.index(N_NODES);
         let url = format!("{}{}?consistency=strong", self.cluster.url(node), path(name));
         let call_us = self.cluster.now_us();
-        let answer = self.send(self.http.get(url)).await;
-        let (end, found) = self.found(node, answer);
+        let reply = self.send(self.http.get(url)).await;
+        let (end, found) = self.found(node, reply);
         match (&found, end) {
             (Some(seen), End::Ok) => drop(self.known.insert(name.to_owned(), seen.clone())),
             _ => drop(self.known.remove(name)),
         }
-        self.note(node, name, call_us, end, Exchange::Read(found));
+        self.record(node, name, call_us, end, Exchange::Read(found));
     }
 
     /// Reads its own write at any node.
@@ -215,9 +217,9 @@ impl Client {
         let url = format!("{}{}", self.cluster.url(node), path(&write.name));
         let request = self.http.get(url).header("x-wk-min-index", at_least);
         let call_us = self.cluster.now_us();
-        let answer = self.send(request).await;
-        let (end, found) = self.found(node, answer);
-        self.note(node, &write.name, call_us, end, Exchange::Fresh { at_least, found });
+        let reply = self.send(request).await;
+        let (end, found) = self.found(node, reply);
+        self.record(node, &write.name, call_us, end, Exchange::Fresh { at_least, found });
     }
 
     /// Sends an acknowledged write once more.
@@ -229,31 +231,31 @@ impl Client {
         let node = self.rng.index(N_NODES);
         let call_us = self.cluster.now_us();
         let (end, again) = match self.send(self.request(node, &write)).await {
-            Answer::Status(200 | 201, headers, _) => (End::Ok, etag(&headers).unwrap_or(0)),
-            Answer::Status(503, ..) | Answer::Nothing => (End::Info, 0),
-            Answer::NotSent => (End::Fail, 0),
-            Answer::Status(status, _, body) => {
-                let told = format!("node {node} answered a repetition {status}: {body}");
-                self.complaints.push(told);
+            Reply::Status(200 | 201, headers, _) => (End::Ok, etag(&headers).unwrap_or(0)),
+            Reply::Status(503, ..) | Reply::Nothing => (End::Info, 0),
+            Reply::NotSent => (End::Fail, 0),
+            Reply::Status(status, _, body) => {
+                let message = format!("node {node} answered a repetition {status}: {body}");
+                self.unexpected.push(message);
                 (End::Info, 0)
             }
         };
-        self.note(node, &write.name, call_us, end, Exchange::Repeat { first, again });
+        self.record(node, &write.name, call_us, end, Exchange::Repeat { first, again });
     }
 
-    fn found(&mut self, node: usize, answer: Answer) -> (End, Option<Seen>) {
-        match answer {
-            Answer::Status(200, _, body) => match seen(&body) {
+    fn found(&mut self, node: usize, reply: Reply) -> (End, Option<Seen>) {
+        match reply {
+            Reply::Status(200, _, body) => match seen(&body) {
                 Some(seen) => (End::Ok, Some(seen)),
                 None => {
-                    self.complaints.push(format!("node {node} answered a read {body}"));
+                    self.unexpected.push(format!("node {node} answered a read {body}"));
                     (End::Fail, None)
                 }
             },
-            Answer::Status(404, ..) => (End::Ok, None),
-            Answer::Status(503, ..) | Answer::NotSent | Answer::Nothing => (End::Fail, None),
-            Answer::Status(status, _, body) => {
-                self.complaints.push(format!("node {node} answered a read {status}: {body}"));
+            Reply::Status(404, ..) => (End::Ok, None),
+            Reply::Status(503, ..) | Reply::NotSent | Reply::Nothing => (End::Fail, None),
+            Reply::Status(status, _, body) => {
+                self.unexpected.push(format!("node {node} answered a read {status}: {body}"));
                 (End::Fail, None)
             }
         }
@@ -273,29 +275,29 @@ impl Client {
         }
     }
 
-    async fn send(&self, request: RequestBuilder) -> Answer {
-        let answer = match request.bearer_auth(self.cluster.token()).send().await {
-            Err(error) if error.is_connect() => return Answer::NotSent,
-            Err(_) => return Answer::Nothing,
-            Ok(answer) => answer,
+    async fn send(&self, request: RequestBuilder) -> Reply {
+        let response = match request.bearer_auth(self.cluster.token()).send().await {
+            Err(error) if error.is_connect() => return Reply::NotSent,
+            Err(_) => return Reply::Nothing,
+            Ok(response) => response,
         };
-        let (status, headers) = (answer.status().as_u16(), answer.headers().clone());
-        match answer.json().await {
-            Ok(body) => Answer::Status(status, headers, body),
-            Err(_) => Answer::Nothing,
+        let (status, headers) = (response.status().as_u16(), response.headers().clone());
+        match response.json().await {
+            Ok(body) => Reply::Status(status, headers, body),
+            Err(_) => Reply::Nothing,
         }
     }
 
-    fn note(&mut self, node: usize, name: &str, call_us: u64, end: End, what: Exchange) {
+    fn record(&mut self, node: usize, name: &str, call_us: u64, end: End, what: Exchange) {
         let key = format!("department/{name}");
         let ret_us = self.cluster.now_us();
         self.history.push(Op { client: self.id, node, key, call_us, ret_us, end, what });
     }
 }
 
-/// What came of a write.
+/// The result of a write.
 #[derive(Clone, Copy)]
-enum Told {
+enum WriteResult {
     Done(u64),
     Lost,
     NotSent,

@@ -1,9 +1,9 @@
-//! The cluster under test, shared by clients, faults and judges.
+//! The cluster under test, shared by clients, faults and checkers.
 
 use super::{
     harness::{node::formation_token, wait::eventually},
     nemesis::Kind,
-    net::{Middle, N_NODES, Net},
+    net::{Interconnect, N_NODES, Net},
     node::{Common, Node},
 };
 use serde_json::Value;
@@ -17,12 +17,12 @@ use watchkeep_demo::api::Api;
 use watchkeep_membership::Timeouts;
 use watchkeep_store::Profile;
 
-/// Data of the node whose disk runs full: enough for its files, soon filled.
+/// The size of the disk that is filled: enough for the node's files, and quick to fill.
 const DISK_MEBIBYTES: u32 = 256;
 const TIMEOUT: Duration = Duration::from_secs(90);
-/// For a machine that must count as dead first, and whose start is the last fault of a round.
+/// The timeout when a round's last fault replaced a machine, which must first count as dead.
 const JOIN_TIMEOUT: Duration = Duration::from_secs(180);
-/// How soon an init system starts a node again that ended by itself.
+/// How soon a node that exited by itself is restarted, as by an init system.
 const RESTART_AFTER: Duration = Duration::from_millis(500);
 
 pub struct Cluster {
@@ -33,15 +33,15 @@ pub struct Cluster {
     pub started: Instant,
     pub http: reqwest::Client,
     pub token: Mutex<String>,
-    /// A disk is, or was just, full: ending is then allowed.
+    /// A disk is, or was just, full, so its node is allowed to exit.
     pub disk_full: AtomicBool,
-    /// What must not have been since it was looked at last: nodes that ended by themselves, and why; two
+    /// Violations since the last round was checked: nodes that exited by themselves, with the reason, and two
     /// Compacts at once.
-    pub ended: Mutex<Vec<String>>,
+    pub violations: Mutex<Vec<String>>,
     pub n_excused_ends: Mutex<u32>,
     /// How soon members count as dead or healthy.
-    pub patience: Timeouts,
-    /// Id of a member that was told to go, or lost its disk, until its machine is a voter again.
+    pub timeouts: Timeouts,
+    /// The id of a member that was removed or lost its disk, until its machine is a voter again.
     pub swapping: Mutex<Option<String>>,
     /// Faults to come, in this order.
     pub deck: Mutex<Vec<Kind>>,
@@ -52,10 +52,10 @@ impl Cluster {
     pub fn new(
         profile: &str,
         with_disk: bool,
-        middle: Middle,
+        interconnect: Interconnect,
         bundle: Option<&Path>,
     ) -> Result<Arc<Self>, String> {
-        let net = Net::new(middle)?;
+        let net = Net::new(interconnect)?;
         let dir = tempfile::tempdir().map_err(|error| error.to_string())?;
         let open = std::os::unix::fs::PermissionsExt::from_mode(0o755);
         std::fs::set_permissions(dir.path(), open).unwrap();
@@ -74,9 +74,9 @@ impl Cluster {
             http,
             token: Mutex::default(),
             disk_full: AtomicBool::new(false),
-            ended: Mutex::default(),
+            violations: Mutex::default(),
             n_excused_ends: Mutex::default(),
-            patience: if profile == "fast" { Profile::Fast } else { Profile::Default }.into(),
+            timeouts: if profile == "fast" { Profile::Fast } else { Profile::Default }.into(),
             swapping: Mutex::default(),
             deck: Mutex::default(),
         }))
@@ -106,20 +106,20 @@ impl Cluster {
                 .find_map(|n| Some((n, self.node(n).read("initial-admin-password")?)))
                 .ok_or("no password yet")?;
             let api = Api::new(&self.url(n)).map_err(|error| error.to_string())?;
-            let made = api.make_token("admin", password.trim(), "chaos").await;
-            made.map_err(|error| error.to_string())
+            let token = api.make_token("admin", password.trim(), "chaos").await;
+            token.map_err(|error| error.to_string())
         })
         .await;
         *self.token.lock().unwrap() = token;
     }
 
-    /// An answer of node `n` as JSON.
+    /// A `GET` to node `n`, as JSON.
     pub async fn get(&self, n: usize, path: &str) -> Result<Value, String> {
         let url = format!("{}{path}", self.url(n));
-        let answer = self.http.get(&url).bearer_auth(self.token()).send().await;
-        let answer = answer.map_err(|error| error.to_string())?;
-        let status = answer.status();
-        let value: Value = answer.json().await.map_err(|error| error.to_string())?;
+        let response = self.http.get(&url).bearer_auth(self.token()).send().await;
+        let response = response.map_err(|error| error.to_string())?;
+        let status = response.status();
+        let value: Value = response.json().await.map_err(|error| error.to_string())?;
         if status.is_success() { Ok(value) } else { Err(format!("{url}: {status} {value}")) }
     }
 
@@ -127,24 +127,25 @@ impl Cluster {
     pub async fn leader(&self) -> Option<(usize, u64)> {
         let mut newest = None;
         for n in 0..N_NODES {
-            let asked = tokio::time::timeout(Duration::from_millis(700), self.get(n, STATUS)).await;
-            let Ok(Ok(status)) = asked else { continue };
+            let result =
+                tokio::time::timeout(Duration::from_millis(700), self.get(n, STATUS)).await;
+            let Ok(Ok(status)) = result else { continue };
             let term = status["cluster"]["term"].as_u64().unwrap_or(0);
             let leads = |line: &&Value| line["id"] == status["cluster"]["leader"];
             let line = status["nodes"].as_array().and_then(|nodes| nodes.iter().find(leads));
             let address = line.and_then(|line| line["address"].as_str());
-            let place = address.and_then(|a| (0..N_NODES).find(|n| self.net.peer_address(*n) == a));
-            if let Some(place) = place
+            let index = address.and_then(|a| (0..N_NODES).find(|n| self.net.peer_address(*n) == a));
+            if let Some(index) = index
                 && newest.is_none_or(|(_, newest)| newest < term)
             {
-                newest = Some((place, term));
+                newest = Some((index, term));
             }
         }
         newest
     }
 
-    /// As an init system does: starts again who ended by itself, and takes note of why.
-    pub async fn tend(self: Arc<Self>) {
+    /// Acts as the init system: restarts nodes that exited by themselves, and records why.
+    pub async fn restart_exited_nodes(self: Arc<Self>) {
         loop {
             tokio::time::sleep(RESTART_AFTER).await;
             for n in 0..N_NODES {
@@ -156,18 +157,18 @@ impl Cluster {
                 if node.disk().is_some() && self.disk_full.load(Ordering::SeqCst) {
                     *self.n_excused_ends.lock().unwrap() += 1;
                 } else {
-                    let words = node.last_words();
-                    let told = format!("node {n} ended by itself with {status}: {words}");
-                    eprintln!("{told}");
-                    self.ended.lock().unwrap().push(told);
+                    let log = node.last_log_lines();
+                    let message = format!("node {n} ended by itself with {status}: {log}");
+                    eprintln!("{message}");
+                    self.violations.lock().unwrap().push(message);
                 }
                 node.start();
             }
         }
     }
 
-    /// Everything runs, is plugged and has room; returns when all three are settled voters, say
-    /// the same of the cluster and answer a linearizable read.
+    /// Undoes all faults. Returns the term once all three nodes are settled voters, agree on the leader, and serve a
+    /// linearizable read.
     pub async fn heal(&self) -> Result<u64, String> {
         self.net.heal();
         for n in 0..N_NODES {
@@ -178,8 +179,8 @@ impl Cluster {
             }
             node.start();
         }
-        let patience = if self.is_swapping() { JOIN_TIMEOUT } else { TIMEOUT };
-        let until = Instant::now() + patience;
+        let timeout = if self.is_swapping() { JOIN_TIMEOUT } else { TIMEOUT };
+        let deadline = Instant::now() + timeout;
         loop {
             let all = match self.settled().await {
                 Ok(_) => self.agreed().await,
@@ -187,8 +188,8 @@ impl Cluster {
             };
             match all {
                 Ok(term) => return Ok(term),
-                Err(why) if Instant::now() > until => {
-                    return Err(format!("not healed after {patience:?}: {why}"));
+                Err(why) if Instant::now() > deadline => {
+                    return Err(format!("not healed after {timeout:?}: {why}"));
                 }
                 Err(_) => tokio::time::sleep(Duration::from_millis(100)).await,
             }
@@ -207,7 +208,7 @@ impl Cluster {
         }
     }
 
-    /// Ends all nodes and copies what they wrote into `to`: logs and data.
+    /// Kills all nodes, and copies their logs and data into `to`.
     pub fn keep(&self, to: &Path) {
         for n in 0..N_NODES {
             let to = to.join(format!("node-{n}"));

@@ -1,5 +1,5 @@
-//! With a bundle that has Thanos: whether two Compacts ever work on one object store, looked at on the
-//! machine and not in what nodes say. Nodes that are killed, held or cut off leave theirs behind.
+//! With a bundle that has Thanos, checks that two Compacts never work on one object store at once. It reads `/proc`
+//! and not the nodes' reports, since nodes that are killed, paused or cut off leave their Compact running.
 
 use super::{
     cluster::Cluster,
@@ -16,38 +16,38 @@ use std::{
 use tokio_util::task::AbortOnDropHandle;
 
 const TIMEOUT: Duration = Duration::from_secs(180);
-const LOOK: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Looks for as long as it is kept. Then the programs end: nobody else would end them.
+/// Polls until it is dropped, and then kills the programs, which would otherwise run on.
 pub struct Compacts {
     cluster: Arc<Cluster>,
-    seen: Arc<Mutex<Seen>>,
-    _looking: AbortOnDropHandle<()>,
+    stats: Arc<Mutex<Stats>>,
+    _poller: AbortOnDropHandle<()>,
 }
 
-/// At all looks together.
+/// Totals over all polls.
 #[derive(Default)]
-struct Seen {
+struct Stats {
     processes: BTreeSet<u32>,
-    n_looks: u32,
-    /// Those at which one ran.
+    n_polls: u32,
+    /// Polls at which a Compact was running.
     n_running: u32,
 }
 
 impl Compacts {
-    /// Lets the cluster keep its series in a folder; returns once one node compacts there.
+    /// Configures long-term storage in a folder, and returns once a node runs Compact.
     pub async fn watch(cluster: &Arc<Cluster>) -> Self {
-        let seen = Arc::<Mutex<Seen>>::default();
-        let looking = tokio::spawn(look(cluster.clone(), seen.clone()));
-        let looking = AbortOnDropHandle::new(looking);
-        let watch = Self { cluster: cluster.clone(), seen, _looking: looking };
+        let stats = Arc::<Mutex<Stats>>::default();
+        let poller = tokio::spawn(poll(cluster.clone(), stats.clone()));
+        let poller = AbortOnDropHandle::new(poller);
+        let watch = Self { cluster: cluster.clone(), stats, _poller: poller };
         let place = json!({"type": "directory", "directory": cluster.dir.path().join("blocks")});
         let settings = json!({"spec": {"storage": {"place": place}}});
         eventually("the settings to be taken", TIMEOUT, || async {
             let path = "/api/v1/settings/default";
-            match cluster.ask(Method::PUT, path, Some(&settings)).await? {
+            match cluster.call_any(Method::PUT, path, Some(&settings)).await? {
                 (200..300, _) => Ok(()),
-                (status, answer) => Err(format!("{status} {answer}")),
+                (status, response) => Err(format!("{status} {response}")),
             }
         })
         .await;
@@ -62,17 +62,17 @@ impl Compacts {
         watch
     }
 
-    /// Without any of them nothing was tried.
-    pub fn tell(&self) {
-        let seen = self.seen.lock().unwrap();
-        let ratio = f64::from(seen.n_running) / f64::from(seen.n_looks.max(1));
-        println!("{}", json!({"compacts": seen.processes.len(), "running_ratio": ratio}));
+    /// Prints how many Compacts ran, and for what share of the time. If none did, the run proved nothing.
+    pub fn print_summary(&self) {
+        let stats = self.stats.lock().unwrap();
+        let ratio = f64::from(stats.n_running) / f64::from(stats.n_polls.max(1));
+        println!("{}", json!({"compacts": stats.processes.len(), "running_ratio": ratio}));
     }
 }
 
 impl Drop for Compacts {
     fn drop(&mut self) {
-        // They would start them again.
+        // The nodes would restart the programs.
         (0..N_NODES).for_each(|n| self.cluster.node(n).kill());
         end_leftovers(self.cluster.dir.path());
     }
@@ -82,23 +82,23 @@ fn running(cluster: &Cluster) -> Vec<u32> {
     pids_of_part(cluster.dir.path(), "thanos", "compact")
 }
 
-async fn look(cluster: Arc<Cluster>, seen: Arc<Mutex<Seen>>) {
+async fn poll(cluster: Arc<Cluster>, stats: Arc<Mutex<Stats>>) {
     let mut were_two = false;
     loop {
         let running = running(&cluster);
         {
-            let mut seen = seen.lock().unwrap();
-            seen.processes.extend(&running);
-            seen.n_looks += 1;
-            seen.n_running += u32::from(!running.is_empty());
+            let mut stats = stats.lock().unwrap();
+            stats.processes.extend(&running);
+            stats.n_polls += 1;
+            stats.n_running += u32::from(!running.is_empty());
         }
         let are_two = running.len() > 1;
         if are_two && !were_two {
-            let told = format!("two Compacts at once: {running:?}");
-            eprintln!("{told}");
-            cluster.ended.lock().unwrap().push(told);
+            let message = format!("two Compacts at once: {running:?}");
+            eprintln!("{message}");
+            cluster.violations.lock().unwrap().push(message);
         }
         were_two = are_two;
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

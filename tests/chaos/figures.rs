@@ -1,9 +1,9 @@
-//! How long things take, as JSON lines.
+//! Measures failover, hand-over and cluster formation, and prints the times as JSON lines.
 
 use super::{
     cluster::Cluster,
     harness::wait::eventually,
-    net::{Middle, N_NODES},
+    net::{Interconnect, N_NODES},
     options::Options,
     rng::Rng,
 };
@@ -21,11 +21,11 @@ const WRITERS: usize = 12;
 const SETTLE: Duration = Duration::from_secs(2);
 const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Measures `name`; an error is one for people.
+/// Measures the figure `name`. An error is a message for the user.
 pub async fn measure(name: &str, options: &Options) -> Result<(), String> {
     match name {
         "failover" => gaps(options, "failover_ms", Ending::Killed).await,
-        "handover" => gaps(options, "handover_ms", Ending::Asked).await,
+        "handover" => gaps(options, "handover_ms", Ending::Terminated).await,
         "formation" => formation(options).await,
         other => Err(format!("no figure {other}; there are failover, handover, formation")),
     }
@@ -34,12 +34,12 @@ pub async fn measure(name: &str, options: &Options) -> Result<(), String> {
 #[derive(Clone, Copy, PartialEq)]
 enum Ending {
     Killed,
-    Asked,
+    Terminated,
 }
 
 /// From the end of the leader under load to the next write that is accepted.
 async fn gaps(options: &Options, figure: &str, ending: Ending) -> Result<(), String> {
-    let cluster = Cluster::new(&options.profile, false, Middle::Bridge, None)?;
+    let cluster = Cluster::new(&options.profile, false, Interconnect::Bridge, None)?;
     for n in 0..N_NODES {
         cluster.node(n).start();
     }
@@ -55,7 +55,7 @@ async fn gaps(options: &Options, figure: &str, ending: Ending) -> Result<(), Str
         let ended = Instant::now();
         match ending {
             Ending::Killed => cluster.node(leader).kill(),
-            Ending::Asked => cluster.node(leader).terminate(),
+            Ending::Terminated => cluster.node(leader).terminate(),
         }
         let accepted = eventually("a write to be accepted", TIMEOUT, || async {
             load.longest_gap_after(ended).ok_or_else(|| "none yet".to_owned())
@@ -106,7 +106,7 @@ impl Load {
                     let called = Instant::now();
                     let request = cluster.http.put(url).bearer_auth(cluster.token()).json(&body);
                     match request.send().await {
-                        Ok(answer) if answer.status().is_success() => {
+                        Ok(response) if response.status().is_success() => {
                             accepted.lock().unwrap().push((called, Instant::now()));
                         }
                         Ok(_) => drop(refused.fetch_add(1, Ordering::SeqCst)),
@@ -122,8 +122,8 @@ impl Load {
         self.accepted.lock().unwrap().clear();
     }
 
-    /// The longest time without an accepted write since `ended`, once one that was called after
-    /// it is accepted and a second has gone by: with a hand-over, acceptance goes on for a while.
+    /// The longest time without an accepted write since `ended`. Returns `None` until a write is accepted more than
+    /// 1.5 s after it, because with a hand-over writes are still accepted for a while.
     fn longest_gap_after(&self, ended: Instant) -> Option<Duration> {
         let accepted = self.accepted.lock().unwrap();
         let last = accepted.iter().map(|times| times.1).max()?;
@@ -136,13 +136,13 @@ impl Load {
     }
 }
 
-/// Three fresh nodes started in any order and with pauses: one cluster, each time.
+/// Starts three fresh nodes in random order and with pauses. They must form one cluster each time.
 async fn formation(options: &Options) -> Result<(), String> {
     let mut rng = Rng::part(options.seed, 2);
     let mut times = Vec::new();
     let mut n_split = 0;
     for run in 0..options.runs {
-        let cluster = Cluster::new(&options.profile, false, Middle::Bridge, None)?;
+        let cluster = Cluster::new(&options.profile, false, Interconnect::Bridge, None)?;
         let longest = if run % 10 == 9 { 30_000 } else { 3_000 };
         let mut order: Vec<(Duration, usize)> =
             (0..N_NODES).map(|n| (rng.millis(0..longest), n)).collect();

@@ -1,4 +1,4 @@
-//! What the clients did and what they were told. The checker knows nothing else.
+//! The clients' operations and their results. The checkers get nothing else.
 
 use serde::Serialize;
 
@@ -6,13 +6,13 @@ use serde::Serialize;
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct Op {
     pub client: u32,
-    /// The node that answered, or was asked last (from 0).
+    /// The node that responded, or was tried last (from 0).
     pub node: usize,
     /// Name of the object.
     pub key: String,
     /// Microseconds since the start of the run, before the first byte was sent.
     pub call_us: u64,
-    /// Microseconds since the start of the run, after the answer.
+    /// Microseconds since the start of the run, after the response.
     pub ret_us: u64,
     pub end: End,
     pub what: Exchange,
@@ -22,28 +22,28 @@ pub struct Op {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum End {
-    /// Answered.
+    /// It got a definite response.
     Ok,
-    /// It did certainly not happen.
+    /// It certainly did not take effect.
     Fail,
-    /// It may have happened, or happen still.
+    /// It may have taken effect, or still may.
     Info,
 }
 
-/// What was asked, and what was answered where the end is [`End::Ok`].
+/// The request, and its result if the operation ended with [`End::Ok`].
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Exchange {
     /// A linearizable read; `None` = there is no such object.
     Read(Option<Seen>),
-    /// A read that asked to be at least as new as `at_least`, a revision of this very object.
+    /// A read that must be at least as new as `at_least`, a revision of this very object.
     Fresh { at_least: u64, found: Option<Seen> },
-    /// An unconditional write of a value that nobody else ever writes.
+    /// An unconditional write of a unique value.
     Put { value: String, revision: u64 },
     /// A write of such a value if the object is at `expected` (`None` = if it is not there).
     Swap { expected: Option<u64>, value: String, outcome: Swapped },
-    /// An acknowledged write, sent again under its own idempotency key: must change nothing and
-    /// answer with the first revision.
+    /// An acknowledged write, sent again with its idempotency key. It must change nothing, and return the first
+    /// revision.
     Repeat { first: u64, again: u64 },
 }
 
@@ -52,7 +52,7 @@ pub enum Exchange {
 pub enum Swapped {
     /// At this revision.
     Done(u64),
-    /// The object was elsewhere.
+    /// The object had another revision.
     Lost,
 }
 
@@ -83,7 +83,7 @@ impl Op {
         }
     }
 
-    /// The value that a write of any end wanted to write.
+    /// The value that a write tried to store, whatever its outcome.
     pub fn written(&self) -> Option<&str> {
         match &self.what {
             Exchange::Put { value, .. } | Exchange::Swap { value, .. } => Some(value),

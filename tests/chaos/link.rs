@@ -1,4 +1,4 @@
-//! What one direction of a link does to a packet: pure, all chance and time come from outside.
+//! Models what one direction of a link does to a packet. It is pure: time and randomness are passed in.
 
 use super::rng::Rng;
 use std::{
@@ -6,7 +6,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// What waits for a narrow link is at most so much of its time; the rest is dropped.
+/// A narrow link queues at most this much transmission time, and drops the rest.
 const QUEUE: Duration = Duration::from_millis(300);
 
 /// How good a link is.
@@ -16,16 +16,16 @@ pub struct Quality {
     pub loss_percent: u64,
     /// Packets of 100 that arrive twice.
     pub double_percent: u64,
-    /// Milliseconds on the way.
+    /// The delay, in milliseconds.
     pub delay_ms: Range<u64>,
-    /// Nobody overtakes.
+    /// Packets are never reordered.
     pub in_order: bool,
-    /// `None` = as many as come.
+    /// `None` = unlimited.
     pub bits_per_second: Option<u64>,
 }
 
 impl Quality {
-    /// Does nothing to anybody.
+    /// No loss, no delay, no limit.
     pub const GOOD: Self = Self {
         loss_percent: 0,
         double_percent: 0,
@@ -45,9 +45,9 @@ impl Quality {
 #[derive(Debug, Clone)]
 pub struct Link {
     pub quality: Quality,
-    /// Nothing arrives, and nobody is told.
+    /// Every packet is dropped silently.
     pub cut: bool,
-    /// When the last bit of what waits has left.
+    /// When the last queued bit will have been sent.
     free_at: Option<Instant>,
     /// When the last packet arrives.
     last_at: Option<Instant>,

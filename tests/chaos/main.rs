@@ -1,5 +1,5 @@
-//! The fault harness: three real nodes in network namespaces, clients that write down what they
-//! are told, faults from a seed, and judges. `scripts/chaos --help` says how to use it.
+//! The chaos test: three real nodes in network namespaces, clients that record their operations, faults drawn from a
+//! seed, and checkers for the history. `scripts/chaos --help` says how to use it.
 
 #![allow(clippy::unwrap_used, reason = "a harness that fails should say so loudly")]
 #![allow(clippy::print_stdout, clippy::print_stderr, reason = "the lines are the product")]
@@ -32,7 +32,7 @@ use cluster::Cluster;
 use compacts::Compacts;
 use harness::needs::skip;
 use nemesis::Kind;
-use net::Middle;
+use net::Interconnect;
 use options::Options;
 use report::Report;
 use std::{
@@ -59,7 +59,7 @@ async fn main() -> ExitCode {
             _ = terminated.recv() => {}
         }
     };
-    // Dropping the run ends the nodes and takes the cables away.
+    // Dropping the run kills the nodes and removes the network.
     tokio::select! {
         code = run(&options) => code,
         () = interrupted => ExitCode::FAILURE,
@@ -88,14 +88,15 @@ async fn run(options: &Options) -> ExitCode {
         // It would not even fit on the small disk.
         kinds.retain(|kind| *kind != Kind::DiskFull);
     }
-    let (disk, middle) = (kinds.contains(&Kind::DiskFull), Middle::Router(options.seed));
+    let (disk, interconnect) =
+        (kinds.contains(&Kind::DiskFull), Interconnect::Router(options.seed));
     let bundle = options.thanos.as_deref();
-    let cluster = match Cluster::new(&options.profile, disk, middle, bundle) {
+    let cluster = match Cluster::new(&options.profile, disk, interconnect, bundle) {
         Ok(cluster) => cluster,
         Err(why) => skip(&format!("network namespaces: {why}")),
     };
-    require_means(&kinds, &cluster);
-    let tending = tokio::spawn(cluster.clone().tend());
+    require_support(&kinds, &cluster);
+    let restarter = tokio::spawn(cluster.clone().restart_exited_nodes());
     let mut report = Report::new(options, &kinds);
     for n in 0..net::N_NODES {
         cluster.node(n).start();
@@ -112,15 +113,15 @@ async fn run(options: &Options) -> ExitCode {
         let round = run::round(&cluster, options, report.n_rounds, &kinds, left).await;
         report.add(round, &cluster);
     }
-    tending.abort();
+    restarter.abort();
     if let Some(compacts) = &compacts {
-        compacts.tell();
+        compacts.print_summary();
     }
     report.finish(&cluster)
 }
 
-/// Ends a run that this machine cannot give all of its faults; `--nemesis` selects fewer.
-fn require_means(kinds: &[Kind], cluster: &Cluster) {
+/// Skips the run if this machine cannot inject all of its faults. `--nemesis` selects fewer.
+fn require_support(kinds: &[Kind], cluster: &Cluster) {
     if cluster.node(net::N_NODES - 1).disk().is_none() && kinds.contains(&Kind::DiskFull) {
         skip("permission to mount a tmpfs, for the fault disk-full");
     }

@@ -1,4 +1,4 @@
-//! Who belongs to the cluster under test, and how a machine is taken out and let in again.
+//! Reads the membership of the cluster under test, removes machines, and lets them join again.
 
 use super::{cluster::Cluster, net::N_NODES};
 use reqwest::Method;
@@ -6,8 +6,7 @@ use serde_json::{Value, json};
 use std::{fs, os::unix::fs::PermissionsExt as _, path::PathBuf};
 
 impl Cluster {
-    /// From now on the cluster is not whole until `id` is a member no more and all three machines
-    /// are voters.
+    /// From now on the cluster does not count as settled until `id` is no member and all three machines are voters.
     pub fn begin_swap(&self, id: &str) {
         *self.swapping.lock().unwrap() = Some(id.to_owned());
     }
@@ -16,8 +15,7 @@ impl Cluster {
         self.swapping.lock().unwrap().is_some()
     }
 
-    /// Ids by place, if all three machines are settled voters and nobody else is known, as a
-    /// linearizable read has it.
+    /// The members' ids by node index, if a linearizable read shows exactly the three machines, as settled voters.
     pub async fn settled(&self) -> Result<[String; N_NODES], String> {
         let members = self.members().await?;
         let is_settled = |member: &Value| member["voter"] == true && member["state"] == "settled";
@@ -38,33 +36,34 @@ impl Cluster {
         Ok(ids)
     }
 
-    /// As the first node has it that answers.
+    /// The members, from the first node that responds.
     async fn members(&self) -> Result<Vec<Value>, String> {
-        let (_, list) = self.ask(Method::GET, "/api/v1/members?consistency=strong", None).await?;
+        let (_, list) =
+            self.call_any(Method::GET, "/api/v1/members?consistency=strong", None).await?;
         list["items"].as_array().cloned().ok_or_else(|| format!("no members: {list}"))
     }
 
-    /// Begins to take a member out; has nothing against one that is gone.
+    /// Starts the removal of a member. One that is gone already is no error.
     pub async fn remove_member(&self, id: &str) -> Result<(), String> {
-        match self.ask(Method::DELETE, &format!("/api/v1/members/{id}"), None).await? {
+        match self.call_any(Method::DELETE, &format!("/api/v1/members/{id}"), None).await? {
             (202 | 404, _) => Ok(()),
-            (status, answer) => Err(format!("{status} {answer}")),
+            (status, response) => Err(format!("{status} {response}")),
         }
     }
 
-    /// A file with a token that lets one machine in; `None` if nobody makes one now.
+    /// A file with a token that lets one machine join, or `None` if no node can make one now.
     pub async fn node_token(&self, name: &str) -> Option<PathBuf> {
         let wanted = json!({"role": "node", "uses": 1});
-        let made = self.ask(Method::POST, "/api/v1/join-tokens", Some(&wanted)).await;
-        let (_, made) = made.ok()?;
+        let created = self.call_any(Method::POST, "/api/v1/join-tokens", Some(&wanted)).await;
+        let (_, created) = created.ok()?;
         let file = self.dir.path().join(format!("after-{name}.token"));
-        fs::write(&file, made["token"].as_str()?).unwrap();
+        fs::write(&file, created["token"].as_str()?).unwrap();
         fs::set_permissions(&file, fs::Permissions::from_mode(0o600)).unwrap();
         Some(file)
     }
 
-    /// One node after the other, until one answers with something else than "not now".
-    pub async fn ask(
+    /// Tries one node after the other, until one responds with anything but 503.
+    pub async fn call_any(
         &self,
         method: Method,
         path: &str,
@@ -77,17 +76,17 @@ impl Cluster {
             if let Some(body) = body {
                 request = request.json(body);
             }
-            let answer = match request.send().await {
-                Ok(answer) => answer,
+            let response = match request.send().await {
+                Ok(response) => response,
                 Err(error) => {
                     problems.push(error.to_string());
                     continue;
                 }
             };
-            let status = answer.status().as_u16();
-            match answer.json().await.unwrap_or(Value::Null) {
+            let status = response.status().as_u16();
+            match response.json().await.unwrap_or(Value::Null) {
                 problem if status == 503 => problems.push(problem.to_string()),
-                answer => return Ok((status, answer)),
+                response => return Ok((status, response)),
             }
         }
         Err(problems.join(", "))

@@ -1,4 +1,5 @@
-//! Parts of the fault harness: for their own tests, and for others that need machines with cables.
+//! The parts of the chaos test that `tests/it` includes: for their unit tests, and for tests that need a network of
+//! machines.
 
 pub mod check;
 pub mod history;

@@ -1,9 +1,9 @@
-//! Three network namespaces. Each has one leg towards the other nodes and one on a bridge for the
-//! clients, so that clients reach also a node that no other node reaches. The nodes' legs end at a
-//! router of ours, which can be bad in any way, or at a bridge where there can be no router.
+//! Three network namespaces. Each has one interface towards the other nodes and one on a bridge for the clients, so
+//! that clients also reach a node that is cut off from the others. The nodes are connected by our own router, which
+//! can degrade links in any way, or by a bridge where the router cannot run.
 //!
-//! Names carry the process id and a letter: neither runs beside each other meet nor two of one process, and
-//! what a killed run left is found and removed by the next.
+//! Names carry the process id and a letter. So neither concurrent runs nor two networks of one process collide, and
+//! the next run finds and removes what a killed one left.
 
 use super::{
     link::Quality,
@@ -17,40 +17,40 @@ use std::{
 
 pub const N_NODES: usize = 3;
 
-/// How many this process has had.
+/// How many networks this process has created.
 static N_NETS: AtomicU8 = AtomicU8::new(0);
 
 pub struct Net {
-    /// What is in all its names: `4711a`.
-    mark: String,
-    /// Which of the nets below 10.0.0.0/8 are ours.
-    place: u8,
+    /// The suffix in all its names: `4711a`.
+    tag: String,
+    /// The second octet of its addresses in 10.0.0.0/8.
+    octet: u8,
     /// What the nodes reach each other through; `None` = a bridge.
     router: Option<Router>,
 }
 
 /// What carries packets between the nodes.
 #[derive(Debug, Clone, Copy)]
-pub enum Middle {
-    /// The kernel: adds nothing to what is measured.
+pub enum Interconnect {
+    /// The kernel's bridge, which adds nothing to what is measured.
     Bridge,
-    /// A router that draws what happens to packets from this seed, where there can be one.
+    /// Our router, if it can run here, with the seed for what happens to packets.
     Router(u64),
 }
 
 impl Net {
-    /// Lays the cables; says what is missing where this machine does not let us.
-    pub fn new(middle: Middle) -> Result<Self, String> {
+    /// Creates the network. An error says what this machine lacks.
+    pub fn new(interconnect: Interconnect) -> Result<Self, String> {
         remove_leftovers();
-        let (pid, turn) = (std::process::id(), N_NETS.fetch_add(1, Ordering::Relaxed) % 26);
-        let mark = format!("{pid}{}", char::from(b'a' + turn));
-        // Far from that of another one which is about to take its place.
-        let first = (pid + 41 * u32::from(turn)) % 120;
-        let place = (0..120)
+        let (pid, serial) = (std::process::id(), N_NETS.fetch_add(1, Ordering::Relaxed) % 26);
+        let tag = format!("{pid}{}", char::from(b'a' + serial));
+        // Start the search far from that of another network that is being created at the same time.
+        let first = (pid + 41 * u32::from(serial)) % 120;
+        let octet = (0..120)
             .map(|n| u8::try_from((first + n) % 120 + 128).unwrap())
-            .find(|place| !run_text("ip addr").contains(&format!("10.{place}.")))
+            .find(|octet| !run_text("ip addr").contains(&format!("10.{octet}.")))
             .ok_or("no free net below 10.0.0.0/8")?;
-        let mut net = Self { mark, place, router: None };
+        let mut net = Self { tag, octet, router: None };
         for n in 0..N_NODES {
             let namespace = net.namespace(n);
             ip(&format!("netns add {namespace}"))?;
@@ -58,9 +58,9 @@ impl Net {
         }
         net.lay_cables('c')?;
         ip(&format!("addr add {}/24 dev {}", net.outside_address(), net.bridge('c')))?;
-        if let Middle::Router(seed) = middle {
+        if let Interconnect::Router(seed) = interconnect {
             let names = std::array::from_fn(|n| net.cable('p', n));
-            match Router::new(names, [10, place], seed) {
+            match Router::new(names, [10, octet], seed) {
                 Ok(router) => net.router = Some(router),
                 Err(why) => eprintln!("no router between the nodes here: {why}"),
             }
@@ -87,7 +87,7 @@ impl Net {
         Ok(())
     }
 
-    /// The router's devices to where they belong: their other ends stay with it.
+    /// Moves the router's devices into the nodes' namespaces. The router keeps their other ends.
     fn lay_devices(&self) -> Result<(), String> {
         for n in 0..N_NODES {
             let device = self.cable('p', n);
@@ -104,15 +104,15 @@ impl Net {
     }
 
     fn bridge(&self, side: char) -> String {
-        format!("wkb{side}{}", self.mark)
+        format!("wkb{side}{}", self.tag)
     }
 
     fn cable(&self, side: char, n: usize) -> String {
-        format!("wk{side}{n}-{}", self.mark)
+        format!("wk{side}{n}-{}", self.tag)
     }
 
     fn namespace(&self, n: usize) -> String {
-        format!("wkchaos-{}-{n}", self.mark)
+        format!("wkchaos-{}-{n}", self.tag)
     }
 
     pub fn namespace_file(&self, n: usize) -> PathBuf {
@@ -120,7 +120,7 @@ impl Net {
     }
 
     fn address(&self, side: char, n: usize) -> String {
-        format!("10.{}.{}.{}", self.place, u8::from(side == 'c'), n + 1)
+        format!("10.{}.{}.{}", self.octet, u8::from(side == 'c'), n + 1)
     }
 
     /// Where the other nodes reach node `n`.
@@ -162,8 +162,8 @@ impl Net {
         ip(&format!("link set {} {state}", self.cable('c', n))).unwrap();
     }
 
-    /// Takes away, or gives back, only the way between `i` and `j`: isolated ports of a bridge
-    /// reach all others but each other.
+    /// Cuts or restores only the link between `i` and `j`. On a bridge, isolated ports reach all ports except each
+    /// other.
     pub fn cut(&self, i: usize, j: usize, cut: bool) {
         if let Some(router) = &self.router {
             router.cut(i, j, cut);
@@ -176,14 +176,14 @@ impl Net {
         }
     }
 
-    /// Cuts, or mends, what `from` says to `to`; the answers still arrive. Only with a router.
+    /// Cuts or restores the direction from `from` to `to` only. Needs the router.
     pub fn cut_one_way(&self, from: usize, to: usize, cut: bool) {
         if let Some(router) = &self.router {
             router.cut(from, to, cut);
         }
     }
 
-    /// How good the way from one node to another is from now on. Only with a router.
+    /// Sets the quality of the direction from `from` to `to`. Needs the router.
     pub fn set(&self, from: usize, to: usize, quality: &Quality) {
         if let Some(router) = &self.router {
             router.set(from, to, quality.clone());
@@ -204,36 +204,36 @@ impl Net {
 
 impl Drop for Net {
     fn drop(&mut self) {
-        remove(&self.mark);
+        remove(&self.tag);
     }
 }
 
-fn remove(mark: &str) {
+fn remove(tag: &str) {
     for n in 0..N_NODES {
-        let _ = ip(&format!("netns del wkchaos-{mark}-{n}"));
+        let _ = ip(&format!("netns del wkchaos-{tag}-{n}"));
     }
     for side in ['p', 'c'] {
-        let _ = ip(&format!("link del wkb{side}{mark}"));
+        let _ = ip(&format!("link del wkb{side}{tag}"));
     }
 }
 
-/// What runs that were killed have left: their nodes, namespaces and bridges.
+/// Removes what killed runs have left: their nodes, namespaces and bridges.
 fn remove_leftovers() {
-    let mark_of = |line: &str| -> Option<String> {
-        let mark = line.split_whitespace().next()?.strip_prefix("wkchaos-")?.split('-').next()?;
-        Some(mark.to_owned())
+    let tag_of = |line: &str| -> Option<String> {
+        let tag = line.split_whitespace().next()?.strip_prefix("wkchaos-")?.split('-').next()?;
+        Some(tag.to_owned())
     };
-    let is_left = |mark: &String| {
-        let pid = mark.trim_end_matches(|c: char| c.is_ascii_lowercase());
+    let is_left = |tag: &String| {
+        let pid = tag.trim_end_matches(|c: char| c.is_ascii_lowercase());
         !PathBuf::from(format!("/proc/{pid}")).exists()
     };
     for line in run_text("ip netns list").lines() {
-        let Some(mark) = mark_of(line).filter(is_left) else { continue };
+        let Some(tag) = tag_of(line).filter(is_left) else { continue };
         let name = line.split_whitespace().next().unwrap_or_default();
         for node in run_text(&format!("ip netns pids {name}")).split_whitespace() {
             let _ = run(&format!("kill -9 {node}"));
         }
-        remove(&mark);
+        remove(&tag);
     }
 }
 

@@ -1,4 +1,4 @@
-//! One node: a real process in its namespace, started, killed and held at will.
+//! One node of the chaos run: a real process in its namespace, which can be started, killed and paused.
 
 use super::{
     harness::{disk::SmallDisk, nodes::end_leftovers, program},
@@ -19,25 +19,25 @@ pub struct Common<'a> {
     pub net: &'a Net,
     pub token_file: &'a Path,
     pub profile: &'a str,
-    /// Of the programs that all nodes run.
+    /// The bundle with the programs that all nodes run.
     pub bundle: Option<&'a Path>,
 }
 
 pub struct Node {
     home: PathBuf,
     data: PathBuf,
-    /// Its conf file but for the token file.
+    /// Its conf file, without the `token_file` line.
     conf: String,
     formation_token: PathBuf,
     command: Vec<OsString>,
     disk: Option<SmallDisk>,
     child: Option<Child>,
-    /// It is meant to run; who ended by itself meanwhile is started again, as an init system would.
+    /// It should be running. If it exits by itself, it is restarted, as by an init system.
     pub wanted: bool,
 }
 
 impl Node {
-    /// Prepares node `n`, on a disk of its own of so many MiB if told so and possible.
+    /// Prepares node `n`, on its own small disk if a size is given and the machine permits it.
     pub fn new(common: &Common<'_>, n: usize, disk_mebibytes: Option<u32>) -> Self {
         let home = common.dir.join(format!("node-{n}"));
         fs::create_dir_all(&home).unwrap();
@@ -75,18 +75,17 @@ impl Node {
         fs::write(self.home.join("watchkeep.toml"), conf).unwrap();
     }
 
-    /// While it does not run: all of its data is gone. It comes back as another node, with this
-    /// token or the one that the cluster was formed with.
+    /// Deletes all data of a stopped node. It comes back as a new node, with this token or the formation token.
     pub fn lose_disk(&mut self, token_file: Option<&Path>) {
         assert!(self.child.is_none(), "a disk is lost under a running node");
         // With the machine its programs are gone, too.
         end_leftovers(&self.home);
-        fs::remove_dir_all(self.seen_data()).unwrap();
+        fs::remove_dir_all(self.data_path()).unwrap();
         self.write_conf(token_file.unwrap_or(&self.formation_token));
     }
 
-    /// Its data directory as this process reaches it.
-    fn seen_data(&self) -> PathBuf {
+    /// The path by which this process reaches its data directory.
+    fn data_path(&self) -> PathBuf {
         self.disk.as_ref().map_or_else(|| self.data.clone(), |disk| disk.path("data"))
     }
 
@@ -119,13 +118,13 @@ impl Node {
         }
     }
 
-    /// Asks it to stop in order.
+    /// Sends SIGTERM.
     pub fn terminate(&mut self) {
         self.wanted = false;
         self.signal(Signal::TERM);
     }
 
-    /// Holds it, or lets it go on.
+    /// Pauses or resumes the process.
     pub fn hold(&mut self, held: bool) {
         self.signal(if held { Signal::STOP } else { Signal::CONT });
     }
@@ -136,7 +135,7 @@ impl Node {
         }
     }
 
-    /// How it ended, once, if it has ended by itself.
+    /// Returns the exit status, once, if it has exited by itself.
     pub fn ended(&mut self) -> Option<ExitStatus> {
         let status = self.child.as_mut()?.try_wait().ok()??;
         self.child = None;
@@ -151,9 +150,9 @@ impl Node {
         self.disk.as_ref()
     }
 
-    /// What a file in its data directory holds.
+    /// Reads a file in its data directory.
     pub fn read(&self, name: &str) -> Option<String> {
-        fs::read_to_string(self.seen_data().join(name)).ok()
+        fs::read_to_string(self.data_path().join(name)).ok()
     }
 
     pub fn log(&self) -> String {
@@ -161,7 +160,7 @@ impl Node {
     }
 
     /// The last lines it wrote.
-    pub fn last_words(&self) -> String {
+    pub fn last_log_lines(&self) -> String {
         let log = self.log();
         let mut lines: Vec<&str> = log.lines().rev().take(4).collect();
         lines.reverse();
@@ -171,7 +170,7 @@ impl Node {
     /// Copies its log and, if it has ended, its data into the folder `to`.
     pub fn keep(&self, to: &Path) {
         let _ = fs::copy(self.home.join("log"), to.join("log"));
-        let copied = Command::new("cp").arg("-a").arg(self.seen_data()).arg(to).output();
+        let copied = Command::new("cp").arg("-a").arg(self.data_path()).arg(to).output();
         if let Ok(output) = copied.as_ref().map_err(ToString::to_string)
             && !output.status.success()
         {

@@ -50,7 +50,7 @@ impl Options {
     /// The faults wanted.
     ///
     /// # Errors
-    /// A name that is none, with all that are.
+    /// A name is unknown. The error lists the known ones.
     pub fn kinds(&self) -> Result<Vec<Kind>, String> {
         if self.nemesis.is_empty() {
             return Ok(nemesis::ALL.to_vec());

@@ -11,10 +11,10 @@ use serde::Serialize;
 use serde_json::json;
 use std::{collections::BTreeMap, process::ExitCode, time::Instant};
 
-/// Of the operations called while nothing was wrong so many must succeed.
+/// The percentage of the operations outside of faults that must succeed.
 const CALM_PERCENT: usize = 60;
 
-/// How the cluster stood links of a kind, while nothing else was wrong.
+/// How long links of one bad quality lasted with no other fault, and how many elections they caused.
 #[derive(Debug, Default, Serialize)]
 struct BadLinks {
     seconds: u64,

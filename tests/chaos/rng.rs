@@ -1,4 +1,4 @@
-//! Random numbers from a seed (SplitMix64), so that a run's plan can be had again.
+//! Random numbers from a seed (SplitMix64), so that a run can be repeated.
 
 use std::{ops::Range, time::Duration};
 

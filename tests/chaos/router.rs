@@ -1,9 +1,7 @@
-//! The way between the nodes where the kernel has no netem: each namespace has a TUN device as its
-//! only leg towards the other nodes, and a thread here carries packets from one to another, late,
-//! twice or never, as its links are set.
+//! A user-space router between the nodes, for kernels without netem. Each namespace has a TUN device as its only link
+//! to the other nodes. A thread here forwards the packets, and delays, duplicates or drops them as the links are set.
 //!
-//! It knows addresses and nothing else of what it carries. What it drops it drops silently, as a
-//! dead switch port does.
+//! It reads nothing of a packet but its address, and drops silently, as a dead switch port does.
 
 use super::{
     link::{Link, Quality},
@@ -25,12 +23,12 @@ use tokio_tun::Tun;
 
 /// Devices have an MTU of 1500 and no offloads.
 const PACKET_MAX: usize = 2048;
-/// Before the nodes and the clients: a packet waits for the links, not for this thread.
+/// Higher than that of nodes and clients, so that delays come from the links and not from scheduling.
 const PRIORITY: i32 = -15;
 /// First two bytes of an IPv4 packet's destination, of which the third is 0.
 pub type NetPrefix = [u8; 2];
 
-/// What the router did, for a report that shows that it was in the way.
+/// What the router did, so that the report shows that traffic went through it.
 #[derive(Debug, Clone, Copy, Default, Serialize)]
 pub struct Carried {
     pub packets: u64,
@@ -47,7 +45,7 @@ pub struct Router {
 struct Shared {
     prefix: NetPrefix,
     state: Mutex<State>,
-    /// Something is due earlier than what was waited for.
+    /// Notified when a packet is due earlier than the one that is being waited for.
     earlier: Notify,
 }
 
@@ -73,7 +71,7 @@ impl Router {
     /// PREFIX.0.1 to PREFIX.0.3.
     ///
     /// # Errors
-    /// What is missing, in words: no `/dev/net/tun`, no right to.
+    /// There is no `/dev/net/tun`, or no permission to use it.
     pub fn new(names: [String; N_NODES], prefix: NetPrefix, seed: u64) -> Result<Self, String> {
         let state = State {
             rng: Rng::part(seed, 1 << 40),
@@ -108,7 +106,7 @@ impl Router {
         self.shared.state().unplugged[n] = !plugged;
     }
 
-    /// Cuts, or mends, the way from one node to another; not the way back.
+    /// Cuts or restores one direction of a link.
     pub fn cut(&self, from: usize, to: usize, cut: bool) {
         self.shared.state().links[from][to].cut = cut;
     }
@@ -117,7 +115,7 @@ impl Router {
         self.shared.state().links[from][to].quality = quality;
     }
 
-    /// All links as on the first day; what is under way arrives.
+    /// Resets all links. Packets in flight still arrive.
     pub fn heal(&self) {
         let mut state = self.shared.state();
         state.unplugged = [false; N_NODES];
@@ -151,7 +149,7 @@ impl Shared {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Until told to stop, or a device is gone.
+    /// Forwards packets until it is stopped, or a device is gone.
     async fn carry(&self, tuns: &[Tun], stopped: oneshot::Receiver<()>) {
         tokio::select! {
             _ = stopped => {}
@@ -168,24 +166,24 @@ impl Shared {
             tokio::task::consume_budget().await;
             let length = tuns[from].recv(&mut packet).await?;
             let packet = &packet[..length];
-            if let Some(to) = self.place(packet).filter(|to| *to != from)
+            if let Some(to) = self.destination(packet).filter(|to| *to != from)
                 && self.route(from, to, packet)
             {
-                // A device that takes no more loses packets, as they do.
+                // A full device drops the packet, as real ones do.
                 let _ = tuns[to].try_send(packet);
             }
         }
     }
 
     /// Which node an IPv4 packet is for.
-    fn place(&self, packet: &[u8]) -> Option<usize> {
+    fn destination(&self, packet: &[u8]) -> Option<usize> {
         let is_ipv4 = packet.first()? >> 4 == 4;
         let [first, second, 0, last] = packet.get(16..20)? else { return None };
         let n = usize::from(*last).checked_sub(1).filter(|n| *n < N_NODES)?;
         (is_ipv4 && [*first, *second] == self.prefix).then_some(n)
     }
 
-    /// True if it is to arrive now; later arrivals are kept.
+    /// Returns whether the packet arrives now. Later arrivals are queued.
     fn route(&self, from: usize, to: usize, packet: &[u8]) -> bool {
         let mut state = self.state();
         let State { rng, unplugged, links, .. } = &mut *state;
@@ -213,7 +211,7 @@ impl Shared {
         at_once
     }
 
-    /// Hands over what was late.
+    /// Delivers delayed packets when they are due.
     async fn deliver(&self, tuns: &[Tun]) {
         loop {
             let next = self.state().late.peek().map(|Reverse(late)| late.at);

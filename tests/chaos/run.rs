@@ -1,7 +1,7 @@
-//! A run: rounds of load under faults, each healed and judged before the next begins.
+//! One round of a chaos run: load under faults, then healing, then the checks.
 
 use super::{
-    check::{self, Verdict, finals::Shown, watch::Watched},
+    check::{self, Verdict, finals::Snapshot, watch::Watched},
     client::{Client, seen},
     cluster::Cluster,
     history::{End, Op},
@@ -19,14 +19,14 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// Faults of a round last so long.
+/// How long the faults of a round go on.
 const ROUND: Duration = Duration::from_secs(45);
-/// Watchers have so long to hear of the last write once all is well.
-const HEAR: Duration = Duration::from_secs(30);
-/// So long after a fault operations may still fail because of it: an election, twice.
+/// How long watchers and nodes have to catch up after healing.
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(30);
+/// For this long after a fault, operations may still fail because of it: twice an election.
 const AFTERMATH_US: u64 = 5_000_000;
 
-/// What a round was like.
+/// The record of a round.
 pub struct Round {
     pub history: Vec<Op>,
     pub spans: Vec<Span>,
@@ -37,7 +37,7 @@ pub struct Round {
     pub term: u64,
 }
 
-/// Load and faults for at most `left`, then healing and judgement.
+/// Runs load and faults for at most `left`, then heals and checks.
 pub async fn round(
     cluster: &Arc<Cluster>,
     options: &Options,
@@ -72,27 +72,27 @@ pub async fn round(
     stop.store(true, Ordering::SeqCst);
     let mut history = Vec::new();
     for client in clients {
-        let (operations, complaints) = client.await.unwrap();
+        let (operations, unexpected) = client.await.unwrap();
         history.extend(operations);
-        verdict.violations.extend(complaints);
+        verdict.violations.extend(unexpected);
     }
     let term = healed.as_ref().ok().copied().unwrap_or(0);
     match healed {
         Err(why) => verdict.violations.push(why),
-        Ok(_) => judge_what_is_left(cluster, number, &history, &mut verdict).await,
+        Ok(_) => check_final_state(cluster, number, &history, &mut verdict).await,
     }
     for watched in watchers.end(&history).await {
         verdict.add(check::watch::check(&history, &watched));
     }
     let judged = history.clone();
     verdict.add(tokio::task::spawn_blocking(move || check::operations(&judged)).await.unwrap());
-    verdict.violations.append(&mut cluster.ended.lock().unwrap());
+    verdict.violations.append(&mut cluster.violations.lock().unwrap());
     let calm = in_calm(&history, &spans, began_us);
     Round { history, spans, verdict, calm, term }
 }
 
 /// All nodes must show the same, and everything acknowledged.
-async fn judge_what_is_left(cluster: &Cluster, number: u32, history: &[Op], verdict: &mut Verdict) {
+async fn check_final_state(cluster: &Cluster, number: u32, history: &[Op], verdict: &mut Verdict) {
     let mut nodes = Vec::new();
     for n in 0..N_NODES {
         match shown(cluster, n, number).await {
@@ -104,15 +104,17 @@ async fn judge_what_is_left(cluster: &Cluster, number: u32, history: &[Op], verd
     verdict.violations.extend(hashes(cluster).await);
 }
 
-/// Waits until all nodes are at one index; what is wrong with their hashes of the state.
+/// Waits until all nodes are at one index, and describes any disagreement of their state hashes.
 async fn hashes(cluster: &Cluster) -> Option<String> {
-    let until = Instant::now() + HEAR;
+    let deadline = Instant::now() + CATCH_UP_TIMEOUT;
     loop {
         let mut lines = Vec::new();
         for n in 0..N_NODES {
             let Ok(status) = cluster.get(n, "/api/v1/status").await else { continue };
-            let apart = |fault: &&serde_json::Value| fault["code"] == "WK-3025";
-            if let Some(fault) = status["faults"].as_array().and_then(|f| f.iter().find(apart)) {
+            let is_divergence = |fault: &&serde_json::Value| fault["code"] == "WK-3025";
+            if let Some(fault) =
+                status["faults"].as_array().and_then(|f| f.iter().find(is_divergence))
+            {
                 return Some(format!("node {n} has raised an alarm: {fault}"));
             }
             let own = |line: &&serde_json::Value| line["address"] == cluster.net.peer_address(n);
@@ -123,7 +125,7 @@ async fn hashes(cluster: &Cluster) -> Option<String> {
         if at_one && lines.iter().all(|line| line.1.is_string() && *line == lines[0]) {
             return None;
         }
-        if at_one || Instant::now() > until {
+        if at_one || Instant::now() > deadline {
             return Some(format!("the nodes' states do not agree: {lines:?}"));
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
@@ -131,8 +133,8 @@ async fn hashes(cluster: &Cluster) -> Option<String> {
 }
 
 /// All objects of a round as node `n` shows them.
-async fn shown(cluster: &Cluster, n: usize, round: u32) -> Result<Shown, String> {
-    let mut shown = Shown::new();
+async fn shown(cluster: &Cluster, n: usize, round: u32) -> Result<Snapshot, String> {
+    let mut shown = Snapshot::new();
     loop {
         let path = format!(
             "/api/v1/departments?consistency=strong&label=round%3D{round}&limit=500&offset={}",
@@ -151,7 +153,7 @@ async fn shown(cluster: &Cluster, n: usize, round: u32) -> Result<Shown, String>
     }
 }
 
-/// To show that the judges see it: lets the cluster forget an acknowledged value, unrecorded.
+/// For `--drop-one`: deletes an acknowledged value without recording it, to show that the checkers notice.
 async fn drop_one(cluster: &Cluster, wanted: bool, round: u32) {
     if !wanted {
         return;
@@ -165,7 +167,7 @@ async fn drop_one(cluster: &Cluster, wanted: bool, round: u32) {
             let Some(name) = shown.keys().find_map(|key| key.strip_prefix(&own)) else { continue };
             let url = format!("{}/api/v1/departments/u{round}-{name}", cluster.url(n));
             let dropped = cluster.http.delete(url).bearer_auth(cluster.token()).send().await;
-            if dropped.is_ok_and(|answer| answer.status().is_success()) {
+            if dropped.is_ok_and(|response| response.status().is_success()) {
                 eprintln!("dropped u{round}-{name} on purpose");
                 return;
             }
@@ -203,12 +205,12 @@ impl Watchers {
         Self { tasks, positions, goal }
     }
 
-    /// Waits until all have heard of the last acknowledged write.
+    /// Waits until all watchers have reached the last acknowledged write.
     async fn end(self, history: &[Op]) -> Vec<Watched> {
         let last = history.iter().filter_map(|op| Some(op.acknowledged()?.1)).max().unwrap_or(0);
-        let until = Instant::now() + HEAR;
+        let deadline = Instant::now() + CATCH_UP_TIMEOUT;
         let all = || self.positions.iter().all(|at| at.load(Ordering::SeqCst) >= last);
-        while !all() && Instant::now() < until {
+        while !all() && Instant::now() < deadline {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
         self.goal.store(0, Ordering::SeqCst);
@@ -220,7 +222,7 @@ impl Watchers {
     }
 }
 
-/// Operations called while nothing was wrong, nor just had been, and how many were answered.
+/// Counts the operations that were called outside of any fault and its aftermath, and those that succeeded.
 fn in_calm(history: &[Op], spans: &[Span], began_us: u64) -> (usize, usize) {
     let calm = |op: &&Op| {
         let at = op.call_us;

@@ -1,7 +1,7 @@
-//! Follows the stream of changes, from node to node, never forgetting where it was.
+//! Follows the stream of changes. When it breaks, the watcher resumes from its position on the next node.
 
 use super::{
-    check::watch::{Heard, Watched},
+    check::watch::{ChangeEvent, Watched},
     cluster::Cluster,
     net::N_NODES,
     rng::Rng,
@@ -16,15 +16,15 @@ use std::{
     time::Duration,
 };
 
-/// A stream that says nothing for so long, not even that it lives, is left.
-const SILENCE: Duration = Duration::from_secs(5);
+/// A stream that sends nothing for this long, not even a keep-alive, is abandoned.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub struct Watcher {
     pub cluster: Arc<Cluster>,
     pub rng: Rng,
-    /// It has heard everything up to here.
+    /// It has received all events up to this index.
     pub position: Arc<AtomicU64>,
-    /// Ends once it has heard this.
+    /// It stops once it has reached this index.
     pub goal: Arc<AtomicU64>,
     pub watched: Watched,
 }
@@ -49,27 +49,28 @@ impl Watcher {
         let request = request
             .bearer_auth(self.cluster.token())
             .header("last-event-id", self.position.load(Ordering::SeqCst));
-        let Ok(Ok(mut answer)) = tokio::time::timeout(SILENCE, request.send()).await else {
+        let Ok(Ok(mut response)) = tokio::time::timeout(IDLE_TIMEOUT, request.send()).await else {
             return;
         };
-        if !answer.status().is_success() {
+        if !response.status().is_success() {
             return;
         }
         let (mut text, mut resynced) = (String::new(), false);
         while self.position.load(Ordering::SeqCst) < self.goal.load(Ordering::SeqCst) {
-            let Ok(Ok(Some(chunk))) = tokio::time::timeout(SILENCE, answer.chunk()).await else {
+            let Ok(Ok(Some(chunk))) = tokio::time::timeout(IDLE_TIMEOUT, response.chunk()).await
+            else {
                 return;
             };
             text.push_str(&String::from_utf8_lossy(&chunk));
             while let Some((event, rest)) = text.split_once("\n\n") {
                 let (event, rest) = (event.to_owned(), rest.to_owned());
-                self.hear(node, &event, &mut resynced);
+                self.handle_event(node, &event, &mut resynced);
                 text = rest;
             }
         }
     }
 
-    fn hear(&mut self, node: usize, event: &str, resynced: &mut bool) {
+    fn handle_event(&mut self, node: usize, event: &str, resynced: &mut bool) {
         let Some(data) = event.lines().find_map(|line| line.strip_prefix("data:")) else { return };
         let Ok(value) = serde_json::from_str::<Value>(data.trim()) else { return };
         let all = value["topics"].as_array().is_some_and(|topics| topics.iter().any(|t| t == "*"));
@@ -81,15 +82,15 @@ impl Watcher {
         let after = self.position.load(Ordering::SeqCst);
         if upto <= after {
             if !*resynced {
-                let told = format!("{upto} after {after} from node {node}");
-                self.watched.went_back.push(told);
+                let message = format!("{upto} after {after} from node {node}");
+                self.watched.went_back.push(message);
             }
             return;
         }
         let names = value["keys"].as_array().into_iter().flatten();
         let keys: BTreeSet<String> =
             names.filter_map(|key| Some(key.as_str()?.to_owned())).collect();
-        self.watched.heard.push(Heard { after, upto, keys, all });
+        self.watched.heard.push(ChangeEvent { after, upto, keys, all });
         self.position.store(upto, Ordering::SeqCst);
     }
 }

@@ -3,7 +3,7 @@
 
 use crate::harness::node::TIMEOUT;
 use crate::{
-    chaos::net::{Middle, N_NODES, Net},
+    chaos::net::{Interconnect, N_NODES, Net},
     harness::{
         needs,
         node::formation_token,
@@ -41,7 +41,7 @@ impl Machines {
     /// Starts the three nodes, with the programs of `bundle`.
     pub async fn start(bundle: Option<PathBuf>) -> Self {
         needs::namespaces();
-        let net = Net::new(Middle::Bridge).unwrap();
+        let net = Net::new(Interconnect::Bridge).unwrap();
         let dir = tempfile::tempdir().unwrap();
         fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
         let token_file = formation_token(dir.path(), "token");

@@ -1,9 +1,10 @@
-//! Is there an order of one key's operations that respects the clock and explains every answer?
+//! The linearizability check: is there an order of one key's operations that respects real time and explains every
+//! response?
 //!
-//! The search of Wing and Gong with Lowe's memory: take any operation that was called before the
-//! first return of what is left, see whether the register allows it, go on, come back when stuck,
-//! and never look twice at the same set of taken operations with the same content. An operation
-//! with unknown outcome may be taken at any time after its call, or never.
+//! This is the search of Wing and Gong with Lowe's memoisation. Take any operation that was called before the
+//! earliest remaining return, check that the register allows it, continue, and backtrack when stuck. The same set of
+//! taken operations with the same content is never visited twice. An operation with unknown outcome may be taken at
+//! any time after its call, or never.
 
 use super::{
     super::history::{End, Exchange, Op, Swapped},
@@ -11,10 +12,10 @@ use super::{
 };
 use std::collections::{HashMap, HashSet};
 
-/// Steps after which a key is given up.
+/// The search gives up on a key after this many steps.
 const STEPS_MAX: u64 = 4_000_000;
 
-/// What an operation does to a register; contents are numbered, 0 = not there.
+/// What an operation does to a register. Contents are numbered, and 0 means absent.
 #[derive(Debug, Clone, Copy)]
 enum Step {
     Read(u32),
@@ -25,7 +26,7 @@ enum Step {
 
 impl Step {
     /// The content afterwards; `None` = cannot have happened at `content`.
-    fn on(self, content: u32) -> Option<u32> {
+    fn apply(self, content: u32) -> Option<u32> {
         match self {
             Self::Read(found) => (found == content).then_some(content),
             Self::Put(to) => Some(to),
@@ -35,29 +36,29 @@ impl Step {
     }
 }
 
-/// One end of an operation on the line of time.
+/// The call or the return of an operation.
 #[derive(Clone, Copy)]
 struct Event {
     step: usize,
     is_return: bool,
 }
 
-/// Judges one key, which begins as not there.
+/// Checks one key, which is absent at first.
 pub fn check(key: &str, ops: &[&Op]) -> Verdict {
     let (steps, events) = translate(ops);
     let mut verdict = Verdict::default();
     match Search::new(&steps, &events).run() {
-        Found::Order => {}
-        Found::Nothing { stuck_at } => {
+        SearchResult::Order => {}
+        SearchResult::Nothing { stuck_at } => {
             let op = steps[stuck_at].0;
             verdict.violations.push(format!("{key} is not linearizable: no order explains {op:?}"));
         }
-        Found::GaveUp => verdict.undecided.push(format!("{key}: {} operations", ops.len())),
+        SearchResult::GaveUp => verdict.undecided.push(format!("{key}: {} operations", ops.len())),
     }
     verdict
 }
 
-/// Steps, and their ends in order of time; at the same time calls come first.
+/// Returns the steps, and their calls and returns in order of time. At equal times, calls come first.
 fn translate<'o>(ops: &[&'o Op]) -> (Vec<(&'o Op, Step)>, Vec<Event>) {
     let mut contents = Contents::of(ops);
     let steps: Vec<(&Op, Step)> =
@@ -74,10 +75,10 @@ fn translate<'o>(ops: &[&'o Op]) -> (Vec<(&'o Op, Step)>, Vec<Event>) {
     (steps, events)
 }
 
-/// Numbers for values.
+/// Assigns numbers to values.
 struct Contents<'o> {
     values: HashMap<&'o str, u32>,
-    /// Which value a revision is, as far as anybody was told.
+    /// The value of each revision that some client has seen.
     revisions: HashMap<u64, &'o str>,
 }
 
@@ -125,14 +126,14 @@ impl<'o> Contents<'o> {
     }
 }
 
-enum Found {
+enum SearchResult {
     Order,
     Nothing { stuck_at: usize },
     GaveUp,
 }
 
-/// What is left of the line of time is a doubly linked list over `events`, shifted by one: place
-/// 0 is before the first.
+/// The remaining events form a doubly linked list over `events`. Its indexes are shifted by one, so that 0 is the
+/// head.
 struct Search<'s, 'o> {
     steps: &'s [(&'o Op, Step)],
     events: &'s [Event],
@@ -151,12 +152,12 @@ impl<'s, 'o> Search<'s, 'o> {
         let n = events.len() + 1;
         let returns = events.iter().enumerate().filter(|(_, event)| event.is_return);
         let return_of: HashMap<usize, usize> =
-            returns.map(|(place, event)| (event.step, place + 1)).collect();
+            returns.map(|(index, event)| (event.step, index + 1)).collect();
         Self {
             steps,
             events,
             next: (1..=n).collect(),
-            previous: (0..=n).map(|place| place.saturating_sub(1)).collect(),
+            previous: (0..=n).map(|index| index.saturating_sub(1)).collect(),
             n_returns: return_of.len(),
             return_of,
             taken: vec![0; steps.len().div_ceil(64)],
@@ -166,17 +167,17 @@ impl<'s, 'o> Search<'s, 'o> {
         }
     }
 
-    fn run(mut self) -> Found {
+    fn run(mut self) -> SearchResult {
         let end = self.events.len() + 1;
-        let (mut place, mut deepest, mut stuck_at) = (self.next[0], 0, 0);
+        let (mut index, mut deepest, mut stuck_at) = (self.next[0], 0, 0);
         for _ in 0..STEPS_MAX {
             if self.n_returns == 0 {
-                return Found::Order;
+                return SearchResult::Order;
             }
-            let event = (place < end).then(|| self.events[place - 1]);
+            let event = (index < end).then(|| self.events[index - 1]);
             match event {
                 Some(Event { step, is_return: false }) => {
-                    place = if self.take(place, step) { self.next[0] } else { self.next[place] };
+                    index = if self.take(index, step) { self.next[0] } else { self.next[index] };
                 }
                 stuck => {
                     if let Some(event) = stuck
@@ -184,25 +185,27 @@ impl<'s, 'o> Search<'s, 'o> {
                     {
                         (deepest, stuck_at) = (self.path.len(), event.step);
                     }
-                    let Some(back) = self.give_back() else { return Found::Nothing { stuck_at } };
-                    place = self.next[back];
+                    let Some(back) = self.backtrack() else {
+                        return SearchResult::Nothing { stuck_at };
+                    };
+                    index = self.next[back];
                 }
             }
         }
-        Found::GaveUp
+        SearchResult::GaveUp
     }
 
-    /// Takes the step called at `place`, if the register allows it and this was not tried before.
-    fn take(&mut self, place: usize, step: usize) -> bool {
-        let Some(content) = self.steps[step].1.on(self.content) else { return false };
+    /// Takes the step called at `index`, if the register allows it and this was not tried before.
+    fn take(&mut self, index: usize, step: usize) -> bool {
+        let Some(content) = self.steps[step].1.apply(self.content) else { return false };
         self.taken[step / 64] |= 1 << (step % 64);
         if !self.seen.insert((self.taken.clone(), content)) {
             self.taken[step / 64] &= !(1 << (step % 64));
             return false;
         }
-        self.path.push((place, self.content));
+        self.path.push((index, self.content));
         self.content = content;
-        self.unlink(place);
+        self.unlink(index);
         if let Some(&at) = self.return_of.get(&step) {
             self.unlink(at);
             self.n_returns -= 1;
@@ -210,29 +213,29 @@ impl<'s, 'o> Search<'s, 'o> {
         true
     }
 
-    /// Undoes the last step; the place where it was called.
-    fn give_back(&mut self) -> Option<usize> {
-        let (place, content) = self.path.pop()?;
-        let step = self.events[place - 1].step;
+    /// Undoes the last step, and returns the index of its call.
+    fn backtrack(&mut self) -> Option<usize> {
+        let (index, content) = self.path.pop()?;
+        let step = self.events[index - 1].step;
         if let Some(&at) = self.return_of.get(&step) {
             self.link(at);
             self.n_returns += 1;
         }
-        self.link(place);
+        self.link(index);
         self.taken[step / 64] &= !(1 << (step % 64));
         self.content = content;
-        Some(place)
+        Some(index)
     }
 
-    fn unlink(&mut self, place: usize) {
-        let (before, after) = (self.previous[place], self.next[place]);
+    fn unlink(&mut self, index: usize) {
+        let (before, after) = (self.previous[index], self.next[index]);
         self.next[before] = after;
         self.previous[after] = before;
     }
 
-    fn link(&mut self, place: usize) {
-        let (before, after) = (self.previous[place], self.next[place]);
-        self.next[before] = place;
-        self.previous[after] = place;
+    fn link(&mut self, index: usize) {
+        let (before, after) = (self.previous[index], self.next[index]);
+        self.next[before] = index;
+        self.previous[after] = index;
     }
 }

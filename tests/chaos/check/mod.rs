@@ -1,8 +1,8 @@
-//! Judges a history. Pure: the same for a run and for the hand-written histories of its tests.
+//! Checks a history. The code is pure, so it runs the same on real histories and on those written for its tests.
 //!
-//! Two judges that share nothing: `linear` looks for an order that explains what was read and
-//! trusts no revision; `revisions` takes the order that the revisions claim and compares it with
-//! the clock. `finals` and `watch` look at what is left and at what was announced.
+//! Two checkers share nothing: `linear` searches for an order that explains what was read, and trusts no revision;
+//! `revisions` takes the order that the revisions claim, and compares it with real time. `finals` checks the final
+//! state, and `watch` the change events.
 
 pub mod finals;
 pub mod linear;
@@ -12,10 +12,10 @@ pub mod watch;
 use super::history::Op;
 use std::collections::BTreeMap;
 
-/// What a judge found.
+/// The result of a checker.
 #[derive(Debug, Default)]
 pub struct Verdict {
-    /// Each is a broken promise.
+    /// Each describes a broken guarantee.
     pub violations: Vec<String>,
     /// Keys for which the search was given up: neither good nor bad.
     pub undecided: Vec<String>,
@@ -40,7 +40,7 @@ pub fn by_key(history: &[Op]) -> BTreeMap<&str, Vec<&Op>> {
     keys
 }
 
-/// Everything that can be said of the operations alone.
+/// Runs the checks that need only the operations.
 pub fn operations(history: &[Op]) -> Verdict {
     let mut verdict = Verdict::default();
     for (key, ops) in by_key(history) {

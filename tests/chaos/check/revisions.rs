@@ -1,5 +1,5 @@
-//! Revisions are log indexes, so they claim an order. It must agree with the clock: who starts
-//! after a revision was answered never meets an older one. And a revision is one value for ever.
+//! Revisions are log indexes, so they claim an order, which must agree with real time: an operation that starts after
+//! a revision was returned never sees an older one. Also, a revision always has the same value.
 
 use super::{
     super::history::{End, Exchange, Op, Swapped},
@@ -7,10 +7,10 @@ use super::{
 };
 use std::collections::HashMap;
 
-/// Judges one key.
+/// Checks one key.
 pub fn check(key: &str, ops: &[&Op]) -> Verdict {
     let mut verdict = Verdict::default();
-    verdict.violations.extend(names(key, ops));
+    verdict.violations.extend(unique_values(key, ops));
     verdict.violations.extend(order(key, ops));
     verdict.violations.extend(ops.iter().filter_map(|op| single(key, op)));
     verdict.violations.extend(swaps(key, ops));
@@ -18,7 +18,7 @@ pub fn check(key: &str, ops: &[&Op]) -> Verdict {
 }
 
 /// One value for a revision, one revision for a value.
-fn names(key: &str, ops: &[&Op]) -> Vec<String> {
+fn unique_values(key: &str, ops: &[&Op]) -> Vec<String> {
     let (mut values, mut revisions) = (HashMap::new(), HashMap::new());
     let mut wrong = Vec::new();
     for op in ops {
@@ -36,18 +36,18 @@ fn names(key: &str, ops: &[&Op]) -> Vec<String> {
     wrong
 }
 
-/// What the operation shows the object at. A lost swap shows nothing for sure.
-fn shown(op: &Op) -> Option<u64> {
+/// The revision at which the operation saw the object. A lost swap reveals none.
+fn observed_revision(op: &Op) -> Option<u64> {
     match (&op.what, op.end) {
         (Exchange::Read(found), End::Ok) => Some(found.as_ref().map_or(0, |seen| seen.revision)),
         _ => op.acknowledged().map(|(_, revision)| revision),
     }
 }
 
-/// The clock's order: nobody is shown less than what had been shown before the call.
+/// No operation sees an older revision than one that was returned before its call.
 fn order(key: &str, ops: &[&Op]) -> Vec<String> {
     let mut by_return: Vec<(&Op, u64)> =
-        ops.iter().filter_map(|op| Some((*op, shown(op)?))).collect();
+        ops.iter().filter_map(|op| Some((*op, observed_revision(op)?))).collect();
     let by_call = by_return.clone();
     by_return.sort_by_key(|(op, _)| op.ret_us);
     let mut returned = by_return.into_iter().peekable();
@@ -67,7 +67,7 @@ fn order(key: &str, ops: &[&Op]) -> Vec<String> {
     wrong
 }
 
-/// What one answer alone may not say.
+/// Checks what a single response must satisfy on its own.
 fn single(key: &str, op: &Op) -> Option<String> {
     let good = match (&op.what, op.end) {
         (Exchange::Fresh { at_least, found }, End::Ok) => {
@@ -82,7 +82,7 @@ fn single(key: &str, op: &Op) -> Option<String> {
     (!good).then(|| format!("{key}: {op:?} cannot be"))
 }
 
-/// Between what a swap replaced and the swap itself nobody wrote.
+/// No write may lie between the revision that a swap replaced and the swap itself.
 fn swaps(key: &str, ops: &[&Op]) -> Vec<String> {
     let mut writes: Vec<u64> = ops
         .iter()
@@ -93,10 +93,10 @@ fn swaps(key: &str, ops: &[&Op]) -> Vec<String> {
     let lost = |op: &&&Op| match (&op.what, op.end) {
         (Exchange::Swap { expected, outcome: Swapped::Done(at), .. }, End::Ok) => {
             let before = writes.partition_point(|revision| revision < at);
-            before.checked_sub(1).map(|place| writes[place]) != *expected
+            before.checked_sub(1).map(|index| writes[index]) != *expected
         }
         _ => false,
     };
-    let told = |op: &&Op| format!("{key}: an update was lost, somebody wrote before {op:?}");
-    ops.iter().filter(lost).map(told).collect()
+    let describe = |op: &&Op| format!("{key}: an update was lost, somebody wrote before {op:?}");
+    ops.iter().filter(lost).map(describe).collect()
 }

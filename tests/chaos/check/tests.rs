@@ -1,12 +1,11 @@
-//! Good histories pass, and each way of being wrong is caught: a checker that cannot fail proves
-//! nothing.
+//! Good histories pass, and each kind of violation is caught: a checker that cannot fail proves nothing.
 
 use super::{
     check::{
         Verdict,
-        finals::{self, Shown},
+        finals::{self, Snapshot},
         linear, operations, revisions,
-        watch::{self, Heard, Watched},
+        watch::{self, ChangeEvent, Watched},
     },
     history::{End, Exchange, Op, Seen, Swapped},
 };
@@ -77,7 +76,7 @@ fn overlapping_operations_may_take_effect_in_any_order() {
 }
 
 #[test]
-fn a_dropped_write_is_caught_by_both_judges() {
+fn a_dropped_write_is_caught_by_both_checkers() {
     let history = [op(1, 0, 1, put("a", 1)), op(1, 2, 3, put("b", 2)), op(2, 4, 5, read("a", 1))];
     assert!(!is_good(&linear_only(&history)));
     assert!(!is_good(&revisions_only(&history)));
@@ -125,7 +124,7 @@ fn a_write_with_unknown_outcome_happens_only_once() {
 }
 
 #[test]
-fn a_write_cannot_be_read_before_it_was_asked_for() {
+fn a_write_cannot_be_read_before_it_was_called() {
     let history = [op(2, 0, 1, read("a", 1)), op(1, 2, 3, put("a", 1))];
     assert!(!is_good(&linear_only(&history)));
     assert!(!is_good(&revisions_only(&history)));
@@ -162,43 +161,43 @@ fn a_repeated_request_that_is_applied_again_is_caught() {
 }
 
 #[test]
-fn a_read_older_than_it_asked_to_be_is_caught() {
+fn a_read_older_than_its_minimum_index_is_caught() {
     let found = Some(Seen { value: "a".into(), revision: 3 });
     let history = [op(1, 0, 1, Exchange::Fresh { at_least: 4, found })];
     assert!(!is_good(&revisions_only(&history)));
 }
 
-fn shown(value: &str, revision: u64) -> Shown {
+fn shown(value: &str, revision: u64) -> Snapshot {
     [("k".to_owned(), Seen { value: value.into(), revision })].into()
 }
 
 #[test]
-fn what_is_left_must_be_the_newest_and_the_same_everywhere() {
+fn the_final_state_must_be_the_newest_and_the_same_everywhere() {
     let history = [op(1, 0, 1, put("a", 1)), op(1, 2, 3, put("b", 2))];
     assert!(is_good(&finals::check(&history, &[shown("b", 2), shown("b", 2)])));
     assert!(!is_good(&finals::check(&history, &[shown("b", 2), shown("a", 1)])));
-    assert!(!is_good(&finals::check(&history, &[Shown::new()])));
+    assert!(!is_good(&finals::check(&history, &[Snapshot::new()])));
     assert!(!is_good(&finals::check(&history, &[shown("z", 3)])));
     let history = [history.as_slice(), &[unknown(op(2, 4, 5, put("c", 0)))]].concat();
     assert!(is_good(&finals::check(&history, &[shown("c", 3)])));
 }
 
-fn heard(after: u64, upto: u64, key: &str) -> Heard {
-    Heard { after, upto, keys: [key.to_owned()].into(), all: false }
+fn heard(after: u64, upto: u64, key: &str) -> ChangeEvent {
+    ChangeEvent { after, upto, keys: [key.to_owned()].into(), all: false }
 }
 
 #[test]
-fn a_watcher_must_hear_of_every_write_once_it_listens() {
+fn a_watcher_must_get_an_event_for_every_write() {
     let history = [op(1, 0, 1, put("a", 3)), op(1, 2, 3, put("b", 5)), op(1, 4, 5, put("c", 8))];
-    let of = |heard: Vec<Heard>| Watched { watcher: 0, heard, went_back: Vec::new() };
+    let of = |heard: Vec<ChangeEvent>| Watched { watcher: 0, heard, went_back: Vec::new() };
     assert!(is_good(&watch::check(&history, &of(vec![heard(3, 5, "k"), heard(5, 9, "k")]))));
     assert!(!is_good(&watch::check(&history, &of(vec![heard(3, 5, "x"), heard(5, 9, "k")]))));
     assert!(!is_good(&watch::check(&history, &of(vec![heard(3, 5, "k")]))));
-    let all = Heard { after: 5, upto: 9, keys: [].into(), all: true };
+    let all = ChangeEvent { after: 5, upto: 9, keys: [].into(), all: true };
     assert!(is_good(&watch::check(&history, &of(vec![heard(3, 5, "k"), all]))));
 }
 
-/// A real register, used by clients whose operations overlap: each takes effect at one moment.
+/// The history of a correct register whose clients' operations overlap. Each takes effect at one moment.
 fn real(moments: &[(u8, u64, u64)]) -> Vec<Op> {
     let (mut value, mut revision) = (String::new(), 0);
     let mut history = Vec::new();
@@ -227,7 +226,7 @@ proptest! {
     #![proptest_config(Config::with_cases(300))]
 
     #[test]
-    fn whatever_a_real_register_answers_is_found_good(
+    fn every_history_of_a_correct_register_passes(
         moments in prop::collection::vec((any::<u8>(), 0_u64..900, 0_u64..900), 1..40),
     ) {
         let history = real(&moments);

@@ -1,6 +1,6 @@
-//! Did a watcher hear of every change? An event says which objects changed up to its index, since
-//! the event before it; so every acknowledged write falls into exactly one event's span, and that
-//! event must name it, or say that everything is to be read again.
+//! Checks that a watcher was notified of every change. An event lists the objects that changed between the previous
+//! event's index and its own. So every acknowledged write falls into exactly one event's span, and that event must
+//! name the object or ask for everything to be read again.
 
 use super::{super::history::Op, Verdict};
 use serde::Serialize;
@@ -8,26 +8,26 @@ use std::collections::BTreeSet;
 
 /// One event as a watcher got it.
 #[derive(Debug, Clone, Serialize)]
-pub struct Heard {
+pub struct ChangeEvent {
     /// Changes after this index…
     pub after: u64,
     /// …up to this one.
     pub upto: u64,
     pub keys: BTreeSet<String>,
-    /// Read everything again.
+    /// The event asks for everything to be read again.
     pub all: bool,
 }
 
-/// All that one watcher heard, in order.
+/// All events that one watcher received, in order.
 #[derive(Debug, Default, Serialize)]
 pub struct Watched {
     pub watcher: usize,
-    pub heard: Vec<Heard>,
+    pub heard: Vec<ChangeEvent>,
     /// Events whose index was not above that of the one before.
     pub went_back: Vec<String>,
 }
 
-/// Judges one watcher.
+/// Checks one watcher.
 pub fn check(history: &[Op], watched: &Watched) -> Verdict {
     let mut verdict = Verdict::default();
     let who = watched.watcher;

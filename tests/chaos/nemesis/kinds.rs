@@ -1,11 +1,11 @@
-//! The ways to go wrong.
+//! The kinds of faults.
 
 use super::super::link::Quality;
 use serde::Serialize;
 use std::time::Duration;
 use watchkeep_membership::Timeouts;
 
-/// A way to go wrong.
+/// A kind of fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Kind {
@@ -19,7 +19,7 @@ pub enum Kind {
     IsolateLeader,
     IsolateFollower,
     CutLink,
-    /// What one says does not arrive, at one other node or at both; what it is told does.
+    /// A link drops packets in one direction only, between one node and one or both of the others.
     OneWay,
     Flap,
     /// Packets are lost.
@@ -28,16 +28,15 @@ pub enum Kind {
     Slow,
     /// Packets overtake each other, and some arrive twice.
     Reorder,
-    /// A link that carries little.
+    /// A link has little bandwidth.
     Narrow,
     DiskFull,
     /// The old leader comes back from isolation to a follower that was just killed, while the new
     /// leader is cut off: a vote that was forgotten would let it go on leading.
     Usurp,
-    /// A voter is removed and its machine comes back, empty, as a new node, all that during
-    /// trouble.
+    /// A voter is removed and its machine comes back, empty, as a new node, while other faults happen.
     SwapMember,
-    /// A machine dies with its disk, and comes back, empty, to the place of who it was.
+    /// A machine dies with its disk, and comes back empty to replace its former self.
     LoseDisk,
 }
 
@@ -73,7 +72,7 @@ impl Kind {
         ALL.into_iter().find(|kind| kind.name() == name)
     }
 
-    /// What it makes of links, if it is about that.
+    /// The link quality that it sets, if it is a fault of that sort.
     pub fn quality(self) -> Option<Quality> {
         match self {
             Self::Lossy => Some(Quality::LOSSY),
@@ -84,8 +83,8 @@ impl Kind {
         }
     }
 
-    /// How often it is in a deck: more often where memories are lost, since that is where
-    /// promises break.
+    /// How often it is in a deck. Faults that wipe a node's memory come more often, since they are the likeliest to
+    /// break a guarantee.
     pub fn weight(self) -> usize {
         match self {
             Self::KillTwo | Self::KillAll | Self::Usurp => 3,
@@ -98,12 +97,12 @@ impl Kind {
         self == Self::OneWay || self.quality().is_some()
     }
 
-    /// Until all is as it was, where that is more than an election: a run does not begin what it
-    /// has no time for.
-    pub fn takes(self, patience: &Timeouts) -> Duration {
+    /// How long the cluster needs to recover, if that is more than an election. A run starts no fault that it has no
+    /// time for.
+    pub fn recovery_time(self, timeouts: &Timeouts) -> Duration {
         match self {
-            Self::SwapMember => patience.stable + Duration::from_secs(5),
-            Self::LoseDisk => patience.dead + patience.stable + Duration::from_secs(10),
+            Self::SwapMember => timeouts.stable + Duration::from_secs(5),
+            Self::LoseDisk => timeouts.dead + timeouts.stable + Duration::from_secs(10),
             _ => Duration::ZERO,
         }
     }

@@ -1,6 +1,6 @@
 //! Faults of the network between the nodes.
 
-use super::{super::link::Quality, N_NODES, Nemesis, Struck};
+use super::{super::link::Quality, Impact, N_NODES, Nemesis};
 use std::{
     ops::Range,
     time::{Duration, Instant},
@@ -21,16 +21,16 @@ impl Nemesis {
         vec![i, j]
     }
 
-    /// One node is deaf or dumb, towards one other or both.
+    /// One node cannot send, or cannot receive, towards one or both of the others.
     pub(super) async fn one_way(&mut self, n: usize) -> Vec<usize> {
         let mut others: Vec<usize> = (0..N_NODES).filter(|other| *other != n).collect();
         if self.rng.chance(50) {
             others.remove(self.rng.index(2));
         }
-        let is_dumb = self.rng.chance(50);
+        let cannot_send = self.rng.chance(50);
         let cluster = self.cluster.clone();
         let cut = |other: usize, cut: bool| {
-            let (from, to) = if is_dumb { (n, other) } else { (other, n) };
+            let (from, to) = if cannot_send { (n, other) } else { (other, n) };
             cluster.net.cut_one_way(from, to, cut);
         };
         others.iter().for_each(|other| cut(*other, true));
@@ -49,8 +49,8 @@ impl Nemesis {
         vec![n]
     }
 
-    /// The links of one node, or all, are bad for a while; counts the elections of that time.
-    pub(super) async fn degrade(&mut self, quality: &Quality, any: usize) -> Struck {
+    /// Degrades the links of one node, or all, for a while, and counts the elections in that time.
+    pub(super) async fn degrade(&mut self, quality: &Quality, any: usize) -> Impact {
         let nodes = if self.rng.chance(50) { (0..N_NODES).collect() } else { vec![any] };
         let before = self.cluster.leader().await;
         self.set_links_of(&nodes, quality);
@@ -58,7 +58,7 @@ impl Nemesis {
         let after = self.cluster.leader().await;
         self.set_links_of(&nodes, &Quality::GOOD);
         let elections = before.zip(after).map(|(before, after)| after.1.saturating_sub(before.1));
-        Struck { nodes, elections }
+        Impact { nodes, elections }
     }
 
     /// Both directions of every link that ends at one of `nodes`.
@@ -75,11 +75,11 @@ impl Nemesis {
     pub(super) async fn usurp(&mut self, old: usize, voter: usize) -> Vec<usize> {
         let cluster = self.cluster.clone();
         cluster.net.plug(old, false);
-        let until = Instant::now() + Duration::from_secs(8);
+        let deadline = Instant::now() + Duration::from_secs(8);
         let new = loop {
             match cluster.leader().await {
                 Some((new, _)) if new != old => break Some(new),
-                _ if Instant::now() > until => break None,
+                _ if Instant::now() > deadline => break None,
                 _ => tokio::time::sleep(Duration::from_millis(10)).await,
             }
         };

@@ -1,5 +1,5 @@
-//! What goes wrong, when and for how long, drawn from the seed. Here what happens to processes;
-//! `links` has the network and `members` the membership.
+//! The nemesis injects faults, drawing their kind, time and duration from the seed. This file has the faults of
+//! processes, `links` those of the network, and `members` those of the membership.
 
 mod kinds;
 mod links;
@@ -14,19 +14,19 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// Of 100 faults so many happen while all links are bad, too.
+/// The percentage of faults during which all links are degraded, too.
 const BAD_WEATHER_PERCENT: u64 = 20;
 
 /// A fault that happened, in microseconds since the start of the run.
 #[derive(Debug, Clone, Serialize)]
 pub struct Span {
     pub kind: Kind,
-    /// How the links between all nodes were meanwhile, if not good.
+    /// The fault that degraded all links meanwhile, if any.
     pub weather: Option<Kind>,
     pub nodes: Vec<usize>,
     pub from_us: u64,
     pub to_us: u64,
-    /// Terms that began meanwhile, where that was looked at.
+    /// Terms that began meanwhile, if they were counted.
     pub elections: Option<u64>,
 }
 
@@ -37,21 +37,21 @@ pub struct Nemesis {
     pub spans: Vec<Span>,
 }
 
-/// Who had to do with a fault, and the terms that began meanwhile, where that was looked at.
-struct Struck {
+/// The nodes that a fault affected, and the terms that began meanwhile, if they were counted.
+struct Impact {
     nodes: Vec<usize>,
     elections: Option<u64>,
 }
 
-impl From<Vec<usize>> for Struck {
+impl From<Vec<usize>> for Impact {
     fn from(nodes: Vec<usize>) -> Self {
         Self { nodes, elections: None }
     }
 }
 
 impl Nemesis {
-    /// Faults and pauses in turn until `end`; heals each of its own, but who joins the cluster
-    /// goes on with it meanwhile. The whole run ends at `run_end`.
+    /// Alternates faults and pauses until `end`. Each fault is undone before the next, though a node may still be
+    /// joining. The whole run ends at `run_end`.
     pub async fn run(mut self, end: Instant, run_end: Instant) -> Vec<Span> {
         self.calm(3000..4000, end).await;
         while Instant::now() < end {
@@ -59,10 +59,10 @@ impl Nemesis {
             let weather = self.weather(kind);
             self.set_everywhere(weather.and_then(Kind::quality));
             let from_us = self.cluster.now_us();
-            let Struck { nodes, elections } = self.strike(kind).await;
+            let Impact { nodes, elections } = self.inject(kind).await;
             let to_us = self.cluster.now_us();
             self.set_everywhere(None);
-            // Nobody: it was not the time for it.
+            // No node was affected, so the fault could not be injected now.
             if !nodes.is_empty() {
                 self.spans.push(Span { kind, weather, nodes, from_us, to_us, elections });
             }
@@ -73,12 +73,12 @@ impl Nemesis {
         self.spans
     }
 
-    /// The next of a shuffled deck, so that all have their turn; what cannot be over before the
-    /// run is stays for later, if there is anything else.
+    /// Draws from a shuffled deck, so that every kind comes up. A fault that could not finish before the run does is
+    /// left in the deck, if there is any other.
     fn next_kind(&mut self, run_end: Instant) -> Kind {
         let left = run_end.saturating_duration_since(Instant::now());
         let cluster = self.cluster.clone();
-        let fits = |kind: &Kind| kind.takes(&cluster.patience) < left;
+        let fits = |kind: &Kind| kind.recovery_time(&cluster.timeouts) < left;
         let mut deck = cluster.deck.lock().unwrap();
         if !deck.iter().any(fits) {
             let kinds = self.kinds.iter();
@@ -87,11 +87,11 @@ impl Nemesis {
                 deck.swap(n, self.rng.index(n + 1));
             }
         }
-        let place = deck.iter().position(fits).unwrap_or(0);
-        deck.remove(place)
+        let index = deck.iter().position(fits).unwrap_or(0);
+        deck.remove(index)
     }
 
-    /// Whether links are bad, too, while something else goes wrong.
+    /// Sometimes picks a link fault to apply to all links during a fault of `kind`.
     fn weather(&mut self, kind: Kind) -> Option<Kind> {
         let is_weather = |kind: &&Kind| kind.quality().is_some();
         let known: Vec<Kind> = self.kinds.iter().filter(is_weather).copied().collect();
@@ -112,7 +112,7 @@ impl Nemesis {
         tokio::time::sleep(self.rng.millis(millis)).await;
     }
 
-    async fn strike(&mut self, kind: Kind) -> Struck {
+    async fn inject(&mut self, kind: Kind) -> Impact {
         let any = self.rng.index(N_NODES);
         let leader = self.cluster.leader().await.map_or(any, |leader| leader.0);
         let follower = (leader + 1 + self.rng.index(N_NODES - 1)) % N_NODES;
@@ -141,7 +141,7 @@ impl Nemesis {
         nodes.into()
     }
 
-    /// One after the other within milliseconds, and up again in any order.
+    /// Kills the nodes within milliseconds of each other, and restarts them in any order.
     async fn kill(&mut self, nodes: Vec<usize>) -> Vec<usize> {
         for &n in &nodes {
             self.cluster.node(n).kill();
@@ -164,8 +164,8 @@ impl Nemesis {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
         if self.cluster.node(n).is_running() {
-            let told = format!("node {n} did not stop within 20 s of being asked to");
-            self.cluster.ended.lock().unwrap().push(told);
+            let message = format!("node {n} did not stop within 20 s of being asked to");
+            self.cluster.violations.lock().unwrap().push(message);
             self.cluster.node(n).kill();
         }
         self.cluster.node(n).start();
@@ -189,7 +189,7 @@ impl Nemesis {
         if let Some(disk) = self.cluster.node(n).disk() {
             disk.free();
         }
-        // Room again: from here on it has to stay up, once it has noticed.
+        // There is room again. Once the node has had time to notice, it must stay up.
         self.pause(2000..2500).await;
         self.cluster.disk_full.store(false, Ordering::SeqCst);
         vec![n]
