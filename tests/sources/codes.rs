@@ -1,4 +1,4 @@
-//! Codes and their help pages belong together.
+//! Every error code in the sources has a help page, in both languages.
 
 use std::{collections::BTreeSet, path::Path};
 use watchkeep_model::language::Language;
@@ -36,9 +36,9 @@ fn pages_are_sorted_and_unique() {
     assert!(pages().is_sorted_by(|a, b| a.code < b.code));
 }
 
-/// What is typed, between backticks.
-fn typed(words: &PageText) -> BTreeSet<&'static str> {
-    let texts = [words.title, words.meaning, words.advice];
+/// The commands and field names of a page: the texts between backticks.
+fn code_spans(page_text: &PageText) -> BTreeSet<&'static str> {
+    let texts = [page_text.title, page_text.meaning, page_text.advice];
     texts.into_iter().flat_map(|text| text.split('`').skip(1).step_by(2)).collect()
 }
 
@@ -53,6 +53,6 @@ fn every_page_says_the_same_in_both_languages() {
         for text in [zh.title, zh.meaning, zh.advice] {
             assert!(is_chinese(text), "{}: no Chinese, `.zh(…)`: {text:?}", page.code);
         }
-        assert_eq!(typed(en), typed(zh), "{}: commands and fields differ", page.code);
+        assert_eq!(code_spans(en), code_spans(zh), "{}: commands and fields differ", page.code);
     }
 }

@@ -4,18 +4,18 @@ use serde_json::Value;
 use watchkeep_dashboard::built_in;
 use watchkeep_model::{language::Language, promql};
 
-/// Every text with the name of its field, and every object.
-fn walk<'v>(value: &'v Value, field: &'v str, see: &mut dyn FnMut(&'v str, &'v Value)) {
-    see(field, value);
+/// Visits every value, with the name of the field that holds it.
+fn walk<'v>(value: &'v Value, field: &'v str, visit: &mut dyn FnMut(&'v str, &'v Value)) {
+    visit(field, value);
     match value {
-        Value::Array(items) => items.iter().for_each(|item| walk(item, field, see)),
-        Value::Object(fields) => fields.iter().for_each(|(name, value)| walk(value, name, see)),
+        Value::Array(items) => items.iter().for_each(|item| walk(item, field, visit)),
+        Value::Object(fields) => fields.iter().for_each(|(name, value)| walk(value, name, visit)),
         _ => {}
     }
 }
 
 #[test]
-fn expressions_of_built_in_dashboards_parse_and_ask_for_metrics_that_we_show() {
+fn expressions_of_built_in_dashboards_parse_and_use_metrics_that_we_export() {
     let ours = [
         include_str!("../../src/app/metrics.rs"),
         include_str!("../../src/app/metrics/machine.rs"),

@@ -2,22 +2,22 @@
 
 use std::{fs, path::Path};
 
-/// The product's part of a source file.
+/// A source file without its test module.
 fn product(path: &Path) -> String {
     let text = fs::read_to_string(path).unwrap();
     text.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default().to_owned()
 }
 
-fn look(folder: &Path, found: &mut Vec<String>) {
+fn search(folder: &Path, found: &mut Vec<String>) {
     for entry in fs::read_dir(folder).unwrap().flatten() {
         let (path, name) = (entry.path(), entry.file_name().into_string().unwrap());
         if path.is_dir() {
             if name != "tests" {
-                look(&path, found);
+                search(&path, found);
             }
         } else if name.ends_with(".rs") && !name.ends_with("tests.rs") {
-            let makes = ["Client::builder()", "Client::new()", "ClientBuilder::new()"];
-            if makes.iter().any(|makes| product(&path).contains(makes)) {
+            let constructors = ["Client::builder()", "Client::new()", "ClientBuilder::new()"];
+            if constructors.iter().any(|it| product(&path).contains(it)) {
                 found.push(name);
             }
         }
@@ -27,6 +27,6 @@ fn look(folder: &Path, found: &mut Vec<String>) {
 #[test]
 fn no_other_file_makes_clients() {
     let mut found = Vec::new();
-    look(&watchkeep_base::testing::repository_path("src"), &mut found);
+    search(&watchkeep_base::testing::repository_path("src"), &mut found);
     assert_eq!(found, ["http_client.rs"], "use base::http_client there");
 }

@@ -1,13 +1,13 @@
-//! Nothing new without a feature level: what the cluster keeps is held against what each release
-//! knew, `tests/data/released/*/known.txt`.
+//! Everything new that the cluster stores must name a feature level. The current types are compared with what each
+//! release knew, `tests/data/released/*/known.txt`.
 //!
-//! What fails here would make a node of that release, in the same cluster, stop, pass over a row or
-//! refuse an object. To say from which level on it may be written:
+//! Whatever fails here would make a node of that release, in the same cluster, stop, skip a row or refuse an object.
+//! To declare the level from which it may be written:
 //!
 //! - a kind, a key space: the number before its name;
 //! - a field or a value of a spec: a line in `model::level::LATER`;
-//! - a field or a value of a private row: `Level 4.` in the comment above it. The level of a release
-//!   where its nodes may pass over it; else whoever writes it asks for the level.
+//! - a field or a value of a private row: `Level 4.` in the comment above it. Give a release's own level if its nodes
+//!   can safely ignore the field; otherwise the code that writes it must check the level.
 
 mod rows;
 
@@ -23,13 +23,13 @@ use watchkeep_model::{
 };
 use watchkeep_store::command::Space;
 
-/// Ends the line of a field that has to be there.
-const NEEDED: &str = " needed";
+/// The suffix of the line of a required field.
+const REQUIRED: &str = " needed";
 
-/// What is kept → its feature level, where it names one.
+/// Everything that is stored, with its feature level if it names one.
 type Known = BTreeMap<String, Option<u32>>;
 
-fn now() -> Known {
+fn current() -> Known {
     let mut known = Known::new();
     for kind in Kind::ALL {
         known.insert(format!("kind {kind}"), Some(kind.since_level()));
@@ -48,14 +48,14 @@ fn now() -> Known {
 }
 
 fn level_of(kind: Kind, path: &str) -> Option<u32> {
-    let path = path.trim_end_matches(NEEDED);
+    let path = path.trim_end_matches(REQUIRED);
     let covers = |all: &str| {
-        // What is said of no variant is meant of all.
+        // A path in `LATER` that names no variant applies to all variants.
         let is_of_all = path.starts_with('(') && !all.starts_with('(');
         let path = path.split_once(")/").filter(|_| is_of_all).map_or(path, |(_, of)| of);
         path.strip_prefix(all).is_some_and(|rest| matches!(rest.chars().next(), None | Some('/')))
     };
-    // A variant may have got a field after it came.
+    // A variant may have gained a field after it was introduced.
     let all = LATER.iter().filter(|later| later.kind == kind && covers(later.path));
     all.map(|later| later.since).max()
 }
@@ -88,8 +88,8 @@ fn walk<'a>(
         paths.insert(join(name));
         walk(root, field, &join(name), within, paths);
     }
-    let needed = schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str);
-    paths.extend(needed.map(|name| format!("{}{NEEDED}", join(name))));
+    let required = schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    paths.extend(required.map(|name| format!("{}{REQUIRED}", join(name))));
     for inner in ["items", "additionalProperties"] {
         if schema[inner].is_object() {
             walk(root, &schema[inner], &join("*"), within, paths);
@@ -113,9 +113,9 @@ fn walk<'a>(
     }
 }
 
-/// Whether the line is of a field that had to be there, and from a later level on has not.
+/// Whether the line is of a field that was required, and is optional from a later level on.
 fn may_be_absent(line: &str) -> bool {
-    let field = line.strip_prefix("spec ").and_then(|line| line.strip_suffix(NEEDED));
+    let field = line.strip_prefix("spec ").and_then(|line| line.strip_suffix(REQUIRED));
     let Some((kind, path)) = field.and_then(|field| field.split_once(' ')) else { return false };
     let (above, name) = path.rsplit_once('/').map_or(("", path), |(above, name)| (above, name));
     let absent = if above.is_empty() { format!("-{name}") } else { format!("{above}/-{name}") };
@@ -128,20 +128,20 @@ const RELEASES: &[(&str, u32)] =
 
 #[test]
 fn whatever_came_after_a_release_names_its_feature_level() {
-    let now = now();
+    let current = current();
     let mut wrong = Vec::new();
     for (release, level) in RELEASES {
         let path = format!("tests/data/released/{release}/known.txt");
         let path = watchkeep_base::testing::repository_path(&path);
         // `scripts/fix --bless` writes the list of a new release, and never changes an older one.
         if !path.exists() && std::env::var_os("BLESS").is_some() {
-            let lines: String = now.keys().map(|what| format!("{what}\n")).collect();
+            let lines: String = current.keys().map(|what| format!("{what}\n")).collect();
             watchkeep_base::atomic_file::write(&path, lines.as_bytes(), 0o644).unwrap();
         }
         let known = fs::read_to_string(path).unwrap();
         let known: BTreeSet<&str> = known.lines().collect();
         let later = level + 1..=FEATURE_LEVEL;
-        for (what, since) in &now {
+        for (what, since) in &current {
             let is_row = what.starts_with("row ");
             let named =
                 since.is_some_and(|since| later.contains(&since) || is_row && since == *level);
@@ -152,7 +152,8 @@ fn whatever_came_after_a_release_names_its_feature_level() {
                 wrong.push(format!("{what}: {release} knows it at level {level}"));
             }
         }
-        let gone = known.iter().filter(|what| !now.contains_key(**what) && !may_be_absent(what));
+        let gone =
+            known.iter().filter(|what| !current.contains_key(**what) && !may_be_absent(what));
         wrong.extend(gone.map(|what| format!("{what}: gone, but {release} may have stored it")));
     }
     assert!(

@@ -82,7 +82,7 @@ const ROWS: &[(&str, &str, &str)] = &[
     ("service-status", "api-hosts/consul/checks.rs", "Status"),
 ];
 
-/// Sources that write rows. Who writes a new type of row lists it above, and its file here; a row
+/// Sources that write rows. A new type of row is listed above, and its file here; a row
 /// that the first release never reads may do without the former.
 const WRITERS: &[&str] = &[
     "access/account_data.rs",
