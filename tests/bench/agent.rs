@@ -1,5 +1,5 @@
-//! A real agent beside the node_exporter that it runs, while both do what they always do: be scraped, and wait for
-//! a change.
+//! The memory and processor time of a real agent in its steady state: its node_exporter is scraped, and it waits for
+//! changes.
 
 use super::{
     harness::{
@@ -22,7 +22,7 @@ use std::{
 };
 
 const ADDRESS: &str = "127.0.2.1";
-/// Until what a start needs has been given back.
+/// Long enough for the memory used at start-up to be released.
 const SETTLE: Duration = Duration::from_secs(30);
 const IDLE: Duration = Duration::from_secs(60);
 const CHECKS: usize = 20;
@@ -46,9 +46,13 @@ pub async fn agent() {
     eventually("the host to be scraped", 2 * TIMEOUT, || async {
         let query =
             "/prometheus/api/v1/query?query=up{job=\"node_exporter\",instance=\"bench\"}==1";
-        let (_, answer) = node.call(&admin, "GET", query, Value::Null).await?;
-        let found = answer["data"]["result"].as_array().is_some_and(|found| !found.is_empty());
-        if found { Ok(()) } else { Err(format!("{answer}; the agent says:\n{}", agent.says())) }
+        let (_, response) = node.call(&admin, "GET", query, Value::Null).await?;
+        let found = response["data"]["result"].as_array().is_some_and(|found| !found.is_empty());
+        if found {
+            Ok(())
+        } else {
+            Err(format!("{response}; the agent says:\n{}", agent.last_log_lines()))
+        }
     })
     .await;
     measure(agent.child.id(), "idle, scraped every 15 s").await;
@@ -93,14 +97,14 @@ struct Agent {
 
 impl Agent {
     fn start(dir: &Path, node: &Node) -> Self {
-        let made = Command::new(program())
+        let output = Command::new(program())
             .args(["token", "new", "--role", "host", "--data-dir"])
             .arg(node.config.data())
             .output()
             .unwrap();
-        assert!(made.status.success(), "{made:?}");
+        assert!(output.status.success(), "{output:?}");
         let token = dir.join("host.token");
-        fs::write(&token, made.stdout).unwrap();
+        fs::write(&token, output.stdout).unwrap();
         fs::set_permissions(&token, fs::Permissions::from_mode(0o600)).unwrap();
         let (data_dir, log_file) = (dir.join("agent"), dir.join("agent.log"));
         let log = fs::File::create(&log_file).unwrap();
@@ -120,7 +124,7 @@ impl Agent {
         Self { child: child.unwrap(), data_dir, log: log_file }
     }
 
-    fn says(&self) -> String {
+    fn last_log_lines(&self) -> String {
         log_tail(&fs::read_to_string(&self.log).unwrap_or_default())
     }
 }
@@ -132,7 +136,7 @@ impl Drop for Agent {
             let _ = kill_process(pid, Signal::TERM);
             await_end(&mut self.child);
         }
-        // What it ran may go on without it.
+        // Its exporters may outlive it.
         end_leftovers(&self.data_dir);
     }
 }

@@ -1,9 +1,9 @@
-//! Alerts through three nodes and one, beside Alertmanager's own path in the same run; and what memory a queue
-//! needs that nobody empties.
+//! Alert throughput of three nodes and of one, compared with Alertmanager in the same run, and the memory that a
+//! queue of undeliverable alerts needs.
 
 use super::{
     harness::{component::Component, nodes::Nodes, wait::eventually, webhook::webhook},
-    notify::{Way, declare, sink},
+    notify::{AlertPath, declare, sink},
     print,
 };
 use serde_json::json;
@@ -18,7 +18,7 @@ use std::{
 const NET: &str = "127.0.1";
 const CLIENTS: usize = 64;
 const STORM: usize = 5_000;
-/// Alerts that wait in the end, and how many come at once.
+/// How many alerts are queued in all, and how many come in one webhook.
 const QUEUED: usize = 100_000;
 const AT_ONCE: usize = 100;
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -30,7 +30,7 @@ pub async fn alerts() {
         let (address, arrived) = sink().await;
         declare(&nodes, &token, address).await;
         let n_nodes = usize::from(n_nodes);
-        through(&Way::ours(&nodes, n_nodes, &token), arrived).await;
+        through(&AlertPath::ours(&nodes, n_nodes, &token), arrived).await;
         if n_nodes > 1 {
             queued(&nodes, n_nodes, &token).await;
         }
@@ -38,18 +38,21 @@ pub async fn alerts() {
     let dir = tempfile::tempdir().unwrap();
     let (address, arrived) = sink().await;
     let running = Alertmanager::start(dir.path(), address).await;
-    through(&Way::alertmanager(running.address), arrived).await;
+    through(&AlertPath::alertmanager(running.address), arrived).await;
 }
 
-async fn through(way: &Way, mut arrived: tokio::sync::mpsc::UnboundedReceiver<String>) {
-    way.idle(&mut arrived).await;
-    way.storm(STORM, CLIENTS, &mut arrived).await;
-    // What the load leaves behind is of no interest.
+async fn through(
+    alert_path: &AlertPath,
+    mut arrived: tokio::sync::mpsc::UnboundedReceiver<String>,
+) {
+    alert_path.idle(&mut arrived).await;
+    alert_path.storm(STORM, CLIENTS, &mut arrived).await;
+    // Discard the notifications that the load produces.
     tokio::spawn(async move { while arrived.recv().await.is_some() {} });
-    way.accepted(CLIENTS).await;
+    alert_path.accepted(CLIENTS).await;
 }
 
-/// Nobody listens at the channel's address any more.
+/// Queues alerts for a channel at whose address nothing listens.
 async fn queued(nodes: &Nodes, n_nodes: usize, token: &str) {
     let before: Vec<u64> = (0..n_nodes).map(|n| nodes.resident_bytes(n)).collect();
     let closed = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap().local_addr().unwrap();
@@ -60,8 +63,8 @@ async fn queued(nodes: &Nodes, n_nodes: usize, token: &str) {
         let mut body = webhook("bench", "Queued", "firing", "");
         body["alerts"] = alerts.collect();
         let url = format!("{}/api/v1/notify/bench", nodes.url(first / AT_ONCE % n_nodes));
-        let answer = nodes.http.post(url).bearer_auth(token).json(&body).send().await.unwrap();
-        assert!(answer.status().is_success(), "{}", answer.text().await.unwrap());
+        let response = nodes.http.post(url).bearer_auth(token).json(&body).send().await.unwrap();
+        assert!(response.status().is_success(), "{}", response.text().await.unwrap());
     }
     for (n, before) in before.into_iter().enumerate() {
         print(json!({
@@ -71,7 +74,7 @@ async fn queued(nodes: &Nodes, n_nodes: usize, token: &str) {
     }
 }
 
-/// One that sends each alert by itself and at once; ends when it is dropped.
+/// An Alertmanager that sends each alert on its own and at once. It is killed on drop.
 struct Alertmanager {
     address: SocketAddr,
     child: Child,
@@ -99,9 +102,9 @@ impl Alertmanager {
         let running = Self { address, child: child.unwrap() };
         let http = reqwest::Client::builder().no_proxy().build().unwrap();
         eventually("an Alertmanager that is ready", TIMEOUT, || async {
-            let answer = http.get(format!("http://{address}/-/ready")).send().await;
-            let answer = answer.map_err(|error| error.to_string())?;
-            if answer.status().is_success() { Ok(()) } else { Err(answer.status().to_string()) }
+            let response = http.get(format!("http://{address}/-/ready")).send().await;
+            let response = response.map_err(|error| error.to_string())?;
+            if response.status().is_success() { Ok(()) } else { Err(response.status().to_string()) }
         })
         .await;
         running

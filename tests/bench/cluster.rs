@@ -1,5 +1,5 @@
-//! Figures of whole nodes, as JSON lines on standard output: `scripts/bench`. Measures, never
-//! judges: budgets are looked at by people, not asserted against a busy machine.
+//! The benchmarks of whole nodes, run by `scripts/bench`, which print JSON lines. They only measure: people compare
+//! the figures with the budgets, since assertions would fail on a busy machine.
 
 #![allow(clippy::unwrap_used, reason = "a measurement that fails should say so loudly")]
 #![allow(clippy::print_stdout, clippy::print_stderr, reason = "the lines are the product")]
@@ -58,8 +58,8 @@ async fn main() {
     }
     let mut failed = Vec::new();
     for stage in STAGES {
-        let by_itself = wanted.is_empty() && !["growth", "shards"].contains(&stage);
-        if (by_itself || wanted.iter().any(|name| name == stage)) && !is_done(stage).await {
+        let by_default = wanted.is_empty() && !["growth", "shards"].contains(&stage);
+        if (by_default || wanted.iter().any(|name| name == stage)) && !run_stage(stage).await {
             failed.push(stage);
         }
     }
@@ -69,8 +69,8 @@ async fn main() {
     }
 }
 
-/// Runs a stage to its end; one that fails keeps no other from being measured.
-async fn is_done(stage: &str) -> bool {
+/// Runs a stage, and returns whether it succeeded. A failure does not stop the other stages.
+async fn run_stage(stage: &str) -> bool {
     // Each wait has a limit of its own. Only `growth` takes longer than this.
     let limit = Duration::from_mins(if stage == "growth" { 60 } else { 20 });
     eprintln!("stage {stage}");
@@ -180,9 +180,9 @@ async fn demo() {
         let record = format!("bench:change:{number}");
         let spec = json!({"project": "base", "rules": [{"record": record, "expr": "vector(1)"}]});
         let started = Instant::now();
-        let (status, answer) =
+        let (status, response) =
             demo.put(number % 3, "rule-groups", "bench", "rule-group", spec).await.unwrap();
-        assert!(status < 300, "{status} {answer}");
+        assert!(status < 300, "{status} {response}");
         accepted.push(started.elapsed());
         for url in demo_replicas(&demo).await {
             while !demo

@@ -1,5 +1,5 @@
-//! 100,000 targets as a CMDB says them, all at once: how long until they are accepted, in the file that Prometheus
-//! reads, and in its own list; and what the same list costs again.
+//! 100,000 targets sent as one list, as by a CMDB: how long until they are accepted, in the file that Prometheus
+//! reads, and in its own list; and what sending the same list again costs.
 
 use super::{
     harness::{
@@ -18,7 +18,7 @@ use std::{
 };
 
 const ADDRESS: &str = "127.0.2.1";
-/// `WATCHKEEP_BENCH_TARGETS` says another number.
+/// `WATCHKEEP_BENCH_TARGETS` overrides it.
 const TARGETS: usize = 100_000;
 const TIMEOUT: Duration = Duration::from_mins(4);
 /// Longer than it takes until a node gives freed memory back.
@@ -44,7 +44,7 @@ pub async fn cmdb() {
     site.prepare().await;
 
     let began = Instant::now();
-    let changes = site.says(9).await;
+    let changes = site.send_list(9).await;
     site.line("accepted", began.elapsed());
     assert_eq!(changes, site.n_targets);
     site.in_the_file(9).await;
@@ -53,12 +53,12 @@ pub async fn cmdb() {
     site.line("in Prometheus", began.elapsed());
 
     let began = Instant::now();
-    let changes = site.says(9).await;
+    let changes = site.send_list(9).await;
     site.line("the same list again", began.elapsed());
     assert_eq!(changes, 0);
 
     let began = Instant::now();
-    let changes = site.says(10).await;
+    let changes = site.send_list(10).await;
     assert_eq!(changes, 1);
     site.in_the_file(10).await;
     site.line("one target is another, in the file of Prometheus", began.elapsed());
@@ -75,7 +75,7 @@ impl Site {
         }));
     }
 
-    /// Nothing listens at the targets, and they are hardly ever asked.
+    /// Nothing listens at the targets, and they are hardly ever scraped.
     async fn prepare(&self) {
         let job = json!({"scrape_interval": "12h", "scrape_timeout": "2s"});
         let all = json!([
@@ -85,14 +85,14 @@ impl Site {
         eventually("the job to be taken", TIMEOUT, || async {
             match self.node.call(&self.token, "POST", "/api/v1/apply", all.clone()).await? {
                 (200..=299, _) => Ok(()),
-                (status, answer) => Err(format!("{status} {answer}")),
+                (status, response) => Err(format!("{status} {response}")),
             }
         })
         .await;
         eventually("Prometheus to run", TIMEOUT, || async {
             let url = format!("http://{ADDRESS}:9090/-/ready");
-            let answer = program_get(&self.http, &self.node.config.data(), &url).send().await;
-            match answer.map(|answer| answer.status().is_success()) {
+            let response = program_get(&self.http, &self.node.config.data(), &url).send().await;
+            match response.map(|response| response.status().is_success()) {
                 Ok(true) => Ok(()),
                 other => Err(format!("{other:?}")),
             }
@@ -100,8 +100,8 @@ impl Site {
         .await;
     }
 
-    /// Sends the whole list, whose last target has this port; so many changes came of it.
-    async fn says(&self, port: u16) -> usize {
+    /// Sends the whole list, whose last target has this port. Returns the number of changes.
+    async fn send_list(&self, port: u16) -> usize {
         let target = |n: usize| {
             let port = if n + 1 == self.n_targets { port } else { 9 };
             let (a, b, c) = (n / 62_500 + 1, n / 250 % 250, n % 250 + 1);
@@ -113,11 +113,11 @@ impl Site {
         let list = json!({"items": (0..self.n_targets).map(target).collect::<Vec<_>>()});
         let url = format!("{}/api/v1/targets?source=cmdb&prune=true", self.node.config.url());
         let request = self.http.put(url).bearer_auth(&self.token).json(&list);
-        let answer = request.send().await.unwrap();
-        let (status, text) = (answer.status(), answer.text().await.unwrap());
+        let response = request.send().await.unwrap();
+        let (status, text) = (response.status(), response.text().await.unwrap());
         assert!(status.is_success(), "{status} {}", text.chars().take(500).collect::<String>());
-        let answer: Value = serde_json::from_str(&text).unwrap();
-        answer["changes"].as_array().unwrap().len()
+        let response: Value = serde_json::from_str(&text).unwrap();
+        response["changes"].as_array().unwrap().len()
     }
 
     /// Waits until every target is there, the last one with this port.
@@ -138,8 +138,8 @@ impl Site {
 
     async fn in_prometheus(&self) -> Result<(), String> {
         let url = format!("http://{ADDRESS}:9090/metrics");
-        let answer = program_get(&self.http, &self.node.config.data(), &url).send().await;
-        let text = answer.map_err(|error| error.to_string())?.text().await;
+        let response = program_get(&self.http, &self.node.config.data(), &url).send().await;
+        let text = response.map_err(|error| error.to_string())?.text().await;
         let text = text.map_err(|error| error.to_string())?;
         let known = "prometheus_sd_discovered_targets{config=\"bench\",name=\"scrape\"} ";
         let known = text.lines().find_map(|line| line.strip_prefix(known)?.parse::<f64>().ok());

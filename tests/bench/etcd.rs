@@ -1,5 +1,5 @@
-//! Our nodes and a three-node etcd in turn, on the same machine, under the same load.
-//! `WATCHKEEP_BENCH_ETCD` names the etcd program; without it this stage says that it did not run.
+//! Durable writes to our nodes and to a three-node etcd in turn, on the same machine and under the same load.
+//! `WATCHKEEP_BENCH_ETCD` names the etcd program; without it the stage reports that it was skipped.
 
 use super::{
     harness::{nodes::Nodes, wait::eventually},
@@ -40,7 +40,7 @@ pub async fn beside() {
         all("etcd", round, &etcd, fsync, &mut theirs).await;
     }
     for clients in CLIENTS {
-        let (ours, theirs) = (middle(&mut ours, clients), middle(&mut theirs, clients));
+        let (ours, theirs) = (median(&mut ours, clients), median(&mut theirs, clients));
         print(json!({
             "figure": "durable_writes_beside_etcd", "clients": clients, "rounds": ROUNDS,
             "watchkeep": ours.round(), "etcd": theirs.round(),
@@ -65,13 +65,13 @@ async fn all(who: &str, round: usize, to: &impl Writable, fsync: (f64, f64), rat
     }
 }
 
-fn middle(rates: &mut Rates, clients: usize) -> f64 {
+fn median(rates: &mut Rates, clients: usize) -> f64 {
     let rates = rates.get_mut(&clients).unwrap();
     rates.sort_unstable_by(f64::total_cmp);
     rates[rates.len() / 2]
 }
 
-/// Three members with TLS among themselves, as ours have, and default settings else.
+/// Three members with TLS between them, like our nodes, and otherwise default settings.
 struct Etcd {
     children: Vec<Child>,
     http: Vec<reqwest::Client>,
@@ -121,13 +121,13 @@ impl Etcd {
         body.extend_from_slice(&message);
         let request = self.http[client / 3 % self.http.len()].post(url);
         let request = request.header("content-type", "application/grpc").header("te", "trailers");
-        let answer = request.body(body).send().await.map_err(|error| format!("{error:?}"))?;
+        let response = request.body(body).send().await.map_err(|error| format!("{error:?}"))?;
         // A call that failed has its status in the head and no message.
-        let status = answer.headers().get("grpc-status").cloned();
-        let answer = answer.bytes().await.map_err(|error| error.to_string())?;
+        let status = response.headers().get("grpc-status").cloned();
+        let response = response.bytes().await.map_err(|error| error.to_string())?;
         match status {
-            None if answer.len() > 5 => Ok(()),
-            status => Err(format!("gRPC status {status:?}, {} bytes", answer.len())),
+            None if response.len() > 5 => Ok(()),
+            status => Err(format!("gRPC status {status:?}, {} bytes", response.len())),
         }
     }
 }

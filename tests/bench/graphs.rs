@@ -1,4 +1,4 @@
-//! What is drawn: graphs in a browser, by the portal's own measurements, and the pictures in messages.
+//! Drawing: graphs in a browser, as the portal itself measures them, and the pictures in messages.
 
 use super::{
     harness::{demo::Demo, webhook::webhook},
@@ -16,10 +16,10 @@ use tokio::{sync::mpsc, time::timeout};
 
 /// Seconds for both graphs in the browser; each test there has a limit of its own.
 const BROWSER_S: &str = "480";
-/// Messages of each sort: together they stay below what Discord takes in a minute.
+/// Messages of each kind. Together they stay below Discord's rate limit for a minute.
 const MESSAGES: usize = 12;
-/// Messages that follow each other sooner wait for their turn.
-const APART: Duration = Duration::from_millis(700);
+/// The pause between messages. Any faster, and they would be delayed by the channel's rate limit.
+const MESSAGE_INTERVAL: Duration = Duration::from_millis(700);
 const TIMEOUT: Duration = Duration::from_secs(60);
 const HOOK: &str = "/api/webhooks/1/drawn";
 /// First bytes and last chunk of every PNG.
@@ -32,7 +32,7 @@ pub async fn graphs() {
     assert!(is_drawn, "the browser's part failed, see above");
 }
 
-/// `tests/ui/drawing.spec.ts`, whose figures are passed on as they come. Says whether it went well.
+/// Runs `tests/ui/drawing.spec.ts`, and passes its figures on as they come. Returns whether it succeeded.
 fn in_a_browser(demo: &Demo) -> bool {
     let portal = Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/ui");
     let mut run = Command::new("timeout")
@@ -45,8 +45,8 @@ fn in_a_browser(demo: &Demo) -> bool {
         .stdout(Stdio::piped())
         .spawn()
         .unwrap();
-    let said = BufReader::new(run.stdout.take().unwrap());
-    for line in said.lines().map_while(Result::ok) {
+    let stdout = BufReader::new(run.stdout.take().unwrap());
+    for line in stdout.lines().map_while(Result::ok) {
         match serde_json::from_str::<Value>(&line) {
             Ok(figure) if figure["figure"].is_string() => print(figure),
             _ => eprintln!("{line}"),
@@ -55,17 +55,17 @@ fn in_a_browser(demo: &Demo) -> bool {
     run.wait().unwrap().success()
 }
 
-/// How large a picture is, and by how much a message with one comes later.
+/// Measures the size of a picture, and how much it delays its message.
 async fn in_messages(demo: &Demo) {
     let mut arrived = channel(demo).await;
     let (mut with, mut without, mut sizes) = (Vec::new(), Vec::new(), Vec::new());
     let mut n_late = 0;
     for number in 0..MESSAGES {
-        // Each of something else: what was drawn just now is not drawn again.
-        let watched = format!("process_resident_memory_bytes > {number}");
-        let link = reqwest::Url::parse_with_params("http://rules.example/", [("g0.expr", watched)]);
+        // Each has another expression, because recent pictures are cached.
+        let expr = format!("process_resident_memory_bytes > {number}");
+        let link = reqwest::Url::parse_with_params("http://rules.example/", [("g0.expr", expr)]);
         for (word, link) in [("Drawn", link.unwrap().to_string()), ("Plain", String::new())] {
-            tokio::time::sleep(APART).await;
+            tokio::time::sleep(MESSAGE_INTERVAL).await;
             let (name, began) = (format!("{word}{number}"), Instant::now());
             post_alert(demo, &name, &link).await;
             let picture = message_of(&mut arrived, &name).await;
@@ -74,7 +74,7 @@ async fn in_messages(demo: &Demo) {
                     with.push(began.elapsed());
                     sizes.push(bytes);
                 }
-                // A message does not wait for long.
+                // The picture was not ready in time, so the message went without it.
                 ("Drawn", None) => n_late += 1,
                 (_, None) => without.push(began.elapsed()),
                 (_, Some(_)) => panic!("{name} came with a picture of nothing"),
@@ -92,10 +92,10 @@ async fn in_messages(demo: &Demo) {
     }));
 }
 
-/// A message as it came, and bytes of its picture, if it has one.
+/// A received message, and the size of its picture if it has one.
 type Arrived = (String, Option<usize>);
 
-/// Waits for the message about this alert; gives the size of its picture.
+/// Waits for the message about this alert, and returns the size of its picture.
 async fn message_of(arrived: &mut mpsc::UnboundedReceiver<Arrived>, alert: &str) -> Option<usize> {
     let mut others = Vec::new();
     let until = Instant::now() + TIMEOUT;
@@ -111,11 +111,12 @@ async fn message_of(arrived: &mut mpsc::UnboundedReceiver<Arrived>, alert: &str)
 
 async fn post_alert(demo: &Demo, name: &str, link: &str) {
     let body = webhook("drawn", name, "firing", link);
-    let (status, answer) = demo.call(0, "POST", "/api/v1/notify/drawn", Some(body)).await.unwrap();
-    assert_eq!(status, 200, "{answer}");
+    let (status, response) =
+        demo.call(0, "POST", "/api/v1/notify/drawn", Some(body)).await.unwrap();
+    assert_eq!(status, 200, "{response}");
 }
 
-/// Declares receiver `drawn` with a Discord channel that leads here; gives what arrives.
+/// Declares the receiver `drawn`, with a Discord channel that points to a local server. Returns its messages.
 async fn channel(demo: &Demo) -> mpsc::UnboundedReceiver<Arrived> {
     async fn take(
         State(messages): State<mpsc::UnboundedSender<Arrived>>,
@@ -141,18 +142,18 @@ async fn channel(demo: &Demo) -> mpsc::UnboundedReceiver<Arrived> {
         ("channels", "channel", "drawn", discord),
         ("receivers", "receiver", "drawn", receiver),
     ] {
-        let (status, answer) = demo.put(0, plural, name, kind, spec).await.unwrap();
-        assert!(status < 300, "{plural}/{name}: {status} {answer}");
+        let (status, response) = demo.put(0, plural, name, kind, spec).await.unwrap();
+        assert!(status < 300, "{plural}/{name}: {status} {response}");
     }
     let value = json!({"value": format!("http://{address}{HOOK}")});
     let path = "/api/v1/secrets/drawn/value";
-    let (status, answer) = demo.call(0, "POST", path, Some(value)).await.unwrap();
-    assert_eq!(status, 204, "{answer}");
+    let (status, response) = demo.call(0, "POST", path, Some(value)).await.unwrap();
+    assert_eq!(status, 204, "{response}");
     arrived
 }
 
 /// Bytes of the PNG within a message.
 fn picture(message: &[u8]) -> Option<usize> {
-    let place = |part: &[u8]| message.windows(part.len()).position(|bytes| bytes == part);
-    Some(place(PNG.1)? + PNG.1.len() - place(PNG.0)?)
+    let position = |part: &[u8]| message.windows(part.len()).position(|bytes| bytes == part);
+    Some(position(PNG.1)? + PNG.1.len() - position(PNG.0)?)
 }

@@ -1,5 +1,5 @@
-//! A week of the demo's writes within half an hour: how large the store's files become.
-//! `WATCHKEEP_BENCH_MINUTES` says another time.
+//! How large the store's files become after a week of the demo's writes, compressed into half an hour.
+//! `WATCHKEEP_BENCH_MINUTES` sets another duration.
 
 use super::{
     harness::{demo::Demo, nodes::Nodes},
@@ -14,8 +14,8 @@ use std::{
 
 const MINUTES: u32 = 30;
 const A_WEEK: u32 = 7 * 24 * 60;
-/// A demo that nobody touches writes next to nothing: a week is at least as busy as this, which is
-/// an alert that fires or ends, and is told, every ten seconds or so.
+/// The lowest rate of log entries to assume, since an idle demo writes next to nothing. It corresponds to one
+/// notified start or end of an alert about every ten seconds.
 const AT_LEAST_A_MINUTE: f64 = 20.0;
 /// How long the demo is watched for its rate, once it has settled.
 const WATCHED: Duration = Duration::from_secs(120);
@@ -39,7 +39,8 @@ pub async fn growth() {
         let due = first + wanted * began.elapsed().as_secs_f64() / span.as_secs_f64();
         while last_log_index(&nodes, &token).await < due {
             for status in ["firing", "resolved"] {
-                notify::tell(&nodes, &token, number % 3, &format!("Week{number}"), status).await;
+                notify::post_alert(&nodes, &token, number % 3, &format!("Week{number}"), status)
+                    .await;
             }
             number += 1;
         }
@@ -52,7 +53,7 @@ pub async fn growth() {
     }));
 }
 
-/// Log entries a minute of a demo that nobody touches.
+/// The log entries per minute of an idle demo.
 async fn demo_rate() -> f64 {
     let demo = Demo::start().await;
     tokio::time::sleep(SETTLE).await;
@@ -67,8 +68,8 @@ async fn demo_rate() -> f64 {
 
 async fn last_log_index(nodes: &Nodes, token: &str) -> f64 {
     let url = format!("{}/metrics", nodes.url(0));
-    let asked = nodes.http.get(url).bearer_auth(token);
-    read(&asked.send().await.unwrap().text().await.unwrap())
+    let request = nodes.http.get(url).bearer_auth(token);
+    read(&request.send().await.unwrap().text().await.unwrap())
 }
 
 fn read(metrics: &str) -> f64 {

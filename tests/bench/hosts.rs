@@ -1,5 +1,5 @@
 //! Thousands of hosts on one node: what they cost it, and how long until a change has reached all of them. Their
-//! agents are played here, with the keys, the connections and the questions of real ones.
+//! agents are simulated, with the same keys, connections and requests as real ones.
 
 use super::{
     harness::{nodes::Nodes, wait::eventually},
@@ -24,20 +24,20 @@ use watchkeep_peer::{
     resolve::Endpoint,
 };
 
-/// `WATCHKEEP_BENCH_HOSTS` says another number.
+/// `WATCHKEEP_BENCH_HOSTS` overrides it.
 const HOSTS: usize = 5_000;
 const NET: &str = "127.0.1";
-/// A node takes eight handshakes of one address at a time.
+/// A node accepts eight concurrent handshakes from one address.
 const AT_ONCE: usize = 6;
 /// So many machines enrol with one token.
 const USES: usize = 1_000;
 const TIMEOUT: Duration = Duration::from_secs(120);
-/// Whoever has not come by then is not waited for.
-const COMING: Duration = Duration::from_mins(6);
-/// As long as a node holds a question back, so that each host asks anew once.
+/// Hosts that have not enrolled by then are not waited for.
+const ENROL_TIMEOUT: Duration = Duration::from_mins(6);
+/// As long as a node holds a long poll open, so that each host polls once more.
 const IDLE: Duration = Duration::from_secs(60);
-/// A host on which nothing changes says so after as long.
-const SAYS_AGAIN: Duration = Duration::from_mins(10);
+/// The interval at which a host without changes reports.
+const REPORT_INTERVAL: Duration = Duration::from_mins(10);
 
 pub async fn hosts() {
     open_files::allow_many();
@@ -48,19 +48,19 @@ pub async fn hosts() {
     let mut site = Site { nodes, token, n_hosts };
     site.line("before", Duration::ZERO, Duration::ZERO);
 
-    // As they come to be: those that are here already have their questions open.
+    // As in real life, hosts that have enrolled already keep their long polls open.
     let (began, spent) = (Instant::now(), site.processor());
-    let until = tokio::time::Instant::now() + COMING;
-    let (news, mut told) = mpsc::channel(n_hosts);
+    let until = tokio::time::Instant::now() + ENROL_TIMEOUT;
+    let (changes, mut changed) = mpsc::channel(n_hosts);
     let (mut hosts, mut agents) = (Vec::new(), JoinSet::new());
     let tokens = site.tokens().await;
-    let mut coming = std::pin::pin!(
+    let mut enrolments = std::pin::pin!(
         stream::iter(0..n_hosts)
-            .map(async |n| begun(&tokens[n % tokens.len()], n, false).await)
+            .map(async |n| start_host(&tokens[n % tokens.len()], n, false).await)
             .buffer_unordered(AT_ONCE)
     );
-    while let Ok(Some((host, plan))) = timeout_at(until, coming.next()).await {
-        agents.spawn(follow(Arc::clone(&host), plan, hosts.len(), news.clone()));
+    while let Ok(Some((host, plan))) = timeout_at(until, enrolments.next()).await {
+        agents.spawn(follow(Arc::clone(&host), plan, hosts.len(), changes.clone()));
         hosts.push(host);
         site.n_hosts = hosts.len();
         if hosts.len() % USES == 0 {
@@ -72,18 +72,18 @@ pub async fn hosts() {
         _ => "no more come in time",
     };
     site.line(what, began.elapsed(), site.processor() - spent);
-    assert!(!hosts.is_empty(), "no host has come within {COMING:?}");
+    assert!(!hosts.is_empty(), "no host has come within {ENROL_TIMEOUT:?}");
 
     site.idle(&hosts).await;
 
-    // Plans that were others for another reason.
-    while told.try_recv().is_ok() {}
+    // Discard plan changes that had other causes.
+    while changed.try_recv().is_ok() {}
     let (began, spent) = (Instant::now(), site.processor());
     let until = tokio::time::Instant::now() + TIMEOUT;
     site.declare_for_all().await;
     let mut reached = BTreeSet::new();
     while reached.len() < hosts.len()
-        && let Ok(Some(host)) = timeout_at(until, told.recv()).await
+        && let Ok(Some(host)) = timeout_at(until, changed.recv()).await
     {
         reached.insert(host);
     }
@@ -93,7 +93,7 @@ pub async fn hosts() {
     assert!(is_everywhere, "it has reached {} of {}", reached.len(), hosts.len());
 }
 
-/// One node, and whoever may ask it.
+/// One node, and an admin token for it.
 struct Site {
     nodes: Nodes,
     token: String,
@@ -115,8 +115,8 @@ impl Site {
     async fn call(&self, method: Method, path: &str, body: &Value) -> Value {
         let url = format!("{}{path}", self.nodes.url(0));
         let request = self.nodes.http.request(method, url).bearer_auth(&self.token).json(body);
-        let answer = request.send().await.unwrap();
-        let (status, text) = (answer.status(), answer.text().await.unwrap());
+        let response = request.send().await.unwrap();
+        let (status, text) = (response.status(), response.text().await.unwrap());
         assert!(status.is_success(), "{path}: {status} {text}");
         serde_json::from_str(&text).unwrap_or_default()
     }
@@ -124,18 +124,18 @@ impl Site {
     async fn tokens(&self) -> Vec<NodeToken> {
         let mut tokens = Vec::new();
         for _ in 0..self.n_hosts.div_ceil(USES) {
-            let wish = json!({"role": HOST_ROLE, "expires_in_s": 3_600, "uses": USES});
-            let made = self.call(Method::POST, "/api/v1/join-tokens", &wish).await;
-            let text = made["token"].as_str().unwrap();
+            let request = json!({"role": HOST_ROLE, "expires_in_s": 3_600, "uses": USES});
+            let created = self.call(Method::POST, "/api/v1/join-tokens", &request).await;
+            let text = created["token"].as_str().unwrap();
             tokens.push(NodeToken::parse_for(HOST_ROLE, text).unwrap());
         }
         tokens
     }
 
-    /// Nothing happens but what always does: questions that are held back, and signs of life.
+    /// Measures the steady state: open long polls, and periodic reports.
     async fn idle(&self, hosts: &[Arc<HostClient>]) {
         let (began, spent) = (Instant::now(), self.processor());
-        let every = SAYS_AGAIN / u32::try_from(self.n_hosts).unwrap();
+        let every = REPORT_INTERVAL / u32::try_from(self.n_hosts).unwrap();
         let mut ticks = tokio::time::interval(every);
         for (n, host) in hosts.iter().enumerate().cycle() {
             ticks.tick().await;
@@ -147,7 +147,7 @@ impl Site {
         self.line("idle", began.elapsed(), self.processor() - spent);
     }
 
-    /// That no bundle has the program is a plan like any other.
+    /// No bundle has the program, but the hosts' plans change all the same.
     async fn declare_for_all(&self) {
         let spec = json!({"program": "redis_exporter", "matchers": ["host=~\".+\""]});
         let body = json!({"kind": "exporter", "name": "bench", "spec": spec});
@@ -155,8 +155,8 @@ impl Site {
     }
 }
 
-/// A machine from its enrolment until it has its first plan, whose tag it gives.
-pub async fn begun(token: &NodeToken, n: usize, outbound: bool) -> (Arc<HostClient>, String) {
+/// Enrols a host, fetches its first plan, and sends its first report. Returns the client and the plan's tag.
+pub async fn start_host(token: &NodeToken, n: usize, outbound: bool) -> (Arc<HostClient>, String) {
     let host = Arc::new(enrolled(token, n, outbound).await);
     let tag = eventually("the first plan", TIMEOUT, || async {
         plan(&host, "").await?.ok_or_else(|| "no plan".to_owned())
@@ -170,35 +170,35 @@ async fn enrolled(token: &NodeToken, n: usize, outbound: bool) -> HostClient {
     let node = Endpoint { host: format!("{NET}.1"), port: 8421 };
     let key = HostKey::mint().unwrap();
     let name = format!("bench-{n}");
-    let ask = Enrol { name, address: None, port: 8422, key: key.public(), outbound };
+    let request = Enrol { name, address: None, port: 8422, key: key.public(), outbound };
     let client = EnrolClient::new(token.clone()).unwrap();
-    let papers = eventually("a host to be let in", TIMEOUT, || async {
-        match client.enrol(&node, &ask).await.map_err(|error| error.to_string())? {
-            Enrolled::Welcome(papers) => Ok(papers),
+    let credentials = eventually("a host to be let in", TIMEOUT, || async {
+        match client.enrol(&node, &request).await.map_err(|error| error.to_string())? {
+            Enrolled::Welcome(credentials) => Ok(credentials),
             Enrolled::Wait { reason } | Enrolled::Refused { reason } => Err(reason),
         }
     })
     .await;
-    let identity = papers.identity(&key).unwrap();
-    HostClient::new(&identity, &papers.ca_hash().unwrap(), vec![node]).unwrap()
+    let identity = credentials.identity(&key).unwrap();
+    HostClient::new(&identity, &credentials.ca_hash().unwrap(), vec![node]).unwrap()
 }
 
-/// The tag of the plan, if it is another one than the one `known`.
+/// Polls for the plan, and returns its tag if it differs from `known`.
 async fn plan(host: &HostClient, known: &str) -> Result<Option<String>, String> {
     let path = format!("/host/v1/plan?arch={}&declared=true", Arch::current());
     let mut request = Request::get(path);
     if !known.is_empty() {
         request = request.header(header::IF_NONE_MATCH, known);
     }
-    let answer =
+    let response =
         host.send(request.body(Body::empty()).unwrap()).await.map_err(|error| error.to_string())?;
-    match answer.status() {
+    match response.status() {
         StatusCode::NOT_MODIFIED => return Ok(None),
         StatusCode::OK => {}
         status => return Err(status.to_string()),
     }
-    let tag = answer.headers()[header::ETAG].to_str().unwrap().to_owned();
-    let body = to_bytes(Body::new(answer.into_body()), 1 << 20).await;
+    let tag = response.headers()[header::ETAG].to_str().unwrap().to_owned();
+    let body = to_bytes(Body::new(response.into_body()), 1 << 20).await;
     body.map(|_| Some(tag)).map_err(|error| error.to_string())
 }
 
@@ -215,20 +215,25 @@ async fn report(host: &HostClient, n: usize) -> Result<(), String> {
         ..Report::default()
     };
     let body = Body::from(serde_json::to_vec(&report).unwrap());
-    let answer = host
+    let response = host
         .send(Request::post("/host/v1/report").body(body).unwrap())
         .await
         .map_err(|error| error.to_string())?;
-    if answer.status().is_success() { Ok(()) } else { Err(answer.status().to_string()) }
+    if response.status().is_success() { Ok(()) } else { Err(response.status().to_string()) }
 }
 
-/// Always has one question open; says which host it is each time the plan is another one.
-pub async fn follow(host: Arc<HostClient>, mut known: String, n: usize, news: mpsc::Sender<usize>) {
+/// Keeps one long poll open, and sends `n` each time the plan changes.
+pub async fn follow(
+    host: Arc<HostClient>,
+    mut known: String,
+    n: usize,
+    changes: mpsc::Sender<usize>,
+) {
     loop {
         match plan(&host, &known).await {
             Ok(Some(tag)) => {
                 known = tag;
-                if news.send(n).await.is_err() {
+                if changes.send(n).await.is_err() {
                     return;
                 }
             }
@@ -238,7 +243,7 @@ pub async fn follow(host: Arc<HostClient>, mut known: String, n: usize, news: mp
     }
 }
 
-/// What a process has used so far, of all processors together.
+/// The processor time that a process has used so far, on all cores together.
 pub fn processor(pid: u32) -> Duration {
     let process = procfs::process::Process::new(i32::try_from(pid).unwrap()).unwrap();
     let stat = process.stat().unwrap();

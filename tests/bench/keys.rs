@@ -24,7 +24,7 @@ use tempfile::TempDir;
 const BATCH: usize = 1_000;
 const IDLE: Duration = Duration::from_secs(45);
 const NET: &str = "127.0.3";
-/// `WATCHKEEP_BENCH_KEYS` says another number.
+/// `WATCHKEEP_BENCH_KEYS` overrides it.
 const KEYS: usize = 100_000;
 
 struct Store {
@@ -52,7 +52,7 @@ pub async fn keys() {
 }
 
 impl Store {
-    fn say(&self, figure: &str, more: Value) {
+    fn print_figure(&self, figure: &str, more: Value) {
         let mut line = json!({"figure": figure, "keys": self.n_keys, "value_bytes": VALUE});
         line.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
         print(line);
@@ -63,12 +63,12 @@ impl Store {
         for start in (0..self.n_keys).step_by(BATCH) {
             let object = |number: usize| json!({"kind": "department", "name": format!("k{number}"), "spec": {"title": "x".repeat(VALUE)}});
             let batch: Vec<Value> = (start..self.n_keys.min(start + BATCH)).map(object).collect();
-            let answer =
+            let response =
                 self.nodes[0].call(&self.token, "POST", "/api/v1/apply", json!(batch)).await;
-            let (status, answer) = answer.unwrap();
-            assert!(status < 300, "{status} {answer}");
+            let (status, response) = response.unwrap();
+            assert!(status < 300, "{status} {response}");
         }
-        self.say("fill_ms", json!({"batch": BATCH, "value": ms(began.elapsed())}));
+        self.print_figure("fill_ms", json!({"batch": BATCH, "value": ms(began.elapsed())}));
         for node in &self.nodes {
             self.has_all(node).await;
         }
@@ -80,7 +80,7 @@ impl Store {
         eventually("a node to have everything", TIMEOUT, || async {
             match node.call(&self.token, "GET", &path, Value::Null).await? {
                 (200, _) => Ok(()),
-                (status, answer) => Err(format!("{status} {answer}")),
+                (status, response) => Err(format!("{status} {response}")),
             }
         })
         .await;
@@ -94,7 +94,7 @@ impl Store {
                 .map(|(name, bytes)| (name, json!(bytes)))
                 .collect::<serde_json::Map<_, _>>()
                 .into();
-            self.say(
+            self.print_figure(
                 "store_bytes",
                 json!({"when": when, "node": n, "resident": nodes::resident(pid), "files": files}),
             );
@@ -107,10 +107,10 @@ impl Store {
         let began = Instant::now();
         let request = client.get(url).bearer_auth(&self.token);
         let request = request.header("x-wk-passphrase", STANDARD.encode("correct horse battery"));
-        let answer = request.send().await.unwrap();
-        assert_eq!(answer.status().as_u16(), 200);
-        let bytes = answer.bytes().await.unwrap().len();
-        self.say("backup_ms", json!({"value": ms(began.elapsed()), "bytes": bytes}));
+        let response = request.send().await.unwrap();
+        assert_eq!(response.status().as_u16(), 200);
+        let bytes = response.bytes().await.unwrap().len();
+        self.print_figure("backup_ms", json!({"value": ms(began.elapsed()), "bytes": bytes}));
     }
 
     async fn restart(&mut self) {
@@ -118,7 +118,7 @@ impl Store {
         let began = Instant::now();
         let node = config.start();
         self.has_all(&node).await;
-        self.say("start_ms", json!({"value": ms(began.elapsed())}));
+        self.print_figure("start_ms", json!({"value": ms(began.elapsed())}));
         self.nodes.push(node);
     }
 
@@ -141,7 +141,7 @@ impl Store {
             }
         })
         .await;
-        self.say(
+        self.print_figure(
             "catch_up_of_an_empty_node_ms",
             json!({"value": ms(caught_up), "voter_after": ms(began.elapsed())}),
         );
@@ -149,14 +149,14 @@ impl Store {
     }
 
     fn node_token(&self) -> PathBuf {
-        let made = Command::new(program())
+        let output = Command::new(program())
             .args(["token", "new", "--role", "node", "--data-dir"])
             .arg(self.nodes[0].config.data())
             .output()
             .unwrap();
-        assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         let file = self.dir.path().join("node-token");
-        fs::write(&file, made.stdout).unwrap();
+        fs::write(&file, output.stdout).unwrap();
         fs::set_permissions(&file, fs::Permissions::from_mode(0o600)).unwrap();
         file
     }

@@ -1,11 +1,11 @@
-//! The alert path: how many notifications are taken durably, and how long one is on its way from
-//! webhook to channel while nothing else happens.
+//! The alert path: how many notifications are accepted durably per second, and how long one takes from webhook to
+//! channel on an idle cluster.
 
 pub use super::wire::sink;
 use super::{
     harness::{nodes::Nodes, webhook::webhook},
     ms, percentile, print,
-    wire::Wire,
+    wire::Connection,
 };
 use futures_util::future::join_all;
 use serde_json::json;
@@ -16,20 +16,20 @@ use std::{
 };
 use tokio::sync::mpsc;
 
-/// Alerts while nothing else happens.
+/// How many alerts are sent to measure the idle latency.
 const IDLE: usize = 200;
-/// Stands for the name in a body.
+/// The placeholder for the alert's name in a body.
 const NAME: &str = "NAME-OF-THE-ALERT";
 
 pub async fn measure(nodes: &Nodes, token: &str) {
     let (address, mut arrived) = sink().await;
     declare(nodes, token, address).await;
-    let way = Way::ours(nodes, 3, token);
-    way.idle(&mut arrived).await;
-    // What the load leaves behind is of no interest.
+    let alert_path = AlertPath::ours(nodes, 3, token);
+    alert_path.idle(&mut arrived).await;
+    // Discard the notifications that the load produces.
     tokio::spawn(async move { while arrived.recv().await.is_some() {} });
     for clients in [16, 64] {
-        way.accepted(clients).await;
+        alert_path.accepted(clients).await;
     }
 }
 
@@ -42,23 +42,23 @@ pub async fn declare(nodes: &Nodes, token: &str, address: SocketAddr) {
         ("receivers/bench", json!({"channels": ["bench"]})),
     ] {
         let request = nodes.http.put(format!("{}/api/v1/{path}", nodes.url(0)));
-        let answer =
+        let response =
             request.bearer_auth(token).json(&json!({ "spec": spec })).send().await.unwrap();
-        assert!(answer.status().is_success(), "{path}: {}", answer.text().await.unwrap());
+        assert!(response.status().is_success(), "{path}: {}", response.text().await.unwrap());
     }
 }
 
-/// Takes an alert that is `firing` or `resolved`; returns once it is durable.
-pub async fn tell(nodes: &Nodes, token: &str, n: usize, name: &str, status: &str) {
+/// Posts an alert that is `firing` or `resolved`, and returns once it is durable.
+pub async fn post_alert(nodes: &Nodes, token: &str, n: usize, name: &str, status: &str) {
     let body = webhook("bench", name, status, "");
     let url = format!("{}/api/v1/notify/bench", nodes.url(n));
-    let answer = nodes.http.post(url).bearer_auth(token).json(&body).send().await.unwrap();
-    assert!(answer.status().is_success(), "{}", answer.text().await.unwrap());
+    let response = nodes.http.post(url).bearer_auth(token).json(&body).send().await.unwrap();
+    assert!(response.status().is_success(), "{}", response.text().await.unwrap());
 }
 
-/// A way for alerts to the sink.
-pub struct Way {
-    /// What it goes through.
+/// The system through which alerts are sent to the sink: our nodes, or an Alertmanager.
+pub struct AlertPath {
+    /// Its name in the figures.
     pub of: String,
     pub addresses: Vec<SocketAddr>,
     pub path: &'static str,
@@ -68,7 +68,7 @@ pub struct Way {
     pub body: String,
 }
 
-impl Way {
+impl AlertPath {
     /// Through the first `n_nodes` in turn.
     pub fn ours(nodes: &Nodes, n_nodes: usize, token: &str) -> Self {
         let address = |n| nodes.url(n).trim_start_matches("http://").parse().unwrap();
@@ -94,24 +94,24 @@ impl Way {
         }
     }
 
-    async fn open(&self, client: usize) -> Wire {
+    async fn open(&self, client: usize) -> Connection {
         let address = self.addresses[client % self.addresses.len()];
-        Wire::open(address, self.path, &self.headers).await
+        Connection::open(address, self.path, &self.headers).await
     }
 
     fn alert(&self, name: &str) -> String {
         self.body.replace(NAME, name)
     }
 
-    /// How long one takes to the sink.
+    /// Measures how long a single alert takes to reach the sink.
     pub async fn idle(&self, arrived: &mut mpsc::UnboundedReceiver<String>) {
-        let mut wires = join_all((0..self.addresses.len()).map(|n| self.open(n))).await;
+        let mut connections = join_all((0..self.addresses.len()).map(|n| self.open(n))).await;
         let mut times = Vec::new();
         for number in 0..IDLE {
             let name = format!("Idle{number}");
-            let n_wires = wires.len();
+            let n_connections = connections.len();
             let started = Instant::now();
-            wires[number % n_wires].post(&self.alert(&name)).await;
+            connections[number % n_connections].post(&self.alert(&name)).await;
             while arrived.recv().await.unwrap() != name {}
             times.push(started.elapsed());
         }
@@ -121,17 +121,17 @@ impl Way {
         }));
     }
 
-    /// How many are taken from so many connections.
+    /// Measures how many alerts per second are accepted from `clients` connections.
     pub async fn accepted(&self, clients: usize) {
         static NUMBER: AtomicU64 = AtomicU64::new(0);
         let span = Duration::from_secs(8);
         let started = Instant::now();
         let one = async |client: usize| {
-            let (mut wire, mut times) = (self.open(client).await, Vec::new());
+            let (mut connection, mut times) = (self.open(client).await, Vec::new());
             while started.elapsed() < span {
                 let name = format!("Load{}", NUMBER.fetch_add(1, Ordering::Relaxed));
                 let begun = Instant::now();
-                wire.post(&self.alert(&name)).await;
+                connection.post(&self.alert(&name)).await;
                 times.push(begun.elapsed());
             }
             times
@@ -147,7 +147,8 @@ impl Way {
         }));
     }
 
-    /// When the last of `n` alerts is taken that come as fast as they are, and when it is at the sink.
+    /// Sends `n` alerts as fast as they are accepted. Measures when the last is accepted, and when it reaches the
+    /// sink.
     pub async fn storm(
         &self,
         n: usize,
@@ -159,26 +160,26 @@ impl Way {
         let names: Vec<String> = missing.iter().cloned().collect();
         let started = Instant::now();
         let one = async |part: &[String], client: usize| {
-            let mut wire = self.open(client).await;
+            let mut connection = self.open(client).await;
             for name in part {
-                wire.post(&self.alert(name)).await;
+                connection.post(&self.alert(name)).await;
             }
         };
         let parts = names.chunks(n.div_ceil(clients)).enumerate();
-        let taken = async {
+        let accepted_after = async {
             join_all(parts.map(|(client, part)| one(part, client))).await;
             started.elapsed()
         };
-        let told = async {
+        let arrived_after = async {
             while !missing.is_empty() {
                 missing.remove(&arrived.recv().await.unwrap());
             }
             started.elapsed()
         };
-        let (taken, told) = tokio::join!(taken, told);
+        let (accepted_after, arrived_after) = tokio::join!(accepted_after, arrived_after);
         print(json!({
             "figure": "storm", "of": self.of, "alerts": n, "clients": clients,
-            "taken_after_ms": ms(taken), "all_arrived_after_ms": ms(told),
+            "taken_after_ms": ms(accepted_after), "all_arrived_after_ms": ms(arrived_after),
         }));
     }
 }

@@ -1,7 +1,7 @@
-//! Outbound hosts on one node, all from one address, scraped by its real Prometheus. Their agents are played here.
+//! Outbound hosts on one node, all from one address, scraped by its real Prometheus. Their agents are simulated.
 
 use super::{
-    hosts::{begun, follow, processor},
+    hosts::{follow, processor, start_host},
     ms, print,
 };
 use crate::harness::{
@@ -35,14 +35,15 @@ pub async fn outbound() {
     config.add_unpacked_programs();
     let node = config.start();
     let admin = admin_token(&[&node]).await;
-    let (mut agents, (news, _plans)) = (JoinSet::new(), mpsc::channel(HOSTS * 8));
+    let (mut agents, (changes, _plans)) = (JoinSet::new(), mpsc::channel(HOSTS * 8));
     for first in (0..HOSTS).step_by(USES) {
         let request = json!({"role": HOST_ROLE, "expires_in_s": 3_600, "uses": USES});
-        let (_, made) = node.call(&admin, "POST", "/api/v1/join-tokens", request).await.unwrap();
-        let token = NodeToken::parse_for(HOST_ROLE, made["token"].as_str().unwrap()).unwrap();
-        let hosts = stream::iter(first..first + USES).map(async |n| begun(&token, n, true).await);
+        let (_, created) = node.call(&admin, "POST", "/api/v1/join-tokens", request).await.unwrap();
+        let token = NodeToken::parse_for(HOST_ROLE, created["token"].as_str().unwrap()).unwrap();
+        let hosts =
+            stream::iter(first..first + USES).map(async |n| start_host(&token, n, true).await);
         for (host, tag) in hosts.buffer_unordered(6).collect::<Vec<_>>().await {
-            agents.spawn(follow(Arc::clone(&host), tag, 0, news.clone()));
+            agents.spawn(follow(Arc::clone(&host), tag, 0, changes.clone()));
             agents.spawn(tunnel(host));
         }
     }
@@ -70,7 +71,7 @@ async fn query(node: &Node, token: &str, query: &str) -> Result<Value, String> {
         .clone())
 }
 
-/// By scrapes that began after this call.
+/// Waits until all hosts are up, counting only scrapes that began after this call.
 async fn all_are_up(node: &Node, token: &str) {
     let since = watchkeep_base::clock::now().0 / 1000;
     let up = format!("sum(up{{instance=~'bench-.*'}} and timestamp(up) > {since})");
@@ -85,7 +86,7 @@ async fn all_are_up(node: &Node, token: &str) {
     .await;
 }
 
-/// With the waits of the real agent.
+/// Keeps a tunnel open, with the back-off of the real agent.
 async fn tunnel(host: Arc<HostClient>) {
     let metrics = async || (0..SERIES).map(|n| format!("bench_{n} 1\n")).collect::<String>();
     let routes = Router::new().route("/exporters/node_exporter/metrics", get(metrics));

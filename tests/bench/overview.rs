@@ -80,15 +80,15 @@ pub fn documents(n_projects: usize) -> Vec<Value> {
 
 async fn declare(demo: &Demo) {
     for batch in documents(PROJECTS).chunks(BATCH) {
-        let (status, answer) =
+        let (status, response) =
             demo.call(0, "POST", "/api/v1/apply", Some(json!(batch))).await.unwrap();
-        assert!(status < 300, "{status} {answer}");
+        assert!(status < 300, "{status} {response}");
     }
 }
 
 async fn knows_all(demo: &Demo, url: String) -> Result<(), String> {
-    let answer = demo.program_get_at(&url).send().await.map_err(|error| error.to_string())?;
-    let body = answer.text().await.map_err(|error| error.to_string())?;
+    let response = demo.program_get_at(&url).send().await.map_err(|error| error.to_string())?;
+    let body = response.text().await.map_err(|error| error.to_string())?;
     let known = body.matches(r#""scrapePool":"bench""#).count();
     if known == PROJECTS * TARGETS_A_PROJECT { Ok(()) } else { Err(format!("{known} targets")) }
 }

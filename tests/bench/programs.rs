@@ -1,5 +1,5 @@
-//! The programs of one node that has all of them: memory, time to start, and what a question about series costs
-//! by each way in, beside the same asked of Prometheus itself.
+//! The programs of one node that runs all of them: their memory, their start-up time, and what a query costs through
+//! each entry point, compared with querying Prometheus directly.
 
 use super::{
     harness::{
@@ -21,12 +21,12 @@ use std::{
 use watchkeep_model::UnixMs;
 
 const ADDRESS: &str = "127.0.2.1";
-/// Names a bundle with it.
+/// The variable that names a bundle with the real Grafana.
 const REAL_GRAFANA: &str = "WATCHKEEP_BENCH_GRAFANA";
 const QUERY: &str = "sum by (component) (rate(process_cpu_seconds_total[1m]))";
 
-/// A way in: what it is called, where it begins, whether a person asks there.
-const WAYS: [(&str, &str, bool); 5] = [
+/// The entry points: name, port and path, and whether a user's token is needed.
+const ENTRY_POINTS: [(&str, &str, bool); 5] = [
     ("Prometheus itself", "9090", false),
     ("Thanos Query itself", "10904", false),
     ("portal", "8420/prometheus", true),
@@ -50,7 +50,7 @@ pub async fn programs() {
     for program in all_ready(&node, &admin).await {
         let name = program["name"].as_str().unwrap();
         if name == "grafana" && std::env::var_os(REAL_GRAFANA).is_none() {
-            // What stands in for it is small and quick.
+            // The stand-in's figures would say nothing about Grafana.
             continue;
         }
         let pid = u32::try_from(program["pid"].as_u64().unwrap()).unwrap();
@@ -59,8 +59,8 @@ pub async fn programs() {
             "resident_bytes": resident(pid), "start_to_ready_ms": started_in(&node.config.log(), name),
         }));
     }
-    for (what, way, is_person) in WAYS {
-        measure(&node, what, way, is_person.then_some(&admin)).await;
+    for (what, entry_point, needs_token) in ENTRY_POINTS {
+        measure(&node, what, entry_point, needs_token.then_some(&admin)).await;
     }
 }
 
@@ -74,7 +74,7 @@ fn more_bundles(dir: &Path) -> Vec<PathBuf> {
 
 /// The programs, once all of them are ready and nothing has come or gone for a while.
 async fn all_ready(node: &Node, admin: &str) -> Vec<Value> {
-    // A minute of scrapes is what the question is about.
+    // The query needs a minute of scrapes.
     const SETTLED_MS: u64 = 70_000;
     let thanos = ["thanos_sidecar", "thanos_query", "thanos_store", "thanos_compact"];
     let has_thanos = std::env::var_os("WATCHKEEP_TEST_THANOS").is_some();
@@ -87,16 +87,16 @@ async fn all_ready(node: &Node, admin: &str) -> Vec<Value> {
             let since = one["since"].as_str().and_then(|since| UnixMs::parse(since).ok());
             one["state"] == "ready" && since.is_some_and(|since| now.since(since) > SETTLED_MS)
         };
-        let is_there = |name: &&str| programs.iter().any(|one| one["name"] == **name);
+        let is_listed = |name: &&str| programs.iter().any(|one| one["name"] == **name);
         let is_done = !programs.is_empty()
             && programs.iter().all(is_settled)
-            && expected.iter().all(is_there);
+            && expected.iter().all(is_listed);
         if is_done { Ok(programs) } else { Err(status.to_string()) }
     })
     .await
 }
 
-/// Milliseconds from its last start until it answered, as the node has noted them.
+/// Milliseconds from a program's last start until it was ready, from the node's log.
 fn started_in(log: &str, component: &str) -> Option<u64> {
     let process = format!("process=\"{}\"", component.replace('_', "-"));
     let last = |what: &str| {
@@ -107,9 +107,9 @@ fn started_in(log: &str, component: &str) -> Option<u64> {
     Some(last("process ready")?.since(last("process started")?))
 }
 
-async fn measure(node: &Node, what: &str, way: &str, token: Option<&String>) {
+async fn measure(node: &Node, what: &str, entry_point: &str, token: Option<&String>) {
     let http = reqwest::Client::builder().no_proxy().timeout(TIMEOUT).build().unwrap();
-    let url = format!("http://{ADDRESS}:{way}/api/v1/query");
+    let url = format!("http://{ADDRESS}:{entry_point}/api/v1/query");
     let data = node.config.data();
     let request = || {
         let request = match token {

@@ -50,12 +50,12 @@ pub async fn push() {
     let through = client
         .post(format!("{}/push/write", pair[0].config.url()))
         .bearer_auth(status["token"].as_str().unwrap());
-    let ways = [
+    let targets = [
         ("nothing", Vec::new()),
         ("Prometheus' own receivers", pair.iter().map(|node| direct(node)).collect()),
         ("one node", vec![through]),
     ];
-    for (way, requests) in ways {
+    for (target, requests) in targets {
         // The first samples create the series.
         send(&requests, 5).await;
         let before = spent(&nodes);
@@ -63,7 +63,7 @@ pub async fn push() {
         let percent =
             |at: usize| (spent(&nodes)[at] - before[at]).as_secs_f64() * 100.0 / took.as_secs_f64();
         print(json!({
-            "figure": "remote_write_core_percent", "to": way, "nodes": percent(0), "prometheus": percent(1),
+            "figure": "remote_write_core_percent", "to": target, "nodes": percent(0), "prometheus": percent(1),
             "samples_per_second": f64::from(SECONDS * BATCHES) * 2_000.0 / took.as_secs_f64(),
         }));
     }

@@ -1,5 +1,5 @@
-//! What people read: queries past the portal's API beside the same asked of Prometheus itself,
-//! with and without a scope, and lists.
+//! Reads: queries through the portal's API, with and without a scope, compared with querying Prometheus directly; and
+//! lists.
 
 use super::{
     demo_replicas,
@@ -21,8 +21,8 @@ const LISTS: [&str; 5] = [
     "/api/v1/receipts?limit=50",
 ];
 
-/// One way to ask.
-struct Way {
+/// An endpoint to query.
+struct Endpoint {
     what: &'static str,
     url: String,
     token: Option<String>,
@@ -32,20 +32,20 @@ pub async fn reads() {
     let demo = Demo::start().await;
     let direct = direct(&demo).await;
     let portal = format!("{}/prometheus/api/v1/query", demo.ready.nodes[0].url);
-    let way = |what, url: &str, token: Option<&str>| Way {
+    let endpoint = |what, url: &str, token: Option<&str>| Endpoint {
         what,
         url: url.to_owned(),
         token: token.map(str::to_owned),
     };
     let scoped = scoped(&demo).await;
-    let ways = [
-        way("prometheus itself", &direct, None),
-        way("portal, everything", &portal, Some(&demo.ready.admin.token)),
-        way("portal, one project", &portal, Some(&scoped)),
+    let endpoints = [
+        endpoint("prometheus itself", &direct, None),
+        endpoint("portal, everything", &portal, Some(&demo.ready.admin.token)),
+        endpoint("portal, one project", &portal, Some(&scoped)),
     ];
     for clients in CLIENTS {
-        for way in &ways {
-            queries(&demo, way, clients).await;
+        for endpoint in &endpoints {
+            queries(&demo, endpoint, clients).await;
         }
     }
     for (what, token) in [("everything", &demo.ready.admin.token), ("one project", &scoped)] {
@@ -55,15 +55,15 @@ pub async fn reads() {
     }
 }
 
-/// The address of a Prometheus that has something to say.
+/// The query URL of a Prometheus, once it has results.
 async fn direct(demo: &Demo) -> String {
     let replica = demo_replicas(demo).await.remove(0);
     let url = replica.split("/rules?").next().map(|base| format!("{base}/query")).unwrap();
     eventually("rates of both hosts", TIMEOUT, || async {
-        let asked = demo.program_get_at(&url).query(&[("query", QUERY)]).send().await;
-        let text = asked.map_err(|e| e.to_string())?.text().await.map_err(|e| e.to_string())?;
-        let answer: Value = serde_json::from_str(&text).map_err(|e| e.to_string())?;
-        match answer["data"]["result"].as_array().map(Vec::len) {
+        let sent = demo.program_get_at(&url).query(&[("query", QUERY)]).send().await;
+        let text = sent.map_err(|e| e.to_string())?.text().await.map_err(|e| e.to_string())?;
+        let response: Value = serde_json::from_str(&text).map_err(|e| e.to_string())?;
+        match response["data"]["result"].as_array().map(Vec::len) {
             Some(2..) => Ok(()),
             _ => Err(text),
         }
@@ -74,22 +74,22 @@ async fn direct(demo: &Demo) -> String {
 
 async fn scoped(demo: &Demo) -> String {
     let new = json!({"name": "bench", "role": "developer", "scope": ["project=\"web-shop\""]});
-    let (status, made) = demo.call(0, "POST", "/api/v1/tokens", Some(new)).await.unwrap();
-    assert_eq!(status, 201, "{made}");
-    made["token"].as_str().unwrap().to_owned()
+    let (status, created) = demo.call(0, "POST", "/api/v1/tokens", Some(new)).await.unwrap();
+    assert_eq!(status, 201, "{created}");
+    created["token"].as_str().unwrap().to_owned()
 }
 
-async fn queries(demo: &Demo, way: &Way, clients: usize) {
+async fn queries(demo: &Demo, endpoint: &Endpoint, clients: usize) {
     let request = || {
-        let request = match &way.token {
-            Some(token) => demo.http.get(&way.url).bearer_auth(token),
-            None => demo.program_get_at(&way.url),
+        let request = match &endpoint.token {
+            Some(token) => demo.http.get(&endpoint.url).bearer_auth(token),
+            None => demo.program_get_at(&endpoint.url),
         };
         request.query(&[("query", QUERY)])
     };
     let (rate, mut times) = load(clients, &request).await.unwrap();
     print(json!({
-        "figure": "query", "of": way.what, "clients": clients, "per_second": rate,
+        "figure": "query", "of": endpoint.what, "clients": clients, "per_second": rate,
         "latency_ms": {"p50": ms(percentile(&mut times, 50)), "p99": ms(percentile(&mut times, 99))},
     }));
 }
@@ -103,10 +103,10 @@ async fn list(demo: &Demo, what: &str, token: &str, path: &str) {
     }));
 }
 
-/// So many clients that ask again as soon as they are answered: answers a second, and each's time.
+/// Runs `clients` clients that each send requests back to back. Returns the rate per second, and all latencies.
 ///
 /// # Errors
-/// The first answer that is not a good one, or why there is none.
+/// The first request that fails or gets an error status.
 pub async fn load(
     clients: usize,
     request: &impl Fn() -> reqwest::RequestBuilder,
@@ -116,9 +116,9 @@ pub async fn load(
         let mut times = Vec::new();
         while started.elapsed() < SPAN {
             let begun = Instant::now();
-            let answer = request().send().await.map_err(|error| error.to_string())?;
-            let status = answer.status();
-            let text = answer.bytes().await.map_err(|error| error.to_string())?;
+            let response = request().send().await.map_err(|error| error.to_string())?;
+            let status = response.status();
+            let text = response.bytes().await.map_err(|error| error.to_string())?;
             if !status.is_success() {
                 return Err(format!("{status} {}", String::from_utf8_lossy(&text)));
             }

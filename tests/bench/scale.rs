@@ -85,16 +85,16 @@ async fn declare(demo: &Demo, n_targets: usize) {
 }
 
 async fn shows(demo: &Demo, url: String, text: String) -> Result<(), String> {
-    let answer = demo.program_get_at(&url).send().await.map_err(|error| error.to_string())?;
-    let body = answer.text().await.map_err(|error| error.to_string())?;
+    let response = demo.program_get_at(&url).send().await.map_err(|error| error.to_string())?;
+    let body = response.text().await.map_err(|error| error.to_string())?;
     if body.contains(&text) { Ok(()) } else { Err(body.chars().take(300).collect()) }
 }
 
 async fn apply(demo: &Demo, documents: &[Value], query: &str) -> Value {
     let path = format!("/api/v1/apply{query}");
-    let (status, answer) = demo.call(0, "POST", &path, Some(json!(documents))).await.unwrap();
-    assert!(status < 300, "{status} {answer}");
-    answer
+    let (status, response) = demo.call(0, "POST", &path, Some(json!(documents))).await.unwrap();
+    assert!(status < 300, "{status} {response}");
+    response
 }
 
 /// A dry run of one changed group: plan, render for every node, promtool.
@@ -116,11 +116,11 @@ async fn rule_changes(demo: &Demo, n_targets: usize) {
         let begun = Instant::now();
         let document = group(at, threshold);
         let name = format!("bench-{at}");
-        let (status, answer) = demo
+        let (status, response) = demo
             .put(number % 3, "rule-groups", &name, "rule-group", document["spec"].clone())
             .await
             .unwrap();
-        assert!(status < 300, "{status} {answer}");
+        assert!(status < 300, "{status} {response}");
         accepted.push(begun.elapsed());
         for url in &urls {
             let url = format!("{url}&rule_group[]={name}");
@@ -148,17 +148,17 @@ async fn target_changes(demo: &Demo, n_targets: usize) {
         let document = target(number, port);
         let begun = Instant::now();
         let name = format!("bench-{number}");
-        let (status, answer) = demo
+        let (status, response) = demo
             .put(number % 3, "targets", &name, "target", document["spec"].clone())
             .await
             .unwrap();
-        assert!(status < 300, "{status} {answer}");
+        assert!(status < 300, "{status} {response}");
         for file in &files {
             let deadline = Instant::now() + TIMEOUT;
-            let there = || {
+            let is_in_file = || {
                 std::fs::read_to_string(file).is_ok_and(|text| text.contains(&format!(":{port}\"")))
             };
-            while !there() {
+            while !is_in_file() {
                 assert!(Instant::now() < deadline, "change {number} is not in {}", file.display());
                 tokio::time::sleep(Duration::from_millis(5)).await;
             }

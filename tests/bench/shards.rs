@@ -1,6 +1,6 @@
-//! Shards, each a pair of Prometheus, on three nodes with simulated targets: how evenly these lie, the widest hole
-//! in a series while one of three shards is given up and comes back, and how many targets the machine holds, with what
-//! runs out first. All Prometheus, the nodes and the targets share the machine.
+//! Shards, each a pair of Prometheus, on three nodes with simulated targets. Measures how evenly the targets are
+//! spread, the longest gap in a series while one of three shards is removed and added again, and how many targets the
+//! machine holds, with the resource that runs out first. All Prometheus, nodes and targets share the machine.
 #![allow(clippy::cast_precision_loss, clippy::cast_possible_truncation, reason = "for people")]
 #![allow(clippy::cast_sign_loss, reason = "there are no fewer targets than none")]
 
@@ -32,22 +32,24 @@ use watchkeep_base::open_files;
 use watchkeep_model::shard::PROMETHEUS;
 
 const NET: &str = "127.0.4";
-/// Of all targets, which have addresses of their own.
+/// The port of all targets, each of which has its own address.
 const PORT: u16 = 9_999;
 const SERIES_A_TARGET: usize = 1_000;
-/// While the number of shards changes. What moves stays in the memory of both, so the machine is filled later.
-const FIRST: usize = 400;
-/// A target is a listener here, and a connection of both its Prometheus, or of four while it moves.
-const MOST: usize = 3_500;
-/// Addresses of one object.
-const TOGETHER: usize = 200;
+/// The targets while the number of shards changes. Moved series stay in the memory of both shards, so the machine is
+/// filled only afterwards.
+const FIRST_TARGETS: usize = 400;
+/// The limit set by open files: each target needs a listener here, and a connection from each of its two Prometheus,
+/// or four while it moves.
+const MAX_TARGETS: usize = 3_500;
+/// Addresses in one target object.
+const PER_OBJECT: usize = 200;
 const INTERVAL_S: usize = 15;
 /// Long enough for four scrapes of each target.
-const LOOK: Duration = Duration::from_secs(60);
-/// For programs that start one after the other, and for both numbers of shards to count.
-const STEP: Duration = Duration::from_mins(4);
-/// No further look begins later: half of it is over before the machine is filled.
-const ENOUGH: Duration = Duration::from_mins(12);
+const SAMPLE_TIME: Duration = Duration::from_secs(60);
+/// Long enough for programs to restart one after the other, and for the overlap of the old and new shards.
+const STEP_TIMEOUT: Duration = Duration::from_mins(4);
+/// No measurement starts after this time. Half of it has passed before the filling begins.
+const TIME_LIMIT: Duration = Duration::from_mins(12);
 
 pub async fn shards() {
     let Some(thanos) = std::env::var_os("WATCHKEEP_TEST_THANOS").map(PathBuf::from) else {
@@ -64,16 +66,18 @@ pub async fn shards() {
     });
     let admin = admin_token(&nodes.each_ref()).await;
     let site = Site { nodes, admin, bodies: bodies() };
-    site.spreads_over(3).await;
+    site.set_shards(3).await;
     site.settles_on(3).await;
     let idle = Load::over(Duration::from_secs(15)).await;
 
-    site.declares(0..FIRST).await;
-    let mut held = site.looks(FIRST).await;
+    site.declares(0..FIRST_TARGETS).await;
+    let mut held = site.measure(FIRST_TARGETS).await;
     held.line();
-    print(json!({"figure": "shards_balance", "targets": FIRST, "shards": site.balance().await}));
-    site.goes_from(3, 2).await;
-    site.goes_from(2, 3).await;
+    print(
+        json!({"figure": "shards_balance", "targets": FIRST_TARGETS, "shards": site.balance().await}),
+    );
+    site.reshard(3, 2).await;
+    site.reshard(2, 3).await;
 
     held.load = Load::over(Duration::from_secs(15)).await;
     let first_out = loop {
@@ -82,12 +86,12 @@ pub async fn shards() {
         if next * 10 < held.targets * 11 {
             break Some(scarce);
         }
-        if began.elapsed() > ENOUGH {
-            // It holds more, and nobody has seen what it is short of then.
+        if began.elapsed() > TIME_LIMIT {
+            // The machine holds more, and it is unknown what would run out first.
             break None;
         }
         site.declares(held.targets..next).await;
-        let now = site.looks(next).await;
+        let now = site.measure(next).await;
         now.line();
         match now.first_out() {
             Some(what) => break Some(what),
@@ -102,10 +106,10 @@ pub async fn shards() {
     end_leftovers(&home);
 }
 
-/// How many were asked for, and the answers, which take turns.
+/// A count of requests, and the response bodies, which are served in rotation.
 type Bodies = Arc<(AtomicUsize, Vec<Bytes>)>;
 
-/// Series whose values go up, so that there is next to no work for each scrape.
+/// Prepares bodies with rising values, so that serving a scrape costs next to nothing.
 fn bodies() -> Bodies {
     let body = |turn: usize| {
         let mut text = String::from("# TYPE simulated_total counter\n");
@@ -121,7 +125,7 @@ fn address(n: usize) -> String {
     format!("127.9.{}.{}:{PORT}", n / 250, n % 250 + 1)
 }
 
-/// Of what the machine has, the part that is taken.
+/// The share of the machine's memory and processor that is in use.
 #[derive(Debug, Clone, Copy)]
 struct Load {
     memory: f64,
@@ -140,20 +144,20 @@ impl Load {
     }
 }
 
-/// How it is with so many targets.
+/// The measurements at one number of targets.
 #[derive(Debug)]
-struct Held {
+struct Measurement {
     targets: usize,
     /// Each counts once, although two Prometheus have it.
     series: usize,
-    /// Part of the scrapes that there should have been.
+    /// The share of the expected scrapes that were missed.
     missed: f64,
     load: Load,
     /// Resident, of all Prometheus.
     bytes: u64,
 }
 
-impl Held {
+impl Measurement {
     fn line(&self) {
         print(json!({"figure": "shards", "shards": 3, "targets": self.targets,
             "series": self.series, "scrapes_missed_ratio": self.missed,
@@ -171,8 +175,7 @@ impl Held {
         .find_map(|(is_out, what)| is_out.then_some(what))
     }
 
-    /// How many targets there is room for, if each of them takes as much as those that are there, and what
-    /// they are short of then.
+    /// Extrapolates how many targets fit, and which resource then runs out.
     fn room(&self, idle: Load) -> (usize, &'static str) {
         let targets = self.targets as f64;
         let most = |taken: f64, idle: f64, full: f64| {
@@ -182,12 +185,12 @@ impl Held {
         let all = [
             (most(self.load.memory, idle.memory, 0.85), "memory"),
             (most(self.load.processor, idle.processor, 0.9), "processor"),
-            (MOST, "open files"),
+            (MAX_TARGETS, "open files"),
         ];
         all.into_iter().min().unwrap()
     }
 
-    /// What ten million series need, if all grows alike.
+    /// Extrapolates linearly to ten million series.
     fn on_paper(&self) {
         let factor = 10_000_000.0 / self.series as f64;
         let cores = std::thread::available_parallelism().unwrap().get() as f64;
@@ -205,18 +208,18 @@ struct Site {
 }
 
 impl Site {
-    async fn ask(&self, path: &str) -> Result<Value, String> {
+    async fn get_json(&self, path: &str) -> Result<Value, String> {
         match self.nodes[0].call(&self.admin, "GET", path, Value::Null).await? {
-            (200, answer) => Ok(answer),
-            (status, answer) => Err(format!("{path}: {status} {answer}")),
+            (200, response) => Ok(response),
+            (status, response) => Err(format!("{path}: {status} {response}")),
         }
     }
 
     async fn number(&self, query: &str) -> Result<f64, String> {
         let query: String = query.bytes().map(|byte| format!("%{byte:02x}")).collect();
-        let answer = self.ask(&format!("/prometheus/api/v1/query?query={query}")).await?;
-        let value = answer["data"]["result"][0]["value"][1].as_str();
-        value.and_then(|value| value.parse().ok()).ok_or_else(|| answer.to_string())
+        let response = self.get_json(&format!("/prometheus/api/v1/query?query={query}")).await?;
+        let value = response["data"]["result"][0]["value"][1].as_str();
+        value.and_then(|value| value.parse().ok()).ok_or_else(|| response.to_string())
     }
 
     async fn applies(&self, objects: &[Value]) {
@@ -224,13 +227,13 @@ impl Site {
             let (path, objects) = ("/api/v1/apply", json!(objects));
             match self.nodes[0].call(&self.admin, "POST", path, objects).await? {
                 (200..=299, _) => Ok(()),
-                (status, answer) => Err(format!("{status} {answer}")),
+                (status, response) => Err(format!("{status} {response}")),
             }
         })
         .await;
     }
 
-    async fn spreads_over(&self, n_shards: u16) {
+    async fn set_shards(&self, n_shards: u16) {
         let interval = format!("{INTERVAL_S}s");
         // Where the machine holds no more, targets fall after a change.
         let spec = json!({"prometheus": {"shards": n_shards, "shard_overlap": "30s"},
@@ -244,14 +247,14 @@ impl Site {
         .await;
     }
 
-    /// Waits until all programs run and no other number of shards counts any more.
+    /// Waits until all programs run and the overlap with the old number of shards is over.
     async fn settles_on(&self, n_shards: u16) {
-        eventually(&format!("{n_shards} shards to settle"), STEP, || async {
-            let shards = self.ask("/api/v1/shards").await?;
+        eventually(&format!("{n_shards} shards to settle"), STEP_TIMEOUT, || async {
+            let shards = self.get_json("/api/v1/shards").await?;
             if !shards["before"].is_null() || shards["wanted"] != n_shards {
                 return Err(shards.to_string());
             }
-            let status = self.ask("/api/v1/status").await?;
+            let status = self.get_json("/api/v1/status").await?;
             let all = status["components"].as_array().cloned().unwrap_or_default();
             let its = &PROMETHEUS[..usize::from(n_shards)];
             let pairs = all.iter().filter(|it| its.iter().any(|name| it["name"] == *name));
@@ -282,24 +285,25 @@ impl Site {
             let name = format!("simulated-{}-{n}", numbers.start);
             json!({"kind": "target", "name": name, "spec": spec})
         };
-        let targets = addresses.chunks(TOGETHER).enumerate().map(target);
+        let targets = addresses.chunks(PER_OBJECT).enumerate().map(target);
         self.applies(&targets.collect::<Vec<_>>()).await;
     }
 
-    /// Waits until all were scraped, or never are, and then looks for a while.
-    async fn looks(&self, n_targets: usize) -> Held {
+    /// Waits until all targets are up, or for the timeout, and then measures for a while.
+    async fn measure(&self, n_targets: usize) -> Measurement {
         let begun = Instant::now();
         let up = "count(up{job=\"simulated\"} == 1)";
         let are_up = async || self.number(up).await.is_ok_and(|n| n >= n_targets as f64);
         while !are_up().await && begun.elapsed() < TIMEOUT {
             tokio::time::sleep(Duration::from_secs(1)).await;
         }
-        let load = Load::over(LOOK).await;
-        let wanted = (n_targets * (LOOK.as_secs() as usize / INTERVAL_S)) as f64;
-        let scraped = format!("sum(sum_over_time(up{{job=\"simulated\"}}[{}s]))", LOOK.as_secs());
+        let load = Load::over(SAMPLE_TIME).await;
+        let wanted = (n_targets * (SAMPLE_TIME.as_secs() as usize / INTERVAL_S)) as f64;
+        let scraped =
+            format!("sum(sum_over_time(up{{job=\"simulated\"}}[{}s]))", SAMPLE_TIME.as_secs());
         let scraped = self.number(&scraped).await.unwrap_or_default();
         let all = self.nodes.iter().flat_map(|node| pids(&node.config.home, "prometheus"));
-        Held {
+        Measurement {
             targets: n_targets,
             series: n_targets * SERIES_A_TARGET,
             missed: (1.0 - scraped / wanted).max(0.0),
@@ -310,35 +314,38 @@ impl Site {
 
     /// Targets and series of each shard.
     async fn balance(&self) -> Vec<Value> {
-        let shards = self.ask("/api/v1/shards").await.unwrap();
+        let shards = self.get_json("/api/v1/shards").await.unwrap();
         let items = shards["items"].as_array().unwrap().iter();
         items.map(|it| json!({"targets": it["targets"], "series": it["series"]})).collect()
     }
 
-    /// Another number of shards under load: the least number of scrapes that any target has had in any minute of it.
-    async fn goes_from(&self, before: u16, n_shards: u16) {
+    /// Changes the number of shards under load, and prints the fewest scrapes that any target had in any minute of
+    /// that.
+    async fn reshard(&self, before: u16, n_shards: u16) {
         let begun = Instant::now();
-        self.spreads_over(n_shards).await;
+        self.set_shards(n_shards).await;
         self.settles_on(n_shards).await;
         let least = format!(
             "min(min_over_time(count_over_time(up{{job=\"simulated\"}}[1m])[{}s:15s]))",
             begun.elapsed().as_secs()
         );
         let least = eventually("the scrapes to be counted", TIMEOUT, || self.number(&least)).await;
-        print(json!({"figure": "shards_changed", "from": before, "to": n_shards, "targets": FIRST,
+        print(
+            json!({"figure": "shards_changed", "from": before, "to": n_shards, "targets": FIRST_TARGETS,
             "seconds": begun.elapsed().as_secs(), "least_scrapes_in_a_minute": least,
-            "wanted": 60 / INTERVAL_S}));
+            "wanted": 60 / INTERVAL_S}),
+        );
     }
 }
 
-/// Bytes of a line of /proc/meminfo, as a number to divide.
+/// A value of /proc/meminfo, in its own unit, for computing ratios.
 fn memory(line: &str) -> f64 {
     let text = fs::read_to_string("/proc/meminfo").unwrap();
     let line = text.lines().find(|it| it.starts_with(line)).unwrap();
     line.split_whitespace().nth(1).unwrap().parse().unwrap()
 }
 
-/// Time in which the processor had nothing to do, and all time.
+/// The processor's idle time and total time.
 fn processor() -> (f64, f64) {
     let text = fs::read_to_string("/proc/stat").unwrap();
     let times = text.lines().next().unwrap().split_whitespace().skip(1);

@@ -1,5 +1,5 @@
-//! How long a refused sign-in takes for a name that exists and for one that does not: who may sign in must not be
-//! told by the time.
+//! How long a refused sign-in takes for a name that exists and for one that does not. The time must not reveal which
+//! names exist.
 
 use super::{
     harness::node::{NodeConfig, admin_token},
@@ -16,7 +16,7 @@ use std::{
 const ADDRESS: &str = "127.0.4.1";
 /// Names of each kind.
 const NAMES: u8 = 20;
-/// For each name: a tenth wrong one in a minute is the last that is looked at.
+/// Attempts for each name. The rate limit checks at most ten wrong ones a minute.
 const TRIES: usize = 9;
 
 pub async fn sign_in() {
@@ -30,15 +30,15 @@ pub async fn sign_in() {
         for (method, path, body) in
             [("PUT", path.clone(), user), ("POST", format!("{path}/password"), json!({}))]
         {
-            let (status, answer) = node.call(&token, method, &path, body).await.unwrap();
-            assert!(status < 300, "{path}: {status} {answer}");
+            let (status, response) = node.call(&token, method, &path, body).await.unwrap();
+            assert!(status < 300, "{path}: {status} {response}");
         }
     }
     let url = format!("{}/api/v1/session", node.config.url());
     let (mut known, mut unknown) = (Vec::new(), Vec::new());
     for n in 0..NAMES {
         let names = [("known", 100 + n, &mut known), ("nobody", 200 + n, &mut unknown)];
-        // Tries are counted by address, too.
+        // Attempts are limited by address, too.
         let mut sides = names.map(|(name, from, took)| {
             let from = IpAddr::V4(Ipv4Addr::new(127, 0, 4, from));
             let client = reqwest::Client::builder().no_proxy().local_address(from);
@@ -64,8 +64,8 @@ pub async fn sign_in() {
 
 async fn refused(client: &reqwest::Client, url: &str, body: &Value) -> Duration {
     let began = Instant::now();
-    let answer = client.post(url).json(body).send().await.unwrap();
+    let response = client.post(url).json(body).send().await.unwrap();
     let took = began.elapsed();
-    assert_eq!(answer.status().as_u16(), 401);
+    assert_eq!(response.status().as_u16(), 401);
     took
 }

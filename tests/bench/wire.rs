@@ -1,4 +1,4 @@
-//! HTTP with as little work as can be: on the same two cores whatever measures takes from what is measured.
+//! A minimal HTTP client and server. The load generator shares two cores with what it measures, so it must be cheap.
 
 use std::net::SocketAddr;
 use tokio::{
@@ -7,13 +7,13 @@ use tokio::{
     sync::mpsc,
 };
 
-/// A connection that is kept, for one path.
-pub struct Wire {
+/// A keep-alive connection that posts to one path.
+pub struct Connection {
     stream: BufStream<TcpStream>,
     head: String,
 }
 
-impl Wire {
+impl Connection {
     /// Each of `headers` ends with `\r\n`.
     pub async fn open(address: SocketAddr, path: &str, headers: &str) -> Self {
         let stream = TcpStream::connect(address).await.unwrap();
@@ -25,7 +25,7 @@ impl Wire {
         Self { stream: BufStream::new(stream), head }
     }
 
-    /// Returns with the answer, which has to be a good one.
+    /// Posts `body`, and waits for the response, which must be a 2xx.
     pub async fn post(&mut self, body: &str) {
         let request = format!("{}{}\r\n\r\n{body}", self.head, body.len());
         self.stream.write_all(request.as_bytes()).await.unwrap();
@@ -54,7 +54,8 @@ async fn read(stream: &mut BufStream<TcpStream>) -> Option<(String, String)> {
     Some((head, String::from_utf8_lossy(&body).into_owned()))
 }
 
-/// A channel's other side, which takes everything; tells the names of alerts as they come, some more than once.
+/// A webhook server that accepts everything. The receiver yields the names of alerts as they arrive, some more than
+/// once.
 pub async fn sink() -> (SocketAddr, mpsc::UnboundedReceiver<String>) {
     let (names, arrived) = mpsc::unbounded_channel();
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -74,8 +75,8 @@ async fn take(stream: TcpStream, names: mpsc::UnboundedSender<String>) {
         for rest in body.split("\"alertname\":\"").skip(1) {
             let _ = names.send(rest.split('"').next().unwrap_or_default().to_owned());
         }
-        let answer = b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
-        if stream.write_all(answer).await.is_err() || stream.flush().await.is_err() {
+        let response = b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
+        if stream.write_all(response).await.is_err() || stream.flush().await.is_err() {
             return;
         }
     }

@@ -1,4 +1,4 @@
-//! Durable writes of 256 bytes as fast as so many clients get answers, whatever takes them.
+//! A load generator for durable writes of 256 bytes, which each client sends back to back to any store.
 
 use super::{harness::nodes::Nodes, ms, percentile};
 use serde_json::{Value, json};
@@ -16,13 +16,13 @@ pub const VALUE: usize = 256;
 /// Connections to each node are shared, as client libraries do.
 const CONNECTIONS: usize = 8;
 
-/// Something that keeps what it acknowledges.
+/// A store that makes writes durable before it acknowledges them.
 pub trait Writable: Sync {
-    /// Writes `value` under a name that nobody has used, to one of its nodes.
+    /// Writes `value` under a new name, to one of the store's nodes.
     fn write(&self, client: usize, name: String, value: String) -> impl Future<Output = ()> + Send;
 }
 
-/// What a load came to.
+/// The result of a load run.
 pub struct Rate {
     pub per_second: f64,
     times: Vec<Duration>,
@@ -62,7 +62,7 @@ pub fn connections() -> Vec<reqwest::Client> {
     std::iter::repeat_with(one).take(CONNECTIONS).collect()
 }
 
-/// The API of our own nodes, with everything that is judged and remembered of a write.
+/// The API of our own nodes, including the validation and the history of each write.
 pub struct Api {
     http: Vec<reqwest::Client>,
     urls: [String; 3],
@@ -81,9 +81,9 @@ impl Writable for Api {
         let url = format!("{}/api/v1/departments/{name}", self.urls[client % self.urls.len()]);
         let body = json!({"kind": "department", "name": name, "spec": {"title": value}});
         let request = self.http[client / 3 % CONNECTIONS].put(url);
-        let answer = request.bearer_auth(&self.token).json(&body).send().await.unwrap();
-        assert!(answer.status().is_success(), "{}", answer.text().await.unwrap());
-        answer.bytes().await.unwrap();
+        let response = request.bearer_auth(&self.token).json(&body).send().await.unwrap();
+        assert!(response.status().is_success(), "{}", response.text().await.unwrap());
+        response.bytes().await.unwrap();
     }
 }
 
