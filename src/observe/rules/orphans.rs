@@ -4,11 +4,15 @@
 //! target for five minutes, and fires alerts about something that it no longer watches. If the target is added again, they
 //! go on until it has been scraped, and the rules have been evaluated after that.
 
-use super::{missed::UnixSeconds, snapshot::LOOKBACK_MS, targets::TargetState};
+use super::{
+    missed::UnixSeconds,
+    snapshot::LOOKBACK_MS,
+    targets::{self, TargetState},
+};
 use crate::prometheus::QueryRequest;
 use serde::Deserialize;
-use std::collections::HashMap;
-use watchkeep_model::{UnixMs, duration::duration_ms, label::Labels};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use watchkeep_model::{NodeId, UnixMs, duration::duration_ms, label::Labels};
 
 /// The response of `/api/v1/targets`.
 #[derive(Debug, Deserialize)]
@@ -28,6 +32,10 @@ struct Target {
 /// Of one replica: for each instance with an orphan, all its targets, and whether they are orphans.
 #[derive(Debug, Default)]
 pub(super) struct Orphans(HashMap<String, Vec<(Labels, bool)>>);
+
+/// By node and component: when the replica started, and the instances that can still have orphans there. Without this, a
+/// large site would have all its targets queried in every round.
+pub(super) type Suspects = BTreeMap<(NodeId, &'static str), (UnixMs, BTreeSet<String>)>;
 
 /// How long after a start orphans are looked for. Their alerts outlive their samples, until the next evaluation.
 pub(super) const LIFETIME_MS: u64 = 2 * LOOKBACK_MS;
@@ -57,31 +65,34 @@ impl Search {
         UnixMs(self.now.0.saturating_sub(self.lag_ms))
     }
 
-    /// The query for the targets that were current at the start, have not been up since, and were not scraped lately, each
-    /// with the time of its last scrape. A failed scrape, too, can be the last one without a stale marker. Pushed series
-    /// have no target.
-    pub(super) fn request(self) -> QueryRequest {
-        let Self { started, now, lag_ms, interval_ms } = self;
-        let (up, at) = ("up{sender=\"\"}", UnixSeconds(started));
+    /// The query for the targets that were current at the start and have not been up since, each with the time of its last
+    /// scrape. They only get fewer, so `instances` are those of the last result. Pushed series have no target.
+    pub(super) fn request(self, instances: Option<&BTreeSet<String>>) -> QueryRequest {
+        let Self { started, now, lag_ms, .. } = self;
+        let selector = instances.map(targets::instance_selector).unwrap_or_default();
+        let (up, at) = (format!("up{{sender=\"\", {selector}}}"), UnixSeconds(started));
         let since = now.since(started).saturating_sub(lag_ms).max(1);
-        let recent = UnixMs(self.evaluated_until().0.saturating_sub(patience_ms(interval_ms)));
-        let recent = UnixSeconds(recent.max(started));
-        let scraped = format!("timestamp({up} offset {lag_ms}ms)");
         let query = format!(
-            "({scraped} or timestamp({up} @ {at})) and {up} @ {at} \
-             unless max_over_time({up}[{since}ms] offset {lag_ms}ms) == 1 \
-             unless (timestamp({up}) > {recent} and {scraped} > {recent})"
+            "(timestamp({up} offset {lag_ms}ms) or timestamp({up} @ {at})) and {up} @ {at} \
+             unless max_over_time({up}[{since}ms] offset {lag_ms}ms) == 1"
         );
         QueryRequest::post(
             "/api/v1/query",
             &[("query", &query), ("time", &UnixSeconds(now).to_string())],
         )
     }
+
+    /// Whether a target that was last scraped then is still being scraped. A failed scrape, too, can be the last one
+    /// without a stale marker.
+    pub(super) fn is_recent(self, last_scrape: UnixMs) -> bool {
+        last_scrape > self.started
+            && self.evaluated_until().since(last_scrape) <= patience_ms(self.interval_ms)
+    }
 }
 
 impl Orphans {
-    /// `unscraped` is the result of [`Search::request`]. A listed target may be in it only because its interval is long.
-    /// Otherwise it was removed and added again.
+    /// `unscraped` is the result of [`Search::request`] without the recent scrapes. A listed target may be in it only because
+    /// its interval is long. Otherwise it was removed and added again.
     pub(super) fn new(search: Search, unscraped: Vec<(Labels, UnixMs)>, list: TargetList) -> Self {
         let instance = |labels: &Labels| labels.get("instance").cloned().unwrap_or_default();
         let mut all: HashMap<String, Vec<(Labels, bool)>> = HashMap::new();
@@ -159,6 +170,10 @@ mod tests {
         ];
         let target = |(labels, it): (Labels, &str)| Target { labels, scrape_interval: it.into() };
         let list = TargetList { active_targets: listed.map(target).into() };
+        assert_eq!(
+            [500, 80_000, 81_000].map(|at| search.is_recent(UnixMs(at))),
+            [false, false, true]
+        );
         let orphans = Orphans::new(search, unscraped.into(), list);
         let owns = |instance, more: &[&str]| {
             orphans.owns(&labels(instance, &[more, &["alertname"]].concat()))

@@ -6,7 +6,7 @@
 use super::{
     ending::ReplicaRules,
     observed::{ExternalLabels, SeenRules, merge_alert},
-    orphans::{self, Orphans},
+    orphans::{self, Orphans, Search, Suspects},
     response,
     snapshot::{Alerts, Coverage, Gaps, Snapshot},
     targets::{self, Evaluation, TargetState, Targets},
@@ -48,36 +48,52 @@ impl<'a> RoundQueries<'a> {
         state: &'a DeclaredState,
         external: &'a ExternalLabels,
         replicas: &[Replica],
+        suspects: &mut Suspects,
     ) -> Self {
         let mut queries = Self { prometheus, state, external, orphans: BTreeMap::new() };
         let scraping = replicas.iter().filter(|it| it.has_caught_up && it.component != shard::RULE);
-        let read =
-            async |it: Replica| Some(((it.node, it.component), queries.orphans_of(it).await?));
+        let read = async |it: Replica| Some((it, queries.orphans_of(it, suspects).await?));
         let found = join_all(scraping.copied().map(read)).await;
-        queries.orphans = found.into_iter().flatten().collect();
+        for (replica, (remaining, orphans)) in found.into_iter().flatten() {
+            suspects.insert((replica.node, replica.component), remaining);
+            queries.orphans.insert((replica.node, replica.component), orphans);
+        }
         queries
     }
 
-    /// Only a replica that has just started can have any. If it does not respond, its alerts count as they are.
-    async fn orphans_of(&self, replica: Replica) -> Option<Orphans> {
+    /// With the replica's next entry in `suspects`. Only one that has just started can have any. If it does not respond,
+    /// its alerts count as they are.
+    async fn orphans_of(
+        &self,
+        replica: Replica,
+        suspects: &Suspects,
+    ) -> Option<((UnixMs, BTreeSet<String>), Orphans)> {
         let started = replica.ready_since.filter(|at| now().since(*at) < orphans::LIFETIME_MS)?;
+        let known = suspects.get(&(replica.node, replica.component));
+        let instances = known.filter(|(at, _)| *at == started).map(|(_, instances)| instances);
+        if instances.is_some_and(BTreeSet::is_empty) {
+            return None;
+        }
         let settings = &self.state.settings().prometheus;
-        let search = orphans::Search {
+        let search = Search {
             started,
             now: now(),
             lag_ms: duration_ms(&settings.evaluation_interval).unwrap_or(0) + 1_000,
             interval_ms: duration_ms(&settings.scrape_interval).unwrap_or(0),
         };
-        let vector = self.query::<Vector>(replica, &search.request()).await.ok()?;
-        if vector.result.is_empty() {
-            return None;
-        }
-        let request = QueryRequest::get("/api/v1/targets?state=active");
-        let list = self.query(replica, &request).await.ok()?;
+        let found = self.query::<Vector>(replica, &search.request(instances)).await.ok()?.result;
+        let remaining = found.iter().filter_map(|it| it.metric.get("instance").cloned()).collect();
         #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a timestamp")]
         let time = |seconds: f64| UnixMs((seconds * 1_000.0) as u64);
-        let unscraped = vector.result.into_iter().map(|it| (it.metric, time(it.value.value)));
-        Some(Orphans::new(search, unscraped.collect(), list))
+        let last_scrapes = found.into_iter().map(|it| (it.metric, time(it.value.value)));
+        let unscraped: Vec<_> = last_scrapes.filter(|(_, at)| !search.is_recent(*at)).collect();
+        let orphans = if unscraped.is_empty() {
+            Orphans::default()
+        } else {
+            let request = QueryRequest::get("/api/v1/targets?state=active");
+            Orphans::new(search, unscraped, self.query(replica, &request).await.ok()?)
+        };
+        Some(((started, remaining), orphans))
     }
 
     fn is_orphan(&self, replica: Replica, labels: &Labels) -> bool {

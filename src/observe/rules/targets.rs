@@ -76,17 +76,22 @@ impl Targets {
     }
 }
 
+/// A matcher for these instances, or nothing if they are too many.
+pub(super) fn instance_selector(instances: &BTreeSet<String>) -> String {
+    let instances: Vec<&str> = instances.iter().map(String::as_str).collect();
+    match instances.len() {
+        ..=MAX_INSTANCES => Matcher::any_of("instance", &instances).to_string(),
+        _ => String::new(),
+    }
+}
+
 /// The query for the [`TargetState`] of all targets with these instances.
 pub(super) fn request(
     state: &DeclaredState,
     evaluation: Evaluation,
     instances: &BTreeSet<String>,
 ) -> QueryRequest {
-    let instances: Vec<&str> = instances.iter().map(String::as_str).collect();
-    let selector = match instances.len() {
-        ..=MAX_INSTANCES => Matcher::any_of("instance", &instances).to_string(),
-        _ => String::new(),
-    };
+    let selector = instance_selector(instances);
     let packs = Packs::of(state);
     let monitors = packs.iter().map(|pack| &pack.monitor).filter(|it| it.program_label.is_none());
     let signals: BTreeSet<&str> = monitors.filter_map(|it| it.up.as_deref()).collect();

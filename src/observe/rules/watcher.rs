@@ -7,8 +7,9 @@ use super::{
     log::{Draft, LogState},
     missed::{self, Gap},
     observed::{self, ExternalLabels},
+    orphans::Suspects,
     queries::{QUERY_TIMEOUT, RoundQueries, rule_filter},
-    round::{Round, Rounds},
+    round::{Round, Rounds, Status},
     snapshot::{Coverage, Gaps, Snapshot},
     track::{self, AlertChange},
 };
@@ -24,7 +25,8 @@ use watchkeep_model::{Kind, NodeId, Revision, UnixMs, cluster::DeclaredState};
 use watchkeep_store::{Store, StoreError, WriteError, command::Command};
 use watchkeep_task::{RoundResult, Task};
 
-/// Between two rounds: twenty times as long as the last one took, within these limits.
+/// Between two rounds: twenty times as long as the last one took, or four times while an end is being confirmed, within
+/// these limits.
 const PAUSE: [Duration; 2] = [Duration::from_secs(2), Duration::from_secs(20)];
 /// For a write.
 const TIMEOUT: Duration = Duration::from_secs(5);
@@ -64,6 +66,7 @@ pub struct Term {
     /// `None` at first and after a failure, when it is not known what was written.
     log: Option<LogState>,
     gaps: Gaps,
+    suspects: Suspects,
     /// The last round had complete coverage, so nothing was missed since.
     is_watching: bool,
     /// The rules and thresholds of the last round, and when they changed unless the firings have adopted that.
@@ -94,7 +97,12 @@ impl Task for FiringTracker {
     const STARTS_AT_ONCE: bool = true;
 
     async fn wait(&mut self, term: &mut Term) {
-        let pause = (term.took * 20).clamp(PAUSE[0], PAUSE[1]);
+        let is_ending = |round: Arc<Round>| {
+            round.coverage >= Coverage::Complete
+                && round.alerts.values().any(|(status, _)| *status == Status::Unconfirmed)
+        };
+        let factor = if self.rounds.latest().is_some_and(is_ending) { 4 } else { 20 };
+        let pause = (term.took * factor).clamp(PAUSE[0], PAUSE[1]);
         // Requests start a round early, but rounds never take more than half of the time.
         tokio::time::sleep(term.took.min(PAUSE[0])).await;
         let _ = tokio::time::timeout(pause, self.rounds.requested()).await;
@@ -129,7 +137,9 @@ impl FiringTracker {
         let state = self.store.state();
         let (external, watched) = (ExternalLabels::of(&state), log.head.watched);
         let listed = self.prometheus.replicas();
-        let queries = RoundQueries::begin(&*self.prometheus, &state, &external, &listed).await;
+        let queries =
+            RoundQueries::begin(&*self.prometheus, &state, &external, &listed, &mut term.suspects)
+                .await;
         let mut snapshot = queries.snapshot(listed, &mut term.gaps).await;
         let names = track::needed_rules(&log.active, &snapshot, watched);
         let mut replicas = queries.rules(&mut snapshot, &names).await;

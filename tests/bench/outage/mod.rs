@@ -17,6 +17,8 @@ use site::{RACKS, Site};
 use std::{collections::BTreeMap, path::Path, time::Duration};
 use tokio::time::{Instant, sleep, sleep_until};
 
+/// For five minutes after a Prometheus has caught up, its new alerts wait for a confirmation.
+const AFTER_A_START: Duration = Duration::from_secs(330);
 const STEADY: Duration = Duration::from_secs(30);
 /// The recovery comes at a fixed time, so that it has the same phase in the group interval on both sides.
 const OUTAGE: Duration = Duration::from_secs(45);
@@ -62,8 +64,10 @@ async fn watchkeep() {
         config.add_unpacked_programs();
         config.start()
     });
+    let started = Instant::now();
     declare(&nodes[0], &admin_token(&nodes.each_ref()).await, &site).await;
     site.wait_until_scraped().await;
+    sleep_until(started + AFTER_A_START).await;
     let mut processes = programs(dir.path());
     let pid = |node: &Node| node.pid().as_raw_nonzero().get().unsigned_abs();
     processes.insert("watchkeep", nodes.iter().map(pid).collect());
