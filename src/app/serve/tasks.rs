@@ -2,6 +2,8 @@
 //! ready without it. The names are those of `watchkeep status` and of the metrics `watchkeep_task_*`.
 //!
 //! Two groups start earlier: the portal's listeners (`node::open_public_side`), and the notifier's tasks (`notify/start.rs`).
+//! Not listed are the loops that only hand each connection or batch to a task of its own, in `peer` and `notify`. They live
+//! as long as their handles, and a panic ends only that connection or batch.
 
 use super::{Node, hosts::take_back, members};
 use crate::{boot::FirstPassword, listeners, notifier, status::StatusSource};
