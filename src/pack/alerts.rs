@@ -45,12 +45,20 @@ impl Packs {
         }
         by_job.into_values().flatten().map(|pack| (pack.name.as_str(), pack)).collect()
     }
+}
 
-    /// By name, the packs of which `state` has a monitor.
+/// By name, the packs of which a state has a monitor.
+pub struct PacksInUse(pub BTreeMap<String, Arc<Pack>>);
+
+impl PacksInUse {
     #[must_use]
-    pub fn with_monitors(&self, state: &DeclaredState) -> BTreeMap<&str, &Arc<Pack>> {
-        let objects = MONITOR_KINDS.into_iter().flat_map(|kind| state.of(kind));
-        self.in_use(objects.map(|it| (it.kind, &*it.spec)))
+    pub fn of(state: &DeclaredState) -> Arc<Self> {
+        state.cached(&[&MONITOR_KINDS[..], &[Kind::PackDefinition]].concat(), |_| {
+            let objects = MONITOR_KINDS.into_iter().flat_map(|kind| state.of(kind));
+            let packs = Packs::of(state);
+            let in_use = packs.in_use(objects.map(|it| (it.kind, &*it.spec))).into_iter();
+            Self(in_use.map(|(name, pack)| (name.to_owned(), Arc::clone(pack))).collect())
+        })
     }
 }
 

@@ -13,7 +13,7 @@ use watchkeep_model::{
     promql,
     spec::RuleGroup,
 };
-use watchkeep_pack::{MONITOR_KINDS, MonitorSeries, PACK, PROBE_SUCCESS, Pack, Packs};
+use watchkeep_pack::{MONITOR_KINDS, MonitorSeries, PACK, PROBE_SUCCESS, Pack, Packs, PacksInUse};
 use watchkeep_store::command::{Change, Command};
 use watchkeep_task::{RoundResult, Task};
 
@@ -79,9 +79,9 @@ impl Keeper {
         let compare = move || {
             let state = store.state();
             let packs = Packs::of(&state);
-            let (in_use, mut steps) = (packs.with_monitors(&state), Vec::new());
+            let (in_use, mut steps) = (PacksInUse::of(&state), Vec::new());
             for pack in packs.iter() {
-                let has_monitors = in_use.contains_key(pack.name.as_str());
+                let has_monitors = in_use.0.contains_key(pack.name.as_str());
                 steps.extend(step(&state, pack, has_monitors, Record::read(&store, pack)?));
             }
             Ok(steps)

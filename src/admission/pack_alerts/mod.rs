@@ -13,7 +13,7 @@ pub use keeper::Keeper;
 use crate::Put;
 use bytes::Bytes;
 use watchkeep_model::{Kind, cluster::DeclaredState};
-use watchkeep_pack::{Pack, Packs};
+use watchkeep_pack::{Pack, Packs, PacksInUse};
 use watchkeep_store::{
     Store, StoreError,
     command::{Change, Space},
@@ -69,7 +69,7 @@ fn key(pack: &Pack) -> Bytes {
 /// The store cannot be read.
 pub fn withhold(store: &Store, pack: &Pack, puts: &mut Vec<Put>) -> Result<bool, StoreError> {
     let (record, state) = (Record::read(store, pack)?, store.state());
-    let has_monitors = || Packs::of(&state).with_monitors(&state).contains_key(pack.name.as_str());
+    let has_monitors = || PacksInUse::of(&state).0.contains_key(pack.name.as_str());
     let is_withheld = !pack.is_single()
         && pack.rule_groups(&state).next().is_none()
         && record.is_some_and(|record| record == Record::Deleted || has_monitors());
@@ -81,12 +81,11 @@ pub fn withhold(store: &Store, pack: &Pack, puts: &mut Vec<Put>) -> Result<bool,
 
 /// The rows for a cluster that is upgraded: its monitors get no alerts that they did not have.
 pub(crate) fn offer_for_existing(state: &DeclaredState) -> Vec<Change> {
-    let packs = Packs::of(state);
     let record = |pack: &Pack| match pack.rule_groups(state).next() {
         Some(_) => Record::Added.put(pack),
         None => Record::Offered.put(pack),
     };
-    packs.with_monitors(state).into_values().map(|pack| record(pack)).collect()
+    PacksInUse::of(state).0.values().map(|pack| record(pack)).collect()
 }
 
 /// The rows for an import: if it has alerting rules, its monitors get no others.
