@@ -1,7 +1,7 @@
 //! One run: a cluster, its clients, the injected faults, and the verdict.
 
 use super::{
-    check::{self, Verdict, finals::Shown},
+    check::{self, Verdict, finals::Snapshot},
     client::{Client, seen},
     history::{End, Op},
     invariants::Invariants,
@@ -117,7 +117,7 @@ async fn inject_faults(world: &Arc<World>, seed: u64) -> Count {
 }
 
 /// Ends all faults. Every node must then accept writes and show the same state.
-async fn recover(world: &World) -> Vec<Shown> {
+async fn recover(world: &World) -> Vec<Snapshot> {
     world.trace.note(format_args!("all is mended"));
     world.net.set_conditions(HEALTHY);
     let until = Instant::now() + RECOVERY;
@@ -153,7 +153,7 @@ fn command_of(node: NodeId) -> crate::command::Command {
     crate::command::Command { request, ..command(vec![put_row("last", b"v")]) }
 }
 
-fn judge(world: &World, shown: &[Shown], faults: &Count) -> Outcome {
+fn judge(world: &World, shown: &[Snapshot], faults: &Count) -> Outcome {
     let history = world.history.lock().unwrap();
     let mut verdict = check::operations(&history);
     verdict.add(check::finals::check(&history, shown));

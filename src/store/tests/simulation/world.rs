@@ -1,7 +1,7 @@
 //! The state of one run, and the tasks that observe it.
 
 use super::{
-    check::watch::{Heard, Watched},
+    check::watch::{ChangeEvent, Watched},
     history::Op,
     invariants::Invariants,
     net::Net,
@@ -109,7 +109,12 @@ async fn listen(incarnation: Arc<Incarnation>, watched: Arc<Mutex<Watched>>) {
     let since = *incarnation.store.inner().view.applied.borrow();
     let mut events = incarnation.store.subscribe(since);
     let mut after = since;
-    watched.lock().unwrap().heard.push(Heard { after, upto: after, keys: [].into(), all: true });
+    watched.lock().unwrap().heard.push(ChangeEvent {
+        after,
+        upto: after,
+        keys: [].into(),
+        all: true,
+    });
     loop {
         let event = tokio::select! {
             biased;
@@ -120,10 +125,10 @@ async fn listen(incarnation: Arc<Incarnation>, watched: Arc<Mutex<Watched>>) {
             None => return,
             Some(Event::Changed { index, keys, .. }) => {
                 let keys = keys.iter().map(|key| key.name.as_str().to_owned()).collect();
-                Heard { after, upto: index, keys, all: false }
+                ChangeEvent { after, upto: index, keys, all: false }
             }
             Some(Event::Resync { index }) => {
-                Heard { after, upto: index, keys: [].into(), all: true }
+                ChangeEvent { after, upto: index, keys: [].into(), all: true }
             }
         };
         let mut watched = watched.lock().unwrap();
