@@ -1,6 +1,6 @@
 //! Shared code for the tests that run real nodes and programs.
 
-pub mod caller;
+pub mod client;
 pub mod component;
 pub mod demo;
 pub mod disk;
@@ -10,7 +10,7 @@ pub mod mirror;
 pub mod needs;
 pub mod node;
 pub mod nodes;
-pub mod patient;
+pub mod probe;
 pub mod processes;
 pub mod steady;
 pub mod unpacked;
