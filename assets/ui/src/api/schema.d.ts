@@ -535,8 +535,8 @@ export interface paths {
          */
         get: operations["list_dashboard"];
         /**
-         * Takes over dashboards from another system, or from the centre of this cluster. Those that somebody has
-         *     declared here stay as they are.
+         * Takes over dashboards from another system, or from the centre of this cluster. Those that a user has declared
+         *     here stay as they are.
          */
         put: operations["sync_dashboards"];
         post?: never;
@@ -832,7 +832,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Dismiss a fault that is kept until somebody acts on it (WK-3018). Others go with their cause. */
+        /** Dismiss a fault that stays until a user acts on it (WK-3018). Other faults end when their cause does. */
         post: operations["dismiss_fault"];
         delete?: never;
         options?: never;
@@ -2207,8 +2207,8 @@ export interface paths {
          */
         get: operations["list_rule_group"];
         /**
-         * Takes over rule groups from another system, or from the centre of this cluster. Those that somebody has
-         *     declared here stay as they are.
+         * Takes over rule groups from another system, or from the centre of this cluster. Those that a user has declared
+         *     here stay as they are.
          */
         put: operations["sync_rule_groups"];
         post?: never;
@@ -4346,7 +4346,7 @@ export interface components {
             state: string;
             /**
              * Format: double
-             * @description Of the expression; none where it is not finite.
+             * @description The value of the expression; none if it is not finite.
              */
             value?: number | null;
         };
@@ -4449,7 +4449,7 @@ export interface components {
             alert: string;
             /** @description RFC 3339: the evaluation that caused it. */
             at: string;
-            /** @description Of `resolved`, where it is known: `recovered`, `replaced`, `removed` or `changed`. */
+            /** @description For `resolved`, if known: `recovered`, `replaced`, `removed` or `changed`. */
             end_reason?: string | null;
             /** @description As in Alertmanager. */
             fingerprint: string;
@@ -4457,7 +4457,7 @@ export interface components {
             from_state: string;
             /** @description Name of the rule-group. */
             group: string;
-            /** @description Of `resolved`: who had acknowledged it, or had it assigned, last. */
+            /** @description For `resolved`: the last person who acknowledged it or was assigned to it. */
             handled_by?: string | null;
             /** @description Its place in the history. */
             id: string;
@@ -4465,13 +4465,13 @@ export interface components {
             monitor?: components["schemas"]["AlertMonitor"] | null;
             /** @description The label `project`; may be empty. */
             project: string;
-            /** @description Of `resolved`, RFC 3339: when it began to fire, if the history still has that. */
+            /** @description For `resolved`: when it began to fire, RFC 3339, if the history still has that. */
             started?: string | null;
             /** @description `pending`, `firing`, `resolved`, or `inactive` for a pending alert that cleared. */
             state: string;
             /**
              * Format: double
-             * @description Of the expression; none where it is not known or not finite.
+             * @description The value of the expression; none if it is unknown or not finite.
              */
             value?: number | null;
         };
@@ -4932,7 +4932,7 @@ export interface components {
             };
             rules: components["schemas"]["RuleCounts"];
             silences: components["schemas"]["SilenceCounts"];
-            /** @description That of its worst project. */
+            /** @description The state of its worst project. */
             state: string;
             targets: components["schemas"]["TargetCounts"];
             untold?: components["schemas"]["Untold"] | null;
@@ -5002,6 +5002,7 @@ export interface components {
              */
             wave?: number;
         };
+        /** @description The request body: which object's fault to dismiss. */
         Dismissed: {
             /** @description What the fault is about: `scrape-job/web`. */
             object: string;
@@ -5366,7 +5367,7 @@ export interface components {
             log?: components["schemas"]["JobReport"] | null;
             /** @description It has neither failed nor is it late, but an outage of the cluster may have lost its report. */
             report_may_be_lost: boolean;
-            /** @description Of the oldest run that has not ended. */
+            /** @description The start of the oldest run that has not ended. */
             running_since?: string | null;
             /** @description It pushes metrics: below `address`, to `/write` or `/metrics/job/NAME`. */
             sender: boolean;
@@ -5523,15 +5524,15 @@ export interface components {
             cpu_average?: number | null;
             /**
              * Format: double
-             * @description Of the busiest five minutes; beyond a week, of a longer time.
+             * @description The CPU use in the busiest five minutes; for periods over a week, in a longer interval.
              */
             cpu_peak?: number | null;
             /**
              * Format: double
-             * @description Of the fullest file system.
+             * @description The peak use of the fullest file system.
              */
             disk_peak?: number | null;
-            /** @description Of its monitor. */
+            /** @description The id of its monitor. */
             id: string;
             /** Format: double */
             memory_average?: number | null;
@@ -5801,7 +5802,7 @@ export interface components {
             n_outages: number;
             /**
              * Format: int64
-             * @description With data, and outside of maintenance.
+             * @description The time with data, outside of maintenance.
              */
             observed_seconds: number;
             project: string;
@@ -5866,9 +5867,9 @@ export interface components {
         };
         /** @description An outage, or another alert. */
         MonitorEvent: {
-            /** @description Of an outage: its reason, in the language of the request. Otherwise the name of the alert. */
+            /** @description For an outage its reason, in the language of the request. Otherwise the name of the alert. */
             cause: string;
-            /** @description Of its alert; none if the outage raised none. */
+            /** @description The fingerprint of its alert; none if the outage raised none. */
             fingerprint?: string | null;
             /** @description RFC 3339. */
             from: string;
@@ -5906,7 +5907,7 @@ export interface components {
             down_seconds: number;
             /** @description RFC 3339. */
             from: string;
-            /** @description Of the monitor; none if that was removed. */
+            /** @description The monitor's id; none if it was removed. */
             id?: string | null;
             /** @description Title of a monitor that it depends on, and that was down at the same time. */
             parent?: string | null;
@@ -5938,7 +5939,7 @@ export interface components {
         };
         /** @description The display names of the sources of series. */
         MonitorTitles: {
-            /** @description By the label `instance`. Those that are called by their address, or have several titles, are left out. */
+            /** @description Titles by the label `instance`. Instances that are titled by their address, or have several titles, are left out. */
             titles: {
                 [key: string]: string;
             };
@@ -6511,10 +6512,7 @@ export interface components {
                  *     first.
                  */
                 audiences: components["schemas"]["RuleAudience"][];
-                /**
-                 * @description Of a rule that came with Watchkeep: `original`, or `changed` by somebody here. None for all
-                 *     others.
-                 */
+                /** @description For a rule that came with Watchkeep: `original`, or `changed` by a user. None for all others. */
                 built_in?: string | null;
                 /** @description Who changed it. */
                 by: string;
@@ -6554,11 +6552,11 @@ export interface components {
                  *     minutes.
                  */
                 noisy: boolean;
-                /** @description Of its group. */
+                /** @description The project of its group. */
                 project: string;
                 /** @description Titles of the receivers in `audiences`; empty = nobody; none for a recording rule. */
                 receivers_words?: string | null;
-                /** @description Of the group, for `If-Match`. */
+                /** @description The revision of its group, for `If-Match`. */
                 revision: string;
                 /** @description Name of the alert or of the recorded series. */
                 rule: string;
@@ -6710,14 +6708,14 @@ export interface components {
         PreviewFiring: {
             /**
              * Format: int64
-             * @description From the evaluation that made it fire.
+             * @description The time of the evaluation that made it fire.
              */
             from_s: number;
-            /** @description Of the series, without its name. */
+            /** @description The labels of the series, without its name. */
             labels: components["schemas"]["BTreeMap"];
             /**
              * Format: int64
-             * @description To the one that ended it; none = it still fires.
+             * @description The time of the evaluation that ended it; none = it still fires.
              */
             to_s?: number | null;
         };
@@ -6980,7 +6978,7 @@ export interface components {
         ReceiptNotTold: {
             /** @description Name of the contact. */
             contact: string;
-            /** @description `not_on_call`, `away`, or `unreachable`: it was their turn, but none of their channels worked. */
+            /** @description `not_on_call`, `away`, or `unreachable`: they were on call, but none of their channels worked. */
             why: string;
         };
         /** @description A contact who is notified directly. */
@@ -7237,7 +7235,7 @@ export interface components {
         };
         /** @description Alerts of a rule that reach the same receivers. */
         RuleAudience: {
-            /** @description Of one such alert, for `/api/v1/routes/explain`. */
+            /** @description The labels of one such alert, for `/api/v1/routes/explain`. */
             labels: components["schemas"]["BTreeMap"];
             /** @description How many projects there are. */
             n_projects: number;
@@ -7341,7 +7339,7 @@ export interface components {
         /** @description One ready-made rule. `${name}` in the rule's texts stands for a parameter. */
         RuleTemplate: {
             about: components["schemas"]["LocalText"];
-            /** @description Templates of a group stand together. */
+            /** @description Templates of one group are listed together. */
             group: string;
             /** @description Stable. */
             id: string;
@@ -7707,7 +7705,7 @@ export interface components {
             state: components["schemas"]["StorageNodeState"];
             /**
              * Format: int64
-             * @description Those that it has yet to check, and to fetch if they are missing. Each new one is checked some minutes later.
+             * @description The blocks that it has yet to check, and to fetch if they are missing. Each new one is checked some minutes later.
              */
             waiting: number;
         };
@@ -8132,7 +8130,7 @@ export interface components {
         UpgradePrograms: {
             /** @description New: all nodes fetch them, and exchange one replica at a time. */
             added: string[];
-            /** @description Older than what is known, and left out. */
+            /** @description Programs that are older than the known versions, and are left out. */
             older: string[];
             /** @description Known already. */
             present: string[];
@@ -8142,8 +8140,8 @@ export interface components {
             /** @description Name of the node. */
             node: string;
             /**
-             * @description What it has to do: `current_upgrade`, `quorum` (answer, since too few others would be left), `file` (fetch
-             *     and try the binary), `exchange` or `program` (have it ready, with its state).
+             * @description What the node has to do: `answer` (respond), `quorum` (respond, since too few others would be left), `file`
+             *     (fetch and test the binary), `exchange` (replace its binary) or `program` (have it ready, with its state).
              */
             on: string;
             /** @description Which program. */
@@ -9398,9 +9396,9 @@ export interface components {
         };
         /** @description Spec of a `host`: a monitored machine that runs the agent. It declares itself when it enrols. */
         Host: {
-            /** @description Which agent: 32 hex digits made of its public key. */
+            /** @description The agent's id: 32 hex digits derived from its public key. */
             agent: string;
-            /** @description Where the nodes reach it: an IP address. Of an outbound host, where it came from when it enrolled. */
+            /** @description The IP address at which the nodes reach it. For an outbound host, its source address when it enrolled. */
             address: string;
             /**
              * Format: uint16
@@ -9594,7 +9592,7 @@ export interface components {
              * @description Further series are refused. None = 100000.
              */
             max_series?: number | null;
-            /** @description A group of the Pushgateway API ends so long after its last push. None = `2d`. */
+            /** @description How long after its last push a group of the Pushgateway API expires. None = `2d`. */
             expiry?: string | null;
         };
         /** @description Spec of a `source`: an external system that is polled for targets, which become `target` objects. */
@@ -9760,7 +9758,7 @@ export interface components {
         };
         /** @description Spec of a `rule-group`: Prometheus' rule group without `name`, plus the project. */
         RuleGroup: {
-            /** @description Display name; the group's own name where it came from a rule file and is no object name. */
+            /** @description Display name. For a group imported from a rule file, its original name if that is not a valid object name. */
             title?: string;
             /**
              * @description Name of the project that owns it. Its rules read that project's series only, and their results
@@ -9820,7 +9818,7 @@ export interface components {
             rule_groups: string[];
             /** @description Prometheus duration; promtool's default is 1 m. */
             evaluation_interval?: string | null;
-            /** @description promtool's own, at least one. */
+            /** @description The test cases, in the format of `tests` in a promtool test file; at least one. */
             tests: {
                 [key: string]: unknown;
             }[];
@@ -11131,11 +11129,11 @@ export interface components {
             receiver: string;
             /**
              * Format: int32
-             * @description Lower goes first; equal ones by name. Default 100.
+             * @description Routes are tried in ascending order; equal ones by name. Default 100.
              * @default 100
              */
             order: number;
-            /** @description Goes on to the next route after a match. */
+            /** @description Continues with the next route after a match. */
             continue?: boolean;
             /** @description Labels that make a group. */
             group_by?: string[] | null;
@@ -11176,7 +11174,7 @@ export interface components {
             title?: string;
             /**
              * Format: int32
-             * @description Lower goes first, routes and policies together; equal ones by name. Default 100.
+             * @description Routes and policies are tried together in ascending order; equal ones by name. Default 100.
              * @default 100
              */
             order: number;
@@ -11194,7 +11192,7 @@ export interface components {
             active_time_intervals?: string[];
             /** @description Names of time intervals. It does not notify within them. */
             mute_time_intervals?: string[];
-            /** @description Goes on to the next route or policy after a match. */
+            /** @description Continues with the next route or policy after a match. */
             continue?: boolean;
             /** @description Labels that make a group. */
             group_by?: string[] | null;
@@ -11221,7 +11219,7 @@ export interface components {
             active_time_intervals?: string[];
             /** @description Names of time intervals. It does not notify within them. */
             mute_time_intervals?: string[];
-            /** @description Goes on to the next line after a match. */
+            /** @description Continues with the next line after a match. */
             continue?: boolean;
             /** @description Labels that make a group. */
             group_by?: string[] | null;
@@ -11822,7 +11820,7 @@ export interface components {
             group: string;
             /** @description The role of its members. */
             role: components["schemas"]["RoleRef"];
-            /** @description Where: matchers over the dimensions of projects, all of which must hold. None = everywhere. */
+            /** @description The projects in which the role applies: matchers over their dimensions, all of which must hold. None = everywhere. */
             scope?: string[];
         };
         /** @description Name of a role: `viewer`, `developer`, `operator`, `admin`, or a declared `role`. */
@@ -11884,7 +11882,7 @@ export interface components {
             /** @description What it may do. */
             role: components["schemas"]["RoleRef"];
             /**
-             * @description Where: matchers over the dimensions of projects, all of which must hold
+             * @description The projects in which the role applies: matchers over their dimensions, all of which must hold
              *     (`department="retail"`, `project=~"shop|till"`). None = everywhere.
              */
             scope?: string[];
@@ -11900,7 +11898,7 @@ export interface components {
         Grant: {
             /** @description What may be done. */
             role: components["schemas"]["RoleRef"];
-            /** @description Where: matchers over the dimensions of projects, at least one, all of which must hold. */
+            /** @description The projects in which the role applies: at least one matcher over their dimensions, all of which must hold. */
             scope: string[];
         };
         /** @description Spec of a `token`. The secret's hash is not part of it. */
@@ -11909,7 +11907,7 @@ export interface components {
             title?: string;
             /** @description What it may do. */
             role: components["schemas"]["RoleRef"];
-            /** @description Where: matchers over the dimensions of projects, all of which must hold. None = everywhere. */
+            /** @description The projects in which the role applies: matchers over their dimensions, all of which must hold. None = everywhere. */
             scope?: string[];
             /** @description RFC 3339; none = never. */
             expires?: string | null;
@@ -12212,7 +12210,7 @@ export interface operations {
             query?: {
                 /** @description The signed ticket from the message. */
                 t?: string;
-                /** @description Take the alert over from whoever has acknowledged it. */
+                /** @description Take the alert over from the person who has acknowledged it. */
                 over?: string;
                 /** @description Silence the alert instead of acknowledging it: for `1h`, `4h`, or until `tomorrow`. */
                 silence?: string;
@@ -12258,7 +12256,7 @@ export interface operations {
             query?: {
                 /** @description The signed ticket from the message. */
                 t?: string;
-                /** @description Take the alert over from whoever has acknowledged it. */
+                /** @description Take the alert over from the person who has acknowledged it. */
                 over?: string;
                 /** @description Silence the alert instead of acknowledging it: for `1h`, `4h`, or until `tomorrow`. */
                 silence?: string;
@@ -18168,9 +18166,9 @@ export interface operations {
     overview: {
         parameters: {
             query?: {
-                /** @description Projects per page, 1 to 1000. */
+                /** @description Items per page, 1 to 1000. */
                 limit?: string;
-                /** @description Projects to skip. */
+                /** @description Items to skip. */
                 offset?: string;
                 /** @description `next` of the previous page. */
                 cursor?: string;
