@@ -161,7 +161,7 @@ manual:
     lasts until it ends, another run ends after its deadline, or an end without an id is reported.
 
     A failure counts even if a success follows at once. The job stays down for two scrape intervals, one evaluation
-    interval and the group wait: 55 seconds by default.
+    interval and the longer of the settings `group_wait` and `group_interval`: 105 seconds by default.
 
     If the cluster is down or has no quorum while a report is expected, the deadline is extended by that time. The job is
     *Unknown* until it reports, and late if it has not by then.
@@ -209,7 +209,7 @@ manual:
 
     可能重叠的运行需要一个 ID，开始和结束时使用同一个：`?rid=UUID`，或最多 64 个字母、数字和连字符。`watchkeep run` 会自动发送。这样，即使其他运行成功，挂起的运行也会使任务超时，直到它结束、另一次运行在它的期限之后结束，或收到不带 ID 的结束报告。
 
-    即使随后立即成功，每次失败也都会计入。任务会保持故障状态两个采集间隔、一个评估间隔再加上分组等待时间，默认共 55 秒。
+    即使随后立即成功，每次失败也都会计入。任务会保持故障状态两个采集间隔、一个评估间隔再加上设置项 `group_wait` 与 `group_interval` 中较长的一个，默认共 105 秒。
 
     如果集群在等待报告期间停机或失去法定人数，期限会按这段时间顺延。任务在再次报告之前显示为*未知*，到期仍未报告则为超时。
 

@@ -81,8 +81,10 @@ fn delays(state: &DeclaredState) -> Delays {
     let ms = |text: &str| duration_ms(text).unwrap_or(0);
     let (scrape, evaluation) =
         (ms(&prometheus.scrape_interval), ms(&prometheus.evaluation_interval));
+    // An alert that joins an existing group, such as that of another failed job, waits for the group's interval.
+    let notification = ms(&alertmanager.group_wait).max(ms(&alertmanager.group_interval));
     Delays {
-        hold_ms: 2 * scrape + evaluation + ms(&alertmanager.group_wait),
+        hold_ms: 2 * scrape + evaluation + notification,
         warm_up_ms: (scrape + 3 * evaluation).max(start_delay_ms(state)),
     }
 }
@@ -182,4 +184,27 @@ pub fn metrics(store: &Store, name: &str) -> Option<String> {
     let read = JobState::read(store, job)
         .inspect_err(|error| tracing::warn!(%error, "a job cannot be read"));
     Some(read.ok()??.metrics())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+    use watchkeep_model::fixture;
+
+    #[test]
+    fn a_failure_is_held_until_a_new_or_an_existing_group_is_notified() {
+        let hold_s = |alertmanager| {
+            let mut state = fixture::empty();
+            fixture::put(
+                &mut state,
+                Kind::Settings,
+                "default",
+                json!({"alertmanager": alertmanager}),
+            );
+            delays(&state).hold_ms / 1_000
+        };
+        assert_eq!(hold_s(json!({})), 105);
+        assert_eq!(hold_s(json!({"group_wait": "2m"})), 165);
+    }
 }

@@ -39,7 +39,7 @@ fn tolerances(story: &Story, interval: Ms) -> Tolerances {
     Tolerances {
         site: RuleTimes::default(),
         check: RuleTimes { delay: CHECK_DELAY + interval, hold: 0 },
-        job: RuleTimes { delay: 0, hold: 3 * interval + GROUP_WAIT },
+        job: RuleTimes { delay: 0, hold: 3 * interval + GROUP_WAIT.max(GROUP_INTERVAL) },
         dependency: RuleTimes { delay: 60_000, hold: 180_000 },
         step: STEP,
         // Prometheus takes new targets every five seconds.
