@@ -27,6 +27,12 @@ impl Region {
     /// Default of `federate`.
     const RECORDED: &str = r#"{__name__=~"region:.+"}"#;
 
+    /// The declared interval, or one that is short enough for aggregated series.
+    #[must_use]
+    pub fn interval(&self) -> &str {
+        self.interval.as_deref().unwrap_or("30s")
+    }
+
     /// Selectors of the series to copy, at least one.
     pub fn selectors(&self) -> impl Iterator<Item = &str> {
         let default = self.federate.is_empty().then_some(Self::RECORDED);

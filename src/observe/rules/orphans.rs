@@ -12,7 +12,13 @@ use super::{
 use crate::prometheus::QueryRequest;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
-use watchkeep_model::{NodeId, UnixMs, duration::duration_ms, label::Labels};
+use watchkeep_model::{
+    NodeId, UnixMs,
+    cluster::DeclaredState,
+    duration::duration_ms,
+    label::Labels,
+    spec::{Region, ScrapeJob},
+};
 
 /// The response of `/api/v1/targets`.
 #[derive(Debug, Deserialize)]
@@ -48,6 +54,17 @@ const fn patience_ms(interval_ms: u64) -> u64 {
     DISCOVERY_MS + 2 * interval_ms
 }
 
+/// The longest interval at which an `up` series may arrive without a target of its own: those that regions and jobs with
+/// `honor_labels` copy from another Prometheus are in no list. It is at least the interval of the settings.
+pub(super) fn unlisted_interval_ms(state: &DeclaredState) -> u64 {
+    let regions = state.specs::<Region>().map(Region::interval);
+    let jobs = state.specs::<ScrapeJob>().filter_map(|ScrapeJob(job)| {
+        job.get("scrape_interval")?.as_str().filter(|_| job.contains_key("honor_labels"))
+    });
+    let global = state.settings().prometheus.scrape_interval.as_str();
+    regions.chain(jobs).chain([global]).filter_map(duration_ms).max().unwrap_or(0)
+}
+
 /// The time frame of one search for orphans.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Search {
@@ -56,7 +73,7 @@ pub(super) struct Search {
     pub(super) now: UnixMs,
     /// Scrapes more recent than this do not count, since the rules may not have seen them.
     pub(super) lag_ms: u64,
-    /// The scrape interval of the settings.
+    /// See [`unlisted_interval_ms`].
     pub(super) interval_ms: u64,
 }
 
@@ -139,10 +156,28 @@ impl Orphans {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use serde_json::json;
+    use watchkeep_model::{Kind, fixture};
 
     fn labels(instance: &str, more: &[&str]) -> Labels {
         let more = more.iter().map(|name| ((*name).to_owned(), "x".to_owned()));
         more.chain([("instance".to_owned(), instance.to_owned())]).collect()
+    }
+
+    #[test]
+    fn a_series_that_is_copied_rarely_is_given_its_own_interval() {
+        let mut state = fixture::empty();
+        let mut put = |kind, spec| {
+            fixture::put(&mut state, kind, "one", spec);
+            unlisted_interval_ms(&state) / 1_000
+        };
+        assert_eq!(put(Kind::ScrapeJob, json!({"scrape_interval": "2m"})), 15);
+        let region = json!({"servers": ["https://east.example"], "token_secret": "east"});
+        assert_eq!(put(Kind::Region, region), 30);
+        assert_eq!(
+            put(Kind::ScrapeJob, json!({"scrape_interval": "2m", "honor_labels": true})),
+            120
+        );
     }
 
     #[test]

@@ -79,7 +79,7 @@ impl<'a> RoundQueries<'a> {
             started,
             now: now(),
             lag_ms: duration_ms(&settings.evaluation_interval).unwrap_or(0) + 1_000,
-            interval_ms: duration_ms(&settings.scrape_interval).unwrap_or(0),
+            interval_ms: orphans::unlisted_interval_ms(self.state),
         };
         let found = self.query::<Vector>(replica, &search.request(instances)).await.ok()?.result;
         let remaining = found.iter().filter_map(|it| it.metric.get("instance").cloned()).collect();

@@ -5,9 +5,6 @@ use crate::{Context, OWN_JOB, RenderError, process::socket, spec};
 use serde_json::{Value, json};
 use watchkeep_model::{Kind, shard::Shard, spec::Region};
 
-/// Often enough for aggregated series.
-const INTERVAL: &str = "30s";
-
 pub(super) fn jobs(context: &Context<'_>, shard: Shard) -> Result<Vec<Value>, RenderError> {
     if shard != Shard::FIRST {
         return Ok(Vec::new());
@@ -23,7 +20,7 @@ fn job(context: &Context<'_>, name: &str, region: &Region) -> Value {
         "job_name": format!("{OWN_JOB}:region:{name}"),
         "honor_labels": true,
         "metrics_path": format!("/region/{name}/federate"),
-        "scrape_interval": region.interval.as_deref().unwrap_or(INTERVAL),
+        "scrape_interval": region.interval(),
         "authorization": {"credentials_file": context.facts.local_token_file},
         "static_configs": [{
             "targets": [socket(own.loopback, own.ports.local)],
