@@ -8,13 +8,19 @@ use tracing_subscriber::{EnvFilter, fmt, layer::SubscriberExt as _, util::Subscr
 const RAFT: &str = "openraft=error";
 
 /// A part as users name it, and a further crate that belongs to it. A crate name also matches as a prefix.
-const EXTRA_CRATES: [(&str, &str); 6] = [
+const EXTRA_CRATES: [(&str, &str); 12] = [
     ("web", "api"),
     ("web::api", "api"),
     ("notify", "channel"),
     ("notify", "egress"),
     ("notify::channel", "channel"),
     ("admission", "import"),
+    ("health", "replica"),
+    ("health", "report"),
+    ("app", "provision"),
+    ("app", "preflight"),
+    ("app", "membership::status"),
+    ("history", "tsdb"),
 ];
 
 /// Starts logging. `filter` is a level or a `tracing` filter; a bad one falls back to `info` and
