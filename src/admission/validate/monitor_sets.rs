@@ -9,7 +9,7 @@ use watchkeep_model::{
     cluster::DeclaredState,
     dependency::{self, Graph},
     maintenance::Schedule,
-    monitor,
+    monitor::{self, Monitor},
     spec::{Dependency, Maintenance},
 };
 
@@ -79,9 +79,18 @@ pub(crate) fn unmatched_monitors(plan: &Plan) -> Vec<String> {
                 0 => String::new(),
                 count => format!(" (and {count} more)"),
             };
-            let message = format!(
-                "no monitor{place} is called `{first}`{more}; `watchkeep monitor list` has the names"
-            );
+            let is_meant = |it: &&Monitor| {
+                it.title == *first && project.as_deref().is_none_or(|own| own == it.project())
+            };
+            let message = match all.iter().find(is_meant) {
+                Some(monitor) => format!(
+                    "`{first}`{more} is a display name, which can change, so it has no effect here; write the id `{}`",
+                    monitor.id
+                ),
+                None => format!(
+                    "no monitor{place} is called `{first}`{more}; `watchkeep monitor list` has the names"
+                ),
+            };
             findings.spec(field, Code::MissingReference, message);
         }
         warnings.extend(findings.into_errors().iter().map(ToString::to_string));
@@ -101,7 +110,8 @@ mod tests {
         let mut state = fixture::cluster(1);
         for (project, targets) in [("shop", json!(["a:1", "b:1"])), ("bank", json!(["vault:1"]))] {
             fixture::put(&mut state, Kind::Project, project, json!({}));
-            let target = json!({"job": "app", "project": project, "targets": targets});
+            let target =
+                json!({"job": "app", "project": project, "targets": targets, "title": project});
             fixture::put(&mut state, Kind::Target, project, target);
         }
         fixture::put(
@@ -131,6 +141,13 @@ mod tests {
     }
 
     #[test]
+    fn a_display_name_is_warned_of_with_the_id_to_write() {
+        let spec = json!({"parent": "bank", "monitors": ["a:1"]});
+        let warnings = unmatched_monitors(&planned(Kind::Dependency, spec));
+        assert!(warnings[0].contains("write the id `target:bank"), "{warnings:?}");
+    }
+
+    #[test]
     fn a_monitor_of_another_project_is_warned_of_like_one_that_does_not_exist() {
         let warnings = |name: &str| {
             let spec = json!({"project": "shop", "monitors": ["a:1", name],
@@ -138,7 +155,7 @@ mod tests {
             unmatched_monitors(&planned(Kind::Maintenance, spec))
         };
         assert_eq!(warnings("b:1"), [""; 0]);
-        for name in ["vault:1", "typo"] {
+        for name in ["vault:1", "bank", "typo"] {
             let expected = format!("no monitor of project `shop` is called `{name}`;");
             assert!(warnings(name)[0].contains(&expected), "{:?}", warnings(name));
         }
