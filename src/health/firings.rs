@@ -9,13 +9,17 @@ use std::{
     collections::{BTreeSet, HashSet},
 };
 use watchkeep_model::{
-    UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, maintenance::OpenWindows,
+    UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, firing::EndReason,
+    maintenance::OpenWindows,
 };
 use watchkeep_notify::record::{
     episode::latest_episode,
     handling::{ActionRecord, AlertAction, is_open},
 };
-use watchkeep_observe::rules::{AlertLog, Firing, State, log::last_ends};
+use watchkeep_observe::rules::{
+    AlertLog, Firing, State,
+    log::{FiringEnd, last_ends},
+};
 use watchkeep_render::routing::{self, Matching, is_silenced};
 use watchkeep_store::{Store, StoreError};
 
@@ -41,7 +45,7 @@ pub fn correct(
     let ends = last_ends(|space, start, limit| store.rows(space, start, limit), &untracked, since)?;
     alerts.retain(|alert| {
         let end = id(alert).and_then(|id| ends.get(&id));
-        end.is_none_or(|end| UnixMs::parse(&alert.starts_at).is_ok_and(|start| start > end.at))
+        end.is_none_or(|end| is_new(&alert.starts_at, end))
     });
 
     // After a restart, Prometheus and Alertmanager know a later start.
@@ -84,6 +88,13 @@ pub fn correct(
     Ok(())
 }
 
+/// Whether an alert that the table lacks is a new firing after this end. A restarted Prometheus can fire again from the
+/// old samples of a target that is gone; if the target is really back, the next round adds its alert to the table.
+fn is_new(starts_at: &str, end: &FiringEnd) -> bool {
+    !matches!(end.reason, Some(EndReason::Removed | EndReason::Replaced))
+        && UnixMs::parse(starts_at).is_ok_and(|start| start > end.at)
+}
+
 /// The name of the last person who acknowledged the alert during this firing, or to whom it was assigned.
 #[must_use]
 pub fn handler_of(actions: &[ActionRecord], firing: &Firing) -> Option<String> {
@@ -111,6 +122,19 @@ mod tests {
             to: to.map(person),
             text: String::new(),
         }
+    }
+
+    #[test]
+    fn an_alert_that_starts_after_its_monitor_was_removed_is_not_listed() {
+        let is_listed = |start, reason| {
+            is_new(
+                &UnixMs(start).to_string(),
+                &FiringEnd { at: UnixMs(60_000), reason: Some(reason) },
+            )
+        };
+        assert!(is_listed(90_000, EndReason::Recovered));
+        assert!(!is_listed(30_000, EndReason::Recovered));
+        assert!(!is_listed(90_000, EndReason::Removed));
     }
 
     #[test]
