@@ -203,7 +203,8 @@ fn fired(evidence: &Evidence<'_>) -> Step {
             State::Pending => ("pending", Verdict::Stopped),
             State::Resolved | State::Inactive => ("over", Verdict::Stopped),
         };
-        return Step::new(what, verdict).since(last.at);
+        let end = evidence.ended.filter(|_| last.to == State::Firing).map(|at| at.to_string());
+        return Step::new(what, verdict).about("", end.unwrap_or_default()).since(last.at);
     }
     let spans = evidence.episodes.iter().map(|episode| &episode.span);
     let mut open = spans.filter(|span| {

@@ -97,6 +97,8 @@ fn a_notified_alert_is_explained_with_every_stage() {
     assert_eq!(why.notified, Some(true));
     assert!(why.steps[1].text().contains("since 2027-01-15T07:50:00"), "{:?}", why.steps[1]);
     assert_eq!(why.steps[4].text(), "receiver on-call was notified over inbox");
+    let ended = explain_with(&site(), &firing, &[], |it| it.ended = Some(AT));
+    assert!(ended.steps[1].text().contains(", and ended at 2027-01-15T08:00:00"), "{ended:?}");
 }
 
 #[test]
