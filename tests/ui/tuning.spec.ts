@@ -30,6 +30,29 @@ test("one host gets another disk threshold in four clicks", async ({ page, api }
   await expect.poll(async () => (await api.get("/prometheus/api/v1/rules")).text()).toContain("0.02");
 });
 
+test("Save stays in place while a threshold's preview loads", async ({ page }) => {
+  let release = () => {};
+  const released = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  await page.route("**/preview", async (route) => {
+    await released;
+    await route.continue();
+  });
+  await page.goto("/monitors");
+  await page.getByRole("link", { name: "sample-2" }).click();
+  await page.getByRole("button", { name: /^DiskAlmostFull </ }).click();
+  const dialog = page.getByRole("dialog");
+  const save = dialog.getByRole("button", { name: "Save", exact: true });
+  // A trial click waits until the dialog has finished opening.
+  await save.click({ trial: true });
+  const before = await save.boundingBox();
+  await expect(dialog.getByRole("figure")).toBeHidden();
+  release();
+  await expect(dialog.getByRole("figure")).toBeVisible();
+  expect((await save.boundingBox())?.y).toBeCloseTo(before?.y ?? Number.NaN, -1);
+});
+
 test("five hosts get a weekly maintenance in nine clicks, and a parent; both are edited", async ({ page, api, place }) => {
   const targets = [70, 71, 72, 73, 74].map((last) => `${hostAt(place, last)}:9100`);
   const spec = { job: "node", project: "payments", targets };

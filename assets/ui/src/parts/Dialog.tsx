@@ -1,4 +1,7 @@
-/** A question over the page. Without `close` it can only be answered. */
+/**
+ * A modal dialog. Without `close` it cannot be dismissed.
+ * It is anchored at the top: a centred one moves when its content grows, and a click on Save then misses.
+ */
 import { Modal } from "@mantine/core";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
@@ -18,13 +21,7 @@ export function Dialog({ opened, title, close, size, children }: DialogProps) {
   const { t } = useTranslation();
   useLayer(opened, close);
   return (
-    <Modal.Root
-      opened={opened}
-      onClose={close ?? (() => {})}
-      closeOnEscape={false}
-      size={size ?? 440}
-      centered
-    >
+    <Modal.Root opened={opened} onClose={close ?? (() => {})} closeOnEscape={false} size={size ?? 440}>
       <Modal.Overlay backgroundOpacity={0.45} />
       <Modal.Content>
         <div className={style.head}>
