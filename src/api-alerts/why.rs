@@ -7,7 +7,7 @@ use watchkeep_health::why::{self, Evidence, KEPT_MS, SKEW_MS, Verdict};
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels, spec::RoleName};
 use watchkeep_notify::{
     receipt,
-    record::{delivery::DeliveryId, handling},
+    record::{delivery::DeliveryId, episode::Episode, handling},
 };
 use watchkeep_observe::rules::{AlertLog, Filter, State, Transition};
 use watchkeep_replica as replica;
@@ -120,14 +120,19 @@ fn explain(
     history.extend(
         table.iter().filter(|(_, it)| it.since <= at).map(|(id, it)| it.last_transition(*id)),
     );
-    let matched = why::find_alert(&history, &requested);
     // Without a time, the request is about its last firing.
-    if let Some(end) = matched.filter(|it| at == now && it.to == State::Resolved) {
+    if let Some(end) = why::last_end(&history, &requested).filter(|_| at == now) {
         return explain(deps, end.labels.clone(), UnixMs(end.at.0.saturating_sub(1)), now);
     }
-    let matched = matched.map(|transition| transition.labels.clone());
+    let matched = why::find_alert(&history, &requested).map(|it| it.labels.clone());
     let is_known = matched.is_some();
-    let labels = matched.unwrap_or_else(|| {
+    let episode = if is_known { None } else { last_notified(deps, &requested)? };
+    let end = episode.as_ref().and_then(|it| it.span.ends_at);
+    if let Some(end) = end.filter(|end| at == now && *end <= now) {
+        return explain(deps, requested, UnixMs(end.0.saturating_sub(1)), now);
+    }
+    let fingerprint = episode.as_ref().map(|it| it.alert.fingerprint);
+    let labels = matched.or(episode.map(|it| it.alert.labels)).unwrap_or_else(|| {
         let mut labels = requested;
         let project = labels.get("project").cloned().unwrap_or_default();
         for (name, value) in state.project_labels(&project) {
@@ -137,7 +142,7 @@ fn explain(
         labels.entry("cluster".to_owned()).or_insert_with(|| state.meta.name.clone());
         labels
     });
-    let fingerprint = Fingerprint::of(&labels);
+    let fingerprint = fingerprint.unwrap_or_else(|| Fingerprint::of(&labels));
     let filter = receipt::Filter { fingerprint: Some(fingerprint), ..receipt::Filter::default() };
     let episodes = deps.notify.episodes(fingerprint)?;
     let later = Filter {
@@ -149,7 +154,6 @@ fn explain(
     let ends = log.page(&later, None, usize::MAX)?.0.into_iter().map(|it| it.transition.at);
     let of_episodes =
         || episodes.iter().filter_map(|it| it.span.ends_at).filter(|end| *end >= at).min();
-    // Only alerts from outside are missing from the history.
     let ended = ends.min().or_else(|| of_episodes().filter(|_| !is_known));
     let before = ended.map(|end| DeliveryId::new(UnixMs(end.0.saturating_add(SKEW_MS)), u128::MAX));
     let receipts = deps.notify.receipts(&filter, before, MAX_RECEIPTS);
@@ -179,6 +183,16 @@ fn explain(
         notified: why.notified,
         steps: why.steps.into_iter().map(WhyStep::from).collect(),
     })
+}
+
+/// The latest episode of the last notified alert with these labels. It finds alerts from outside, which the history lacks.
+fn last_notified(deps: &Deps, labels: &Labels) -> Result<Option<Episode>, Problem> {
+    let (labels, projects) = (labels.clone(), deps.visible.names());
+    let filter = receipt::Filter { labels, projects, ..receipt::Filter::default() };
+    let receipts = deps.notify.receipts(&filter, None, 1)?.receipts;
+    let mut alerts = receipts.iter().flat_map(|receipt| &receipt.alerts);
+    let Some(alert) = alerts.find(|alert| filter.matches_alert(alert)) else { return Ok(None) };
+    Ok(deps.notify.episodes(alert.fingerprint)?.into_iter().next())
 }
 
 /// Changes of alert states until `at`, newest first, and from when on they are complete.

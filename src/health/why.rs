@@ -95,12 +95,23 @@ pub struct Explanation {
 
 /// The alert that has the `given` labels: one that was firing, or else the one that changed last.
 pub fn find_alert<'a>(history: &'a [Transition], given: &Labels) -> Option<&'a Transition> {
-    let matches =
-        |labels: &Labels| given.iter().all(|(name, value)| labels.get(name) == Some(value));
-    let mut found = latest(history).filter(|transition| matches(&transition.labels));
+    let mut found = latest(history).filter(|transition| has_labels(transition, given));
     let first = found.next()?;
     let firing = std::iter::once(first).chain(found).find(|it| it.to == State::Firing);
     Some(firing.unwrap_or(first))
+}
+
+/// The end of the last firing with the `given` labels, unless such an alert is firing or pending now. A condition that was
+/// true again afterwards, but too briefly to fire, does not hide it.
+pub fn last_end<'a>(history: &'a [Transition], given: &Labels) -> Option<&'a Transition> {
+    if matches!(find_alert(history, given)?.to, State::Firing | State::Pending) {
+        return None;
+    }
+    history.iter().find(|it| it.to == State::Resolved && has_labels(it, given))
+}
+
+fn has_labels(transition: &Transition, given: &Labels) -> bool {
+    given.iter().all(|(name, value)| transition.labels.get(name) == Some(value))
 }
 
 /// The last change of each alert.

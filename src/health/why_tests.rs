@@ -319,6 +319,25 @@ fn of_several_matching_alerts_the_firing_one_is_chosen() {
     assert!(find_alert(&history, &labels(&[("alertname", "B")])).is_none());
 }
 
+#[test]
+fn a_condition_that_did_not_fire_does_not_hide_the_last_firing() {
+    let down = labels(&[("alertname", "Down"), ("instance", "one")]);
+    let slow = labels(&[("alertname", "Slow"), ("instance", "one")]);
+    let given = labels(&[("instance", "one")]);
+    for brief in [&down, &slow] {
+        let history = [
+            change(brief, State::Inactive, 1),
+            change(brief, State::Pending, 2),
+            change(&down, State::Resolved, 3),
+            change(&down, State::Firing, 9),
+        ];
+        assert_eq!(last_end(&history, &given), Some(&history[2]));
+        assert_eq!(last_end(&history[1..], &given), None, "it is pending now");
+        assert_eq!(last_end(&history[3..], &given), None, "it is firing now");
+        assert_eq!(last_end(&history[..2], &given), None, "it never fired");
+    }
+}
+
 proptest! {
     /// Whatever happened: the rule comes first, then whether it fired, and each step has a text.
     #[test]

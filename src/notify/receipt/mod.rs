@@ -186,19 +186,22 @@ impl Filter {
     #[must_use]
     pub fn matches(&self, receipt: &Receipt) -> bool {
         let is = |wanted: &Option<String>, have: &str| wanted.as_deref().is_none_or(|w| w == have);
-        let named = |alert: &Named| {
-            self.fingerprint.is_none_or(|wanted| alert.fingerprint == wanted)
-                && self.labels.iter().all(|(name, value)| alert.labels.get(name) == Some(value))
-                && self.projects.as_deref().is_none_or(|projects| {
-                    alert.labels.get("project").is_some_and(|name| projects.contains(name))
-                })
-        };
         let by_alert =
             self.fingerprint.is_none() && self.labels.is_empty() && self.projects.is_none();
         is(&self.receiver, &receipt.receiver)
             && is(&self.channel, &receipt.channel)
             && self.state.is_none_or(|wanted| receipt.state == wanted)
-            && (by_alert || receipt.alerts.iter().any(named))
+            && (by_alert || receipt.alerts.iter().any(|alert| self.matches_alert(alert)))
+    }
+
+    /// Whether the conditions on alerts hold for this one.
+    #[must_use]
+    pub fn matches_alert(&self, alert: &Named) -> bool {
+        self.fingerprint.is_none_or(|wanted| alert.fingerprint == wanted)
+            && self.labels.iter().all(|(name, value)| alert.labels.get(name) == Some(value))
+            && self.projects.as_deref().is_none_or(|projects| {
+                alert.labels.get("project").is_some_and(|name| projects.contains(name))
+            })
     }
 }
 

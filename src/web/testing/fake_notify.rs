@@ -85,7 +85,7 @@ impl Notify for FakeNotify {
 
     fn episodes(&self, fingerprint: Fingerprint) -> Result<Vec<Episode>, StoreError> {
         Ok(match fingerprint.0 {
-            0xf9 => vec![an_episode()],
+            0xf1 | 0xf9 => vec![an_episode()],
             0xfa => vec![an_open_episode()],
             _ => Vec::new(),
         })

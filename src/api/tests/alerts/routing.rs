@@ -173,3 +173,14 @@ async fn why_an_alert_was_or_was_not_notified_is_explained_stage_by_stage() {
     assert_eq!(steps(&then)[3..], ["delivered", "changed"]);
     assert_eq!(why(json!("yesterday")).await.status, StatusCode::BAD_REQUEST);
 }
+
+#[tokio::test]
+async fn an_alert_that_the_history_lacks_is_found_by_its_receipt() {
+    let site = site().await;
+    let vera = site.cookie("vera").await;
+    let request = json!({"labels": {"alertname": "DiskFull"}});
+    let why = site.call(&vera, "POST", "/api/v1/alerts/why", request).await.json();
+    assert_eq!(why["at"], "2026-01-01T00:59:59.999Z", "the end of its last firing: {why}");
+    assert_eq!(why["labels"]["project"], "shop");
+    assert_eq!((&why["steps"][1]["what"], &why["notified"]), (&json!("fired"), &json!(true)));
+}
