@@ -72,6 +72,7 @@ mod start;
 mod storage;
 mod story;
 mod supervise;
+mod systemd;
 mod tenants;
 mod thanos;
 mod throttle;

@@ -13,6 +13,7 @@ pub mod nodes;
 pub mod probe;
 pub mod processes;
 pub mod steady;
+pub mod systemd;
 pub mod unpacked;
 pub mod versions;
 pub mod wait;

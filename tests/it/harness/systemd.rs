@@ -1,0 +1,142 @@
+//! Machines with a real systemd as their first process: containers of `systemd-nspawn`, each with its own writable copy
+//! of the Debian that `scripts/machine` makes. They share this machine's kernel and clock.
+
+use super::{
+    machine::{Machine, Running, Wire},
+    needs,
+    node::TIMEOUT,
+    wait::eventually,
+};
+use serde_json::Value;
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    process::{Command, Output, Stdio},
+};
+
+const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin";
+
+pub struct SystemdMachine {
+    /// Holds the network and the mounts, which outlast a reboot.
+    hardware: Machine,
+    name: String,
+    /// Shown to the machine at the same path, read-only.
+    shared: PathBuf,
+    /// The path of its control group, in the mounts of `hardware`.
+    cgroup: String,
+    nspawn: Option<Running>,
+}
+
+impl SystemdMachine {
+    /// Boots a new machine. It can read `dir`, below which its own files are.
+    pub async fn new(wire: &Wire, dir: &Path, name: &str, address: &str) -> Self {
+        needs::installed("systemd-nspawn");
+        let image = needs::path("WATCHKEEP_TEST_MACHINE", "the root folder of a machine");
+        let hardware = wire.machine(dir, name, address);
+        let own = fs::read_to_string("/proc/self/cgroup").unwrap();
+        let parent = own.lines().find_map(|line| line.strip_prefix("0::")).expect("cgroup v2");
+        let cgroup = format!("/sys/fs/cgroup{parent}/watchkeep-test-{}", hardware.pid());
+        // The mounts over `/sys/fs/cgroup` and `/run` let nspawn run whether or not this machine has systemd.
+        let script = format!(
+            "mkdir root upper work
+             mount -t overlay overlay -o lowerdir={image},upperdir=$PWD/upper,workdir=$PWD/work root
+             echo {name} > root/etc/hostname
+             printf '127.0.0.1 localhost\\n{address} {name}\\n' > root/etc/hosts
+             mount -t tmpfs tmpfs /run
+             mount -t tmpfs tmpfs /sys/fs/cgroup
+             mount -t cgroup2 cgroup2 /sys/fs/cgroup",
+            image = image.display()
+        );
+        hardware.succeeds(dir, &script);
+        let mut machine =
+            Self { hardware, name: name.into(), shared: dir.into(), cgroup, nspawn: None };
+        machine.boot().await;
+        machine
+    }
+
+    async fn boot(&mut self) {
+        let Self { name, cgroup, shared, hardware, .. } = &*self;
+        let script = format!(
+            "sh -ec 'mkdir {cgroup}; echo $$ > {cgroup}/cgroup.procs
+             SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn --boot --directory=root --machine={name} \
+             --register=no --keep-unit --network-namespace-path=/proc/{pid}/ns/net --bind-ro={shared} \
+             --link-journal=no --resolv-conf=off --timezone=off --console=read-only'",
+            pid = hardware.pid(),
+            shared = shared.display(),
+        );
+        self.nspawn = Some(hardware.start(shared, &script));
+        eventually(&format!("{} to boot", self.name), TIMEOUT, || async {
+            self.init().ok_or_else(|| self.hardware.log())?;
+            let output = self.run("systemctl is-active multi-user.target");
+            if output.status.success() { Ok(()) } else { Err(self.hardware.log()) }
+        })
+        .await;
+    }
+
+    /// The process id of its systemd, as seen from outside.
+    fn init(&self) -> Option<String> {
+        let root = format!("/proc/{}/root", self.hardware.pid());
+        let procs = format!("{root}{}/payload/init.scope/cgroup.procs", self.cgroup);
+        fs::read_to_string(procs).ok()?.lines().next().map(str::to_owned)
+    }
+
+    /// `systemctl reboot`, until the machine has booted again.
+    pub async fn reboot(&mut self) {
+        self.succeeds("systemctl --no-block start reboot.target");
+        let is_off = || self.init().map_or(Ok(()), |_| Err(self.hardware.log()));
+        eventually(&format!("{} to shut down", self.name), TIMEOUT, || async { is_off() }).await;
+        self.power_off();
+        self.boot().await;
+    }
+
+    /// Kills all its processes at once.
+    fn power_off(&mut self) {
+        let cgroup = &self.cgroup;
+        self.hardware.run(&self.shared, &format!("echo 1 > {cgroup}/cgroup.kill"));
+        self.nspawn = None;
+        // A group can be removed only when the kernel has ended its last process.
+        let remove = format!(
+            "timeout 60 sh -c 'while grep -qs \"populated 1\" {cgroup}/cgroup.events; do sleep 0.1; done'
+             find {cgroup} -depth -type d -delete"
+        );
+        self.hardware.run(&self.shared, &remove);
+    }
+
+    /// Runs `script` to its end, as root in `/root`.
+    pub fn run(&self, script: &str) -> Output {
+        let init = self.init().unwrap_or_else(|| panic!("it is off: {}", self.hardware.log()));
+        Command::new("nsenter")
+            .args(["--target", &init, "--mount", "--uts", "--ipc", "--net", "--pid", "--cgroup"])
+            .args(["--", "env", "-i", "HOME=/root", &format!("PATH={PATH}"), "sh", "-ec"])
+            .arg(format!("cd\n{script}"))
+            .stdin(Stdio::null())
+            .output()
+            .unwrap()
+    }
+
+    /// Runs `script`, which must succeed, and returns its standard output.
+    #[track_caller]
+    pub fn succeeds(&self, script: &str) -> String {
+        let output = self.run(script);
+        assert!(output.status.success(), "{script}\n{output:?}\n{}", self.journal());
+        String::from_utf8_lossy(&output.stdout).into_owned()
+    }
+
+    /// What `watchkeep WORDS --output json` prints, whatever its exit code.
+    pub fn json(&self, words: &str) -> Result<Value, String> {
+        let output = self.run(&format!("watchkeep {words} --output json"));
+        serde_json::from_slice(&output.stdout)
+            .map_err(|_| format!("{output:?}\n{}", self.journal()))
+    }
+
+    /// The last lines of its journal.
+    pub fn journal(&self) -> String {
+        String::from_utf8_lossy(&self.run("journalctl --lines 60").stdout).into_owned()
+    }
+}
+
+impl Drop for SystemdMachine {
+    fn drop(&mut self) {
+        self.power_off();
+    }
+}
