@@ -7,7 +7,7 @@ use super::{
     Component, Context, blackbox_exporter, secrets, target_index::TargetIndex, web_config,
 };
 use serde_json::{Map, Value, json};
-use std::{ops::RangeInclusive, path::Path};
+use std::{collections::BTreeSet, ops::RangeInclusive, path::Path};
 use watchkeep_model::{
     Kind, Resource,
     cluster::DeclaredState,
@@ -64,6 +64,15 @@ pub fn is_website_job(job: &Value) -> bool {
         && rules.any(|it| {
             it["target_label"] == "__address__" && it["replacement"] == web_config::PROBER
         })
+}
+
+/// The jobs that have a pool for checks. It stays when its last check goes: Prometheus writes no stale markers for the
+/// targets of a pool that is removed, so their last samples would raise alerts for five more minutes.
+pub(super) fn jobs(state: &DeclaredState) -> impl Iterator<Item = &Resource> {
+    let with_checks: BTreeSet<String> = all(state).map(|it| it.target.job).collect();
+    state
+        .of(Kind::ScrapeJob)
+        .filter(move |job| is_website_job(&job.spec) || with_checks.contains(job.name.as_str()))
 }
 
 /// No project has this name, so it is no pool of [`super::claims`].

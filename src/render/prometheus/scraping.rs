@@ -7,10 +7,7 @@ use crate::{
     website_checks, yaml,
 };
 use serde_json::{Map, Value, json};
-use std::{
-    collections::BTreeSet,
-    path::{Path, PathBuf},
-};
+use std::path::{Path, PathBuf};
 use watchkeep_model::{Kind, host, job, shard::Shard, spec::ScrapeJob};
 
 pub(super) fn jobs(
@@ -94,12 +91,9 @@ pub(crate) fn declared(
     Ok(configs)
 }
 
-/// One for each job that has website checks.
+/// One for each job that can have website checks.
 fn check_pools(context: &Context<'_>, prober: &str, live_dir: &Path) -> Vec<Map<String, Value>> {
-    let names: BTreeSet<String> =
-        website_checks::all(context.state).map(|it| it.target.job).collect();
-    let jobs = names.iter().filter_map(|name| context.state.get(Kind::ScrapeJob, name));
-    let pools = jobs.map(|job| {
+    let pools = website_checks::jobs(context.state).map(|job| {
         let mut pool = head(&website_checks::pool_name(job.name.as_str()), live_dir);
         pool.extend(website_checks::pool(context, &job.spec, prober));
         pool

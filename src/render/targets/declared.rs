@@ -114,13 +114,15 @@ fn join(context: &Context<'_>, targets: &Parts<Lines>) -> BTreeMap<String, File>
             pools.insert(job.name.to_string(), Vec::new());
         }
     }
+    for job in website_checks::jobs(context.state) {
+        pools.insert(website_checks::pool_name(job.name.as_str()), Vec::new());
+    }
     for Lines { job, project, has_check, bytes, .. } in
         targets.iter().filter(|it| it.job != OWN_JOB)
     {
         let pool = match has_check {
             false => pools.get_mut(&claims.pool_of(job, project)),
-            true if context.state.get(Kind::ScrapeJob, job).is_none() => None,
-            true => Some(pools.entry(website_checks::pool_name(job)).or_default()),
+            true => pools.get_mut(&website_checks::pool_name(job)),
         };
         pool.into_iter().for_each(|pool| pool.extend_from_slice(bytes));
     }

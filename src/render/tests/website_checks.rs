@@ -51,6 +51,19 @@ fn installed(state: &DeclaredState, home: &Path) -> Rendered {
     rendered
 }
 
+#[test]
+fn the_last_check_leaves_its_pool_in_place() {
+    let prometheus = |state: &DeclaredState| {
+        let rendered = render(state, NodeId(1), &fixture::facts()).unwrap();
+        let component = &rendered.components["prometheus"];
+        let lists: Vec<String> = component.live_files.keys().cloned().collect();
+        (component.files["prometheus.yml"].bytes.clone(), lists)
+    };
+    let mut with_check = site();
+    put_check(&mut with_check, "shop", "http://127.0.0.1:1/", &json!({"contains": "OK"}));
+    assert_eq!(prometheus(&with_check), prometheus(&site()));
+}
+
 fn save(path: &Path, text: &str) {
     std::fs::create_dir_all(path.parent().unwrap()).unwrap();
     atomic_file::write(path, text.as_bytes(), 0o600).unwrap();
