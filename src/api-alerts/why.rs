@@ -4,7 +4,9 @@ use serde::{Deserialize, Serialize};
 use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
 use watchkeep_health::why::{self, Evidence, KEPT_MS, SKEW_MS, Verdict};
-use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels, spec::RoleName};
+use watchkeep_model::{
+    UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, label::Labels, spec::RoleName,
+};
 use watchkeep_notify::{
     receipt,
     record::{delivery::DeliveryId, episode::Episode, handling},
@@ -132,29 +134,14 @@ fn explain(
         return explain(deps, requested, UnixMs(end.0.saturating_sub(1)), now);
     }
     let fingerprint = episode.as_ref().map(|it| it.alert.fingerprint);
-    let labels = matched.or(episode.map(|it| it.alert.labels)).unwrap_or_else(|| {
-        let mut labels = requested;
-        let project = labels.get("project").cloned().unwrap_or_default();
-        for (name, value) in state.project_labels(&project) {
-            labels.entry(name).or_insert(value);
-        }
-        // As Prometheus sends it.
-        labels.entry("cluster".to_owned()).or_insert_with(|| state.meta.name.clone());
-        labels
-    });
+    let labels = (matched.or(episode.map(|it| it.alert.labels)))
+        .unwrap_or_else(|| as_prometheus_sends(&state, requested));
     let fingerprint = fingerprint.unwrap_or_else(|| Fingerprint::of(&labels));
     let filter = receipt::Filter { fingerprint: Some(fingerprint), ..receipt::Filter::default() };
     let episodes = deps.notify.episodes(fingerprint)?;
-    let later = Filter {
-        from: Some(UnixMs(at.0.saturating_add(1))),
-        fingerprint: Some(fingerprint),
-        states: vec![State::Resolved],
-        ..Filter::default()
-    };
-    let ends = log.page(&later, None, usize::MAX)?.0.into_iter().map(|it| it.transition.at);
     let of_episodes =
         || episodes.iter().filter_map(|it| it.span.ends_at).filter(|end| *end >= at).min();
-    let ended = ends.min().or_else(|| of_episodes().filter(|_| !is_known));
+    let ended = next_end(&log, fingerprint, at)?.or_else(|| of_episodes().filter(|_| !is_known));
     let before = ended.map(|end| DeliveryId::new(UnixMs(end.0.saturating_add(SKEW_MS)), u128::MAX));
     let receipts = deps.notify.receipts(&filter, before, MAX_RECEIPTS);
     let receipts = receipts?.receipts;
@@ -183,6 +170,27 @@ fn explain(
         notified: why.notified,
         steps: why.steps.into_iter().map(WhyStep::from).collect(),
     })
+}
+
+/// The labels that an alert would have, if it fired.
+fn as_prometheus_sends(state: &DeclaredState, mut labels: Labels) -> Labels {
+    let project = labels.get("project").cloned().unwrap_or_default();
+    for (name, value) in state.project_labels(&project) {
+        labels.entry(name).or_insert(value);
+    }
+    labels.entry("cluster".to_owned()).or_insert_with(|| state.meta.name.clone());
+    labels
+}
+
+/// The first end of this alert after `at`.
+fn next_end(log: &AlertLog, alert: Fingerprint, at: UnixMs) -> Result<Option<UnixMs>, Problem> {
+    let later = Filter {
+        from: Some(UnixMs(at.0.saturating_add(1))),
+        fingerprint: Some(alert),
+        states: vec![State::Resolved],
+        ..Filter::default()
+    };
+    Ok(log.page(&later, None, usize::MAX)?.0.into_iter().map(|it| it.transition.at).min())
 }
 
 /// The latest episode of the last notified alert with these labels. It finds alerts from outside, which the history lacks.
