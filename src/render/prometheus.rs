@@ -44,6 +44,8 @@ pub static PROMETHEUS: ComponentKind = ComponentKind {
         ControlRequest { method: "GET", path: "/api/v1/status/tsdb", nodes_only: true },
         // The retention that is in effect, and the start of the head, for an import of blocks.
         ControlRequest { method: "GET", path: "/metrics", nodes_only: true },
+        // The targets of a pool that is removed get no stale markers.
+        ControlRequest { method: "GET", path: "/api/v1/scrape_pools", nodes_only: true },
         // Remote read for `entry`. The node chooses the replica that responds.
         ControlRequest { method: "POST", path: "/api/v1/read", nodes_only: true },
         // Pushed series, after a node has confined them to their project.

@@ -55,6 +55,48 @@ async fn monitors_bring_their_alerts_no_project_can_break_them_and_a_failing_rul
     assert_eq!(down_alerts().await, json!(["EndpointDown"]));
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_alert_of_a_removed_scrape_pool_ends_although_prometheus_goes_on_firing_it() {
+    let dir = home();
+    let mut config = NodeConfig::new(&dir.path().join("n1"), "127.0.176.3");
+    config.add_unpacked_programs();
+    let node = config.start();
+    let site = Site { token: admin_token(&[&node]).await, node };
+    let listener = tokio::net::TcpListener::bind("127.0.176.4:0").await.unwrap();
+    let exporter = listener.local_addr().unwrap().to_string();
+    let metrics = axum::Router::new().fallback(async || "broken 1\n");
+    tokio::spawn(async { axum::serve(listener, metrics).await });
+    let rule = json!({"alert": "Broken", "expr": "broken == 1", "labels": {"severity": "info"}});
+    for (name, spec) in [
+        (
+            "settings/default",
+            json!({"prometheus": {"scrape_interval": "5s", "scrape_timeout": "5s", "evaluation_interval": "1s"}}),
+        ),
+        ("projects/shop", json!({})),
+        ("scrape-jobs/lone", json!({})),
+        ("rule-groups/broken", json!({"rules": [rule]})),
+        ("targets/lone", json!({"job": "lone", "project": "shop", "targets": [exporter]})),
+    ] {
+        site.node.put(&site.token, name, spec).await;
+    }
+    let reaches = async |state: &str| {
+        eventually(state, TIMEOUT, || async {
+            let history = site.get("/api/v1/alert-history").await;
+            let mut items = history["items"].as_array().unwrap().iter();
+            let found = items.find(|it| it["alert"] == "Broken" && it["state"] == state);
+            found.cloned().ok_or_else(|| history.to_string())
+        })
+        .await
+    };
+    reaches("firing").await;
+
+    // Sooner than the two intervals after which Prometheus would write stale markers.
+    site.cli(&["delete", "target", "lone"]).await;
+    site.cli(&["delete", "scrape-job", "lone"]).await;
+    assert_eq!(reaches("resolved").await["end_reason"], "removed");
+    site.is_active(r#"alertname="Broken""#).await;
+}
+
 impl Site {
     async fn declare(&self) {
         let intervals =

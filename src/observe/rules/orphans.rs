@@ -1,8 +1,8 @@
-//! Targets that were removed or relabelled before a restarted Prometheus had scraped them successfully. Pure.
+//! Targets that are gone, but whose series Prometheus has not ended. Pure.
 //!
-//! Prometheus ends a series only if the same process has read it. So it goes on evaluating the last samples of such a
-//! target for five minutes, and fires alerts about something that it no longer watches. If the target is added again, they
-//! go on until it has been scraped, and the rules have been evaluated after that.
+//! Prometheus ends a series only if the same process has read it, and its scrape pool still exists. Otherwise it goes on
+//! evaluating the last samples for five minutes, and fires alerts about something that it no longer watches. If the target
+//! is added again, they go on until it has been scraped, and the rules have been evaluated after that.
 
 use super::{
     missed::UnixSeconds,
@@ -36,15 +36,52 @@ struct Target {
 }
 
 /// Of one replica: for each instance with an orphan, all its targets, and whether they are orphans.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(super) struct Orphans(HashMap<String, Vec<(Labels, bool)>>);
 
-/// By node and component: when the replica started, and the instances that can still have orphans there. Without this, a
-/// large site would have all its targets queried in every round.
-pub(super) type Suspects = BTreeMap<(NodeId, &'static str), (UnixMs, BTreeSet<String>)>;
+/// The response of `/api/v1/scrape_pools`.
+#[derive(Debug, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct PoolList {
+    scrape_pools: BTreeSet<String>,
+}
 
-/// How long after a start orphans are looked for. Their alerts outlive their samples, until the next evaluation.
-pub(super) const LIFETIME_MS: u64 = 2 * LOOKBACK_MS;
+/// Where one replica can have orphans. Without this, a large site would have all its targets queried in every round.
+#[derive(Debug, Default, Clone)]
+pub(super) struct Suspects {
+    pools: BTreeSet<String>,
+    /// When the replica started, or last lost a pool.
+    pub(super) since: UnixMs,
+    /// `None` before the first search.
+    pub(super) instances: Option<BTreeSet<String>>,
+}
+
+/// By node and component. The leader keeps it between rounds.
+pub(super) type SuspectsByReplica = BTreeMap<(NodeId, &'static str), Suspects>;
+
+impl Suspects {
+    /// A start or the loss of a pool makes every target a suspect again.
+    pub(super) fn update(&mut self, started: UnixMs, pools: Option<PoolList>, now: UnixMs) {
+        let mut since = self.since.max(started);
+        if let Some(PoolList { scrape_pools }) = pools {
+            if !self.pools.is_subset(&scrape_pools) {
+                since = now;
+            }
+            self.pools = scrape_pools;
+        }
+        if since != self.since {
+            (self.since, self.instances) = (since, None);
+        }
+    }
+
+    pub(super) fn need_search(&self, now: UnixMs) -> bool {
+        now.since(self.since) < LIFETIME_MS
+            && self.instances.as_ref().is_none_or(|it| !it.is_empty())
+    }
+}
+
+/// How long orphans are looked for. Their alerts outlive their samples, until the next evaluation.
+const LIFETIME_MS: u64 = 2 * LOOKBACK_MS;
 
 /// A Prometheus that starts has its targets within this time.
 const DISCOVERY_MS: u64 = 10_000;
@@ -70,6 +107,8 @@ pub(super) fn unlisted_interval_ms(state: &DeclaredState) -> u64 {
 pub(super) struct Search {
     /// When the replica started.
     pub(super) started: UnixMs,
+    /// See [`Suspects::since`].
+    pub(super) since: UnixMs,
     pub(super) now: UnixMs,
     /// Scrapes more recent than this do not count, since the rules may not have seen them.
     pub(super) lag_ms: u64,
@@ -82,16 +121,16 @@ impl Search {
         UnixMs(self.now.0.saturating_sub(self.lag_ms))
     }
 
-    /// The query for the targets that were current at the start and have not been up since, each with the time of its last
+    /// The query for the targets that were current at `since` and have not been up after it, each with the time of its last
     /// scrape. They only get fewer, so `instances` are those of the last result. Pushed series have no target.
     pub(super) fn request(self, instances: Option<&BTreeSet<String>>) -> QueryRequest {
-        let Self { started, now, lag_ms, .. } = self;
+        let Self { since, now, lag_ms, .. } = self;
         let selector = instances.map(targets::instance_selector).unwrap_or_default();
-        let (up, at) = (format!("up{{sender=\"\", {selector}}}"), UnixSeconds(started));
-        let since = now.since(started).saturating_sub(lag_ms).max(1);
+        let (up, at) = (format!("up{{sender=\"\", {selector}}}"), UnixSeconds(since));
+        let range = now.since(since).saturating_sub(lag_ms).max(1);
         let query = format!(
             "(timestamp({up} offset {lag_ms}ms) or timestamp({up} @ {at})) and {up} @ {at} \
-             unless max_over_time({up}[{since}ms] offset {lag_ms}ms) == 1"
+             unless max_over_time({up}[{range}ms] offset {lag_ms}ms) == 1"
         );
         QueryRequest::post(
             "/api/v1/query",
@@ -181,9 +220,26 @@ mod tests {
     }
 
     #[test]
+    fn only_a_start_or_a_lost_pool_begins_a_search() {
+        let mut suspects = Suspects::default();
+        let mut searches = |started, pools: Option<&[&str]>, now| {
+            let names = |pools: &[&str]| pools.iter().map(|&it| it.to_owned()).collect();
+            let pools = pools.map(|it| PoolList { scrape_pools: names(it) });
+            suspects.update(UnixMs(started), pools, UnixMs(now));
+            let searches = suspects.need_search(UnixMs(now));
+            suspects.instances = Some(BTreeSet::new());
+            searches
+        };
+        assert!(!searches(1, Some(&["a"]), 1 + LIFETIME_MS), "it started long ago");
+        assert!(!searches(1, Some(&["a", "b"]), 700_000) && !searches(1, None, 701_000));
+        assert!(searches(1, Some(&["b"]), 702_000) && !searches(1, Some(&["b"]), 703_000));
+        assert!(searches(704_000, Some(&["b"]), 705_000));
+    }
+
+    #[test]
     fn an_alert_is_an_orphans_only_if_no_listed_target_fits_as_well() {
-        let search =
-            Search { started: UnixMs(1_000), now: UnixMs(121_000), lag_ms: 0, interval_ms: 15_000 };
+        let (started, now) = (UnixMs(1_000), UnixMs(121_000));
+        let search = Search { started, since: started, now, lag_ms: 0, interval_ms: 15_000 };
         let unscraped = [
             (labels("removed", &["job"]), 0),
             (labels("slow", &[]), 0),

@@ -6,7 +6,7 @@
 use super::{
     ending::ReplicaRules,
     observed::{ExternalLabels, SeenRules, merge_alert},
-    orphans::{self, Orphans, Search, Suspects},
+    orphans::{self, Orphans, Search, Suspects, SuspectsByReplica},
     response,
     snapshot::{Alerts, Coverage, Gaps, Snapshot},
     targets::{self, Evaluation, TargetState, Targets},
@@ -48,52 +48,52 @@ impl<'a> RoundQueries<'a> {
         state: &'a DeclaredState,
         external: &'a ExternalLabels,
         replicas: &[Replica],
-        suspects: &mut Suspects,
+        suspects: &mut SuspectsByReplica,
     ) -> Self {
         let mut queries = Self { prometheus, state, external, orphans: BTreeMap::new() };
         let scraping = replicas.iter().filter(|it| it.has_caught_up && it.component != shard::RULE);
-        let read = async |it: Replica| Some((it, queries.orphans_of(it, suspects).await?));
-        let found = join_all(scraping.copied().map(read)).await;
-        for (replica, (remaining, orphans)) in found.into_iter().flatten() {
-            suspects.insert((replica.node, replica.component), remaining);
-            queries.orphans.insert((replica.node, replica.component), orphans);
+        let read = async |replica: Replica| {
+            let key = (replica.node, replica.component);
+            let mut suspects = suspects.get(&key).cloned().unwrap_or_default();
+            let orphans = queries.orphans_of(replica, &mut suspects).await;
+            (key, suspects, orphans)
+        };
+        for (key, remaining, orphans) in join_all(scraping.copied().map(read)).await {
+            suspects.insert(key, remaining);
+            queries.orphans.extend(orphans.map(|it| (key, it)));
         }
         queries
     }
 
-    /// With the replica's next entry in `suspects`. Only one that has just started can have any. If it does not respond,
-    /// its alerts count as they are.
-    async fn orphans_of(
-        &self,
-        replica: Replica,
-        suspects: &Suspects,
-    ) -> Option<((UnixMs, BTreeSet<String>), Orphans)> {
-        let started = replica.ready_since.filter(|at| now().since(*at) < orphans::LIFETIME_MS)?;
-        let known = suspects.get(&(replica.node, replica.component));
-        let instances = known.filter(|(at, _)| *at == started).map(|(_, instances)| instances);
-        if instances.is_some_and(BTreeSet::is_empty) {
+    /// If the replica does not respond, its alerts count as they are.
+    async fn orphans_of(&self, replica: Replica, suspects: &mut Suspects) -> Option<Orphans> {
+        let started = replica.ready_since?;
+        let pools = self.query(replica, &QueryRequest::get("/api/v1/scrape_pools")).await;
+        suspects.update(started, pools.ok(), now());
+        if !suspects.need_search(now()) {
             return None;
         }
         let settings = &self.state.settings().prometheus;
         let search = Search {
             started,
+            since: suspects.since,
             now: now(),
             lag_ms: duration_ms(&settings.evaluation_interval).unwrap_or(0) + 1_000,
             interval_ms: orphans::unlisted_interval_ms(self.state),
         };
-        let found = self.query::<Vector>(replica, &search.request(instances)).await.ok()?.result;
-        let remaining = found.iter().filter_map(|it| it.metric.get("instance").cloned()).collect();
+        let request = search.request(suspects.instances.as_ref());
+        let found = self.query::<Vector>(replica, &request).await.ok()?.result;
+        suspects.instances =
+            Some(found.iter().filter_map(|it| it.metric.get("instance").cloned()).collect());
         #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a timestamp")]
         let time = |seconds: f64| UnixMs((seconds * 1_000.0) as u64);
         let last_scrapes = found.into_iter().map(|it| (it.metric, time(it.value.value)));
         let unscraped: Vec<_> = last_scrapes.filter(|(_, at)| !search.is_recent(*at)).collect();
-        let orphans = if unscraped.is_empty() {
-            Orphans::default()
-        } else {
-            let request = QueryRequest::get("/api/v1/targets?state=active");
-            Orphans::new(search, unscraped, self.query(replica, &request).await.ok()?)
-        };
-        Some(((started, remaining), orphans))
+        if unscraped.is_empty() {
+            return None;
+        }
+        let request = QueryRequest::get("/api/v1/targets?state=active");
+        Some(Orphans::new(search, unscraped, self.query(replica, &request).await.ok()?))
     }
 
     fn is_orphan(&self, replica: Replica, labels: &Labels) -> bool {
@@ -117,7 +117,13 @@ impl<'a> RoundQueries<'a> {
         let responses = join_all(replicas.iter().copied().map(read)).await;
         let shards = Shard::all(self.state).filter(|shard| shard.scrapes(self.state));
         let shards: Vec<&str> = shards.map(Shard::prometheus).collect();
-        Snapshot::new(at, &shards, replicas.into_iter().zip(responses).collect(), gaps)
+        let mut snapshot =
+            Snapshot::new(at, &shards, replicas.into_iter().zip(responses).collect(), gaps);
+        if !self.orphans.is_empty() {
+            // A webhook may be about an orphan, so it has to wait for a round.
+            snapshot.coverage = snapshot.coverage.min(Coverage::Complete);
+        }
+        snapshot
     }
 
     /// The rules with these names, of each replica in the snapshot. A shard that has stopped responding is missing.

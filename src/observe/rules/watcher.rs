@@ -7,7 +7,7 @@ use super::{
     log::{Draft, LogState},
     missed::{self, Gap},
     observed::{self, ExternalLabels},
-    orphans::Suspects,
+    orphans::SuspectsByReplica,
     queries::{QUERY_TIMEOUT, RoundQueries, rule_filter},
     round::{Round, Rounds, Status},
     snapshot::{Coverage, Gaps, Snapshot},
@@ -66,7 +66,7 @@ pub struct Term {
     /// `None` at first and after a failure, when it is not known what was written.
     log: Option<LogState>,
     gaps: Gaps,
-    suspects: Suspects,
+    suspects: SuspectsByReplica,
     /// The last round had complete coverage, so nothing was missed since.
     is_watching: bool,
     /// The rules and thresholds of the last round, and when they changed unless the firings have adopted that.
