@@ -22,6 +22,8 @@ use watchkeep_supervise as supervise;
 
 pub const PROGRAM: &str = "/usr/local/bin/watchkeep";
 const SETTINGS: &str = "/etc/watchkeep/agent.env";
+/// Shared with a node's service.
+const CLEANUP_UNIT: &str = "/etc/systemd/system/watchkeep-cleanup@.service";
 const SERVICE: &str = "watchkeep-agent";
 /// Generous, because stopping the service stops all exporters.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(90);
@@ -136,6 +138,10 @@ impl Machine {
         if let Some((path, text, mode)) = self.manager.map(Manager::service) {
             files.push((path, text.as_bytes(), mode));
         }
+        if self.manager == Some(Manager::Systemd) {
+            let unit = include_str!("../../conf/watchkeep-cleanup@.service");
+            files.push((CLEANUP_UNIT, unit.as_bytes(), 0o644));
+        }
         for (path, bytes, mode) in files {
             let path = self.path(path);
             let folder = path.parent().unwrap_or(&self.root);
@@ -154,11 +160,11 @@ impl Machine {
         lines.map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
     }
 
-    /// Removes the settings and the service, and the program unless `keep_program`. Blocking.
+    /// Removes the settings and the service, and what a node needs as well unless `keep_program`. Blocking.
     pub fn remove(&self, keep_program: bool) -> anyhow::Result<()> {
         let service = self.manager.map(|manager| manager.service().0);
-        let program = (!keep_program).then_some(PROGRAM);
-        for path in service.into_iter().chain([SETTINGS]).chain(program) {
+        let shared = [PROGRAM, CLEANUP_UNIT].into_iter().filter(|_| !keep_program);
+        for path in service.into_iter().chain([SETTINGS]).chain(shared) {
             let path = self.path(path);
             match fs::remove_file(&path) {
                 Err(error) if error.kind() != ErrorKind::NotFound => {
@@ -271,7 +277,10 @@ mod tests {
     #[test]
     fn install_and_remove_are_idempotent() {
         for (folder, service) in [
-            (Some("run/systemd/system"), &["watchkeep-agent.service"][..]),
+            (
+                Some("run/systemd/system"),
+                &["watchkeep-agent.service", "watchkeep-cleanup@.service"][..],
+            ),
             (Some("run/openrc"), &["watchkeep-agent"]),
             (None, &[]),
         ] {
@@ -287,7 +296,10 @@ mod tests {
             let program = root.path().join("usr/local/bin/watchkeep");
             assert_eq!(fs::read(&program).unwrap(), b"new");
             machine.remove(true).unwrap();
-            assert_eq!(files(root.path()), ["watchkeep"]);
+            assert_eq!(
+                files(root.path()),
+                [&["watchkeep"], service.get(1..).unwrap_or_default()].concat()
+            );
             machine.remove(false).unwrap();
             machine.remove(false).unwrap();
             assert_eq!(files(root.path()), [""; 0]);

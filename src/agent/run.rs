@@ -23,7 +23,7 @@ use std::{
     time::Duration,
 };
 use tokio::{net::TcpListener, sync::watch, time::sleep};
-use watchkeep_base::{backoff::Backoff, shutdown::Shutdown};
+use watchkeep_base::{backoff::Backoff, shutdown::Shutdown, systemd};
 use watchkeep_model::process::RunAs;
 use watchkeep_peer::{
     host::{HostCertificates, HostClient},
@@ -200,6 +200,7 @@ impl Agent {
             PersistentListeners::of(&[&listener]).context("cannot keep the port open")?,
         );
         let certificates = self.certificates().await?;
+        systemd::mark_started().context("cannot report the start to systemd")?;
         let identity = certificates.identity(&self.stored.key)?;
         let metrics = Arc::clone(&self.options.metrics);
         let port = ScrapePort::start(

@@ -33,7 +33,7 @@ use std::{
 };
 use tokio::{net::TcpListener, sync::watch, task::JoinHandle};
 use watchkeep_backup::swap;
-use watchkeep_base::shutdown::Shutdown;
+use watchkeep_base::{shutdown::Shutdown, systemd};
 use watchkeep_membership::status::notes::Notes;
 use watchkeep_model::{
     NodeId,
@@ -100,6 +100,7 @@ pub(crate) async fn run_with(
         listeners.persistent_listeners().context("cannot keep the ports open")?;
     let public = PublicListener::open(&options)?;
     let (startup_status, status) = watch::channel("starting".to_owned());
+    tokio::spawn(show_in_systemd(status.clone()));
     let runner = Runner::new(tasks, signals.public.clone());
     let (state, public_side) =
         open_public_side(&options, &data, listeners.public, &public, status, runner)?;
@@ -117,6 +118,9 @@ pub(crate) async fn run_with(
             anyhow::bail!("the cluster has removed this node: {reason}");
         }
         leftovers::end(&data, dir.node_id()).await;
+        if systemd::started_file().is_some() {
+            anyhow::bail!(reason);
+        }
         return removed::wait_for_stop(&reason, &startup_status, &signals, &public_side.runner)
             .await;
     }
@@ -157,6 +161,20 @@ pub(crate) async fn run_with(
         unpacking,
     ))
     .await
+}
+
+async fn show_in_systemd(mut status: watch::Receiver<String>) {
+    loop {
+        systemd::set_status(&status.borrow_and_update());
+        if status.changed().await.is_err() {
+            return;
+        }
+    }
+}
+
+/// Waiting for other machines counts as started, or the first `systemctl start` of a cluster could not return.
+pub(super) fn mark_started() -> anyhow::Result<()> {
+    systemd::mark_started().context("cannot report the start to systemd")
 }
 
 /// Checks this machine for a node with these options. `others` are entries of `--cluster`.
@@ -322,6 +340,7 @@ impl Bootstrap<'_> {
             Some(path) if entries.len() > 1 => Some(Token::read(path)?),
             _ => None,
         };
+        let is_alone = entries.len() < 2;
         let plan = Plan {
             me: me.clone(),
             cluster_name: options.cluster_name.clone(),
@@ -334,6 +353,9 @@ impl Bootstrap<'_> {
             tokio::task::spawn_blocking(move || Formation::open(plan, dir, keys)).await??;
         let was_formed = formation.is_formed();
         peer.set_formation(formation.listener());
+        if !was_formed && !is_alone {
+            mark_started()?;
+        }
         let mut status = formation.status();
         let forward_status = async {
             loop {

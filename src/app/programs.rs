@@ -197,6 +197,10 @@ fn run<F>(program: impl FnOnce(StopSignal) -> F) -> Outcome
 where
     F: Future<Output = anyhow::Result<()>>,
 {
+    // An upgrade starts the new binary under a temporary name.
+    if rustix::thread::name().is_ok_and(|name| name.to_bytes().starts_with(b".")) {
+        let _ = rustix::thread::set_name(c"watchkeep");
+    }
     let runtime = runtime()?;
     let ended = runtime.block_on(async {
         let stop_signal = StopSignal::default();

@@ -20,7 +20,7 @@ use super::{
     listeners::PublicListener,
     login::Login,
     machine::{self, DataDir},
-    node::{OpenNode, PublicSide, Signals, Unpacking},
+    node::{self, OpenNode, PublicSide, Signals, Unpacking},
     notifier,
     options::NodeOptions,
     renewal::Renewal,
@@ -209,6 +209,9 @@ impl Node {
         match self.formed.record.founders() {
             Some(founders) => self.store.initialize(founders).await?,
             None => {
+                if !self.store.state().members.contains_key(&self.me.id) {
+                    node::mark_started()?;
+                }
                 if let Some(end) = self.wait_until_admitted().await {
                     return self.end_early(end).await;
                 }
@@ -236,6 +239,8 @@ impl Node {
         self.start_record_tasks(deps.clone());
         let admission = deps.admission.clone();
         self.state.open(deps);
+        self.startup_status.send_replace(format!("serving at {}", self.me.url));
+        node::mark_started()?;
 
         let startup =
             self.finish_startup(&admission, reconciling.facts.clone(), persistent_listeners);

@@ -2,7 +2,7 @@
 //!
 //! | signal | the node | its programs |
 //! | --- | --- | --- |
-//! | SIGTERM, SIGINT | ends | end with it, in order |
+//! | SIGTERM, SIGINT; SIGHUP if it runs in a terminal | ends | end with it, in order |
 //! | SIGUSR2 | ends | go on; the next start adopts them |
 //!
 //! The service unit sends SIGUSR2 for a restart (`RestartKillSignal=`). An upgrade is a restart that also names
@@ -10,6 +10,7 @@
 //! or later.
 
 use std::{
+    io::IsTerminal as _,
     path::PathBuf,
     sync::{
         Arc, OnceLock,
@@ -92,6 +93,7 @@ struct Signals {
     interrupt: Signal,
     terminate: Signal,
     restart: Signal,
+    hangup: Option<Signal>,
 }
 
 impl Signals {
@@ -100,6 +102,11 @@ impl Signals {
             interrupt: signal(SignalKind::interrupt())?,
             terminate: signal(SignalKind::terminate())?,
             restart: signal(SignalKind::user_defined2())?,
+            // `nohup` takes the output away from the terminal, and its SIGHUP must stay ignored.
+            hangup: std::io::stderr()
+                .is_terminal()
+                .then(|| signal(SignalKind::hangup()))
+                .transpose()?,
         })
     }
 
@@ -108,6 +115,11 @@ impl Signals {
             _ = self.interrupt.recv() => StopRequest::Stop,
             _ = self.terminate.recv() => StopRequest::Stop,
             _ = self.restart.recv() => StopRequest::Restart,
+            Some(()) = async { self.hangup.as_mut()?.recv().await } => {
+                // The kernel and the shell each send one, and a second request would end the process at once.
+                self.hangup = None;
+                StopRequest::Stop
+            }
         }
     }
 }

@@ -23,6 +23,7 @@ pub mod redact;
 pub mod sealed;
 pub mod selinux;
 pub mod shutdown;
+pub mod systemd;
 #[cfg(any(test, feature = "test-util"))]
 pub mod testing;
 pub mod text_file;

@@ -34,6 +34,7 @@ mod region;
 mod remote_storages;
 mod secret;
 mod self_check;
+mod service;
 mod session;
 mod settings;
 pub mod snapshot;
@@ -41,6 +42,7 @@ mod source;
 mod status;
 mod storage;
 mod support;
+mod system;
 mod table;
 pub mod terminal;
 mod token;
@@ -203,6 +205,9 @@ enum Command {
     /// Say what this binary is: for the one that it may take the place of
     #[command(hide = true)]
     SelfCheck(self_check::SelfCheckArgs),
+    /// Steps of the systemd units and of `install --ssh`
+    #[command(hide = true, subcommand)]
+    Service(service::ServiceCommand),
     /// Print a page of the manual
     Manual(manual::ManualArgs),
 }
@@ -354,6 +359,7 @@ fn run(common: &Common, command: Command, programs: Programs) -> Outcome {
         Command::Install(args) => install::install(common, &args),
         Command::Complete(args) => install::complete(&args),
         Command::SelfCheck(args) => self_check::run(args, &programs),
+        Command::Service(command) => service::run(&command, &programs),
         Command::Manual(args) => manual::run(common, &args),
     }
 }
@@ -362,12 +368,12 @@ fn finish(outcome: Outcome) -> Exit {
     match outcome {
         Ok(exit) => exit,
         Err(Stop::Usage(text)) => {
-            output::note(&format!("error: {text}"));
+            output::error(&text);
             Exit::Usage
         }
         Err(Stop::Failed(error)) if output::is_broken_pipe(&error) => Exit::Done,
         Err(Stop::Failed(error)) => {
-            output::note(&format!("error: {error:#}"));
+            output::error(&format!("{error:#}"));
             Exit::Failed
         }
     }

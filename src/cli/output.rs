@@ -4,6 +4,7 @@ pub(crate) use super::table::table;
 
 use clap::ValueEnum;
 use std::io::{self, Write as _};
+use watchkeep_base::systemd::{self, Priority};
 
 /// How data is printed.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, ValueEnum)]
@@ -47,6 +48,15 @@ pub(crate) fn yaml(value: &serde_json::Value) -> io::Result<String> {
 /// Prints progress or a warning to standard error. Errors in doing so are ignored.
 pub fn note(text: &str) {
     let _ = writeln!(io::stderr(), "{text}");
+}
+
+/// Prints why a command failed.
+pub(crate) fn error(text: &str) {
+    let text = format!("error: {text}");
+    match systemd::is_journal() {
+        true => note(systemd::journal_lines(Priority::Error, &text).trim_end()),
+        false => note(&text),
+    }
 }
 
 /// The reader of a pipe went away (`| head`): not a failure.

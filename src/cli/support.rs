@@ -7,7 +7,7 @@ use super::{
     Common, Programs, check,
     client::{self, Client, encode_segment},
     exit::{Exit, Outcome, Stop},
-    output,
+    output, system,
 };
 use anyhow::Context as _;
 use clap::Args;
@@ -75,6 +75,9 @@ pub(super) fn run(common: &Common, args: &SupportArgs, programs: &Programs) -> O
         let findings = check::of_machine(common, None, &[], programs);
         archive
             .add("machine.json".into(), findings.map(|findings| format!("{:#}", json!(findings))));
+        if system::has_service() {
+            archive.add("journal.txt".into(), client::run(async { Ok(system::journal().await?) }));
+        }
     }
     let collected =
         Client::new(common).and_then(|client| client::run(collect(&client, &mut archive)));

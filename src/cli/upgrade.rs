@@ -82,6 +82,13 @@ pub(super) fn run(common: &Common, args: &UpgradeArgs) -> Outcome {
             }
             None => return show(common, &client.get(PATH, &[]).await?),
         };
+        if !args.rehearse
+            && std::env::current_exe().is_ok_and(|own| own == Path::new("/usr/bin/watchkeep"))
+        {
+            output::note(
+                "note: this replaces the program of a package, and dpkg or rpm will go on showing the package's version",
+            );
+        }
         let begun = client.change(Method::POST, PATH, &request).await?;
         if args.no_wait { show(common, &begun) } else { follow(&client, common, &begun).await }
     })
@@ -170,7 +177,7 @@ fn progress(plan: &Value) -> String {
         Some("exchange") => format!("{node} changes to {version}"),
         Some("answer") => format!("{node} does not respond; {limit}"),
         Some("quorum") => {
-            format!("{node} does not respond, and the others cannot spare a node; {limit}")
+            format!("waiting until {node} responds, since the others cannot spare a node; {limit}")
         }
         Some("program") => {
             format!("{} on {node} has to get its state back", text(&wait["program"]))

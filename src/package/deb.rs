@@ -10,6 +10,8 @@ use std::{
 use watchkeep_bundle::Arch;
 
 const HEAD_BYTES: u64 = 60;
+const COPY_CONF: &str = "[ -e /etc/watchkeep/watchkeep.toml ] || \
+                         install -D -m 644 /usr/share/watchkeep/watchkeep.toml /etc/watchkeep/watchkeep.toml\n";
 
 /// Writes the package to an empty file.
 pub(super) fn write(out: &mut File, parts: &[Part]) -> io::Result<()> {
@@ -50,7 +52,6 @@ fn control_files(parts: &[Part]) -> io::Result<Vec<Part>> {
         version(),
         Arch::current()
     );
-    let conffiles = parts.iter().filter(|part| part.is_conf).map(|part| format!("{}\n", part.path));
     let text = |path: &str, mode: u32, text: String| Part {
         path: path.to_owned(),
         mode,
@@ -58,9 +59,8 @@ fn control_files(parts: &[Part]) -> io::Result<Vec<Part>> {
         is_conf: false,
     };
     Ok(vec![
-        text("conffiles", 0o644, conffiles.collect()),
         text("control", 0o644, control),
-        text("postinst", 0o755, format!("#!/bin/sh\nset -e\n{AFTER_INSTALL}")),
+        text("postinst", 0o755, format!("#!/bin/sh\nset -e\n{COPY_CONF}{AFTER_INSTALL}")),
         text(
             "prerm",
             0o755,

@@ -38,7 +38,9 @@ const LICENCE: &str = env!("CARGO_PKG_LICENSE");
 /// Runs after a package is installed. An earlier `watchkeep install` leaves a unit and a program that take precedence
 /// over the package's. The unit stays, since users may have changed it, and the program becomes a link to the package's.
 /// systemd is reloaded, but the service is not started, because it has to be configured first.
-const AFTER_INSTALL: &str = r#"if [ -f /usr/local/bin/watchkeep ] && [ ! -L /usr/local/bin/watchkeep ]; then
+const AFTER_INSTALL: &str = r#"if [ ! -L /usr/local/bin/watchkeep ] && { [ -f /usr/local/bin/watchkeep ] ||
+  grep -qs /usr/local/bin/watchkeep /etc/systemd/system/watchkeep*.service; }; then
+  mkdir -p /usr/local/bin
   ln -sfn /usr/bin/watchkeep /usr/local/bin/watchkeep
   echo "/usr/local/bin/watchkeep now leads to this package's program; restart watchkeep to run it"
 fi

@@ -64,6 +64,7 @@ impl Content {
 enum Purpose {
     Program,
     Unit,
+    CleanupUnit,
     Conf,
     Man,
     Bash,
@@ -75,9 +76,10 @@ enum Purpose {
 
 impl Purpose {
     /// The files that the program can generate by itself.
-    const ALL: [Self; 8] = [
+    const ALL: [Self; 9] = [
         Self::Program,
         Self::Unit,
+        Self::CleanupUnit,
         Self::Conf,
         Self::Man,
         Self::Bash,
@@ -90,10 +92,13 @@ impl Purpose {
     const fn place(self, layout: Layout) -> (&'static str, &'static str) {
         let is_local = matches!(layout, Layout::Machine);
         let usr = if is_local { "/usr/local/" } else { "/usr/" };
+        let units = if is_local { "/etc/systemd/system/" } else { "/usr/lib/systemd/system/" };
         match self {
             Self::Program => (usr, "bin/watchkeep"),
-            Self::Unit if is_local => ("/etc/systemd/system/", "watchkeep.service"),
-            Self::Unit => ("/usr/lib/systemd/system/", "watchkeep.service"),
+            Self::Unit => (units, "watchkeep.service"),
+            Self::CleanupUnit => (units, "watchkeep-cleanup@.service"),
+            // dpkg would stop an unattended installation to ask about a file that it did not install.
+            Self::Conf if matches!(layout, Layout::Deb) => (usr, "share/watchkeep/watchkeep.toml"),
             Self::Conf => ("/etc/watchkeep/", "watchkeep.toml"),
             Self::Man => (usr, "share/man/man1/watchkeep.1"),
             Self::Bash if matches!(layout, Layout::Folder) => (usr, "watchkeep.bash"),
@@ -135,6 +140,7 @@ pub fn parts(command: &clap::Command, program: &Path, layout: Layout) -> Vec<Par
             let unit = include_str!("../../conf/watchkeep.service");
             Some(unit.replace(&Purpose::Program.path(Layout::Machine), &installed))
         }
+        Purpose::CleanupUnit => Some(include_str!("../../conf/watchkeep-cleanup@.service").into()),
         Purpose::Conf => Some(include_str!("../../conf/watchkeep.toml").to_owned()),
         Purpose::Man => Some(man::page(command)),
         Purpose::Bash => Some(include_str!("../../conf/completion/watchkeep.bash").to_owned()),
@@ -146,7 +152,7 @@ pub fn parts(command: &clap::Command, program: &Path, layout: Layout) -> Vec<Par
         path: purpose.path(layout),
         mode: if purpose == Purpose::Program { 0o755 } else { 0o644 },
         content: text(purpose).map_or_else(|| Content::File(program.to_owned()), Content::Text),
-        is_conf: purpose == Purpose::Conf,
+        is_conf: purpose == Purpose::Conf && layout != Layout::Deb,
     };
     let mut parts = Purpose::ALL.map(part).to_vec();
     parts.sort_by(|a, b| a.path.cmp(&b.path));
@@ -201,7 +207,7 @@ pub(super) mod tests {
     #[test]
     fn only_the_configuration_is_kept_and_all_files_are_in_usr_or_etc() {
         let dir = tempfile::tempdir().unwrap();
-        for layout in [Layout::Machine, Layout::Deb, Layout::Rpm] {
+        for layout in [Layout::Machine, Layout::Rpm] {
             let parts = small(&dir.path().join("program"), layout);
             let conf: Vec<&str> =
                 parts.iter().filter(|part| part.is_conf).map(|part| part.path.as_str()).collect();

@@ -41,8 +41,6 @@ async fn dpkg_unpacks_the_package_and_its_program_does_its_work() {
     for script in ["postinst", "prerm"] {
         run(Command::new("sh").arg("-n").arg(control.join(script)));
     }
-    let conffiles = fs::read_to_string(control.join("conffiles")).unwrap();
-    assert!(root.path().join(conffiles.trim().trim_start_matches('/')).is_file(), "{conffiles}");
     is_installed_and_leaves_its_configuration_when_it_goes(&deb);
     runs_prometheus_and_has_the_portal(root.path(), &binary).await;
 }

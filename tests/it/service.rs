@@ -83,13 +83,19 @@ fn assert_systemd_accepts(name: &str, unit: &str) {
     // systemd checks that the program exists.
     let unit = unit.replace("/usr/local/bin/watchkeep", &program().display().to_string());
     fs::write(&file, unit).unwrap();
+    let cleanup = include_str!("../../conf/watchkeep-cleanup@.service");
+    fs::write(dir.path().join("watchkeep-cleanup@.service"), cleanup).unwrap();
     let verify = Command::new("systemd-analyze").arg("verify").arg(&file).output();
     let verify = verify.unwrap();
     let stderr = String::from_utf8_lossy(&verify.stderr).into_owned();
     assert!(verify.status.success(), "{stderr}");
     // Known since systemd 254, and only ignored before.
-    let complaints: Vec<&str> =
-        stderr.lines().filter(|line| !line.contains("DelegateSubgroup")).collect();
+    let is_newer = |line: &&str| {
+        ["DelegateSubgroup", "RestartSteps", "RestartMaxDelaySec"]
+            .iter()
+            .any(|it| line.contains(it))
+    };
+    let complaints: Vec<&str> = stderr.lines().filter(|line| !is_newer(line)).collect();
     assert!(complaints.is_empty(), "{complaints:?}");
 }
 

@@ -10,6 +10,7 @@ use crate::{
 use std::sync::Arc;
 use tokio::sync::watch;
 use watchkeep_admission::Admission;
+use watchkeep_base::systemd;
 use watchkeep_model::{Name, cluster::Member};
 use watchkeep_render::NodeFacts;
 use watchkeep_supervise::inherited_sockets::PersistentListeners;
@@ -74,6 +75,13 @@ impl Node {
 fn announce_password(data: &DataDir, me: &Member, admin: &Name) {
     let path = data.join(boot::PASSWORD_FILE);
     let Ok(password) = std::fs::read_to_string(&path) else { return };
+    if systemd::is_journal() {
+        let path = path.display();
+        return tracing::info!(
+            "the cluster is formed: sign in at {} as {admin}, with the password in {path}",
+            me.url
+        );
+    }
     eprintln!(
         "\nThe cluster is formed.\n  portal   {}\n  user     {admin}\n  password {}\n(also in {}, \
          removed at the first change)\n",

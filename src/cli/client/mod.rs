@@ -62,6 +62,12 @@ impl Client {
             }
             return match logins.last() {
                 Some(login) => Self::with_login(common, login),
+                None if common.data_dir.is_none()
+                    && crate::system::has_service()
+                    && own_uid() == 0 =>
+                {
+                    Err(Stop::Failed(anyhow!(not_running())))
+                }
                 None => Err(Stop::Usage(format!(
                     "no node found: there is no socket at {}, no `--server` and no `watchkeep \
                      login`",
@@ -135,8 +141,7 @@ impl Client {
                 },
                 // Only a request that never arrived may be sent to another node.
                 Err(error) if error.is_connect() && self.is_local() => {
-                    let advice = "the node on this machine is not running: its log is in the data directory, \
-                                  and `watchkeep check --machine` shows whether the disk is full";
+                    let advice = not_running();
                     last =
                         Some(anyhow!("{advice} ({})", anyhow!(error.without_url()).root_cause()));
                 }
@@ -296,6 +301,14 @@ pub(super) struct Refused {
 /// The data directory from the flags, or else the default for this user.
 pub(super) fn data_dir(common: &Common) -> PathBuf {
     common.data_dir.clone().unwrap_or_else(|| default_data_dir(own_uid()))
+}
+
+fn not_running() -> String {
+    let advice = match crate::system::has_service() {
+        true => format!("`{}` says why", crate::system::SHOW_JOURNAL),
+        false => "its log is in the data directory, and `watchkeep check --machine` shows whether the disk is full".into(),
+    };
+    format!("the node on this machine is not running: {advice}")
 }
 
 fn default_data_dir(uid: u32) -> PathBuf {
