@@ -11,6 +11,7 @@ fn main() -> std::process::ExitCode {
         up: programs::up,
         check_options: programs::check_options,
         preflight: programs::preflight,
+        inspect: programs::inspect,
         agent: programs::agent,
         demo: programs::demo,
         restore: programs::restore,

@@ -5,6 +5,7 @@ pub mod cluster;
 pub mod conf;
 mod first;
 mod host;
+mod inspection;
 mod installer;
 mod leftovers;
 pub mod listeners;

@@ -88,6 +88,13 @@ impl DataDir {
         Ok(Self { path: path.to_owned(), _lock: lock })
     }
 
+    /// Whether a process holds it.
+    #[must_use]
+    pub fn is_taken(path: &Path) -> bool {
+        File::open(path.join("lock"))
+            .is_ok_and(|lock| flock(&lock, FlockOperation::NonBlockingLockShared).is_err())
+    }
+
     /// A path below it.
     #[must_use]
     pub fn join(&self, below: &str) -> PathBuf {

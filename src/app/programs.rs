@@ -2,7 +2,7 @@
 //! runtime, listens for signals.
 
 use super::{
-    host,
+    host, inspection,
     machine::{DataDir, MachineError},
     node,
     options::{NodeOptions, OptionsError},
@@ -27,6 +27,7 @@ use watchkeep_cli::{
     DemoArgs,
     agent::{AgentArgs, AgentCommand},
     exit::{Exit, Outcome, Stop},
+    install::Inspection,
     recover::RecoverArgs,
     snapshot::{self, RestoreArgs},
     umask,
@@ -73,6 +74,16 @@ pub fn preflight(flags: UpArgs, others: &[String]) -> Result<Vec<Finding>, Stop>
     let options = NodeOptions::load(flags).map_err(|error| Stop::Failed(error.into()))?;
     let others = if others.is_empty() { &options.cluster } else { others };
     Ok(runtime()?.block_on(node::preflight(&options, others)))
+}
+
+/// For `watchkeep install`.
+///
+/// # Errors
+/// The conf file is not valid, or the data directory cannot be read.
+pub fn inspect(flags: UpArgs) -> Result<Inspection, Stop> {
+    let cluster = flags.cluster.clone();
+    let options = NodeOptions::load(flags).map_err(|error| Stop::Failed(error.into()))?;
+    Ok(runtime()?.block_on(inspection::of(&options, &cluster))?)
 }
 
 /// `watchkeep agent`

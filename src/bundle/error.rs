@@ -123,6 +123,9 @@ pub enum BundleError {
         /// Why the list cannot be read.
         source: Box<BundleError>,
     },
+    /// No connection came about.
+    #[error("cannot connect to {host}: {reason}")]
+    Unreachable { host: String, reason: String },
     /// A download failed.
     #[error("cannot fetch {url}: {reason}")]
     Fetch {

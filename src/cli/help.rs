@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 const GROUPS: [(&str, &[&str]); 7] = [
-    ("Get started", &["up", "demo", "install", "check", "manual"]),
+    ("Get started", &["install", "up", "demo", "check", "manual"]),
     ("Monitor", &["monitor", "host", "agent", "deploy", "import", "source", "job", "run", "pack"]),
     ("Handle alerts", &["alert", "maintenance", "on-call", "notify", "receipts"]),
     (

@@ -17,7 +17,7 @@ pub mod exit;
 mod help;
 mod host;
 mod import;
-mod install;
+pub mod install;
 mod job;
 mod keys;
 mod level;
@@ -39,6 +39,7 @@ mod session;
 mod settings;
 pub mod snapshot;
 mod source;
+mod ssh;
 mod status;
 mod storage;
 mod support;
@@ -65,9 +66,9 @@ use watchkeep_supervise::{launcher, lease, successor};
 #[derive(Debug, Parser)]
 #[command(name = "watchkeep", version = version(), max_term_width = 80, propagate_version = true)]
 #[command(after_help = "Example:
-  watchkeep up --online   run a node on this machine
-  watchkeep status        show the state of the cluster
-  watchkeep manual        how to do what, by topic
+  watchkeep install --online   run a node on this machine, as a service
+  watchkeep status             show the state of the cluster
+  watchkeep manual             how to do what, by topic
 
 Exit codes: 0 done, 1 failed, 2 usage, 3 a check found problems.")]
 struct Cli {
@@ -197,8 +198,8 @@ enum Command {
     Bundle(bundle::BundleArgs),
     /// Upgrade all nodes, one at a time, and go back
     Upgrade(upgrade::UpgradeArgs),
-    /// Install this program as a service, or make a package of it
-    Install(install::InstallArgs),
+    /// Set up a cluster over SSH, or a service here; make a package
+    Install(Box<install::InstallArgs>),
     /// Say what may come next on a command line: for the completion of shells
     #[command(hide = true)]
     Complete(install::CompleteArgs),
@@ -246,6 +247,8 @@ pub struct Programs {
     pub check_options: fn(up::UpArgs) -> Result<(), Stop>,
     /// `watchkeep check --machine`, for a node with these flags and these other members
     pub preflight: fn(up::UpArgs, &[String]) -> Result<Vec<watchkeep_preflight::Finding>, Stop>,
+    /// What `watchkeep install` has to know of this machine, for a node with these flags
+    pub inspect: fn(up::UpArgs) -> Result<install::Inspection, Stop>,
     /// `watchkeep agent`, with these nodes and this data directory
     pub agent: fn(agent::AgentArgs, &[String], Option<PathBuf>) -> Outcome,
     /// `watchkeep demo`
@@ -356,7 +359,7 @@ fn run(common: &Common, command: Command, programs: Programs) -> Outcome {
         Command::Receipts(args) => alerts::receipts(common, &args),
         Command::Bundle(args) => bundle::run(common, args),
         Command::Upgrade(args) => upgrade::run(common, &args),
-        Command::Install(args) => install::install(common, &args),
+        Command::Install(args) => install::run(common, &args),
         Command::Complete(args) => install::complete(&args),
         Command::SelfCheck(args) => self_check::run(args, &programs),
         Command::Service(command) => service::run(&command, &programs),

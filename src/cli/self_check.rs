@@ -51,6 +51,7 @@ mod tests {
                 false => Err(Stop::Usage("no token".to_owned())),
             },
             preflight: |_, _| unreachable!("nothing is checked"),
+            inspect: |_| unreachable!("nothing is checked"),
             agent: |_, _, _| unreachable!("nothing is started"),
             demo: |_| unreachable!("nothing is started"),
             restore: |_, _| unreachable!("nothing is restored"),

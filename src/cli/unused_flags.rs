@@ -4,8 +4,9 @@
 use clap::{ArgMatches, Command, parser::ValueSource};
 
 /// They work on this machine's data directory, whichever server is named.
-const LOCAL: [&str; 7] = [
+const LOCAL: [&str; 8] = [
     "up",
+    "install",
     "recover",
     "snapshot restore",
     "bundle list",

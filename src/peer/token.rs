@@ -32,11 +32,20 @@ impl Token {
     /// # Errors
     /// All variants of [`TokenError`] but [`TokenError::Random`].
     pub fn read(path: &Path) -> Result<Self, TokenError> {
+        Self::parse(read_text(path)?.expose())
+    }
+
+    /// As [`Self::read`], but returns the text of the token.
+    pub fn read_text(path: &Path) -> Result<Secret<String>, TokenError> {
         let text = read_text(path)?;
-        if NodeToken::is_one(text.expose()) {
-            return NodeToken::parse(text.expose()).map(Self::Node);
+        Self::parse(text.expose()).map(|_| text)
+    }
+
+    fn parse(text: &str) -> Result<Self, TokenError> {
+        if NodeToken::is_one(text) {
+            return NodeToken::parse(text).map(Self::Node);
         }
-        FormationToken::parse(text.expose()).map(Self::Formation)
+        FormationToken::parse(text).map(Self::Formation)
     }
 }
 

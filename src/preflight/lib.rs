@@ -15,7 +15,7 @@ const MIN_SYSTEMD: u32 = 244;
 /// The outcome of one check of a machine.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Finding {
-    /// `disk`, `systemd`, `ports` or `clock`.
+    /// `disk`, `noexec`, `systemd`, `ports` or `clock`.
     pub check: &'static str,
     /// Nothing has to be done.
     #[serde(rename = "good")]
@@ -44,6 +44,7 @@ pub async fn findings(
     others: &[String],
 ) -> Vec<Finding> {
     let mut findings = vec![disk(data_dir)];
+    findings.extend(noexec(data_dir));
     findings.extend(systemd(Path::new("/")));
     findings.extend(network::findings(others, own, ports).await);
     findings
@@ -67,6 +68,17 @@ fn disk(data_dir: &Path) -> Finding {
             ),
         ),
     }
+}
+
+fn noexec(data_dir: &Path) -> Option<Finding> {
+    let disk = data_dir.ancestors().find_map(|folder| rustix::fs::statvfs(folder).ok())?;
+    let message = format!(
+        "{} is mounted with noexec, and the programs run from there: mount it with exec, or choose another disk with --data-dir",
+        data_dir.display()
+    );
+    disk.f_flag
+        .contains(rustix::fs::StatVfsMountFlags::NOEXEC)
+        .then(|| Finding::problem("noexec", message))
 }
 
 /// `None` where systemd does not run. Since version 231 its shared library has the version in its name.

@@ -193,6 +193,10 @@ impl Upstream {
             None | Some(Err(oneshot::error::TryRecvError::Empty)) => return,
             // It arrived after this round had looked at the library; the next one finds it.
             Some(Ok(Ok(_))) => None,
+            Some(Ok(Err(error @ BundleError::Unreachable { .. }))) => Some(format!(
+                "{error}. {}. Without internet, use the file that `watchkeep bundle embed` writes on another machine",
+                build::UPSTREAM_HOSTS
+            )),
             Some(Ok(Err(error))) => Some(ErrorChain(&error).to_string()),
             Some(Err(closed)) => Some(closed.to_string()),
         };

@@ -236,10 +236,14 @@ impl<'a> Retries<'a> {
 
     /// Waits for the next attempt; an error if there is none.
     async fn wait(&mut self, failure: Failure) -> Result<()> {
-        let Failure { reason, not_found, is_temporary } = failure;
+        let Failure { reason, not_found, is_temporary, is_unreachable } = failure;
         self.left -= 1;
         if !is_temporary || self.left == 0 {
-            return Err(BundleError::Fetch { url: without_login(self.url), reason, not_found });
+            let host = Url::parse(self.url).ok().and_then(|url| url.host_str().map(str::to_owned));
+            return Err(match host.filter(|_| is_unreachable) {
+                Some(host) => BundleError::Unreachable { host, reason },
+                None => BundleError::Fetch { url: without_login(self.url), reason, not_found },
+            });
         }
         tokio::time::sleep(self.backoff.next_wait()).await;
         Ok(())
@@ -247,23 +251,31 @@ impl<'a> Retries<'a> {
 }
 
 /// Why one attempt failed.
+#[derive(Default)]
 struct Failure {
     reason: String,
     not_found: bool,
     is_temporary: bool,
+    is_unreachable: bool,
 }
 
 impl From<reqwest::Error> for Failure {
     fn from(error: reqwest::Error) -> Self {
         let is_temporary = !error.is_builder() && !error.is_redirect();
-        let reason = ErrorChain(&error.without_url()).to_string();
-        Self { reason, not_found: false, is_temporary }
+        let is_unreachable = error.is_connect();
+        let chain = ErrorChain(&error.without_url()).to_string();
+        let reason = match chain.rsplit_once("error: ").filter(|_| is_unreachable) {
+            Some(_) if chain.contains("dns error") => "its name cannot be resolved".to_owned(),
+            Some((_, cause)) => cause.to_owned(),
+            None => chain,
+        };
+        Self { reason, not_found: false, is_temporary, is_unreachable }
     }
 }
 
 impl From<io::Error> for Failure {
     fn from(error: io::Error) -> Self {
-        Self { reason: format!("cannot write it: {error}"), not_found: false, is_temporary: false }
+        Self { reason: format!("cannot write it: {error}"), ..Self::default() }
     }
 }
 
@@ -272,7 +284,7 @@ fn within(bytes: u64, max_bytes: u64) -> Result<(), Failure> {
         return Ok(());
     }
     let reason = format!("it is longer than {max_bytes} bytes");
-    Err(Failure { reason, not_found: false, is_temporary: false })
+    Err(Failure { reason, ..Failure::default() })
 }
 
 fn successful(response: Response) -> Result<Response, Failure> {
@@ -284,6 +296,7 @@ fn successful(response: Response) -> Result<Response, Failure> {
         reason: format!("the server responded with {status}"),
         not_found: matches!(status, StatusCode::NOT_FOUND | StatusCode::GONE),
         is_temporary: status.is_server_error() || status == StatusCode::TOO_MANY_REQUESTS,
+        is_unreachable: false,
     })
 }
 

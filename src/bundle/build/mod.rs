@@ -118,6 +118,10 @@ pub fn progress_text(bytes: u64, total: Option<u64>) -> String {
 }
 
 /// An archive that will be a blob.
+/// Advice for [`BundleError::Unreachable`]. GitHub redirects downloads to the second host.
+pub const UPSTREAM_HOSTS: &str = "Downloads need HTTPS to github.com, release-assets.githubusercontent.com and \
+                                  dl.grafana.com, or a mirror or proxy";
+
 struct Built {
     item: Item,
     archive: PathBuf,

@@ -26,6 +26,10 @@ pub(super) async fn build(
         (context.report)(&label);
         match item(context, entry, version, &[], &context.progress_lines(&label)).await {
             Ok(item) => items.push(item),
+            // Without any connection, each of the others would only fail in the same way.
+            Err(error @ BundleError::Unreachable { .. }) if items.is_empty() => {
+                return Err(BundleError::Build(format!("{error}. {}", super::UPSTREAM_HOSTS)));
+            }
             Err(error) => errors.push((label.clone(), error)),
         }
     }
@@ -79,9 +83,14 @@ async fn sum_of_release(
             "sums are only read over HTTPS, not from {sums_url}"
         )));
     }
-    let sums = context.downloads.small(&sums_url, SUMS_MAX_BYTES).await.map_err(|error| {
-        BundleError::NoSum { name: entry.name.to_string(), source: Box::new(error) }
-    })?;
+    let sums =
+        context.downloads.small(&sums_url, SUMS_MAX_BYTES).await.map_err(|error| match context
+            .network
+            .mirror
+        {
+            Some(_) => BundleError::NoSum { name: entry.name.to_string(), source: Box::new(error) },
+            None => error,
+        })?;
     let file = url.rsplit('/').next().unwrap_or_default();
     released_sum(&String::from_utf8_lossy(&sums), file, &sums_url, archive.sha256.as_deref())
 }

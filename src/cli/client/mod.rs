@@ -281,7 +281,7 @@ async fn problem(response: Response) -> Stop {
     if status == StatusCode::INTERNAL_SERVER_ERROR {
         text.push_str(&format!("\nrequest id: {}", problem.request_id));
     }
-    Stop::Failed(Refused { code: problem.code, text }.into())
+    Stop::Failed(Refused { code: problem.code, detail: problem.detail, text }.into())
 }
 
 fn is_outside_cluster(error: &anyhow::Error) -> bool {
@@ -295,6 +295,7 @@ fn is_outside_cluster(error: &anyhow::Error) -> bool {
 pub(super) struct Refused {
     /// `WK-1234`
     pub(super) code: String,
+    pub(super) detail: String,
     text: String,
 }
 
@@ -313,7 +314,13 @@ fn not_running() -> String {
 
 fn default_data_dir(uid: u32) -> PathBuf {
     if uid == 0 {
-        return "/var/lib/watchkeep".into();
+        let conf = std::fs::read_to_string(crate::install::CONF_FILE).unwrap_or_default();
+        let conf = conf.parse::<toml_edit::DocumentMut>().unwrap_or_default();
+        return conf
+            .get("data_dir")
+            .and_then(|it| it.as_str())
+            .unwrap_or("/var/lib/watchkeep")
+            .into();
     }
     let from = |name: &str| std::env::var_os(name).filter(|v| !v.is_empty()).map(PathBuf::from);
     let home = || from("HOME").unwrap_or_else(|| "/".into()).join(".local/share");

@@ -2,13 +2,13 @@
 
 mod over_ssh;
 mod state;
-mod targets;
 
 use super::{
     Common,
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
+    ssh::targets::{self, Target},
 };
 use clap::{ArgGroup, Args, Subcommand};
 use futures_util::StreamExt as _;
@@ -17,7 +17,6 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use state::State;
 use std::{collections::BTreeMap, path::PathBuf};
-use targets::Target;
 
 /// The lifetime of the join token for hosts that are added over SSH.
 const TOKEN_S: u64 = 3_600;

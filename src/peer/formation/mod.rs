@@ -213,9 +213,13 @@ impl Formation {
 /// # Errors
 /// The record cannot be read.
 pub fn known(dir: &NodeDir) -> Result<Option<Member>, IdentityError> {
-    let kept = dir.formation::<record::OnDisk>()?.filter(|kept| kept.committed);
     let me = dir.node_id();
-    Ok(kept.and_then(|kept| kept.record.members.into_iter().find(|member| member.id == me)))
+    Ok(committed(dir)?.and_then(|record| record.members.into_iter().find(|member| member.id == me)))
+}
+
+/// The record of the cluster that this node has formed or joined. Blocking.
+pub fn committed(dir: &NodeDir) -> Result<Option<Record>, IdentityError> {
+    Ok(dir.formation::<record::OnDisk>()?.filter(|kept| kept.committed).map(|kept| kept.record))
 }
 
 /// Writes the files that a node of a restored cluster starts from, the key first. Blocking.

@@ -161,12 +161,12 @@ pub(super) const PAGES: &[Page] = &[
         "WK-3021",
         "A program cannot be downloaded",
         "The cluster needs a program that no node has, and its download failed. The message has the reason and the next attempt, which continues where this one ended. Other downloads go on.",
-        "Set `mirror` or `proxy` under `[bundle]` in the conf file. Without any way out, build a bundle elsewhere (`watchkeep bundle build --from upstream`) and put it into the node's data directory.",
+        "Set `mirror` or `proxy` under `[bundle]` in the conf file. Without internet, write one file with `watchkeep bundle embed` on another machine, and repeat `watchkeep install` with that file.",
     )
     .zh(
         "程序无法下载",
         "集群需要的程序在所有节点上都没有，而且下载失败。提示中有失败原因和下次重试的时间，重试会从中断处继续。其他下载不受影响。",
-        "请在配置文件的 `[bundle]` 中设置 `mirror` 或 `proxy`。完全无法联网时，请在其他机器上制作组件包（`watchkeep bundle build --from upstream`），再放进节点的数据目录。",
+        "请在配置文件的 `[bundle]` 中设置 `mirror` 或 `proxy`。完全无法联网时，请在其他机器上用 `watchkeep bundle embed` 生成一个文件，再用该文件重新运行 `watchkeep install`。",
     ),
     p(
         "WK-3022",

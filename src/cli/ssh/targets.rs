@@ -1,4 +1,4 @@
-//! Parses the SSH destinations of `watchkeep host add`.
+//! Parses the SSH destinations of `host add` and `install`.
 
 use super::super::exit::Stop;
 use anyhow::Context as _;
@@ -7,10 +7,10 @@ use watchkeep_base::text_file;
 
 /// One machine for ssh.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Target {
+pub(crate) struct Target {
     /// `user@host`, `host`, or a name of the ssh configuration.
-    pub(super) destination: String,
-    pub(super) port: Option<u16>,
+    pub(crate) destination: String,
+    pub(crate) port: Option<u16>,
 }
 
 impl fmt::Display for Target {
@@ -23,7 +23,7 @@ impl fmt::Display for Target {
 }
 
 /// The destinations in the flags and in the file, without duplicates.
-pub(super) fn all(flags: &[String], file: Option<&Path>) -> Result<Vec<Target>, Stop> {
+pub(crate) fn all(flags: &[String], file: Option<&Path>) -> Result<Vec<Target>, Stop> {
     let text = match file {
         None => String::new(),
         Some(path) => {
