@@ -9,12 +9,12 @@ use std::sync::{
     atomic::{AtomicU64, Ordering},
 };
 use watchkeep_admission::kept_fault;
-use watchkeep_api_cluster::status::has_quorum;
+use watchkeep_api_cluster::status::{STORAGE_FAILED, has_quorum};
 use watchkeep_backup::schedule::Schedule;
 use watchkeep_base::clock::now;
 use watchkeep_discovery::rows::HELD;
 use watchkeep_health::failing_rules::FailingRules;
-use watchkeep_model::label::Labels;
+use watchkeep_model::{label::Labels, observed::Fault};
 use watchkeep_notify as notify;
 use watchkeep_store::Store;
 use watchkeep_telemetry::metrics::{
@@ -47,6 +47,8 @@ pub fn of(
             to_f64(auth_failures.load(Ordering::Relaxed)),
         )]
     });
+    let members = source.clone();
+    metrics.view(move || vec![full_disks(&members)]);
     let lists = store.clone();
     metrics.view(move || vec![held_lists(&lists)]);
     let groups = store.clone();
@@ -140,6 +142,23 @@ fn own_process() -> Vec<Family> {
             to_f64(ticks) / to_f64(procfs::ticks_per_second()),
         ),
     ]
+}
+
+/// In the last status of a node that has stopped for this reason.
+pub(crate) const DISK_FULL: &str = "its disk is full";
+
+/// `WatchkeepNodeDown` names the cause from it. A node that has stopped cannot report that itself.
+fn full_disks(source: &StatusSource) -> Family {
+    let state = source.store.state();
+    let is_full = |it: &Fault| it.code == STORAGE_FAILED && it.message.contains(DISK_FULL);
+    let stopped = source.board.all().into_iter().filter(|it| it.status.faults.iter().any(is_full));
+    let names = stopped.filter_map(|it| Some(state.members.get(&it.status.id)?.name.clone()));
+    Family {
+        name: "watchkeep_member_disk_full",
+        help: "1 for each member that has stopped because its disk is full",
+        counter: false,
+        samples: names.map(|name| (vec![("member", name)], 1.0)).collect(),
+    }
 }
 
 /// Covers both pulled and pushed lists: `source/cmdb`, `targets of cmdb`.

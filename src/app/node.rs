@@ -56,8 +56,7 @@ use watchkeep_render::ALERTMANAGER;
 use watchkeep_store::{self as store, Store};
 use watchkeep_supervise as supervise;
 use watchkeep_task::{Runner, TaskHealth, TaskSpec};
-use watchkeep_telemetry::log_file;
-use watchkeep_telemetry::metrics::Latency;
+use watchkeep_telemetry::{log_file, metrics::Latency, names};
 use watchkeep_upgrade::probation;
 use watchkeep_web::{self as web, AppState, brand::Brand};
 
@@ -113,7 +112,7 @@ pub(crate) async fn run_with(
     );
 
     let dir = NodeDir::open(&data.path)?;
-    if let Some(reason) = dir.removed()? {
+    let stay_out = async |reason: String| {
         if options.embedded.is_some() {
             anyhow::bail!("the cluster has removed this node: {reason}");
         }
@@ -121,8 +120,10 @@ pub(crate) async fn run_with(
         if systemd::started_file().is_some() {
             anyhow::bail!(reason);
         }
-        return removed::wait_for_stop(&reason, &startup_status, &signals, &public_side.runner)
-            .await;
+        removed::wait_for_stop(&reason, &startup_status, &signals, &public_side.runner).await
+    };
+    if let Some(reason) = dir.removed()? {
+        return stay_out(reason).await;
     }
     if formation::known(&dir)?.is_none() {
         First::read(options.first_options())?;
@@ -142,6 +143,11 @@ pub(crate) async fn run_with(
             return Ok(());
         }
     };
+    let expulsion = started.client.removed().borrow().clone();
+    if let Some(expulsion) = expulsion {
+        started.store.close().await?;
+        return stay_out(removed::record(&dir, &expulsion)?).await;
+    }
     member_marker::write(&options.key_file, &data.path);
     public.set_virtual_address(virtual_ip::address(&started.store.state()));
     public.adopt(&started.formed.authority, &data.path, &started.me)?;
@@ -321,7 +327,9 @@ impl Bootstrap<'_> {
         }
         if !known.members.is_empty() {
             client.set_book(&known.members);
+            names::learn(known.members.values().map(|it| (it.id.0, it.name.clone())));
         }
+        client.look_for_original(std::net::SocketAddr::new(me.address, me.ports.peer)).await;
         Ok(OpenNode { me, formed, formation, client, store, notes, unpacking })
     }
 

@@ -1,17 +1,32 @@
-//! A node that the cluster has removed stops everything except its public port, which explains why.
+//! A node that the cluster has removed, or refused as a copy, stops everything except its public port, which explains why.
 
 use crate::node::Signals;
 use tokio::sync::watch;
+use watchkeep_peer::{client::Expulsion, identity::NodeDir};
 use watchkeep_task::Runner;
+use watchkeep_telemetry::names;
 
-/// The explanation for users. `by` is the node that reported the removal.
-#[must_use]
-pub(crate) fn text(by: &str) -> String {
-    format!(
-        "this node was removed from the cluster (reported by node {by}). Its Raft is shut down and \
-         its programs are stopped. To use this machine again, stop this process, move its data \
-         directory away and start it with a new node token: it then joins as a new node"
-    )
+/// Records the expulsion in the data directory, and returns its explanation for users.
+pub(crate) fn record(dir: &NodeDir, expulsion: &Expulsion) -> anyhow::Result<String> {
+    let reason = match expulsion {
+        Expulsion::Removed(by) => format!(
+            "this node was removed from the cluster (reported by node {by}). Its Raft is shut down and \
+             its programs are stopped. To use this machine again, stop this process, move its data \
+             directory away and start it with a new node token: it then joins as a new node"
+        ),
+        Expulsion::Copy(original) => format!(
+            "this machine is a copy of a node that is alive: {}. It takes no part in the cluster. To add it \
+             as a new node, move its data directory away. If it is to replace the original, switch that off, delete \
+             {} and start it again",
+            names::with_names(original),
+            dir.copy_marker().display()
+        ),
+    };
+    match expulsion {
+        Expulsion::Removed(_) => dir.mark_removed(&reason)?,
+        Expulsion::Copy(_) => dir.mark_copy(&reason)?,
+    }
+    Ok(reason)
 }
 
 /// Keeps the public port open with the reason until somebody stops the node.

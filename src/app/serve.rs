@@ -269,6 +269,7 @@ impl Node {
             notes: self.notes.clone(),
             client: self.client.clone(),
             tasks: self.runner.health().clone(),
+            board: self.board.clone(),
             started: now(),
         }
     }

@@ -4,7 +4,10 @@ use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::sync::watch;
 use watchkeep_api_cluster::status::has_quorum;
 use watchkeep_base::clock::now_unix_ms;
-use watchkeep_membership::status::{board::OwnStatus, notes::Notes};
+use watchkeep_membership::status::{
+    board::{Board, OwnStatus},
+    notes::Notes,
+};
 use watchkeep_model::{
     NodeId, UnixMs,
     cluster::FEATURE_LEVEL,
@@ -13,13 +16,13 @@ use watchkeep_model::{
     },
 };
 use watchkeep_notify::{self as notify, metrics::LostInput};
-use watchkeep_peer::{UnreachablePeer, client::PeerClient};
+use watchkeep_peer::{RefusedCopy, UnreachablePeer, client::PeerClient};
 use watchkeep_reconcile::status::Reports;
 use watchkeep_store::Store;
 use watchkeep_supervise::Supervisor;
 use watchkeep_task::TaskHealth;
 
-/// How long lost input is shown after the last time.
+/// How long lost input and refused copies are shown after the last time.
 const LOST_SHOWN_MS: u64 = 60 * 60 * 1000;
 
 /// The parts of the node that its status is collected from. Cheap to clone.
@@ -33,6 +36,7 @@ pub struct StatusSource {
     pub(crate) notes: Notes,
     pub(crate) client: PeerClient,
     pub(crate) tasks: TaskHealth,
+    pub(crate) board: Board,
     /// When this process started.
     pub(crate) started: UnixMs,
 }
@@ -90,6 +94,7 @@ impl StatusSource {
         faults.extend(processes.values().filter_map(process_fault));
         faults.extend(self.notes.all());
         faults.extend(self.tasks.faults(self.has_quorum()));
+        faults.extend(self.client.refused_copies().iter().filter_map(copy_fault));
         let lost = self.notify.lost_inputs();
         faults.extend(lost.into_iter().filter_map(|lost| lost_input(lost, now_unix_ms())));
         NodeStatus {
@@ -141,6 +146,21 @@ fn unreached(client: &PeerClient) -> Vec<UnreachableMember> {
         reason: it.reason,
     };
     lasting.map(to_member).collect()
+}
+
+/// A copy stops calling once it is refused, so it is not known whether it still exists.
+fn copy_fault(copy: &RefusedCopy) -> Option<Fault> {
+    let age_ms = millis(copy.at.elapsed());
+    (age_ms < LOST_SHOWN_MS).then(|| Fault {
+        code: "WK-3005".into(),
+        object: format!("node/{}", copy.node),
+        message: format!(
+            "a copy of it was started at {}, and was refused. That machine has the cluster's keys: wipe it when it has served its purpose",
+            copy.address.ip()
+        ),
+        // Rounded, or every status would differ from the one before.
+        since: UnixMs(now_unix_ms().saturating_sub(age_ms) / 10_000 * 10_000),
+    })
 }
 
 fn millis(time: Duration) -> u64 {

@@ -17,8 +17,8 @@ use std::{
 use watchkeep_base::atomic_file::sync_dir;
 
 /// The files that hold a node's identity and its cluster's state.
-const STATE_FILES: [&str; 5] =
-    ["node.json", "formation.json", "raft-log.redb", "state.redb", "snapshots"];
+const STATE_FILES: [&str; 6] =
+    ["node.json", "formation.json", "copy.json", "raft-log.redb", "state.redb", "snapshots"];
 const PREFIX: &str = "recovery-";
 /// The new files are complete, the old ones still there.
 const NEXT: &str = ".next";

@@ -4,6 +4,9 @@
 //! that has moved could never update its row, since the leader would not find it. A member that is at neither address
 //! is searched for at those in `--cluster`, because all machines may have moved at once. Whoever responds there is
 //! authenticated by certificate, as always.
+//!
+//! A new address counts only once the old one has been silent for a while. If the old one calls again meanwhile, two
+//! machines have the node's disk, and the new one is refused.
 
 use std::{
     collections::BTreeMap,
@@ -15,6 +18,30 @@ use watchkeep_model::{NodeId, cluster::Member};
 
 /// How long each address is tried during a search; longer than the dial timeout.
 const TIME_PER_ADDRESS: Duration = Duration::from_secs(3);
+
+/// Longer than two heartbeats of a node's status.
+const MOVE_AFTER: Duration = Duration::from_secs(7);
+/// Requests of a process that has just ended may still arrive for this long.
+const IN_FLIGHT: Duration = Duration::from_secs(1);
+
+/// What follows from the address that a member announces.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum AddressVerdict {
+    Known,
+    Moved,
+    /// The member may still be alive at its known address.
+    Undecided,
+    /// The member is alive at this other address.
+    Copy(SocketAddr),
+}
+
+/// A machine that was refused as a copy of a member.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RefusedCopy {
+    pub node: NodeId,
+    pub address: SocketAddr,
+    pub at: Instant,
+}
 
 /// A member that we cannot connect to.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -36,6 +63,11 @@ struct Addresses {
     announced: BTreeMap<NodeId, SocketAddr>,
     fallbacks: Vec<SocketAddr>,
     unreachable: BTreeMap<NodeId, UnreachablePeer>,
+    /// When each member last called from its known address.
+    heard: BTreeMap<NodeId, Instant>,
+    /// Another address that a member announces, and since when.
+    claims: BTreeMap<NodeId, (SocketAddr, Instant)>,
+    copies: BTreeMap<NodeId, RefusedCopy>,
 }
 
 impl Addresses {
@@ -76,15 +108,52 @@ impl AddressBook {
         self.write().fallbacks = addresses;
     }
 
-    /// Records the address that a member announces. Returns whether it differs from the known one.
-    pub(super) fn announce(&self, node: NodeId, address: SocketAddr) -> bool {
-        if self.read().known(node).is_none_or(|known| known == address) {
-            return false;
-        }
+    /// Records the address that a member announces at `now`.
+    pub(super) fn announce(
+        &self,
+        node: NodeId,
+        address: SocketAddr,
+        now: Instant,
+    ) -> AddressVerdict {
         let mut book = self.write();
+        let Some(known) = book.known(node).filter(|known| *known != address) else {
+            book.heard.insert(node, now);
+            return AddressVerdict::Known;
+        };
+        // A claim that was left undecided long ago says nothing about this one.
+        let claim = book
+            .claims
+            .get(&node)
+            .filter(|(of, since)| *of == address && now - *since < 2 * MOVE_AFTER);
+        let since = claim.map_or(now, |(_, since)| *since);
+        book.claims.insert(node, (address, since));
+        let heard = book.heard.get(&node).copied();
+        if heard.is_some_and(|at| at > since + IN_FLIGHT) {
+            book.copies.insert(node, RefusedCopy { node, address, at: now });
+            return AddressVerdict::Copy(known);
+        }
+        if now - heard.unwrap_or(since) < MOVE_AFTER {
+            return AddressVerdict::Undecided;
+        }
+        book.claims.remove(&node);
         book.unreachable.remove(&node);
         book.announced.insert(node, address);
-        true
+        book.heard.insert(node, now);
+        AddressVerdict::Moved
+    }
+
+    /// The verdict on a caller that has this node's own id.
+    pub(super) fn announce_own(&self, me: NodeId, address: SocketAddr) -> AddressVerdict {
+        let mut book = self.write();
+        let Some(own) = book.known(me).filter(|own| *own != address) else {
+            return AddressVerdict::Known;
+        };
+        book.copies.insert(me, RefusedCopy { node: me, address, at: Instant::now() });
+        AddressVerdict::Copy(own)
+    }
+
+    pub(super) fn copies(&self) -> Vec<RefusedCopy> {
+        self.read().copies.values().cloned().collect()
     }
 
     /// Records this node's address, so that other members can be searched for at its old one.
@@ -166,13 +235,34 @@ mod tests {
     #[test]
     fn an_announced_address_overrides_the_row_until_the_member_leaves() {
         let (book, node) = (book(), NodeId(1));
-        assert!(!book.announce(node, at("10.0.0.1:8421")), "known");
-        assert!(!book.announce(NodeId(2), at("10.0.0.1:8421")), "no member");
-        assert!(book.announce(node, at("10.0.0.9:8421")));
+        let start = Instant::now();
+        let announce = |node, address, second| {
+            book.announce(node, at(address), start + Duration::from_secs(second))
+        };
+        assert_eq!(announce(node, "10.0.0.1:8421", 0), AddressVerdict::Known);
+        assert_eq!(announce(NodeId(2), "10.0.0.1:8421", 0), AddressVerdict::Known, "no member");
+        assert_eq!(announce(node, "10.0.0.9:8421", 6), AddressVerdict::Undecided);
+        assert_eq!(announce(node, "10.0.0.9:8421", 7), AddressVerdict::Moved);
         book.set(&BTreeMap::from([(node, member(1, at("10.0.0.1:8421")))]));
         assert_eq!(book.of(node), Some(at("10.0.0.9:8421")));
         book.set(&BTreeMap::new());
         assert_eq!(book.of(node), None);
+    }
+
+    #[test]
+    fn a_second_address_is_a_copy_if_the_first_calls_again() {
+        let (book, start) = (book(), Instant::now());
+        let announce = |address, second| {
+            book.announce(NodeId(1), at(address), start + Duration::from_secs(second))
+        };
+        let (original, copy) = ("10.0.0.1:8421", "10.0.0.9:8421");
+        assert_eq!(announce(copy, 0), AddressVerdict::Undecided, "this node has only just started");
+        announce(original, 1);
+        assert_eq!(announce(copy, 2), AddressVerdict::Undecided, "that call may have been late");
+        announce(original, 3);
+        assert_eq!(announce(copy, 4), AddressVerdict::Copy(at(original)));
+        assert_eq!((book.of(NodeId(1)), book.copies()[0].address), (Some(at(original)), at(copy)));
+        assert_eq!(announce(copy, 600), AddressVerdict::Moved, "the original is gone");
     }
 
     #[test]

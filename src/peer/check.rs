@@ -2,9 +2,9 @@
 //!
 //! The headers must name this cluster, this node, and the node in the client certificate (else 409). The caller must
 //! be a member: a removed node gets 410, an unknown one 403. An unknown node may still send Raft messages, since those
-//! are how this node learns about it.
+//! are how this node learns about it. A copy of a member that is alive gets 423.
 
-use super::{AT_HEADER, CLUSTER_HEADER, FROM_HEADER, TO_HEADER};
+use super::{AT_HEADER, AddressVerdict, CLUSTER_HEADER, FROM_HEADER, TO_HEADER};
 use axum::{
     Extension,
     extract::Request,
@@ -41,7 +41,7 @@ pub enum Peerage {
 pub type PeerageOf = Arc<dyn Fn(NodeId) -> Peerage + Send + Sync>;
 
 /// Called with the address that a member announces.
-pub type OnAddress = Arc<dyn Fn(NodeId, SocketAddr) + Send + Sync>;
+pub type OnAddress = Arc<dyn Fn(NodeId, SocketAddr) -> AddressVerdict + Send + Sync>;
 
 /// The authenticated node a request comes from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -80,14 +80,9 @@ pub(super) async fn check_request(
     request: Request,
     next: Next,
 ) -> Response {
-    match check.authorize(caller, request.headers(), request.uri().path()) {
-        Ok(()) => {
-            let at = request.headers().get(AT_HEADER).and_then(|value| value.to_str().ok());
-            if let Some(at) = at.and_then(|at| at.parse().ok()) {
-                (check.on_address)(caller, at);
-            }
-            next.run(request).await
-        }
+    let authorized = check.authorize(caller, request.headers(), request.uri().path());
+    match authorized.and_then(|()| check.address(caller, request.headers())) {
+        Ok(()) => next.run(request).await,
         Err((status, reason)) => {
             let path = request.uri().path();
             match check.logged.should_log(caller, &reason) {
@@ -100,6 +95,22 @@ pub(super) async fn check_request(
 }
 
 impl Check {
+    fn address(&self, caller: NodeId, headers: &HeaderMap) -> Result<(), (StatusCode, String)> {
+        let at = headers.get(AT_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
+        match at.map(|at| (self.on_address)(caller, at)) {
+            Some(AddressVerdict::Copy(original)) => {
+                Err((StatusCode::LOCKED, format!("node {caller} is running at {}", original.ip())))
+            }
+            Some(AddressVerdict::Undecided) => {
+                let reason = format!(
+                    "node {caller} has another address, which counts once its old one is silent"
+                );
+                Err((StatusCode::SERVICE_UNAVAILABLE, reason))
+            }
+            _ => Ok(()),
+        }
+    }
+
     fn authorize(
         &self,
         caller: NodeId,

@@ -2,10 +2,10 @@
 
 use super::{
     AT_HEADER, CLUSTER_HEADER, FROM_HEADER, TO_HEADER,
-    address_book::{AddressBook, UnreachablePeer},
+    address_book::{AddressBook, AddressVerdict, RefusedCopy, UnreachablePeer},
     blob::CHUNK_BYTES,
     cert,
-    lane::{Slot, Target},
+    lane::{self, Slot, Target},
     rpc::{CALL_PATH, FILE_PATH, MAX_BODY, MAX_FILE_HEADER},
     tls::{Identity, TlsError},
 };
@@ -21,12 +21,12 @@ use std::{
     net::SocketAddr,
     path::{Path, PathBuf},
     sync::{Arc, Mutex, PoisonError, RwLock},
-    time::Duration,
+    time::{Duration, Instant},
 };
 use tokio::{io::AsyncReadExt, runtime::Handle, sync::watch, time::timeout};
 use tokio_util::io::ReaderStream;
 use watchkeep_model::{
-    NodeId,
+    HostId, NodeId,
     cluster::Member,
     rpc::{CallError, Lane, Transport},
 };
@@ -46,8 +46,22 @@ struct Inner {
     own_address: RwLock<Option<HeaderValue>>,
     slots: Mutex<HashMap<(NodeId, Lane), Arc<Slot>>>,
     runtime: Handle,
-    removed: watch::Sender<Option<NodeId>>,
+    removed: watch::Sender<Option<Expulsion>>,
 }
+
+/// Why a member has refused this node for good.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Expulsion {
+    /// This member reported that the cluster has removed it.
+    Removed(NodeId),
+    /// Another machine runs as this node; with the member's text.
+    Copy(String),
+}
+
+/// Why a host was not found at an address.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub struct ProbeError(String);
 
 impl PeerClient {
     /// A client with an empty address book. Must be called on the runtime that is to carry the
@@ -76,16 +90,50 @@ impl PeerClient {
     /// Announces `address` with every call from now on.
     pub fn set_own_address(&self, address: SocketAddr) {
         self.inner.book.set_own(self.inner.me, address);
+        self.announce(address);
+    }
+
+    fn announce(&self, address: SocketAddr) {
         let header = HeaderValue::from_str(&address.to_string()).ok();
         *self.inner.own_address.write().unwrap_or_else(PoisonError::into_inner) = header;
     }
 
     /// Records the address that a member has announced. It applies until the member announces another or leaves.
-    pub fn note_announced_address(&self, node: NodeId, address: SocketAddr) {
-        if self.inner.book.announce(node, address) {
+    #[must_use]
+    pub fn note_announced_address(&self, node: NodeId, address: SocketAddr) -> AddressVerdict {
+        if node == self.inner.me {
+            return self.inner.book.announce_own(node, address);
+        }
+        let verdict = self.inner.book.announce(node, address, Instant::now());
+        if verdict == AddressVerdict::Moved {
             tracing::info!(%node, %address, "a member has another address than before");
             self.slots().retain(|(of, _), _| *of != node);
         }
+        verdict
+    }
+
+    /// If this node's row has another address than `own`, calls this node there. Should it respond, this machine is
+    /// a copy, and [`Self::removed`] says so. Call it before [`Self::set_own_address`].
+    pub async fn look_for_original(&self, own: SocketAddr) {
+        let me = self.inner.me;
+        if self.inner.book.of(me).is_some_and(|row| row != own) {
+            self.announce(own);
+            let _ = self.call(me, Lane::Bulk, "ping", Bytes::new(), lane::DIAL_TIMEOUT).await;
+            self.inner.book.mark_reachable(me, own);
+        }
+    }
+
+    /// The machines that were refused as copies of members.
+    #[must_use]
+    pub fn refused_copies(&self) -> Vec<RefusedCopy> {
+        self.inner.book.copies()
+    }
+
+    /// Connects to a scrape port, and checks that it is this host's.
+    pub async fn probe_host(&self, host: HostId, address: SocketAddr) -> Result<(), ProbeError> {
+        let tls = self.inner.tls.read().unwrap_or_else(PoisonError::into_inner).clone();
+        let name = cert::host_name(host, &self.inner.cluster_id);
+        lane::dial(Target { address, name, tls }).await.map(drop).map_err(ProbeError)
     }
 
     /// Sets the addresses at which to search for members that are not at their known one.
@@ -109,16 +157,22 @@ impl PeerClient {
         Ok(())
     }
 
-    /// The first member that reported this node as removed from the cluster, if any.
+    /// The first refusal for good by a member, if any.
     #[must_use]
-    pub fn removed(&self) -> watch::Receiver<Option<NodeId>> {
+    pub fn removed(&self) -> watch::Receiver<Option<Expulsion>> {
         self.inner.removed.subscribe()
     }
 
     /// The error for a 410, remembered for [`Self::removed`].
     fn note_removed(&self, to: NodeId) -> CallError {
-        self.inner.removed.send_if_modified(|by| by.replace(to).is_none());
+        self.expel(Expulsion::Removed(to));
         CallError::Removed { to }
+    }
+
+    fn expel(&self, expulsion: Expulsion) {
+        self.inner
+            .removed
+            .send_if_modified(|first| first.is_none() && first.replace(expulsion).is_none());
     }
 
     /// Sends a request whose path begins with `/peer/v1/` over [`Lane::Bulk`], without a timeout. Returns the streamed
@@ -241,6 +295,13 @@ impl PeerClient {
         match response.status() {
             StatusCode::OK => {}
             StatusCode::GONE => return Err(self.note_removed(to)),
+            StatusCode::LOCKED => {
+                let error = refused(to, method, response).await;
+                if let CallError::Refused { message, .. } = &error {
+                    self.expel(Expulsion::Copy(message.clone()));
+                }
+                return Err(error);
+            }
             _ => return Err(refused(to, method, response).await),
         }
         to_bytes(Body::new(response.into_body()), MAX_BODY).await.map_err(|error| {

@@ -147,12 +147,25 @@ impl NodeDir {
         write_json(&self.dir.join("node.json"), &file)
     }
 
-    /// Why this node was removed from the cluster; `None` if it was not.
+    /// The file that marks this directory as a copy of a node that runs elsewhere. Deleting it lifts the mark.
+    #[must_use]
+    pub fn copy_marker(&self) -> PathBuf {
+        self.dir.join("copy.json")
+    }
+
+    /// Keeps this copy from taking the original's place when that is down for a moment.
+    pub fn mark_copy(&self, reason: &str) -> Result<(), IdentityError> {
+        write_json(&self.copy_marker(), &reason)
+    }
+
+    /// Why this node was removed from the cluster, or refused as a copy; `None` if it was not.
     ///
     /// # Errors
     /// node.json cannot be read.
     pub fn removed(&self) -> Result<Option<String>, IdentityError> {
-        Ok(read_json::<NodeFile>(&self.dir.join("node.json"))?.and_then(|file| file.removed))
+        let removed =
+            read_json::<NodeFile>(&self.dir.join("node.json"))?.and_then(|file| file.removed);
+        Ok(removed.or(read_json(&self.copy_marker())?))
     }
 
     /// Reads `formation.json`.

@@ -23,7 +23,7 @@ use tokio::{
 use tokio_rustls::TlsConnector;
 use tracing::debug;
 
-const DIAL_TIMEOUT: Duration = Duration::from_secs(2);
+pub(super) const DIAL_TIMEOUT: Duration = Duration::from_secs(2);
 const PING_EVERY: Duration = Duration::from_secs(1);
 const PING_TIMEOUT: Duration = Duration::from_secs(4);
 
@@ -95,7 +95,7 @@ fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-async fn dial(target: Target) -> Result<SendRequest<Body>, String> {
+pub(super) async fn dial(target: Target) -> Result<SendRequest<Body>, String> {
     timeout(DIAL_TIMEOUT, connect(target))
         .await
         .unwrap_or_else(|_| Err(format!("no connection within {} s", DIAL_TIMEOUT.as_secs())))

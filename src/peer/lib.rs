@@ -42,7 +42,7 @@ mod tests;
 pub mod tls;
 pub mod token;
 
-pub use address_book::UnreachablePeer;
+pub use address_book::{AddressVerdict, RefusedCopy, UnreachablePeer};
 pub use connection_error::{ConnectionError, ProxyError};
 pub use formation::channel::ChannelError;
 

@@ -66,7 +66,7 @@ async fn a_certificate_past_two_thirds_of_its_life_is_renewed_while_calls_go_on(
     let membership = Membership {
         identity: identity.clone(),
         peerage: Arc::new(|_| Peerage::Member),
-        on_address: Arc::new(|_, _| {}),
+        on_address: Arc::new(|_, _| crate::AddressVerdict::Known),
         services: vec![("echo/", echo)],
         routes: axum::Router::new(),
     };

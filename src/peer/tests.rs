@@ -93,7 +93,7 @@ async fn a_restarted_peer_is_dialled_afresh_by_the_next_call() {
         .set_membership(super::server::Membership {
             identity: node_identity(&authority, 2),
             peerage: Arc::new(|_| super::check::Peerage::Member),
-            on_address: Arc::new(|_, _| {}),
+            on_address: Arc::new(|_, _| crate::AddressVerdict::Known),
             services,
             routes: Router::new(),
         })

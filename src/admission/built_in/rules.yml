@@ -8,10 +8,12 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "Node {{ $labels.node }} is down"
+          summary: "Node {{ $labels.node }} is down{{ if printf `watchkeep_member_disk_full{member=%q}` $labels.node | query }}: its disk is full{{ end }}"
           description: >-
-            The other nodes have taken over. Without a majority of nodes, nothing can be changed. Remove a machine
-            that will not return with `watchkeep members remove {{ $labels.node }}`.
+            The other nodes have taken over. Without a majority of nodes, nothing can be changed.
+            {{ if printf `watchkeep_member_disk_full{member=%q}` $labels.node | query }}Make room on its disk, and it
+            starts again.{{ else }}Remove a machine that will not return with `watchkeep members remove
+            {{ $labels.node }}`.{{ end }}
 
       - alert: WatchkeepNoQuorum
         expr: watchkeep_raft_has_quorum{job="watchkeep"} == 0

@@ -52,6 +52,22 @@ tests:
                 that will not return with `watchkeep members remove a`.
       - {eval_time: 20m, alertname: WatchkeepReplicaMissing}
 
+  - name: a node that has stopped for a full disk
+    interval: 30s
+    input_series:
+      - {series: 'up{job="watchkeep",component="watchkeep",node="a",instance="a"}', values: 1 0x10}
+      - {series: 'watchkeep_member_disk_full{job="watchkeep",node="b",member="a"}', values: _ 1x10}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: WatchkeepNodeDown
+        exp_alerts:
+          - exp_labels: {severity: critical, job: watchkeep, component: watchkeep, node: a, instance: a}
+            exp_annotations:
+              summary: "Node a is down: its disk is full"
+              description: >-
+                The other nodes have taken over. Without a majority of nodes, nothing can be changed. Make room on its
+                disk, and it starts again.
+
   - name: a missing replica on a node that is there
     interval: 30s
     input_series:

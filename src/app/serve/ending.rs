@@ -3,13 +3,13 @@
 //! node is removed.
 
 use super::{Node, reconciling::Reconciling};
-use crate::{machine, removed};
+use crate::{machine, metrics::DISK_FULL, removed};
 use std::time::Duration;
 use watchkeep_api_cluster::status::STORAGE_FAILED;
-use watchkeep_base::{clock::now, error_chain::ErrorChain};
+use watchkeep_base::{clock::now, disk::MAKE_ROOM, error_chain::ErrorChain};
 use watchkeep_membership::status::board;
-use watchkeep_model::{NodeId, observed::Fault};
-use watchkeep_peer::identity::NodeDir;
+use watchkeep_model::observed::Fault;
+use watchkeep_peer::{client::Expulsion, identity::NodeDir};
 use watchkeep_reconcile::secret_files;
 
 /// For handing leadership over before the end.
@@ -18,8 +18,8 @@ const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(2);
 /// Why a node ends.
 pub(super) enum EndReason {
     Requested,
-    /// This member reported that the cluster has removed this node.
-    Removed(NodeId),
+    /// The cluster has removed this node, or refused it as a copy.
+    Removed(Expulsion),
     /// The storage has failed.
     Failed(String),
 }
@@ -35,7 +35,7 @@ impl Node {
             reason = failed.wait_for(Option::is_some) => {
                 EndReason::Failed(reason.ok().and_then(|reason| reason.clone()).unwrap_or_default())
             }
-            by = removed.wait_for(Option::is_some) => match by.ok().and_then(|by| *by) {
+            by = removed.wait_for(Option::is_some) => match by.ok().and_then(|by| by.clone()) {
                 Some(by) => EndReason::Removed(by),
                 None => EndReason::Requested,
             },
@@ -61,14 +61,8 @@ impl Node {
         self.stop_or_release_programs(&end).await;
         self.store.close().await?;
         let listeners = &self.public_side.runner;
-        if let EndReason::Removed(by) = end {
-            removed::wait_for_stop(
-                &removed::text(&by.to_string()),
-                &self.startup_status,
-                &self.signals,
-                listeners,
-            )
-            .await?;
+        if let Some(reason) = NodeDir::open(&self.data.path)?.removed()? {
+            removed::wait_for_stop(&reason, &self.startup_status, &self.signals, listeners).await?;
         }
         listeners.stopped().await;
         self.runner.stopped().await;
@@ -104,10 +98,9 @@ impl Node {
                 self.shutdown.cancel();
                 self.signals.public.cancel();
             }
-            EndReason::Removed(by) => {
-                let reason = removed::text(&by.to_string());
-                // Written first: whatever happens now, this id never comes back.
-                NodeDir::open(&self.data.path)?.mark_removed(&reason)?;
+            EndReason::Removed(expulsion) => {
+                // Written first: whatever happens now, this node does not come back.
+                let reason = removed::record(&NodeDir::open(&self.data.path)?, expulsion)?;
                 self.state.close(&reason);
                 self.shutdown.cancel();
             }
@@ -116,7 +109,12 @@ impl Node {
                 // The programs are left running, the next start adopts them.
                 let dir = self.data.path.display();
                 let object = format!("node/{}", self.me.name);
-                let message = format!("has stopped, since its storage in {dir} failed: {reason}");
+                let message = match reason.contains(MAKE_ROOM) || reason.contains("No space left") {
+                    true => format!(
+                        "has stopped, since {DISK_FULL} ({dir}): make room there, and it starts again"
+                    ),
+                    false => format!("has stopped, since its storage in {dir} failed: {reason}"),
+                };
                 // Also as a note: the regular status may go out once more.
                 self.notes.set(&object, Some((STORAGE_FAILED, message.clone())));
                 let fault = Fault { code: STORAGE_FAILED.into(), object, message, since: now() };

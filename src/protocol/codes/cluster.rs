@@ -48,6 +48,28 @@ pub(super) const PAGES: &[Page] = &[
         "请清理或修复那块磁盘。作为服务运行的节点随后会自动启动并追上集群。",
     ),
     p(
+        "WK-3005",
+        "A copy of a node was refused",
+        "Another machine has started from a copy of this node's disk, as in a restore test or after cloning a VM. It was refused, has stopped its programs, and stays out of the cluster. The fault is shown for an hour.",
+        "Nothing has to be done in the cluster. The copy has its keys and data: wipe it when it has served its purpose.",
+    )
+    .zh(
+        "节点的副本被拒绝",
+        "另一台机器从此节点磁盘的副本启动了，例如在恢复演练或克隆虚拟机之后。它已被拒绝，已停止自己的程序，不会加入集群。此故障显示一小时。",
+        "集群中无需任何操作。副本上有集群的密钥和数据，用完后请将其清除。",
+    ),
+    p(
+        "WK-3006",
+        "A node's clock is wrong",
+        "Its clock differs from those of the other nodes by more than a minute. If they are a majority, it does not lead, and the alerts of its Prometheus do not count.",
+        "Correct the clock, and keep it right with `timedatectl set-ntp true`. The node then takes part again by itself.",
+    )
+    .zh(
+        "节点的时钟不准",
+        "它的时钟与其他节点相差超过一分钟。如果其他节点构成多数，它不会担任领导者，其 Prometheus 的告警也不被采纳。",
+        "请校正时钟，并用 `timedatectl set-ntp true` 保持同步。之后节点会自动恢复参与。",
+    ),
+    p(
         "WK-3011",
         "Configuration rejected by a node's checker",
         "The component's own checker (promtool, amtool) rejects the rendered files on this node. The last good configuration stays in use.",
