@@ -13,6 +13,7 @@ use super::{
     service::StoreService,
     types::Raft,
     view::View,
+    vote_guard::VoteGuard,
     watch, watched,
     work::Work,
 };
@@ -60,6 +61,7 @@ pub(super) struct Inner {
     pub(super) batcher: Batcher,
     pub(super) commits: tokio_watch::Receiver<u64>,
     pub(super) snapshots: PathBuf,
+    pub(super) guard: Arc<VoteGuard>,
     pub(super) status: watched::Sender<RaftStatus>,
     /// The leader. Separate from `status`, which wakes its watchers on every entry.
     pub(super) leader: watched::Sender<Option<NodeId>>,

@@ -36,6 +36,7 @@ mod tables;
 pub mod testing;
 mod types;
 mod view;
+mod vote_guard;
 mod waiting;
 mod watch;
 mod watched;

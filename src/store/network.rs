@@ -7,6 +7,7 @@ use super::{
     codec::{Blob, CodecError, decode, encode},
     snapshot::SnapshotFile,
     types::{Types, Vote},
+    vote_guard::VoteGuard,
     wire::raft::{
         AppendResponseWire, AppendWire, SnapshotHeadWire, TransferResponseWire, TransferWire,
         VoteRequestWire, VoteResponseWire, VoteWire, encode_entry,
@@ -39,6 +40,7 @@ pub(super) const SNAPSHOT: &str = "raft/snapshot";
 pub(super) struct Network {
     pub(super) node: NodeId,
     pub(super) transport: Arc<dyn Transport>,
+    pub(super) guard: Arc<VoteGuard>,
 }
 
 /// One member, over one lane.
@@ -47,12 +49,13 @@ pub(super) struct Peer {
     target: NodeId,
     lane: Lane,
     transport: Arc<dyn Transport>,
+    guard: Arc<VoteGuard>,
 }
 
 impl Network {
     fn peer(&self, target: u64, lane: Lane) -> Peer {
         let transport = self.transport.clone();
-        Peer { node: self.node, target: NodeId(target), lane, transport }
+        Peer { node: self.node, target: NodeId(target), lane, transport, guard: self.guard.clone() }
     }
 }
 
@@ -144,6 +147,8 @@ impl RaftNetworkV2<Types> for Peer {
         request: VoteRequest<Types>,
         option: RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
+        let checked = self.guard.check(self.node, request.last_log_id.as_ref()).await;
+        checked.map_err(|error| Unreachable::new(&error))?;
         self.request_vote(request, true, option).await
     }
 

@@ -3,7 +3,8 @@
 use super::{
     Options, Profile, StoreError, applier::Applier, batch::Batcher, database::File, handle::Inner,
     log_store::LogStore, log_writer::Writer, network::Network, raft_runtime::RaftRuntime,
-    state_machine::StateMachine, status, types::Raft, view::View, watched, work::Work,
+    state_machine::StateMachine, status, types::Raft, view::View, vote_guard::VoteGuard, watched,
+    work::Work,
 };
 use openraft::{Config, SnapshotPolicy};
 use std::{
@@ -68,6 +69,8 @@ impl Tuning {
             // its term without them, it would reuse their ids for other entries. The logs would
             // look alike while the states silently diverged.
             enable_leader_restore: Some(false),
+            // A follower that was rolled back to a snapshot gets its entries again.
+            allow_log_reversion: Some(true),
             backoff: format!("{}ms ...1s", self.heartbeat_ms.min(200)),
             ..Config::default()
         }
@@ -175,7 +178,10 @@ pub(super) async fn start(
     let Storage { file, view, applier, log, writer, machine, snapshots, work } = storage;
     let runtime = RaftRuntime::new(&work).map_err(|error| storage_failed(&error))?;
     let config = tuning.config().validate().map_err(|error| storage_failed(&error))?;
-    let network = Network { node, transport: transport.clone() };
+    let (status, election) =
+        (watched::Sender::default(), Duration::from_millis(tuning.election_min_ms));
+    let guard = Arc::new(VoteGuard::new(node, transport.clone(), status.subscribe(), election));
+    let network = Network { node, transport: transport.clone(), guard: guard.clone() };
     let start = Raft::new(node.0, Arc::new(config), network, log.clone(), machine);
     let raft = runtime
         .spawn(start)
@@ -197,7 +203,8 @@ pub(super) async fn start(
         batcher,
         commits: writer.commits.clone(),
         snapshots,
-        status: watched::Sender::default(),
+        guard,
+        status,
         leader: watched::Sender::default(),
         failed: watch::Sender::default(),
         closing: Shutdown::new(),

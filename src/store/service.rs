@@ -52,7 +52,7 @@ impl Service for StoreService {
         Box::pin(async move {
             match method.as_str() {
                 APPEND => append(&inner, &body).await,
-                VOTE => vote(&inner, &body).await,
+                VOTE => vote(&inner, from, &body).await,
                 TRANSFER => transfer(&inner, &body).await,
                 WRITE => write(&inner, from, &body).await,
                 READ_INDEX => read_index(&inner).await,
@@ -95,7 +95,12 @@ async fn append(inner: &Inner, body: &[u8]) -> Result<Bytes, Refusal> {
         entries: entries.collect::<Result<_, _>>().map_err(refusal)?,
         leader_commit: wire.commit.map(Into::into),
     };
+    let last = request.entries.last().map(|entry| entry.log_id).or(request.prev_log_id);
+    let has_all_committed = request.leader_commit.is_some() && last >= request.leader_commit;
     let response = inner.raft.append_entries(request).await.map_err(refusal)?;
+    if has_all_committed && matches!(response, AppendEntriesResponse::Success) {
+        inner.guard.mark_caught_up();
+    }
     let response = match response {
         AppendEntriesResponse::Success => AppendResponseWire::Success,
         AppendEntriesResponse::PartialSuccess(upto) => {
@@ -112,13 +117,17 @@ async fn append(inner: &Inner, body: &[u8]) -> Result<Bytes, Refusal> {
     Ok(encode(&response).into())
 }
 
-async fn vote(inner: &Inner, body: &[u8]) -> Result<Bytes, Refusal> {
+async fn vote(inner: &Inner, from: NodeId, body: &[u8]) -> Result<Bytes, Refusal> {
     let wire: VoteRequestWire = decode(body).map_err(refusal)?;
     let request = VoteRequest::<Types> {
         vote: wire.vote.into(),
         last_log_id: wire.last.map(Into::into),
         leadership_transfer: wire.transfer,
     };
+    // Term 0 is the guard's own query.
+    if wire.pre && request.vote.leader_id.term > 0 {
+        inner.guard.check(from, request.last_log_id.as_ref()).await.map_err(refusal)?;
+    }
     let response =
         if wire.pre { inner.raft.pre_vote(request).await } else { inner.raft.vote(request).await };
     let response = response.map_err(refusal)?;

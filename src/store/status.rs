@@ -90,6 +90,9 @@ impl Inner {
     fn publish_status(&self) {
         let status = self.current_status(&self.raft.metrics().borrow_watched());
         let leader = status.leader;
+        if status.is_leader {
+            self.guard.mark_caught_up();
+        }
         self.leader.send_if_modified(|old| std::mem::replace(old, leader) != leader);
         self.status.send_if_modified(|old| {
             let modified = *old != status;

@@ -6,7 +6,7 @@ use crate::{
     command::{Precondition, Space},
     testing::{MemoryNetwork, PATIENCE, member},
 };
-use std::{collections::BTreeSet, time::Duration};
+use std::{collections::BTreeSet, path::Path, time::Duration};
 use tempfile::TempDir;
 use tokio::{sync::mpsc::Receiver, time::timeout};
 use watchkeep_model::{Kind, NodeId, observed::StateHash};
@@ -299,4 +299,83 @@ async fn assert_no_silent_gap(events: &mut Receiver<Event>, written: &BTreeSet<u
         }
     }
     assert!(resyncs >= 1, "a snapshot skips events, and that must be said");
+}
+
+impl Cluster {
+    async fn stop(&self, n: usize) {
+        self.network.remove(IDS[n]);
+        self.stores[n].close().await.unwrap();
+    }
+
+    /// Starts a stopped node from the files below `dir`.
+    async fn start_from(&mut self, n: usize, dir: &Path) {
+        self.stores[n] = member(dir, IDS[n], &self.network).await;
+    }
+
+    /// Copies the files of a stopped node.
+    fn snapshot(&self, n: usize) -> TempDir {
+        let (copy, name) = (tempfile::tempdir().unwrap(), IDS[n].to_string());
+        std::fs::create_dir(copy.path().join(&name)).unwrap();
+        for file in ["state.redb", "raft-log.redb"].map(|it| Path::new(&name).join(it)) {
+            std::fs::copy(self.dir.path().join(&file), copy.path().join(&file)).unwrap();
+        }
+        copy
+    }
+
+    /// Takes a snapshot of a follower, and then writes through it.
+    async fn write_after_snapshot(&mut self, n: usize) -> (TempDir, TempDir, u64) {
+        self.stop(n).await;
+        let (snapshot, current) = (self.snapshot(n), self.snapshot(n));
+        self.start_from(n, current.path()).await;
+        let written = self.stores[n].write(command(vec![put("a", "new")]), DEADLINE).await.unwrap();
+        (snapshot, current, written.index)
+    }
+}
+
+#[tokio::test]
+async fn a_follower_that_was_rolled_back_catches_up() {
+    let mut cluster = Cluster::start(3).await;
+    let follower = cluster.follower().await;
+    let (snapshot, _current, index) = cluster.write_after_snapshot(follower).await;
+    cluster.stop(follower).await;
+    cluster.start_from(follower, snapshot.path()).await;
+    assert!(cluster.stores[follower].wait_applied(index, PATIENCE).await);
+    cluster.close().await;
+}
+
+#[tokio::test]
+async fn a_node_that_was_rolled_back_elects_no_leader_that_lacks_what_it_acknowledged() {
+    let mut cluster = Cluster::start(3).await;
+    let leader = cluster.leader(None).await;
+    let (rolled_back, behind) = ((leader + 1) % 3, (leader + 2) % 3);
+    cluster.stop(behind).await;
+    let (snapshot, _current, index) = cluster.write_after_snapshot(rolled_back).await;
+    cluster.stop(rolled_back).await;
+    cluster.stop(leader).await;
+
+    // The node that has the write responds, but its own calls get nowhere, so it cannot win a race.
+    let (of_leader, of_behind) = (cluster.snapshot(leader), cluster.snapshot(behind));
+    let mute = member(of_leader.path(), IDS[leader], &MemoryNetwork::default()).await;
+    cluster.network.serve(IDS[leader], mute.service());
+    let n_calls = cluster.network.calls("raft/vote");
+    cluster.start_from(rolled_back, snapshot.path()).await;
+    cluster.start_from(behind, of_behind.path()).await;
+    let several_elections = async {
+        while cluster.network.calls("raft/vote") < n_calls + 16 {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    };
+    tokio::select! {
+        () = several_elections => {}
+        n = cluster.leader(Some(leader)) => panic!("node {n} leads without the write"),
+    }
+
+    mute.close().await.unwrap();
+    let dir = cluster.snapshot(leader);
+    cluster.start_from(leader, dir.path()).await;
+    for store in &cluster.stores {
+        assert!(store.wait_applied(index, PATIENCE).await);
+        assert_eq!(title(store, "a").as_deref(), Some("new"));
+    }
+    cluster.close().await;
 }
