@@ -61,21 +61,16 @@ pub(super) async fn enrol(
     }
 }
 
-/// Enrols the agent unless it is enrolled already; `token` is called only if needed. The caller must have exclusive
-/// use of the data directory. A host whose certificate expired while it was off re-enrols with the same identity.
-/// Fails if it is refused, or if no node decides within `limit`.
-pub async fn ensure_enrolled(
+/// Enrols the agent. The caller must have exclusive use of the data directory. A host that was deleted, or whose
+/// certificate expired while it was off, keeps its identity. Fails if it is refused, or if no node decides within `limit`.
+pub async fn enrol_with_token(
     data_dir: &Path,
     host_settings: &HostSettings,
     nodes: &[Endpoint],
-    token: impl FnOnce() -> anyhow::Result<NodeToken>,
+    token: NodeToken,
     limit: Duration,
 ) -> anyhow::Result<()> {
     let mut stored = IdentityFile::open(data_dir)?;
-    if stored.certificates.as_ref().is_some_and(|certificates| !certificates.is_over()) {
-        return Ok(());
-    }
-    let token = token()?;
     let enrolled = timeout(limit, enrol(&mut stored, host_settings, nodes, token)).await;
     let names: Vec<String> = nodes.iter().map(ToString::to_string).collect();
     let timed_out =

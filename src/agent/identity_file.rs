@@ -12,6 +12,8 @@ use std::{
 use watchkeep_base::{atomic_file, redact::Secret};
 use watchkeep_peer::host::{HostCertificates, HostKey};
 
+const FILE: &str = "agent.json";
+
 /// Blocking.
 pub(super) struct IdentityFile {
     path: PathBuf,
@@ -36,36 +38,34 @@ struct OnDisk {
 }
 
 impl IdentityFile {
+    /// `None` if there is no file yet.
+    pub(super) fn read(data_dir: &Path) -> anyhow::Result<Option<Self>> {
+        let path = data_dir.join(FILE);
+        let bytes = match fs::read(&path) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+            read => read.with_context(|| format!("cannot read {}", path.display()))?,
+        };
+        let OnDisk { key, certificates, plan, ports } = serde_json::from_slice(&bytes)
+            .with_context(|| {
+                format!(
+                    "{} is damaged: remove it, and enrol this host again with a token",
+                    path.display()
+                )
+            })?;
+        Ok(Some(Self { path, key: HostKey::open(Secret::new(key))?, certificates, plan, ports }))
+    }
+
     /// Reads the file, or creates it with a new key.
     pub(super) fn open(data_dir: &Path) -> anyhow::Result<Self> {
-        let path = data_dir.join("agent.json");
-        let stored = match fs::read(&path) {
-            Ok(bytes) => {
-                let OnDisk { key, certificates, plan, ports } = serde_json::from_slice(&bytes)
-                    .with_context(|| {
-                        format!(
-                            "{} is damaged: remove it, and enrol this host again with a token",
-                            path.display()
-                        )
-                    })?;
-                return Ok(Self {
-                    path,
-                    key: HostKey::open(Secret::new(key))?,
-                    certificates,
-                    plan,
-                    ports,
-                });
-            }
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Self {
-                path,
-                key: HostKey::mint()?,
-                certificates: None,
-                plan: Plan::default(),
-                ports: BTreeMap::new(),
-            },
-            Err(error) => {
-                return Err(error).with_context(|| format!("cannot read {}", path.display()));
-            }
+        if let Some(stored) = Self::read(data_dir)? {
+            return Ok(stored);
+        }
+        let stored = Self {
+            path: data_dir.join(FILE),
+            key: HostKey::mint()?,
+            certificates: None,
+            plan: Plan::default(),
+            ports: BTreeMap::new(),
         };
         stored.save()?;
         Ok(stored)

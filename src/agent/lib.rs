@@ -16,6 +16,7 @@
 //! hosts, [`service`] on nodes.
 
 mod checks;
+mod confirmation;
 mod enrolment;
 mod exporter;
 mod facts;
@@ -32,6 +33,7 @@ pub mod run;
 pub mod service;
 mod states;
 
-pub use enrolment::{HostSettings, ensure_enrolled};
+pub use confirmation::{HostStanding, standing};
+pub use enrolment::{HostSettings, enrol_with_token};
 pub use reporter::Addresses;
 pub use run::{Options, end_all, run};

@@ -3,7 +3,7 @@
 use data_encoding::HEXLOWER;
 use serde::{Deserialize, Serialize, Serializer};
 use sha2::{Digest as _, Sha256};
-use std::{collections::BTreeMap, sync::Arc};
+use std::{collections::BTreeMap, net::IpAddr, sync::Arc};
 use watchkeep_base::redact::Secret;
 use watchkeep_bundle::{Arch, Item};
 use watchkeep_model::spec::{AGENT_PROGRAMS, CHECK_PARAMETER, HOST_EXPORTER};
@@ -18,6 +18,8 @@ pub(super) const CLUSTER_HEADER: &str = "x-wk-cluster";
 pub(super) const TRUST_HEADER: &str = "x-wk-trust";
 /// `POST` of a [`Report`](watchkeep_model::host::Report).
 pub(super) const REPORT: &str = "/host/v1/report";
+/// `POST` of the host's addresses: a [`Confirmation`].
+pub(super) const CONFIRMATION: &str = "/host/v1/confirmation";
 /// `GET`: the node's time, for comparing clocks.
 pub(super) const CLOCK: &str = "/host/v1/clock";
 
@@ -33,6 +35,18 @@ pub(super) struct Plan {
     /// The host is scraped through tunnels.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) outbound: bool,
+    /// The address that its certificate must be valid for.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) address: Option<IpAddr>,
+}
+
+/// A node's response to the installer.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct Confirmation {
+    /// Of the host.
+    pub(super) name: String,
+    /// Why the machine is not monitored, and what to do.
+    pub(super) problem: Option<String>,
 }
 
 /// A declared exporter, as one host must run it.
@@ -139,6 +153,7 @@ impl Plan {
             exporters: BTreeMap::from([(HOST_EXPORTER.to_owned(), build(HOST_EXPORTER))]),
             declared: assignments.map(|assignments| assignments.iter().map(assignment).collect()),
             outbound: false,
+            address: None,
         }
     }
 

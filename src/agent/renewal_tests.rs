@@ -103,14 +103,12 @@ async fn a_host_that_was_off_for_months_comes_back_as_the_same() {
     let dir = tempfile::tempdir().unwrap();
     let (authority, shutdown) = (Arc::new(authority()), Shutdown::new());
     let nodes = [serve_hosts(&authority, 1, Router::new(), &shutdown).await];
-    let token = || {
-        let ca_hash = cert::ca_hash(authority.der()).unwrap();
-        Ok(NodeToken { ca_hash, id: "t".to_owned(), secret: Secret::new("s".to_owned()) })
-    };
+    let ca_hash = cert::ca_hash(authority.der()).unwrap();
+    let token = NodeToken { ca_hash, id: "t".to_owned(), secret: Secret::new("s".to_owned()) };
     let old = enrolled(dir.path(), &authority, 100);
     let before = IdentityFile::open(dir.path()).unwrap().key.id();
     let host_settings = host_settings(own_loopback());
-    enrolment::ensure_enrolled(dir.path(), &host_settings, &nodes, token, PATIENCE).await.unwrap();
+    enrolment::enrol_with_token(dir.path(), &host_settings, &nodes, token, PATIENCE).await.unwrap();
     let stored = IdentityFile::open(dir.path()).unwrap();
     let certificates = stored.certificates.unwrap();
     assert!(stored.key.id() == before && certificates.certificate != old && !certificates.is_due());

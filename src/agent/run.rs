@@ -172,7 +172,10 @@ impl Agent {
     /// Returns only on error.
     async fn work(&mut self, shutdown: &Shutdown) -> anyhow::Result<()> {
         // Before contacting a node, so that everything runs after a reboot even if none is reachable.
-        self.run_exporters().await?;
+        if let Err(error) = self.run_exporters().await {
+            // The next plan fetches a program that is missing.
+            tracing::warn!(error = format!("{error:#}"), "the stored plan is not followed");
+        }
         let mut session = self.begin(shutdown).await?;
         loop {
             let done = self.sync(&mut session).await;
@@ -264,6 +267,12 @@ impl Agent {
                 }
             }
             PlanResponse::New(plan, tag) => {
+                let is_valid =
+                    |at| self.stored.certificates.as_ref().is_some_and(|it| it.is_for(at));
+                if let Some(address) = plan.address.filter(|at| !is_valid(*at)) {
+                    tracing::info!(%address, "this host has a new address");
+                    self.renew_identity(session).await?;
+                }
                 session.tag = tag;
                 let done = self.apply(plan, &session.nodes).await;
                 session.is_incomplete = !matches!(done, Ok(true));
@@ -277,8 +286,7 @@ impl Agent {
                 self.apply(Plan::nothing(), &session.nodes).await?;
                 bail!(
                     "this host was deleted from the cluster, its exporters are stopped; to \
-                     bring it back remove {} and enrol with a new token",
-                    self.options.data_dir.display()
+                     bring it back run `watchkeep agent install` with a new token"
                 )
             }
         }

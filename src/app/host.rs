@@ -1,7 +1,7 @@
 //! `watchkeep agent`: turns its flags into a call of [`agent::run`], and installs and uninstalls it.
 
 use super::{
-    machine::{self, DataDir, MachineError},
+    machine::{self, DataDir},
     metrics, node,
     options::{self, OptionsError},
     stop_signal::StopSignal,
@@ -12,11 +12,11 @@ use std::{
     net::{IpAddr, Ipv4Addr, SocketAddr},
     path::{Path, PathBuf},
     sync::Arc,
-    time::Duration,
+    time::{Duration, Instant},
 };
 use tokio::sync::watch;
 use watchkeep_agent::{
-    self as agent, HostSettings,
+    self as agent, HostSettings, HostStanding,
     install::{Machine, PROGRAM},
 };
 use watchkeep_base::{redact::Secret, selinux, text_file};
@@ -33,6 +33,7 @@ use watchkeep_upgrade::{files::Files, host::AgentUpgrade};
 
 /// For enrolling, and for the installed agent to start.
 const TIMEOUT: Duration = Duration::from_secs(60);
+const CONFIRMATION_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The agent's validated flags.
 pub(super) struct AgentSettings {
@@ -119,11 +120,9 @@ impl AgentSettings {
         if Path::new("/var/lib/watchkeep/node.json").exists() {
             bail!("this machine is a node of a cluster and already monitored; it needs no agent");
         }
-        match DataDir::take(&self.data_dir) {
-            Ok(data) => self.enrol(&data).await?,
-            // An installed agent is running. It has enrolled, since installing comes after that.
-            Err(MachineError::InUse { .. }) if machine.has_service() => {}
-            Err(error) => return Err(error.into()),
+        // If no node responds, the confirmation at the end says so.
+        if matches!(self.standing().await, Ok(HostStanding::Unknown)) {
+            self.enrol(&machine).await?;
         }
         let program = fs::read("/proc/self/exe").context("cannot read this program")?;
         machine.put(&program, &self.settings())?;
@@ -147,11 +146,12 @@ impl AgentSettings {
                 self.line()
             );
         };
-        machine.start().await?;
-        if !self.wait_until_listening().await {
-            let logs = machine.where_to_look();
-            bail!("the agent was started but does not keep running; see {logs}");
+        let has_started = machine.start().await;
+        if has_started.is_err() || !self.wait_until_listening().await {
+            let cause = has_started.err().map(|it| format!(" ({it:#})")).unwrap_or_default();
+            bail!("the agent does not keep running{cause}; see {}", machine.where_to_look());
         }
+        let name = self.confirm().await?;
         output::line(&format!(
             "{name} is now a host; {} starts the agent at boot",
             manager.name()
@@ -159,7 +159,36 @@ impl AgentSettings {
         Ok(())
     }
 
-    async fn enrol(&self, data: &DataDir) -> anyhow::Result<()> {
+    async fn standing(&self) -> anyhow::Result<HostStanding> {
+        let addresses = machine::address::candidates(self.host_settings.listen);
+        agent::standing(&self.data_dir, &self.host_settings, &self.nodes, &addresses).await
+    }
+
+    /// The host's name, once a node has confirmed that it is monitored. An agent takes a moment to serve its port.
+    async fn confirm(&self) -> anyhow::Result<String> {
+        let deadline = Instant::now() + CONFIRMATION_TIMEOUT;
+        loop {
+            let reason = match self.standing().await {
+                Ok(HostStanding::Monitored(name)) => return Ok(name),
+                Ok(HostStanding::NotMonitored(reason)) => reason,
+                Ok(HostStanding::Unknown) => {
+                    "its host was deleted; run this again with a token".to_owned()
+                }
+                Err(error) => format!("no node confirms it: {error:#}"),
+            };
+            if Instant::now() >= deadline {
+                bail!("the agent runs, but this machine is not monitored: {reason}");
+            }
+            tokio::time::sleep(Duration::from_millis(500)).await;
+        }
+    }
+
+    async fn enrol(&self, machine: &Machine) -> anyhow::Result<()> {
+        // The agent of a deleted host is started again and again.
+        if machine.has_service() {
+            machine.stop().await?;
+        }
+        let data = DataDir::take(&self.data_dir)?;
         let HostSettings { listen, port, .. } = self.host_settings;
         let address = SocketAddr::new(listen, port);
         if let Err(BindError::InUse { holder, .. }) = port_clash::bind(address, "scrape").await {
@@ -167,11 +196,11 @@ impl AgentSettings {
                 "{address} is in use by {holder}: stop it, or choose another --port for the agent"
             );
         }
-        let token = || match &self.token_file {
-            Some(file) => Ok(NodeToken::read_for_host(file)?),
-            None => ask_token(),
+        let token = match &self.token_file {
+            Some(file) => NodeToken::read_for_host(file)?,
+            None => ask_token()?,
         };
-        agent::ensure_enrolled(&data.path, &self.host_settings, &self.nodes, token, TIMEOUT).await
+        agent::enrol_with_token(&data.path, &self.host_settings, &self.nodes, token, TIMEOUT).await
     }
 
     /// The flags as environment variables.

@@ -5,6 +5,7 @@ mod central;
 pub mod deploy;
 mod enrol;
 mod enrol_check;
+mod location;
 mod plans;
 pub mod renew;
 mod reports;

@@ -1,7 +1,9 @@
 //! The routes for hosts that have enrolled.
 
-use super::{HostTable, Registry, reports, roster};
-use crate::plan::{CERTIFICATE, CLOCK, CLUSTER_HEADER, PLAN, Plan, REPORT, TRUST_HEADER};
+use super::{HostTable, Registry, location, reports, roster};
+use crate::plan::{
+    CERTIFICATE, CLOCK, CLUSTER_HEADER, CONFIRMATION, PLAN, Plan, REPORT, TRUST_HEADER,
+};
 use axum::{
     Extension, Json, Router,
     extract::{DefaultBodyLimit, Query, Request, State},
@@ -18,6 +20,7 @@ use watchkeep_bundle::{Arch, Item};
 use watchkeep_model::HostId;
 use watchkeep_peer::{
     blob::{self, FindBlob},
+    client::PeerClient,
     host::{HostCertificates, received},
 };
 use watchkeep_store::Store;
@@ -38,6 +41,8 @@ pub struct HostService {
     /// This node's programs; the preferred version of each comes first.
     pub programs: watch::Receiver<Vec<Item>>,
     pub registry: Arc<Registry>,
+    /// Checks that hosts are at their addresses.
+    pub client: PeerClient,
 }
 
 /// `find` locates the programs; `more` adds further routes for enrolled hosts.
@@ -46,6 +51,7 @@ pub fn routes(service: HostService, find: FindBlob, more: Router) -> Router {
     Router::new()
         .route(PLAN, get(plan))
         .route(CERTIFICATE, post(certificate))
+        .route(CONFIRMATION, post(location::confirm).layer(DefaultBodyLimit::max(MAX_REPORT_BYTES)))
         .route(CLOCK, get(reports::clock))
         .route(REPORT, post(reports::receive).layer(DefaultBodyLimit::max(MAX_REPORT_BYTES)))
         .with_state(Arc::clone(&service))
@@ -114,8 +120,11 @@ async fn plan(
             let assignments = assignments.filter(|_| machine.declared);
             let versions = wanted.as_ref().map_or(&no_versions, |entry| &entry.versions);
             let plan = Plan::of(&programs.borrow_and_update(), machine.arch, versions, assignments);
-            let plan =
-                Plan { outbound: wanted.as_ref().is_some_and(|entry| entry.outbound), ..plan };
+            let plan = Plan {
+                outbound: wanted.as_ref().is_some_and(|entry| entry.outbound),
+                address: wanted.as_ref().map(|entry| entry.address),
+                ..plan
+            };
             let tag = plan.tag();
             if known != Some(tag.as_str()) {
                 return ([(header::ETAG, tag)], Json(plan)).into_response();

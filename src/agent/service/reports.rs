@@ -1,14 +1,18 @@
 //! Stores the hosts' reports, one row per host. Any node accepts them.
 
-use super::{HostService, roster};
+use super::{
+    HostService,
+    location::{self, Location},
+    roster,
+};
 use axum::{Extension, Json, extract::State, http::StatusCode};
 use bytes::Bytes;
-use std::{sync::Arc, time::Duration};
+use std::{net::IpAddr, sync::Arc, time::Duration};
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_membership as membership;
 use watchkeep_model::{
     HostId, UnixMs,
-    host::{Report, StoredHost, node_row},
+    host::{Life, Report, StoredHost, node_row},
 };
 use watchkeep_peer::host::From;
 use watchkeep_store::{
@@ -36,7 +40,7 @@ pub(super) async fn receive(
     let Ok(report) = serde_json::from_slice::<Report>(&report) else {
         return StatusCode::BAD_REQUEST;
     };
-    match store_report(&service.store, host, from.ip().to_canonical(), report.bounded()).await {
+    match accept(&service, host, from.ip().to_canonical(), report.bounded()).await {
         Ok(status) => status,
         Err(error) => {
             tracing::warn!(%host, error = format!("{error:#}"), "what a host says is not kept");
@@ -45,26 +49,59 @@ pub(super) async fn receive(
     }
 }
 
+async fn accept(
+    service: &HostService,
+    host: HostId,
+    from: IpAddr,
+    report: Report,
+) -> anyhow::Result<StatusCode> {
+    let store = &service.store;
+    match location::follow(service, host, from, &report.addresses).await? {
+        Location::Declared => store_report(store, host, from, report).await,
+        Location::Clone => {
+            let (twin, now) =
+                (|at| Some(Life { life: report.life, from, at }), UnixMs(now_unix_ms()));
+            let is_due = |known: &StoredHost| {
+                known.twin.as_ref().is_none_or(|it| now.since(it.at) >= 60 * MIN_INTERVAL_MS)
+            };
+            if let Some(known) = stored(store, host)?.filter(is_due) {
+                put(store, host, &StoredHost { twin: twin(now), ..known }).await?;
+            }
+            Ok(StatusCode::NO_CONTENT)
+        }
+        Location::Lost(reason) => {
+            store_report(store, host, from, Report { trouble: Some(reason), ..report }).await?;
+            // So that the agent reports again soon.
+            Ok(StatusCode::CONFLICT)
+        }
+    }
+}
+
 async fn store_report(
     store: &Store,
     host: HostId,
-    from: std::net::IpAddr,
+    from: IpAddr,
     report: Report,
 ) -> anyhow::Result<StatusCode> {
-    let key = key(host);
-    let now = UnixMs(now_unix_ms());
-    let known = store.row(Space::Host, &key)?;
-    let known: Option<StoredHost> = known.and_then(|(_, row)| serde_json::from_slice(&row).ok());
-    if known.as_ref().is_some_and(|known| now.since(known.at) < MIN_INTERVAL_MS) {
+    let (known, now) = (stored(store, host)?, UnixMs(now_unix_ms()));
+    if known.as_ref().is_some_and(|known| now.0.abs_diff(known.at.0) < MIN_INTERVAL_MS) {
         return Ok(StatusCode::TOO_MANY_REQUESTS);
     }
-    if let Some(stored) = StoredHost::after(known.as_ref(), report, from, now) {
-        let put = Change::PutRow(Space::Host, key, serde_json::to_vec(&stored)?.into());
-        let write =
-            membership::command(format!("host/{host}"), String::new(), Vec::new(), vec![put]);
-        store.write(write?, DEADLINE).await?;
+    if let Some(row) = StoredHost::after(known.as_ref(), report, from, now) {
+        put(store, host, &row).await?;
     }
     Ok(StatusCode::NO_CONTENT)
+}
+
+pub(super) fn stored(store: &Store, host: HostId) -> anyhow::Result<Option<StoredHost>> {
+    Ok(store.row(Space::Host, &key(host))?.and_then(|(_, row)| serde_json::from_slice(&row).ok()))
+}
+
+async fn put(store: &Store, host: HostId, row: &StoredHost) -> anyhow::Result<()> {
+    let put = Change::PutRow(Space::Host, key(host), serde_json::to_vec(row)?.into());
+    let write = membership::command(format!("host/{host}"), String::new(), Vec::new(), vec![put]);
+    store.write(write?, DEADLINE).await?;
+    Ok(())
 }
 
 fn key(host: HostId) -> Bytes {
@@ -103,8 +140,7 @@ mod tests {
     use watchkeep_store::testing;
 
     fn stored(store: &Store, host: HostId) -> Option<StoredHost> {
-        let (_, row) = store.row(Space::Host, &key(host)).unwrap()?;
-        Some(serde_json::from_slice(&row).unwrap())
+        super::stored(store, host).unwrap()
     }
 
     #[tokio::test]

@@ -30,6 +30,7 @@ impl Node {
             host_table: self.host_table.subscribe(),
             programs: self.host_programs.subscribe(),
             registry: Arc::clone(&registry),
+            client: self.client.clone(),
         };
         let blobs = self.data.join("blobs");
         let find = Arc::new(move |sha256: &str| Some(blobs.join(sha256)));

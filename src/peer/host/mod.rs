@@ -119,6 +119,13 @@ impl HostCertificates {
         data_encoding::HEXLOWER.encode(&Sha256::digest(ca)[..8])
     }
 
+    /// Whether the certificate names this address.
+    #[must_use]
+    pub fn is_for(&self, address: IpAddr) -> bool {
+        ca::parse_certificate(&self.certificate)
+            .is_ok_and(|it| cert::names(&it).contains(&address.to_string()))
+    }
+
     /// Whether two thirds of the certificate's life are over.
     #[must_use]
     pub fn is_due(&self) -> bool {
