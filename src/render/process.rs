@@ -94,7 +94,7 @@ impl<'a> Frame<'a> {
         format!("{flag}={}", self.data_dir().display())
     }
 
-    fn data_dir(&self) -> PathBuf {
+    pub(super) fn data_dir(&self) -> PathBuf {
         self.home.join("data")
     }
 

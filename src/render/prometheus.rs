@@ -112,7 +112,11 @@ fn component(
     component.reload = Some(Reload::at(&listen, "prometheus"));
     let url = format!("http://{listen}");
     component.state = Some(if which.0.scrapes(context.state) {
-        ProgramState::Prometheus { url, min_uptime: min_uptime(context) }
+        ProgramState::Prometheus {
+            url,
+            data_dir: frame.data_dir(),
+            min_uptime: min_uptime(context),
+        }
     } else {
         // It has no scrape pool, so a wait for its targets would never end.
         ProgramState::Rules { url }

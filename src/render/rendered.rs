@@ -76,6 +76,8 @@ pub enum ProgramState {
     Prometheus {
         /// `http://address:port`
         url: String,
+        /// The folder of its samples.
+        data_dir: std::path::PathBuf,
         /// For this long after a start, it does not count as a substitute for its partner.
         min_uptime: std::time::Duration,
     },

@@ -22,7 +22,7 @@ use watchkeep_membership::{
     address_book::AddressBook,
     level::LevelRaiser,
     relocation::Relocation,
-    status::{absent::AbsenceLog, board::StatusBroadcast},
+    status::{absent::AbsenceLog, board::StatusBroadcast, clock::ClockCheck},
     sync::MembershipSync,
 };
 use watchkeep_observe::{metadata::MetadataRefresh, rules::FiringTracker};
@@ -54,8 +54,11 @@ const fn leader(name: &'static str) -> TaskSpec {
 impl Node {
     /// Before the node is admitted to the cluster.
     pub(super) fn start_first_tasks(&self) {
-        self.runner
-            .spawn(every_node("quorum").vital(), self.caught_up.quorum_watch(self.store.clone()));
+        let (board, store, notes) = (self.board.clone(), self.store.clone(), self.notes.clone());
+        let clock = ClockCheck { me: self.me.id, board, store: store.clone(), notes };
+        self.runner.spawn(every_node("clock"), clock.clone());
+        let quorum = self.caught_up.quorum_watch(store, move || clock.is_outvoted());
+        self.runner.spawn(every_node("quorum").vital(), quorum);
     }
 
     /// The node's own programs and hosts.

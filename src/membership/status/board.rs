@@ -12,6 +12,7 @@ use tokio::{
     sync::watch,
     time::{Instant, timeout},
 };
+use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{
     NodeId,
     cluster::DeclaredState,
@@ -45,7 +46,9 @@ impl Board {
     pub fn put(&self, status: NodeStatus) {
         let mut statuses = self.statuses.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some((known, received_at)) = statuses.get_mut(&status.id) {
-            if known.at > status.at && known.started >= status.started {
+            // Only a request that was just overtaken is dropped: the node's clock may have been set back.
+            let is_overtaken = known.at > status.at && known.started >= status.started;
+            if is_overtaken && received_at.elapsed() < HEARTBEAT_INTERVAL {
                 return;
             }
             *received_at = Instant::now();
@@ -77,6 +80,22 @@ impl Board {
                 age_ms: u64::try_from(received_at.elapsed().as_millis()).unwrap_or(u64::MAX),
             })
             .collect()
+    }
+
+    /// How far the clock of `me` is ahead of each other node that has just sent its status.
+    #[must_use]
+    pub fn clock_offsets_ms(&self, me: NodeId) -> Vec<i64> {
+        let statuses = self.statuses.lock().unwrap_or_else(PoisonError::into_inner);
+        let offset = |(status, received_at): &(NodeStatus, Instant)| {
+            let age = Some(received_at.elapsed())
+                .filter(|it| status.id != me && *it < 3 * HEARTBEAT_INTERVAL)?;
+            Some(
+                now_unix_ms().cast_signed()
+                    - status.at.0.cast_signed()
+                    - i64::try_from(age.as_millis()).ok()?,
+            )
+        };
+        statuses.values().filter_map(offset).collect()
     }
 
     /// Notifies when a status has changed in more than its time, index and hashes.

@@ -2,4 +2,5 @@
 
 pub mod absent;
 pub mod board;
+pub mod clock;
 pub mod notes;

@@ -7,9 +7,10 @@
 //! | Alertmanager | it has found its peers, and every alert has reached it once more |
 //!
 //! It is measured for each process. A node that is cut off sees its targets as down, so its Prometheus is measured again
-//! once the node has quorum.
+//! once the node has quorum. A node whose clock is wrong counts as cut off, and a jump of the clock begins a new measurement.
 
 mod alertmanager;
+mod future_samples;
 mod prometheus;
 
 pub(super) use alertmanager::{Alerts, restore_alerts, save_alerts};
@@ -43,6 +44,7 @@ const POLL: Duration = Duration::from_secs(1);
 const MAX_WAIT: Duration = Duration::from_mins(5);
 /// Without quorum for this long, a node is cut off. An election takes less.
 const CUT_OFF: Duration = Duration::from_secs(5);
+const CLOCK_JUMP_MS: u64 = 60_000;
 
 /// A process that has caught up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -104,9 +106,19 @@ impl CaughtUp {
 
     /// The task that follows whether this node is cut off. Call it before the programs are adopted.
     #[must_use]
-    pub fn quorum_watch(&self, store: Store) -> QuorumWatch {
+    pub fn quorum_watch(
+        &self,
+        store: Store,
+        is_clock_wrong: impl Fn() -> bool + Send + Sync + 'static,
+    ) -> QuorumWatch {
         self.connected.send_replace(Some(hosts_reconnected_at(&store).unwrap_or_default()));
-        QuorumWatch { store, connected: self.connected.clone(), started: Instant::now() }
+        QuorumWatch {
+            store,
+            connected: self.connected.clone(),
+            started: Instant::now(),
+            started_at: now(),
+            is_clock_wrong: Box::new(is_clock_wrong),
+        }
     }
 
     fn record(&self, process: &str, measurement: Measurement) {
@@ -165,8 +177,16 @@ pub(super) async fn measure_processes(parts: Parts, wanted: watch::Receiver<Desi
             all.get(&name).is_none_or(|status| status.pid != Some(pid))
         };
         let restored = || parts.caught_up.is_restored(&name, pid);
+        let measuring = async {
+            if let (Some(ProgramState::Prometheus { url, data_dir, .. }), Some(_)) =
+                (&state, connected)
+            {
+                future_samples::remove(&parts, &name, url, data_dir).await;
+            }
+            catch_up(&parts.http, state.as_ref(), connected.unwrap_or_default(), restored).await;
+        };
         tokio::select! {
-            () = catch_up(&parts.http, state.as_ref(), connected.unwrap_or_default(), restored) => {
+            () = measuring => {
                 parts.caught_up.record(&name, Measurement { pid, is_current: connected.is_some() });
                 measured = Some((pid, connected));
             }
@@ -189,7 +209,7 @@ async fn catch_up(
     let catching_up = async {
         match state {
             None => {}
-            Some(ProgramState::Prometheus { url, min_uptime }) => {
+            Some(ProgramState::Prometheus { url, min_uptime, .. }) => {
                 tokio::join!(sleep(*min_uptime), prometheus::catch_up(http, url, since));
             }
             Some(ProgramState::Rules { url }) => prometheus::evaluate(http, url).await,
@@ -222,6 +242,9 @@ pub struct QuorumWatch {
     store: Store,
     connected: watch::Sender<Option<UnixMs>>,
     started: Instant,
+    /// `started` by the wall clock, as that runs now.
+    started_at: UnixMs,
+    is_clock_wrong: Box<dyn Fn() -> bool + Send + Sync>,
 }
 
 impl Task for QuorumWatch {
@@ -233,9 +256,14 @@ impl Task for QuorumWatch {
 
     async fn round(&mut self, _: &mut ()) -> RoundResult {
         let age_ms = self.store.raft().borrow().quorum_age_ms;
-        let is_cut_off =
-            age_ms.map_or_else(|| self.started.elapsed(), Duration::from_millis) >= CUT_OFF;
-        if is_cut_off == self.connected.borrow().is_some() {
+        let is_cut_off = age_ms.map_or_else(|| self.started.elapsed(), Duration::from_millis)
+            >= CUT_OFF
+            || (self.is_clock_wrong)();
+        let uptime_ms = u64::try_from(self.started.elapsed().as_millis()).unwrap_or(u64::MAX);
+        let before =
+            std::mem::replace(&mut self.started_at, UnixMs(now().0.saturating_sub(uptime_ms)));
+        let has_jumped = before.0.abs_diff(self.started_at.0) > CLOCK_JUMP_MS;
+        if has_jumped || is_cut_off == self.connected.borrow().is_some() {
             let since =
                 (!is_cut_off).then(|| hosts_reconnected_at(&self.store).unwrap_or_else(now));
             self.connected.send_replace(since);
