@@ -9,7 +9,7 @@ use super::{
 use anyhow::{Context as _, anyhow, bail};
 use std::{
     fs,
-    net::{IpAddr, Ipv4Addr, SocketAddr},
+    net::{Ipv4Addr, SocketAddr},
     path::{Path, PathBuf},
     sync::Arc,
     time::{Duration, Instant},
@@ -65,7 +65,9 @@ impl AgentSettings {
                 )
             })?,
         };
-        let listen = args.listen.unwrap_or(IpAddr::V4(Ipv4Addr::UNSPECIFIED));
+        let listen = args.listen.unwrap_or_else(|| {
+            machine::address::default_listen(servers.iter().map(String::as_str))
+        });
         let proxy_login_file = args.proxy_login_file.map(options::absolute).transpose();
         let proxy_login_file = proxy_login_file.map_err(failed)?;
         let proxy = args.proxy.map(|url| proxy(&url, proxy_login_file.as_deref())).transpose()?;

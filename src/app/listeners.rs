@@ -9,6 +9,7 @@ use rustls::{
 use sha2::{Digest as _, Sha256};
 use std::os::fd::AsFd as _;
 use std::{
+    collections::BTreeSet,
     net::IpAddr,
     path::{Path, PathBuf},
     sync::Arc,
@@ -190,7 +191,9 @@ impl PublicListener {
         let Some(swap) = self.swap.as_ref().filter(|_| !self.own) else { return Ok(()) };
         let name = me.name.parse::<IpAddr>().is_err().then(|| me.name.clone());
         let addresses = public_addresses(me, *self.virtual_address.borrow());
-        let role = Role::Public { names: name.into_iter().collect(), addresses };
+        let names: BTreeSet<String> =
+            name.into_iter().chain(machine::address::host_names()).collect();
+        let role = Role::Public { names: names.into_iter().collect(), addresses };
         let path = data_dir.join("tls/public.pem");
         let issued = ensure_certificate(&path, &role, authority, None)?;
         let (config, certificate) = server_config(&issued, Some(authority))?;

@@ -6,16 +6,18 @@ use super::{
         ProfileName, PublicConf,
     },
     first::FirstOptions,
+    machine::address::default_listen,
 };
 use std::{
     env,
-    net::{IpAddr, Ipv4Addr},
+    net::IpAddr,
     path::{Path, PathBuf},
     sync::mpsc::Sender,
 };
 use watchkeep_bundle::{BundleError, PublicKey};
 use watchkeep_cli::up::UpArgs;
 use watchkeep_model::cluster::{Member, Ports};
+use watchkeep_peer::place::Place;
 use watchkeep_provision::BundleConf;
 use watchkeep_store::Profile;
 
@@ -155,11 +157,16 @@ impl NodeOptions {
         components.off.extend(flags.without);
         let log = LogConf { level: flags.log.unwrap_or(conf.log.level), ..conf.log };
         let programs = conf.notify.programs.map(absolute).transpose()?;
+        let advertise = flags.advertise.or(conf.advertise);
+        let listen = flags.listen.or(conf.listen).unwrap_or_else(|| {
+            let kept = Place::kept(&data_dir).map(|it| it.address.to_string());
+            default_listen(cluster.iter().chain(&advertise).chain(&kept).map(String::as_str))
+        });
         Ok(Self {
             data_dir,
             key_file,
-            listen: flags.listen.or(conf.listen).unwrap_or(IpAddr::V4(Ipv4Addr::UNSPECIFIED)),
-            advertise: flags.advertise.or(conf.advertise),
+            listen,
+            advertise,
             cluster,
             token_file,
             profile: match conf.profile {

@@ -192,7 +192,9 @@ async fn stored_or_guessed(options: &PlaceOptions<'_>, before: Before) -> Place 
     let named = kept.as_ref().filter(|kept| kept.name != kept.address.to_string());
     if let Some(kept) = named
         && let Ok(found) = resolve::lookup(&kept.name).await
-        && let Some(address) = found.into_iter().find(|address| resolve::is_own(*address))
+        && let Some(address) = found
+            .into_iter()
+            .find(|it| resolve::is_own(*it) && it.is_loopback() == kept.address.is_loopback())
     {
         return Place::at(kept.name.clone(), address);
     }

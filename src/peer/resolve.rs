@@ -218,7 +218,10 @@ pub async fn find_self(
             (Some((name, known)), _) if *name == entry.host => known.first().copied(),
             (Some((_, known)), _) => addresses.into_iter().find(|one| known.contains(one)),
             (None, Some(listen)) => addresses.into_iter().find(|one| *one == listen),
-            (None, None) => addresses.into_iter().find(|one| is_own(*one)),
+            (None, None) => addresses
+                .into_iter()
+                .filter(|one| is_own(*one))
+                .min_by_key(|it| (it.is_loopback(), it.is_ipv6())),
         };
         matches.extend(matching.map(|address| (position, address)));
     }
@@ -237,7 +240,25 @@ pub async fn find_self(
     if entry.port != own.peer_port {
         return Err(ResolveError::Port { entry: entry.to_string(), port: own.peer_port });
     }
+    let is_by_name = own.listen.is_none() && entry.host.parse::<IpAddr>().is_err();
+    if address.is_loopback() && is_by_name {
+        // Debian and Ubuntu give a machine's own name the address 127.0.1.1, at which no other machine finds it.
+        for other in entries {
+            let outward = lookup(&other.host).await?.into_iter().filter(|it| !it.is_loopback());
+            if let Some(address) = outward.filter_map(source_towards).min_by_key(IpAddr::is_ipv6) {
+                return Ok((position, address));
+            }
+        }
+    }
     Ok((position, address))
+}
+
+/// The own address on the route to `peer`. Nothing is sent.
+fn source_towards(peer: IpAddr) -> Option<IpAddr> {
+    let any: IpAddr = if peer.is_ipv6() { Ipv6Addr::UNSPECIFIED.into() } else { [0_u8; 4].into() };
+    let socket = UdpSocket::bind((any, 0)).ok()?;
+    socket.connect((peer, 9)).ok()?;
+    Some(socket.local_addr().ok()?.ip())
 }
 
 /// Whether an address belongs to this machine, tested by binding to it.

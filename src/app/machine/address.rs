@@ -2,12 +2,14 @@
 //! the default route, then physical network cards, then the rest (container bridges,
 //! tunnels). Read from the kernel's own tables; nothing is sent and no name is looked up.
 
+use rustls::pki_types::DnsName;
 use std::{
     collections::BTreeMap,
     fs,
     net::{IpAddr, Ipv4Addr, Ipv6Addr},
     path::Path,
 };
+use watchkeep_peer::resolve::Endpoint;
 
 /// The addresses that accept connections while this node listens on `listen`. Empty on a machine
 /// without a network.
@@ -22,6 +24,25 @@ pub fn candidates(listen: IpAddr) -> Vec<IpAddr> {
         found.extend(ranked_v6(&inet6, &is_card));
     }
     found
+}
+
+/// The wildcard address for a machine that has these peers or own addresses, as they were configured. That of IPv6
+/// accepts IPv4 too, but cannot be bound where IPv6 is switched off.
+#[must_use]
+pub fn default_listen<'a>(known: impl IntoIterator<Item = &'a str>) -> IpAddr {
+    let any_v6 = IpAddr::V6(Ipv6Addr::UNSPECIFIED);
+    let is_v6 = |text| Endpoint::parse(text, 1).is_ok_and(|it| it.host.contains(':'));
+    let needs_v6 =
+        known.into_iter().any(is_v6) || candidates(any_v6).first().is_some_and(IpAddr::is_ipv6);
+    if needs_v6 { any_v6 } else { Ipv4Addr::UNSPECIFIED.into() }
+}
+
+/// The names under which people may reach this machine: its host name, also without its domain.
+#[must_use]
+pub fn host_names() -> Vec<String> {
+    let full = rustix::system::uname().nodename().to_string_lossy().to_ascii_lowercase();
+    let names = [full.split('.').next().unwrap_or_default(), &full];
+    names.into_iter().filter(|it| DnsName::try_from(*it).is_ok()).map(str::to_owned).collect()
 }
 
 /// A route as `/proc/net/route` has it.
