@@ -161,11 +161,21 @@ pub fn loopback(options: &NodeOptions) -> IpAddr {
     if options.listen.is_loopback() { options.listen } else { IpAddr::V4(Ipv4Addr::LOCALHOST) }
 }
 
-/// Memory of the machine in bytes.
+/// Memory of the machine in bytes, or the limit of this service or container if that is lower.
 #[must_use]
 pub fn memory_bytes() -> u64 {
     use procfs::Current as _;
-    procfs::Meminfo::current().map_or(2 << 30, |info| info.mem_total)
+    let total = procfs::Meminfo::current().map_or(2 << 30, |info| info.mem_total);
+    let groups = fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
+    memory_limit(Path::new("/sys/fs/cgroup"), &groups).map_or(total, |limit| limit.min(total))
+}
+
+/// The lowest limit from this process's control group upwards.
+fn memory_limit(root: &Path, groups: &str) -> Option<u64> {
+    let own = Path::new(groups.lines().find_map(|line| line.strip_prefix("0::/"))?);
+    let limit =
+        |group| fs::read_to_string(root.join(group).join("memory.max")).ok()?.trim().parse().ok();
+    own.ancestors().filter_map(limit).min()
 }
 
 /// Size of the file system that holds `path`, in bytes.
@@ -193,6 +203,25 @@ mod tests {
         assert!(error.contains("in use") && error.contains(&std::process::id().to_string()));
         drop(held);
         DataDir::take(&path).unwrap();
+    }
+
+    #[test]
+    fn the_memory_limit_is_the_lowest_above_this_process() {
+        let root = tempfile::tempdir().unwrap();
+        let groups = "0::/slice/unit/supervisor\n";
+        assert_eq!(memory_limit(root.path(), groups), None);
+        for (group, limit) in
+            [("", "900\n"), ("slice/unit", "500\n"), ("slice/unit/supervisor", "max\n")]
+        {
+            fs::create_dir_all(root.path().join(group)).unwrap();
+            atomic_file::write(
+                &root.path().join(group).join("memory.max"),
+                limit.as_bytes(),
+                0o644,
+            )
+            .unwrap();
+        }
+        assert_eq!(memory_limit(root.path(), groups), Some(500));
     }
 
     #[test]

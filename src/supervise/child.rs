@@ -4,7 +4,7 @@ use super::{
     health::{Health, Verdict},
     log_excerpt, logs,
     probe::{self, ProbeError},
-    process::{Exit, Process},
+    process::{Exit, Process, oom_kills},
     shared::Shared,
     start::start,
     stop::{clean_up, stop},
@@ -148,7 +148,7 @@ impl Child {
         let timing = self.shared.config.timing;
         let start_timeout = self.spec.borrow().start_timeout * self.timeout_factor;
         let mut health = Health::new(timing, Instant::now(), start_timeout);
-        let mut last_error = None;
+        let (mut last_error, oom_kills_before) = (None, oom_kills());
         loop {
             let goal = *self.goal.borrow_and_update();
             if goal.stop || goal.restarts != self.restarts_at_start {
@@ -163,7 +163,10 @@ impl Child {
             tokio::select! {
                 biased;
                 () = self.shared.release.cancelled() => return RunOutcome::Released,
-                exit = process.exited() => return self.ended(process, exit, log_start).await,
+                exit = process.exited() => {
+                    let exit = exit.unless_out_of_memory(oom_kills() > oom_kills_before);
+                    return self.ended(process, exit, log_start).await;
+                }
                 changed = self.goal.changed() => if changed.is_err() { return RunOutcome::Released },
                 // The probe may have changed.
                 Ok(()) = self.spec.changed() => {}
@@ -209,7 +212,9 @@ impl Child {
 
     async fn ended(&mut self, process: &Process, exit: Exit, log_start: u64) -> RunOutcome {
         clean_up(&self.shared, &self.name).await;
-        let log_excerpt = self.log_excerpt(log_start);
+        // A program that the kernel kills logs nothing about it.
+        let log_excerpt =
+            if exit == Exit::OutOfMemory { String::new() } else { self.log_excerpt(log_start) };
         let separator = if log_excerpt.is_empty() { "" } else { "; its last words: " };
         tracing::warn!(process = self.name, pid = process.pid(), %exit, "process ended by itself");
         RunOutcome::Failed(format!("{exit}{separator}{log_excerpt}"))

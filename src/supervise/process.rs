@@ -19,6 +19,23 @@ pub(super) enum Exit {
     Signal(i32),
     /// Not our child (it was adopted after a restart), so its status went to another process.
     Unknown,
+    OutOfMemory,
+}
+
+impl Exit {
+    /// `has_killed`: the kernel has killed some process for memory while this one ran.
+    pub(super) const fn unless_out_of_memory(self, has_killed: bool) -> Self {
+        match self {
+            Self::Signal(9) | Self::Unknown if has_killed => Self::OutOfMemory,
+            other => other,
+        }
+    }
+}
+
+/// How many processes the kernel has killed for memory, in all control groups.
+pub(super) fn oom_kills() -> Option<u64> {
+    let counters = std::fs::read_to_string("/proc/vmstat").ok()?;
+    counters.lines().find_map(|line| line.strip_prefix("oom_kill ")?.parse().ok())
 }
 
 impl fmt::Display for Exit {
@@ -27,6 +44,9 @@ impl fmt::Display for Exit {
             Self::Code(code) => write!(f, "exited with code {code}"),
             Self::Signal(signal) => write!(f, "was ended by signal {signal}"),
             Self::Unknown => f.write_str("ended"),
+            Self::OutOfMemory => f.write_str(
+                "was killed, probably for lack of memory: give the machine or the service more, or monitor less",
+            ),
         }
     }
 }
