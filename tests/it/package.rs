@@ -140,6 +140,23 @@ fn the_archive_and_the_machine_get_the_same_files() {
     assert!(same(&folder.join("watchkeep.service"), &installed.path().join(unit)));
 }
 
+/// With a stand-in for `restorecon`: no test runs under SELinux.
+#[test]
+fn the_program_is_labelled_where_selinux_is_on() {
+    let root = tempfile::tempdir().unwrap();
+    let at = |path: &str| root.path().join(path);
+    fs::create_dir_all(at("sys/fs/selinux")).unwrap();
+    fs::write(at("sys/fs/selinux/enforce"), "1").unwrap();
+    fs::write(at("restorecon"), "#!/bin/sh\necho \"$@\" > \"$0.called\"\n").unwrap();
+    fs::set_permissions(at("restorecon"), fs::Permissions::from_mode(0o755)).unwrap();
+    run(Command::new(program())
+        .args(["install", "--root"])
+        .arg(root.path())
+        .env("PATH", root.path()));
+    let labelled = fs::read_to_string(at("restorecon.called")).unwrap();
+    assert_eq!(Path::new(labelled.trim()), at("usr/local/bin/watchkeep"));
+}
+
 #[test]
 fn bash_completes_a_command_line() {
     let root = tempfile::tempdir().unwrap();

@@ -153,7 +153,11 @@ async fn with_internet_one_line_runs_all_programs_and_each_is_downloaded_once() 
     let first = &machines[0];
     a_closed_port_is_named(&machines, &programs);
     mirror.withhold(Some("grafana"));
-    let up = format!("env {} {}", mirror.variables(), lines_with("--token-file token --online"));
+    let up = format!(
+        "env {} {}",
+        mirror.variables(),
+        lines_with("up --cluster 10.0.0.1,10.0.0.2,10.0.0.3")
+    );
     let start = |machine: &Machine| {
         let conf = format!(
             "mkdir -p /etc/watchkeep; cat > /etc/watchkeep/watchkeep.toml <<'E'\n{}E",
@@ -239,7 +243,7 @@ async fn without_internet_one_file_makes_a_cluster_that_monitors() {
     fs::create_dir(&full).unwrap();
     fs::rename(office.home.join("watchkeep-full"), full.join("watchkeep")).unwrap();
     let machines = three_machines(&wire, dir.path(), &full);
-    let up = lines_with("--token-file token --online").replace(" --online", "");
+    let up = lines_with("up --cluster 10.0.0.1,10.0.0.2,10.0.0.3").replace(" --online", "");
     // The third has the plain binary, as after an upgrade: the cluster's record of the sums is enough.
     let start = |(machine, programs): (&Machine, &PathBuf)| machine.start(programs, &up);
     let _running: Vec<Running> =

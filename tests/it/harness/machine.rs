@@ -90,7 +90,11 @@ impl Wire {
         let (hub, pid) = (self.hub.pid(), holder.pid());
         run("ip", &format!("link add {name} netns {hub} type veth peer name eth0 netns {pid}"));
         run("nsenter", &format!("-t {hub} -n ip link set {name} master wire up"));
-        run("nsenter", &format!("-t {pid} -n ip addr add {address}/24 dev eth0"));
+        let address = match address.contains(':') {
+            true => format!("{address}/64 dev eth0 nodad"),
+            false => format!("{address}/24 dev eth0"),
+        };
+        run("nsenter", &format!("-t {pid} -n ip addr add {address}"));
         run("nsenter", &format!("-t {pid} -n ip link set eth0 up"));
         Machine { holder, home }
     }

@@ -1,6 +1,7 @@
 //! Shared code for the tests that run real nodes and programs.
 
 pub mod client;
+pub mod clock;
 pub mod component;
 pub mod demo;
 pub mod disk;

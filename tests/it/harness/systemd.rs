@@ -41,7 +41,7 @@ impl SystemdMachine {
             "mkdir root upper work
              mount -t overlay overlay -o lowerdir={image},upperdir=$PWD/upper,workdir=$PWD/work root
              echo {name} > root/etc/hostname
-             printf '127.0.0.1 localhost\\n{address} {name}\\n' > root/etc/hosts
+             printf '127.0.0.1 localhost\\n127.0.1.1 {name}\\n' > root/etc/hosts
              mount -t tmpfs tmpfs /run
              mount -t tmpfs tmpfs /sys/fs/cgroup
              mount -t cgroup2 cgroup2 /sys/fs/cgroup",
@@ -59,10 +59,12 @@ impl SystemdMachine {
         let script = format!(
             "sh -ec 'mkdir {cgroup}; echo $$ > {cgroup}/cgroup.procs
              SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn --boot --directory=root --machine={name} \
-             --register=no --keep-unit --network-namespace-path=/proc/{pid}/ns/net --bind-ro={shared} \
+             --register=no --keep-unit --network-namespace-path=/proc/{pid}/ns/net --bind-ro={shared} --bind-ro={sources} \
              --link-journal=no --resolv-conf=off --timezone=off --console=read-only'",
             pid = hardware.pid(),
             shared = shared.display(),
+            // A debug build reads its assets from there.
+            sources = env!("CARGO_MANIFEST_DIR"),
         );
         self.nspawn = Some(hardware.start(shared, &script));
         eventually(&format!("{} to boot", self.name), TIMEOUT, || async {
@@ -127,6 +129,15 @@ impl SystemdMachine {
         let output = self.run(&format!("watchkeep {words} --output json"));
         serde_json::from_slice(&output.stdout)
             .map_err(|_| format!("{output:?}\n{}", self.journal()))
+    }
+
+    /// The ids of a service's processes, as seen from outside.
+    pub fn processes_of(&self, service: &str) -> Vec<u32> {
+        let group = format!("{}/payload/system.slice/{service}.service", self.cgroup);
+        let list = self
+            .hardware
+            .succeeds(&self.shared, &format!("find {group} -name cgroup.procs -exec cat {{}} +"));
+        list.lines().map(|pid| pid.parse().unwrap()).collect()
     }
 
     /// The last lines of its journal.

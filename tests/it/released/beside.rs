@@ -71,7 +71,7 @@ async fn runs_beside(release: &Path, net: &'static str) {
     end_leftovers(dir.path());
 }
 
-pub(super) fn unpack(release: &Path, dir: &Path) -> PathBuf {
+pub fn unpack(release: &Path, dir: &Path) -> PathBuf {
     let path = dir.join("watchkeep-released");
     needs::installed("zstd");
     // Uses another process: a file that this one has written may be "text file busy" for a moment.

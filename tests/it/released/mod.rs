@@ -3,7 +3,7 @@
 //! `tests/data/released/COMMIT` holds a data directory of one node with its key, a sealed snapshot
 //! with its passphrase, and what the release itself exported from both. They were made for this.
 
-mod beside;
+pub mod beside;
 mod open_alerts;
 
 use crate::harness::{
