@@ -15,7 +15,7 @@ use watchkeep_peer::{host::HostClient, resolve::Endpoint};
 
 /// What a node says of this machine.
 #[derive(Debug)]
-pub enum HostStanding {
+pub enum HostStatus {
     /// Under this name.
     Monitored(String),
     /// With the reason, and what to do.
@@ -25,17 +25,17 @@ pub enum HostStanding {
 }
 
 /// Fails if no node responds. `addresses` are this machine's.
-pub async fn standing(
+pub async fn host_status(
     data_dir: &Path,
     settings: &HostSettings,
     nodes: &[Endpoint],
     addresses: &[IpAddr],
-) -> anyhow::Result<HostStanding> {
+) -> anyhow::Result<HostStatus> {
     let stored = IdentityFile::read(data_dir)?;
     let Some((key, Some(certificates))) =
         stored.map(|it| (it.key, it.certificates.filter(|it| !it.is_over())))
     else {
-        return Ok(HostStanding::Unknown);
+        return Ok(HostStatus::Unknown);
     };
     let client =
         HostClient::new(&certificates.identity(&key)?, &certificates.ca_hash()?, nodes.to_vec())?;
@@ -44,13 +44,13 @@ pub async fn standing(
     let client = client.through(settings.proxy.clone());
     let response = client.send(request).await?;
     match response.status() {
-        StatusCode::GONE => return Ok(HostStanding::Unknown),
+        StatusCode::GONE => return Ok(HostStatus::Unknown),
         // Release 0.3.0 lacks the route, but has checked that the host is declared.
-        StatusCode::NOT_FOUND => return Ok(HostStanding::Monitored(settings.name.to_string())),
+        StatusCode::NOT_FOUND => return Ok(HostStatus::Monitored(settings.name.to_string())),
         StatusCode::SERVICE_UNAVAILABLE => bail!("the cluster has no quorum"),
         _ => {}
     }
     let Confirmation { name, problem } = serde_json::from_slice(&requests::read(response).await?)
         .context("a node's response cannot be read")?;
-    Ok(problem.map_or(HostStanding::Monitored(name), HostStanding::NotMonitored))
+    Ok(problem.map_or(HostStatus::Monitored(name), HostStatus::NotMonitored))
 }

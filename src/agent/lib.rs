@@ -33,7 +33,7 @@ pub mod run;
 pub mod service;
 mod states;
 
-pub use confirmation::{HostStanding, standing};
+pub use confirmation::{HostStatus, host_status};
 pub use enrolment::{HostSettings, enrol_with_token};
 pub use reporter::Addresses;
 pub use run::{Options, end_all, run};

@@ -16,7 +16,7 @@ use std::{
 };
 use tokio::sync::watch;
 use watchkeep_agent::{
-    self as agent, HostSettings, HostStanding,
+    self as agent, HostSettings, HostStatus,
     install::{Machine, PROGRAM},
 };
 use watchkeep_base::{redact::Secret, selinux, text_file};
@@ -123,7 +123,7 @@ impl AgentSettings {
             bail!("this machine is a node of a cluster and already monitored; it needs no agent");
         }
         // If no node responds, the confirmation at the end says so.
-        if matches!(self.standing().await, Ok(HostStanding::Unknown)) {
+        if matches!(self.host_status().await, Ok(HostStatus::Unknown)) {
             self.enrol(&machine).await?;
         }
         let program = fs::read("/proc/self/exe").context("cannot read this program")?;
@@ -161,19 +161,19 @@ impl AgentSettings {
         Ok(())
     }
 
-    async fn standing(&self) -> anyhow::Result<HostStanding> {
+    async fn host_status(&self) -> anyhow::Result<HostStatus> {
         let addresses = machine::address::candidates(self.host_settings.listen);
-        agent::standing(&self.data_dir, &self.host_settings, &self.nodes, &addresses).await
+        agent::host_status(&self.data_dir, &self.host_settings, &self.nodes, &addresses).await
     }
 
     /// The host's name, once a node has confirmed that it is monitored. An agent takes a moment to serve its port.
     async fn confirm(&self) -> anyhow::Result<String> {
         let deadline = Instant::now() + CONFIRMATION_TIMEOUT;
         loop {
-            let reason = match self.standing().await {
-                Ok(HostStanding::Monitored(name)) => return Ok(name),
-                Ok(HostStanding::NotMonitored(reason)) => reason,
-                Ok(HostStanding::Unknown) => {
+            let reason = match self.host_status().await {
+                Ok(HostStatus::Monitored(name)) => return Ok(name),
+                Ok(HostStatus::NotMonitored(reason)) => reason,
+                Ok(HostStatus::Unknown) => {
                     "its host was deleted; run this again with a token".to_owned()
                 }
                 Err(error) => format!("no node confirms it: {error:#}"),

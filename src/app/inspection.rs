@@ -26,6 +26,11 @@ pub(super) async fn of(options: &NodeOptions, cluster: &[String]) -> anyhow::Res
         is_running: DataDir::is_taken(data_dir),
         founding_obstacle: member_marker::obstacle(&options.key_file, data_dir),
         has_programs: bundle.online || has_bundle(options) || embed::of(Path::new(OWN))?.is_some(),
+        programs: ["prometheus", "alertmanager"]
+            .into_iter()
+            .filter(|it| !options.components.off.contains(*it))
+            .map(str::to_owned)
+            .collect(),
         formation_token,
         ..Inspection::default()
     };
@@ -42,6 +47,11 @@ pub(super) async fn of(options: &NodeOptions, cluster: &[String]) -> anyhow::Res
         && let Err(error) = ports::bind(options).await
     {
         found.problems.push(error.to_string());
+    }
+    if !found.is_running && found.membership.is_none() {
+        found
+            .problems
+            .extend(ports::taken_by_others(options).await.iter().map(ToString::to_string));
     }
     match own_address(options, cluster).await {
         Ok(address) => found.address = address,

@@ -112,7 +112,7 @@ pub(crate) async fn run_with(
     );
 
     let dir = NodeDir::open(&data.path)?;
-    let stay_out = async |reason: String| {
+    let refuse_start = async |reason: String| {
         if options.embedded.is_some() {
             anyhow::bail!("the cluster has removed this node: {reason}");
         }
@@ -123,7 +123,7 @@ pub(crate) async fn run_with(
         removed::wait_for_stop(&reason, &startup_status, &signals, &public_side.runner).await
     };
     if let Some(reason) = dir.removed()? {
-        return stay_out(reason).await;
+        return refuse_start(reason).await;
     }
     if formation::known(&dir)?.is_none() {
         First::read(options.first_options())?;
@@ -146,7 +146,7 @@ pub(crate) async fn run_with(
     let expulsion = started.client.removed().borrow().clone();
     if let Some(expulsion) = expulsion {
         started.store.close().await?;
-        return stay_out(removed::record(&dir, &expulsion)?).await;
+        return refuse_start(removed::record(&dir, &expulsion)?).await;
     }
     member_marker::write(&options.key_file, &data.path);
     public.set_virtual_address(virtual_ip::address(&started.store.state()));

@@ -68,6 +68,27 @@ pub async fn bind(options: &NodeOptions) -> Result<Listeners, BindError> {
     Ok(Listeners { public, peer, scrape, local, ports })
 }
 
+/// The ports of the programs that every node runs, which another process holds. Call it only while none of ours runs.
+pub async fn taken_by_others(options: &NodeOptions) -> Vec<BindError> {
+    let (mut ports, mut errors) = (options.ports, Vec::new());
+    let usual = ["prometheus", "alertmanager", "node_exporter", "blackbox_exporter"];
+    let is_used = |name: &str| usual.contains(&name) && !options.components.off.contains(name);
+    for port in known::ALL
+        .into_iter()
+        .filter(|it| is_used(it.build))
+        .flat_map(|it| it.ports)
+        .filter(|it| it.count == 1)
+    {
+        let address = if port.is_outward { options.listen } else { machine::loopback(options) };
+        errors.extend(
+            port_clash::bind(SocketAddr::new(address, *(port.of)(&mut ports)), port.name)
+                .await
+                .err(),
+        );
+    }
+    errors
+}
+
 async fn open(
     inherited: &mut InheritedListeners,
     address: SocketAddr,

@@ -155,7 +155,7 @@ fn copy_fault(copy: &RefusedCopy) -> Option<Fault> {
         code: "WK-3005".into(),
         object: format!("node/{}", copy.node),
         message: format!(
-            "a copy of it was started at {}, and was refused. That machine has the cluster's keys: wipe it when it has served its purpose",
+            "a copy of it was started at {}, and was refused. That machine has the cluster's keys: wipe it when it is no longer needed",
             copy.address.ip()
         ),
         // Rounded, or every status would differ from the one before.

@@ -49,7 +49,7 @@ struct Inner {
     removed: watch::Sender<Option<Expulsion>>,
 }
 
-/// Why a member has refused this node for good.
+/// Why a member has refused this node permanently.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Expulsion {
     /// This member reported that the cluster has removed it.
@@ -157,7 +157,7 @@ impl PeerClient {
         Ok(())
     }
 
-    /// The first refusal for good by a member, if any.
+    /// The first permanent refusal by a member, if any.
     #[must_use]
     pub fn removed(&self) -> watch::Receiver<Option<Expulsion>> {
         self.inner.removed.subscribe()

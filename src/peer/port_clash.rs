@@ -13,7 +13,7 @@ pub enum BindError {
     /// Another process listens there.
     #[error(
         "{address}, wanted for the {port_name} port, is in use by {holder}: stop that program, or \
-         change the port with `[ports] {port_name}` in the conf file"
+         change the port with `[ports] {port_name}` in the conf file, by default /etc/watchkeep/watchkeep.toml"
     )]
     InUse {
         address: SocketAddr,

@@ -24,10 +24,14 @@ use std::{
     },
     time::Duration,
 };
+use tokio::time::Instant;
 use watchkeep_model::{
     NodeId,
     rpc::{Lane, Transport},
 };
+
+/// A voter that responds but cannot win, as behind a one-way firewall, holds up elections for this long.
+const MAX_WAIT: Duration = Duration::from_mins(5);
 
 pub(super) struct VoteGuard {
     node: NodeId,
@@ -36,6 +40,7 @@ pub(super) struct VoteGuard {
     /// Candidate and voter each wait this long for a dead machine, within one pre-vote.
     timeout: Duration,
     has_caught_up: AtomicBool,
+    started: Instant,
 }
 
 /// A voter has entries that the candidate lacks.
@@ -50,7 +55,14 @@ impl VoteGuard {
         status: watched::Receiver<RaftStatus>,
         election_timeout: Duration,
     ) -> Self {
-        Self { node, transport, status, timeout: election_timeout / 3, has_caught_up: false.into() }
+        Self {
+            node,
+            transport,
+            status,
+            timeout: election_timeout / 3,
+            has_caught_up: false.into(),
+            started: Instant::now(),
+        }
     }
 
     /// This node leads, or has all that a leader has committed.
@@ -64,7 +76,7 @@ impl VoteGuard {
         candidate: NodeId,
         last: Option<&LogId>,
     ) -> Result<(), OutdatedCandidate> {
-        if self.has_caught_up.load(Ordering::Relaxed) {
+        if self.has_caught_up.load(Ordering::Relaxed) || self.started.elapsed() > MAX_WAIT {
             return Ok(());
         }
         let voters = self.status.borrow().voters.clone();

@@ -3,11 +3,14 @@
 
 use serde_json::{Map, Value};
 
+/// The cause is at the end, after a start-up banner that can have dozens of lines.
+const MAX_LINES: usize = 6;
+
 /// The last lines of a log, up to `max_bytes`. If the last line alone is longer, its end.
 pub(super) fn excerpt(log: &str, max_bytes: usize) -> String {
     let lines: Vec<String> = log.trim().lines().map(summarize).collect();
     let mut length = 0;
-    let fits = lines.iter().rev().take_while(|line| {
+    let fits = lines.iter().rev().take(MAX_LINES).take_while(|line| {
         length += line.len() + 1;
         length <= max_bytes
     });
@@ -64,6 +67,7 @@ Killed
     fn keeps_the_last_lines_or_the_end_of_a_long_one() {
         assert_eq!(excerpt("one\ntwo\nthree\n", 10), "two\nthree");
         assert_eq!(excerpt("one\nüüü\n", 3), "ü");
+        assert_eq!(excerpt(&"x\n".repeat(50), 1000).lines().count(), MAX_LINES);
         assert_eq!(excerpt("\n", 10), "");
     }
 }

@@ -10,7 +10,7 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} is down{{ if printf `watchkeep_member_disk_full{member=%q}` $labels.node | query }}: its disk is full{{ end }}"
           description: >-
-            The other nodes have taken over. Without a majority of nodes, nothing can be changed.
+            While a majority of the nodes runs, they take over. Without one, nothing can be changed.
             {{ if printf `watchkeep_member_disk_full{member=%q}` $labels.node | query }}Make room on its disk, and it
             starts again.{{ else }}Remove a machine that will not return with `watchkeep members remove
             {{ $labels.node }}`.{{ end }}

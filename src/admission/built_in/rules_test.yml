@@ -48,7 +48,7 @@ tests:
             exp_annotations:
               summary: Node a is down
               description: >-
-                The other nodes have taken over. Without a majority of nodes, nothing can be changed. Remove a machine
+                While a majority of the nodes runs, they take over. Without one, nothing can be changed. Remove a machine
                 that will not return with `watchkeep members remove a`.
       - {eval_time: 20m, alertname: WatchkeepReplicaMissing}
 
@@ -65,7 +65,7 @@ tests:
             exp_annotations:
               summary: "Node a is down: its disk is full"
               description: >-
-                The other nodes have taken over. Without a majority of nodes, nothing can be changed. Make room on its
+                While a majority of the nodes runs, they take over. Without one, nothing can be changed. Make room on its
                 disk, and it starts again.
 
   - name: a missing replica on a node that is there

@@ -1,7 +1,7 @@
 # The texts of rules.yml in Chinese. They are not stored: messages and pages are translated with them.
 WatchkeepNodeDown:
   summary: "节点 {{ $labels.node }} 不可用{{ if printf `watchkeep_member_disk_full{member=%q}` $labels.node | query }}：磁盘已满{{ end }}"
-  description: "其他节点已接管它的工作。多数节点不可用时，将无法进行任何变更。{{ if printf `watchkeep_member_disk_full{member=%q}` $labels.node | query }}请清理它的磁盘，它会自动重新启动。{{ else }}不再恢复的机器可用 `watchkeep members remove {{ $labels.node }}` 移除。{{ end }}"
+  description: "只要多数节点仍在运行，它们就会接管它的工作；否则将无法进行任何变更。{{ if printf `watchkeep_member_disk_full{member=%q}` $labels.node | query }}请清理它的磁盘，它会自动重新启动。{{ else }}不再恢复的机器可用 `watchkeep members remove {{ $labels.node }}` 移除。{{ end }}"
 WatchkeepNoQuorum:
   summary: "节点 {{ $labels.node }} 没有法定多数"
   description: "它无法连接多数节点，因此不能通过它进行变更。抓取和告警不受影响。请检查其他节点和网络。如果多数机器已永久丢失，可用 `watchkeep recover` 重建集群。"

@@ -72,6 +72,10 @@ pub(super) async fn follow(
         let is_clone = has_reported(store, id, old.ip()) == Some(true);
         return Ok(if is_clone { Location::Clone } else { Location::Declared });
     }
+    // A clone must not hide the outage of its original.
+    if super::reports::stored(store, id)?.and_then(|it| it.twin).is_some_and(|it| it.from == from) {
+        return Ok(Location::Clone);
+    }
     let mut first_obstacle = None;
     let others = addresses.iter().copied().filter(|it| *it != from).take(MAX_CANDIDATES);
     for address in [from].into_iter().chain(others) {
@@ -93,7 +97,7 @@ pub(super) async fn follow(
     Ok(Location::Lost(format!("it has moved from {old} to {from}, but {obstacle}")))
 }
 
-/// Invariant 29: a host leads neither to the cluster's own machines, nor to what is scraped as another host.
+/// Invariant 29: a host's address must not be that of a node, or of another host.
 fn obstacle(store: &Store, state: &DeclaredState, id: HostId, new: SocketAddr) -> Option<String> {
     if let Err(blocked) = Guard::of(state).check(new) {
         return Some(blocked.to_string());

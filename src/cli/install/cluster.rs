@@ -112,6 +112,12 @@ async fn install_on(
     let named: Vec<_> = nodes.iter().map(|(machine, it)| (machine.name.as_str(), *it)).collect();
     let is_complete = nodes.len() >= setup.cluster.len();
     let problems = plan::problems(&named, is_complete);
+    if common.output == Format::Json && (is_dry_run || !problems.is_empty()) {
+        let machine = |(name, it): &plan::Machine<'_>| json!({"name": name, "member": it.membership.is_some(), "warnings": it.warnings});
+        output::json(
+            &json!({"machines": named.iter().map(machine).collect::<Vec<_>>(), "problems": problems}),
+        )?;
+    }
     if !problems.is_empty() {
         output::note(&format!("{}\n{UNCHANGED}", problems.join("\n")));
         return Ok(Exit::Problems);
@@ -124,7 +130,7 @@ async fn install_on(
         machine.show(if it.membership.is_some() {
             "is a member already"
         } else {
-            "is fit for a node"
+            "passed the checks"
         });
     }
     if is_dry_run {
@@ -195,7 +201,7 @@ async fn wait_until_ready(nodes: &[Node<'_>]) -> Result<Vec<NodeState>, Stop> {
         let states: Vec<NodeState> = all(join_all(nodes.iter().map(state)).await, CONTINUE)?;
         let mut waiting = Vec::new();
         for (((machine, it), state), line) in nodes.iter().zip(&states).zip(&mut lines) {
-            let progress = progress::of(state, it.address);
+            let progress = progress::of(state, it);
             let text = match &progress {
                 Progress::Failed(error) => {
                     return Err(anyhow!("{}: {error}\n{CONTINUE}", machine.name).into());

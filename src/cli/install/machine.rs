@@ -41,7 +41,10 @@ impl Machine {
     /// Call it before the first step.
     pub(super) async fn upload(&mut self, binary: &OwnBinary) -> Result<(), String> {
         if let Some(ssh) = &self.ssh {
-            self.show(&format!("sending the program, {} MB", binary.bytes.div_ceil(1_000_000)));
+            self.show(&format!(
+                "signing in, to send the program ({} MB)",
+                binary.bytes.div_ceil(1_000_000)
+            ));
             self.program = ssh.upload(binary).await.map_err(|error| self.named(&error))?;
         }
         Ok(())

@@ -8,7 +8,7 @@ const MAX_SKEW_MS: i64 = 5_000;
 /// The state of one machine. It has no `Debug`, since it may hold a token.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Inspection {
-    /// What has to be mended first.
+    /// What has to be fixed first.
     pub problems: Vec<String>,
     /// Of the other machines: closed ports, and clocks that differ.
     pub network_problems: Vec<String>,
@@ -24,6 +24,8 @@ pub struct Inspection {
     pub founding_obstacle: Option<String>,
     /// Its binary, its conf file or the flags say where programs come from.
     pub has_programs: bool,
+    /// The components without which the cluster is not ready.
+    pub programs: Vec<String>,
     /// Left by an installation that was interrupted.
     pub formation_token: Option<String>,
     /// Unix time in milliseconds, or its difference to the installing machine's.

@@ -1,8 +1,8 @@
 //! How far a node that was started has come. Pure.
 
+use super::Inspection;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::net::IpAddr;
 use watchkeep_bundle::build::progress_text;
 
 /// Further nodes stay learners.
@@ -31,8 +31,8 @@ pub(super) enum Progress {
     Ready,
 }
 
-/// `address` is the node's own, unless it is alone.
-pub(super) fn of(state: &NodeState, address: Option<IpAddr>) -> Progress {
+pub(super) fn of(state: &NodeState, machine: &Inspection) -> Progress {
+    let address = machine.address;
     let status = match state {
         NodeState::Down(error) => return Progress::Failed(error.clone()),
         NodeState::Starting(text) => return Progress::Waiting(text.clone()),
@@ -69,7 +69,8 @@ pub(super) fn of(state: &NodeState, address: Option<IpAddr>) -> Progress {
     }
     let lacks_programs = list("downloads").next().is_some()
         || list("faults").filter(is_own).any(|it| it["code"] == "WK-3014")
-        || !list("components").any(|it| is_own(&it));
+        || !list("components").any(|it| is_own(&it))
+        || !machine.programs.iter().all(|name| list("components").any(|it| it["name"] == *name));
     if lacks_programs {
         return Progress::Waiting("waiting for its programs".into());
     }
@@ -92,7 +93,8 @@ mod tests {
             "components": [{"node": "1", "name": "prometheus", "state": "ready"}]});
         change(&mut status);
         let state = NodeState::Serving { status, portal: String::new(), first_password: None };
-        of(&state, Some([10, 0, 0, 1].into()))
+        let (address, programs) = (Some([10, 0, 0, 1].into()), vec!["prometheus".into()]);
+        of(&state, &Inspection { address, programs, ..Inspection::default() })
     }
 
     #[test]

@@ -18,6 +18,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::{
     fs, io,
+    os::unix::fs::PermissionsExt as _,
     path::{Path, PathBuf},
 };
 use watchkeep_base::{atomic_file, clock::now_unix_ms, systemd};
@@ -32,7 +33,7 @@ const TOKEN_S: u64 = 24 * 3_600;
 pub(super) enum Step {
     /// Changes nothing. Responds with an [`Inspection`].
     Inspect(Setup),
-    /// Installs, configures and starts the node. A member is only started.
+    /// Installs, configures and starts the node. A member keeps its program and its list.
     Install { setup: Setup, token: Option<String> },
     /// Responds with a token for these machines to join.
     NewToken { data_dir: PathBuf, uses: usize },
@@ -45,7 +46,7 @@ pub(crate) fn serve(programs: &Programs) -> Outcome {
     umask::reset();
     // The parser's own error could quote a token.
     let step =
-        serde_json::from_reader(io::stdin().lock()).map_err(|_| anyhow!("this is no step"))?;
+        serde_json::from_reader(io::stdin().lock()).map_err(|_| anyhow!("invalid request"))?;
     let response = match step {
         Step::Inspect(setup) => json!(inspect(&setup, programs)?),
         Step::Install { setup, token } => {
@@ -126,13 +127,15 @@ async fn install(setup: &Setup, token: Option<String>, is_member: bool) -> Resul
         package::put(root, &parts)?;
         label_program(root).await?;
     }
-    if !is_member {
-        configure(setup, token)?;
-    }
+    // A member knows the others, and needs no token.
+    let has_changed = match is_member {
+        true => configure(&Setup { cluster: Vec::new(), ..setup.clone() }, None)?,
+        false => configure(setup, token)?,
+    };
     system::run(&["systemctl", "daemon-reload"]).await?;
     system::run(&["systemctl", "enable", "watchkeep"]).await?;
     // A node that is no member yet may run with the settings from before an interruption.
-    let verb = if is_member && !adds_programs { "start" } else { "restart" };
+    let verb = if is_member && !adds_programs && !has_changed { "start" } else { "restart" };
     if system::run(&["systemctl", verb, "watchkeep"]).await.is_err() {
         return Err(anyhow!(failure().await).into());
     }
@@ -148,8 +151,8 @@ fn adds_programs(installed: &Path) -> anyhow::Result<bool> {
     Ok((bytes, sha256) == embed::own_program()?)
 }
 
-/// The token is written first, since the conf file names it.
-fn configure(setup: &Setup, token: Option<String>) -> anyhow::Result<()> {
+/// Returns whether the conf file has changed. The token is written first, since the conf file names it.
+fn configure(setup: &Setup, token: Option<String>) -> anyhow::Result<bool> {
     if let Some(token) = token {
         atomic_file::write(Path::new(TOKEN_FILE), format!("{token}\n").as_bytes(), 0o600)
             .with_context(|| format!("cannot write {TOKEN_FILE}"))?;
@@ -157,13 +160,18 @@ fn configure(setup: &Setup, token: Option<String>) -> anyhow::Result<()> {
     let before =
         fs::read_to_string(CONF_FILE).with_context(|| format!("cannot read {CONF_FILE}"))?;
     let after = setup.apply_to(&before).with_context(|| format!("cannot read {CONF_FILE}"))?;
-    // The address of a mirror or a proxy may have a login.
-    let mode = if after.contains('@') { 0o600 } else { 0o644 };
-    if after != before {
-        atomic_file::write(Path::new(CONF_FILE), after.as_bytes(), mode)
-            .with_context(|| format!("cannot write {CONF_FILE}"))?;
+    if after == before {
+        return Ok(false);
     }
-    Ok(())
+    // The address of a mirror may have a login.
+    let mode = if after.contains('@') {
+        0o600
+    } else {
+        fs::metadata(CONF_FILE)?.permissions().mode() & 0o777
+    };
+    atomic_file::write(Path::new(CONF_FILE), after.as_bytes(), mode)
+        .with_context(|| format!("cannot write {CONF_FILE}"))?;
+    Ok(true)
 }
 
 async fn failure() -> String {

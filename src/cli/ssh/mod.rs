@@ -26,18 +26,17 @@ case $(uname -m) in x86_64) m=amd64 ;; aarch64) m=arm64 ;; *) m=$(uname -m) ;; e
 [ "$m" = "@ARCH@" ] || fail "this program is for @ARCH@, but the machine is $m: run this command \
                              from a machine of that kind"
 is_same() { echo "@SHA256@  $1" | sha256sum -c - >/dev/null 2>&1; }
-own=/usr/local/bin/watchkeep new=@STAGED@
+own=/usr/local/bin/watchkeep
 if is_same "$own"; then echo "$own"; exit; fi
 mkdir -p /usr/local/bin
-touch "$new" || fail "/usr/local/bin cannot be written to"
+new=$(mktemp @STAGED@.XXXXXX) || fail "/usr/local/bin cannot be written to"
 trap 'rm -f "$new"' EXIT
-rm -f "$new"
 head -c @BYTES@ > "$new" || fail "the program does not fit on the disk"
-is_same "$new" || fail "the program arrived incomplete"
+is_same "$new" || fail "the program arrived incomplete: try again"
 chmod 755 "$new"
 "$new" --version >/dev/null 2>&1 || fail "programs cannot run in /usr/local/bin: is it mounted with noexec?"
-trap - EXIT
-echo "$new"
+mv -f "$new" @STAGED@
+echo @STAGED@
 "#;
 
 /// The first `bytes` of the running binary.
@@ -171,7 +170,7 @@ fn interpret(ended: &RunOutput) -> Result<String, String> {
         }
         _ => "",
     };
-    Err(format!("{last}{hint}"))
+    Err(format!("{}{hint}", last.trim_end_matches('.')))
 }
 
 #[cfg(test)]

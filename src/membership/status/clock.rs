@@ -24,7 +24,11 @@ fn skew(offsets_ms: &[i64], n_members: usize) -> Option<Skew> {
     let differing: Vec<i64> =
         offsets_ms.iter().copied().filter(|it| it.unsigned_abs() > MAX_SKEW_MS).collect();
     let ahead_ms = *differing.first().filter(|_| differing.len() * 2 >= n_members)?;
-    Some(Skew { ahead_ms, is_outvoted: differing.len() * 2 > n_members })
+    // The majority must agree with itself, or three different clocks would all be outvoted.
+    let agreeing = |first: &i64| {
+        differing.iter().filter(|it| *it >= first && it.abs_diff(*first) <= MAX_SKEW_MS).count()
+    };
+    Some(Skew { ahead_ms, is_outvoted: differing.iter().any(|it| agreeing(it) * 2 > n_members) })
 }
 
 #[derive(Clone)]
@@ -85,6 +89,7 @@ mod tests {
         assert_eq!(skew(&[hour, 900], 3), None, "the other one is wrong");
         assert_eq!(skew(&[hour], 3), None, "the third is down");
         assert_eq!(skew(&[hour], 2), Some(Skew { ahead_ms: hour, is_outvoted: false }));
+        assert_eq!(skew(&[hour, -hour], 3), Some(Skew { ahead_ms: hour, is_outvoted: false }));
         assert_eq!(skew(&[], 1), None);
     }
 }

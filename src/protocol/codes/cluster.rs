@@ -51,7 +51,7 @@ pub(super) const PAGES: &[Page] = &[
         "WK-3005",
         "A copy of a node was refused",
         "Another machine has started from a copy of this node's disk, as in a restore test or after cloning a VM. It was refused, has stopped its programs, and stays out of the cluster. The fault is shown for an hour.",
-        "Nothing has to be done in the cluster. The copy has its keys and data: wipe it when it has served its purpose.",
+        "Nothing has to be done in the cluster. The copy has its keys and data: wipe it when it is no longer needed.",
     )
     .zh(
         "节点的副本被拒绝",

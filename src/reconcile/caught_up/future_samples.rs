@@ -1,5 +1,5 @@
-//! Mends a Prometheus whose clock has been set back. It refuses samples that are older than its newest, so it would be
-//! blind until the clock has reached those again. They are moved aside, with all that it has not written to a block yet.
+//! Repairs a Prometheus whose clock has been set back. It refuses samples that are older than its newest, so it would
+//! accept none until the clock has reached those again. Its head, and the blocks that end in the future, are moved aside.
 
 use super::get_or_empty;
 use crate::component::Parts;
@@ -8,13 +8,13 @@ use std::{fs, io, ops::Range, path::Path, time::Duration};
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_observe::exposition::sample;
 
-/// A smaller lead is waited out. A larger one than between any two time zones rather means that the clock is wrong now,
-/// as at a boot without a battery.
-const LEAD_MS: Range<f64> = 300_000.0..97_200_000.0;
+/// A target's own timestamps may be ten minutes ahead. A lead beyond that of any two time zones rather means that the
+/// clock is wrong now, as at a boot without a battery.
+const LEAD_MS: Range<f64> = 900_000.0..97_200_000.0;
 /// By then the other nodes have outvoted a clock that is wrong, which cancels [`remove`].
 const CONFIRMATION: Duration = Duration::from_secs(10);
-/// Beside the data folder. It holds the samples of the last repair.
-const ASIDE: &str = "future-samples";
+/// By this time after a boot, NTP has corrected a clock that is wrong, which cancels it as well.
+const AFTER_BOOT: Duration = Duration::from_mins(3);
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -31,8 +31,12 @@ pub(super) async fn remove(parts: &Parts, process: &str, url: &str, data_dir: &P
     if !lead_ms.is_some_and(|it| LEAD_MS.contains(&it)) {
         return;
     }
-    tokio::time::sleep(CONFIRMATION).await;
-    let (data_dir, aside) = (data_dir.to_owned(), data_dir.with_file_name(ASIDE));
+    tokio::time::sleep(CONFIRMATION.max(AFTER_BOOT.saturating_sub(uptime().unwrap_or(AFTER_BOOT))))
+        .await;
+    let (data_dir, aside) = (
+        data_dir.to_owned(),
+        data_dir.with_file_name(format!("future-samples-{}", now_unix_ms() / 1000)),
+    );
     tracing::warn!(process, to = %aside.display(), "the clock was set back; the newest samples are moved aside");
     // It cannot be cancelled between the move and the restart.
     let (supervisor, name) = (parts.supervisor.clone(), process.to_owned());
@@ -49,10 +53,12 @@ pub(super) async fn remove(parts: &Parts, process: &str, url: &str, data_dir: &P
     }
 }
 
+fn uptime() -> Option<Duration> {
+    let text = fs::read_to_string("/proc/uptime").ok()?;
+    text.split('.').next()?.parse().ok().map(Duration::from_secs)
+}
+
 fn move_aside(data_dir: &Path, aside: &Path, now_ms: u64) -> io::Result<()> {
-    if aside.exists() {
-        fs::remove_dir_all(aside)?;
-    }
     fs::create_dir(aside)?;
     for entry in fs::read_dir(data_dir)? {
         let (path, name) = entry.map(|it| (it.path(), it.file_name()))?;

@@ -314,7 +314,7 @@ impl Cluster {
 
     /// Copies the files of a stopped node.
     fn snapshot(&self, n: usize) -> TempDir {
-        let (copy, name) = (tempfile::tempdir().unwrap(), IDS[n].to_string());
+        let (copy, name) = (tempfile::tempdir().unwrap(), format!("node-{}", IDS[n]));
         std::fs::create_dir(copy.path().join(&name)).unwrap();
         for file in ["state.redb", "raft-log.redb"].map(|it| Path::new(&name).join(it)) {
             std::fs::copy(self.dir.path().join(&file), copy.path().join(&file)).unwrap();

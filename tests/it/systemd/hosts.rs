@@ -33,6 +33,9 @@ async fn a_host_is_followed_a_clone_is_noticed_and_only_a_node_confirms_an_insta
     ));
     fails_with(&clone, INSTALL, "this machine is a clone of web, which runs at 10.0.0.14");
     prints(node, "watchkeep host list --wide", "another machine, at 10.0.0.15, uses the key").await;
+    host.succeeds("systemctl stop watchkeep-agent");
+    fails_with(&clone, INSTALL, "this machine is a clone of web");
+    host.succeeds("systemctl start watchkeep-agent");
     clone.succeeds("watchkeep agent uninstall");
     node.succeeds("watchkeep host add --ssh 10.0.0.15");
 

@@ -29,7 +29,14 @@ async fn one_line_makes_a_cluster_through_a_mirror_and_an_alert_arrives_after_a_
     machines[2].succeeds("mount -t tmpfs -o noexec,size=1G tmpfs /var/lib");
     fails_with(&machines[0], &line, "10.0.0.3: /var/lib/watchkeep is mounted with noexec");
     machines[2].succeeds("umount /var/lib");
-    machines[0].succeeds(&format!("{line} --dry-run"));
+    machines[1].succeeds("systemd-run --unit other --socket-property ListenStream=9100 true");
+    fails_with(&machines[0], &line, "`[ports] node_exporter`");
+    machines[1].succeeds("systemctl stop other.socket");
+    assert!(
+        machines[0]
+            .succeeds(&format!("{line} --dry-run --output json"))
+            .contains(r#""problems": []"#)
+    );
     machines.iter().for_each(|machine| drop(machine.succeeds(IS_BARE)));
 
     let output = machines[0].run(&line);
