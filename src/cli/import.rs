@@ -1,5 +1,6 @@
 //! `watchkeep import`: turns existing files into objects, after showing a plan.
 
+mod compare;
 mod files;
 mod progress;
 
@@ -11,7 +12,7 @@ use super::{
     terminal,
 };
 use anyhow::anyhow;
-use clap::Args;
+use clap::{ArgGroup, Args};
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -22,6 +23,8 @@ use std::path::PathBuf;
   watchkeep import hosts.csv --project shop --dry-run
   watchkeep import /etc/prometheus --project shop
   pbpaste | watchkeep import - --project shop --job mysql
+  watchkeep import --compare http://old:9090
+      afterwards: whether the same targets are up, and the same alerts fire
 
 Takes lists of hosts in any form, rule files, prometheus.yml, alertmanager.yml,
 dashboards of Grafana and Watchkeep's own objects, and says what each file is
@@ -29,9 +32,11 @@ and becomes. A file with problems changes nothing without --partial; exit code 3
 says that there is one.
 
 One import takes at most 16 MiB, 1000 files and 20000 objects or hosts.")]
+#[command(group = ArgGroup::new("import").multiple(true).conflicts_with_all(["compare", "compare_login_file", "compare_ca"])
+    .args(["files", "project", "job", "port", "by_name", "old_host", "encoding", "dry_run", "partial", "yes"]))]
 pub(super) struct ImportArgs {
     /// Files, folders, or - for standard input
-    #[arg(value_name = "FILE", required = true)]
+    #[arg(value_name = "FILE", required_unless_present = "compare")]
     files: Vec<PathBuf>,
     /// Project for targets and rules without one
     #[arg(long, value_name = "NAME")]
@@ -60,9 +65,26 @@ pub(super) struct ImportArgs {
     /// Change existing objects without asking
     #[arg(long)]
     yes: bool,
+    /// Import nothing, and compare the cluster with the Prometheus at this address
+    #[arg(long, value_name = "URL")]
+    compare: Option<String>,
+    /// File with USER:PASSWORD or a bearer token for that Prometheus
+    #[arg(long, value_name = "FILE", requires = "compare")]
+    compare_login_file: Option<PathBuf>,
+    /// CA certificate of that Prometheus (PEM)
+    #[arg(long, value_name = "FILE", requires = "compare")]
+    compare_ca: Option<PathBuf>,
 }
 
 pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
+    if let Some(url) = &args.compare {
+        let old = compare::Server::old(
+            url,
+            args.compare_login_file.as_deref(),
+            args.compare_ca.as_deref(),
+        )?;
+        return client::run(compare::run(common, &old));
+    }
     let body = json!({ "files": files::read_all(&args.files)? });
     let client = Client::new(common)?;
     let send = |plan: Option<&str>| {
@@ -194,6 +216,12 @@ fn print(common: &Common, response: &Value) -> Result<(), Stop> {
     }
     if let Some(summary) = comparison["summary"].as_str() {
         output::line(summary)?;
+        if comparison["targets"]["total"] != 0 || comparison["rules"]["total"] != 0 {
+            output::line(
+                "That compares the files. Before you switch the old Prometheus off, compare what both do: \
+                 `watchkeep import --compare http://OLD:9090`",
+            )?;
+        }
     }
     Ok(())
 }

@@ -66,6 +66,7 @@ mod shards;
 mod shards_read;
 mod share;
 mod showcase;
+mod side_by_side;
 mod site_storage;
 mod sources;
 mod start;

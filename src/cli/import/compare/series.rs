@@ -1,0 +1,91 @@
+//! Pairs the series of the old server with those of the cluster. Pure.
+//!
+//! A series is the same if it has all the old one's labels, so whatever Watchkeep adds is set aside.
+
+use std::collections::{BTreeMap, HashMap};
+use watchkeep_model::label::Labels;
+
+/// How many series a message names.
+const MAX_EXAMPLES: usize = 2;
+
+/// For each old series, the position of its counterpart. No new series is used twice.
+pub(super) fn pair(old: &[&Labels], new: &[&Labels]) -> Vec<Option<usize>> {
+    let mut by_names: BTreeMap<Vec<&String>, Vec<usize>> = BTreeMap::new();
+    for (position, labels) in old.iter().enumerate() {
+        by_names.entry(labels.keys().collect()).or_default().push(position);
+    }
+    // Those with more labels go first, since their counterparts would also fit those with fewer.
+    let mut groups: Vec<_> = by_names.into_iter().collect();
+    groups.sort_by_key(|(names, _)| std::cmp::Reverse(names.len()));
+    let (mut pairs, mut is_used) = (vec![None; old.len()], vec![false; new.len()]);
+    for (names, positions) in groups {
+        let mut candidates: HashMap<Vec<&String>, Vec<usize>> = HashMap::new();
+        for (position, labels) in new.iter().enumerate().rev().filter(|(it, _)| !is_used[*it]) {
+            if let Some(values) = names.iter().map(|name| labels.get(*name)).collect() {
+                candidates.entry(values).or_default().push(position);
+            }
+        }
+        for position in positions {
+            let values: Vec<&String> = old[position].values().collect();
+            pairs[position] = candidates.get_mut(&values).and_then(Vec::pop);
+            pairs[position].into_iter().for_each(|it| is_used[it] = true);
+        }
+    }
+    pairs
+}
+
+/// The old series without a counterpart, and the new ones.
+pub(super) fn unpaired<'a>(
+    old: &[&'a Labels],
+    new: &[&'a Labels],
+) -> (Vec<&'a Labels>, Vec<&'a Labels>) {
+    let pairs = pair(old, new);
+    let mut extra: Vec<Option<&Labels>> = new.iter().copied().map(Some).collect();
+    pairs.iter().flatten().for_each(|position| extra[*position] = None);
+    let missing = old.iter().zip(pairs).filter(|(_, it)| it.is_none()).map(|(labels, _)| *labels);
+    (missing.collect(), extra.into_iter().flatten().collect())
+}
+
+/// `{job="a"}, {job="b"} and 7 more`
+pub(super) fn examples(series: &[&Labels]) -> String {
+    let text = |labels: &&Labels| {
+        let shown =
+            labels.iter().filter(|(name, _)| !["__name__", "alertname"].contains(&name.as_str()));
+        format!(
+            "{{{}}}",
+            shown.map(|(name, value)| format!("{name}={value:?}")).collect::<Vec<_>>().join(", ")
+        )
+    };
+    let named = series.iter().take(MAX_EXAMPLES).map(text).collect::<Vec<_>>().join(", ");
+    match series.len().saturating_sub(MAX_EXAMPLES) {
+        0 => named,
+        more => format!("{named} and {more} more"),
+    }
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use super::*;
+
+    /// From `a=1 b=2`.
+    pub(in super::super) fn labels(text: &str) -> Labels {
+        text.split_whitespace()
+            .filter_map(|it| it.split_once('='))
+            .map(|(a, b)| (a.into(), b.into()))
+            .collect()
+    }
+
+    #[test]
+    fn added_labels_are_set_aside_and_no_series_stands_for_two() {
+        let old = ["job=a", "job=a rack=1", "job=b", "job=c project=own"].map(labels);
+        let new =
+            ["job=a rack=1 project=x", "job=a project=x", "job=c project=x", "job=d"].map(labels);
+        let (old, new) = (old.each_ref(), new.each_ref());
+        assert_eq!(pair(&old, &new), [Some(1), Some(0), None, None]);
+        assert_eq!(unpaired(&old, &new), (old[2..].to_vec(), new[2..].to_vec()));
+        // An aggregate that the label `project` has split.
+        let (sum, parts) = (labels(""), ["project=x", "project=y"].map(labels));
+        assert_eq!(unpaired(&[&sum], &parts.each_ref()), (vec![], vec![&parts[1]]));
+        assert_eq!(examples(&old), r#"{job="a"}, {job="a", rack="1"} and 2 more"#);
+    }
+}

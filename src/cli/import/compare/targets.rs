@@ -1,0 +1,145 @@
+//! Compares the targets of both sides: whether they are there, their health, and their number of samples. Pure.
+
+use super::{Difference, series, server::Target};
+use reqwest::Url;
+use std::collections::BTreeSet;
+use watchkeep_model::label::Labels;
+
+/// Two scrapes of a busy exporter differ by less than this share of their samples.
+const SAMPLES_TOLERANCE: f64 = 0.1;
+
+/// A target, with the number of samples that its last scrape has stored.
+pub(super) type Scraped = (Target, Option<f64>);
+
+/// Whether it is the old Prometheus or its Alertmanager, which the import leaves out.
+pub(super) fn is_old_self(target: &Target) -> bool {
+    Url::parse(&target.scrape_url).is_ok_and(|url| {
+        is_local(&url) && matches!(url.port(), Some(9090 | 9093)) && url.path() == "/metrics"
+    })
+}
+
+fn is_local(url: &Url) -> bool {
+    url.host_str().is_some_and(|host| {
+        ["localhost", "[::1]", "0.0.0.0"].contains(&host) || host.starts_with("127.")
+    })
+}
+
+fn name(labels: &Labels) -> String {
+    let label = |name: &str| labels.get(name).map_or("", String::as_str);
+    format!("target {} of job {}", label("instance"), label("job"))
+}
+
+pub(super) fn differences(old: &[Scraped], new: &[Scraped]) -> Vec<Difference> {
+    let [old_labels, new_labels] =
+        [old, new].map(|all| all.iter().map(|it| &it.0.labels).collect::<Vec<_>>());
+    let pairs = series::pair(&old_labels, &new_labels);
+    let of_pair = |(old, position): (&Scraped, &Option<usize>)| {
+        let (what, cause) = match position {
+            Some(position) => of_same(old, &new[*position])?,
+            None => ("is not scraped under these labels".to_owned(), why_missing(&old.0, new)),
+        };
+        Some(Difference { subject: name(&old.0.labels), what, cause })
+    };
+    let mut found: Vec<Difference> = old.iter().zip(&pairs).filter_map(of_pair).collect();
+    // Targets of other jobs are the cluster's own, or of other teams.
+    let jobs: BTreeSet<_> = old_labels.iter().map(|it| it.get("job")).collect();
+    let extra = series::unpaired(&old_labels, &new_labels)
+        .1
+        .into_iter()
+        .filter(|it| jobs.contains(&it.get("job")));
+    found.extend(extra.map(|labels| Difference {
+        subject: name(labels),
+        what: "is scraped only by Watchkeep".into(),
+        cause: Some(
+            "it is left from an earlier import, was added since, or has other labels now".into(),
+        ),
+    }));
+    found
+}
+
+fn of_same(
+    (old, old_samples): &Scraped,
+    (new, new_samples): &Scraped,
+) -> Option<(String, Option<String>)> {
+    match (old.health.as_str(), new.health.as_str()) {
+        ("up" | "down", "unknown") => {
+            Some(("has not been scraped yet".into(), Some("compare again in a minute".into())))
+        }
+        ("up", "down") => Some(("is down, and was up".into(), Some(new.last_error.clone()))),
+        ("down", "up") => Some((
+            "is up, and was down".into(),
+            Some(format!("the old server says: {}", old.last_error)),
+        )),
+        ("up", "up") => {
+            let (before, now) = old_samples.zip(*new_samples)?;
+            let cause = "the nodes get another response, as from another prober, or other relabelling applies";
+            ((now - before).abs() > before * SAMPLES_TOLERANCE)
+                .then(|| (format!("has {now} samples instead of {before}"), Some(cause.into())))
+        }
+        _ => None,
+    }
+}
+
+fn why_missing(old: &Target, new: &[Scraped]) -> Option<String> {
+    let job = old.labels.get("job");
+    let mut of_job = new.iter().map(|it| &it.0).filter(|it| it.labels.get("job") == job).peekable();
+    if of_job.peek().is_none() {
+        return Some("its job was not imported, or its discovery has delivered nothing: see `watchkeep status`".into());
+    }
+    if Url::parse(&old.scrape_url).is_ok_and(|url| is_local(&url)) {
+        return Some("--old-host has changed its address, and with it the label `instance`".into());
+    }
+    let same = of_job.find(|it| it.scrape_url == old.scrape_url)?;
+    let (name, value) =
+        old.labels.iter().find(|(name, value)| same.labels.get(*name) != Some(value))?;
+    Some(format!(
+        "its label {name} was {value:?}, and is {:?}",
+        same.labels.get(name).map_or("", String::as_str)
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{series::tests::labels, *};
+
+    fn target(instance: &str, more: &str, health: &str, samples: f64) -> Scraped {
+        let labels = labels(&format!("job=a instance={instance} {more}"));
+        let scrape_url = format!("http://{instance}/metrics");
+        (
+            Target { labels, scrape_url, health: health.into(), last_error: "refused".into() },
+            Some(samples),
+        )
+    }
+
+    #[test]
+    fn health_samples_and_labels_are_compared() {
+        let old = [
+            target("same", "", "up", 100.0),
+            target("off", "", "down", 0.0),
+            target("cut", "", "up", 100.0),
+            target("thin", "", "up", 100.0),
+            target("renamed", "project=own", "up", 100.0),
+        ];
+        let new = [
+            target("same", "project=site", "up", 105.0),
+            target("off", "project=site", "down", 0.0),
+            target("cut", "project=site", "down", 0.0),
+            target("thin", "project=site", "up", 80.0),
+            target("renamed", "project=site", "up", 100.0),
+            target("other", "job=b", "up", 1.0),
+        ];
+        let found: Vec<String> = differences(&old, &new).iter().map(ToString::to_string).collect();
+        assert_eq!(found.len(), 4, "{found:#?}");
+        assert_eq!(found[0], "target cut of job a: is down, and was up\n  likely cause: refused");
+        assert!(found[1].starts_with("target thin of job a: has 80 samples instead of 100"));
+        assert!(found[2].ends_with(r#"its label project was "own", and is "site""#));
+        assert!(found[3].starts_with("target renamed of job a: is scraped only by Watchkeep"));
+    }
+
+    #[test]
+    fn an_application_on_the_port_of_prometheus_is_compared() {
+        let at = |url: &str| is_old_self(&Target { scrape_url: url.into(), ..Target::default() });
+        assert!(at("http://localhost:9090/metrics") && at("http://127.0.0.1:9093/metrics"));
+        assert!(!at("http://localhost:9090/actuator/prometheus") && !at("http://db:9090/metrics"));
+    }
+}
