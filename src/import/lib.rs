@@ -290,7 +290,17 @@ fn text(text: &str, options: &ImportOptions, state: &DeclaredState, file: &mut F
     if other_formats::note_text(text, file) {
         return;
     }
-    match recognise::content(text) {
+    let content = recognise::content(text);
+    let is_broken_template = matches!(content, Content::Broken(_)) && file.file.ends_with(".j2");
+    let tag = text.lines().position(|line| line.trim_start().starts_with("{%"));
+    if let Some(line) =
+        tag.or_else(|| text.lines().position(|it| is_broken_template && it.contains("{{")))
+    {
+        file.kind = form::guess_kind(text);
+        let message = "this is a Jinja template: import the rendered file from the server";
+        return file.problem(u32::try_from(line + 1).unwrap_or(0), Code::NotSupported, message);
+    }
+    match content {
         Content::Plain => targets::of_text(text, options, state, file),
         Content::Values(documents) => values::read(text, documents, options, state, file),
         Content::Broken(error) => {

@@ -80,6 +80,16 @@ impl Import {
     }
 
     fn case(name: &str) -> Self {
+        let cases = watchkeep_base::testing::required_path("WATCHKEEP_TEST_CASES");
+        Self::folder(&cases.join("move-in").join(name), None)
+    }
+
+    fn setup(name: &str, old_host: Option<&str>) -> Self {
+        let setups = watchkeep_base::testing::required_path("WATCHKEEP_TEST_SETUPS");
+        Self::folder(&setups.join(name).join("in"), old_host)
+    }
+
+    fn folder(path: &Path, old_host: Option<&str>) -> Self {
         fn collect(path: &Path, found: &mut Vec<Source>) {
             let Ok(entries) = std::fs::read_dir(path) else {
                 found.push(Source {
@@ -94,10 +104,9 @@ impl Import {
                 collect(&path, found);
             }
         }
-        let cases = watchkeep_base::testing::required_path("WATCHKEEP_TEST_CASES");
         let mut sources = Vec::new();
-        collect(&cases.join("move-in").join(name), &mut sources);
-        Self::new(&sources, None, &site())
+        collect(path, &mut sources);
+        Self::new(&sources, old_host, &site())
     }
 
     async fn compare(&self) -> Comparison {
@@ -318,6 +327,51 @@ async fn modules_become_checks_and_localhost_the_old_host() {
         problems.len() == 3 && problems.iter().all(|it| it.contains("--old-host")),
         "{problems:#?}"
     );
+}
+
+#[tokio::test]
+async fn what_ran_on_the_old_machine_arrives_and_keeps_its_instance() {
+    let application = Import::setup("04-application-on-9090", Some("192.0.2.200"));
+    assert_eq!(application.targets(), ["orders 192.0.2.200:9090"]);
+    let import = Import::setup("15-instance-changes", Some("192.0.2.200"));
+    import.assert_same("1 of 1 targets and 1 of 1 rules are the same").await;
+    let target = import.spec(Kind::Target, "192-0-2-200-9");
+    assert_eq!(target["labels"], json!({"instance": "localhost:9"}));
+}
+
+#[test]
+fn old_copies_of_a_configuration_are_not_merged() {
+    let dated = Import::setup("13-old-copy-of-config", None);
+    assert_eq!(dated.targets(), ["doors 192.0.2.31:9201"]);
+    assert!(dated.has_note("not in use"));
+    let config = |address| {
+        format!("scrape_configs: [{{job_name: a, static_configs: [{{targets: ['{address}:1']}}]}}]")
+    };
+    let backup = Import::of(&[
+        ("etc/backup/prometheus.yml", &config("old")),
+        ("etc/prometheus.yml", &config("new")),
+    ]);
+    assert_eq!(backup.targets(), ["a new:1"]);
+}
+
+#[test]
+fn what_prometheus_runs_with_is_a_note_and_what_it_refuses_a_problem() {
+    let no_lists = Import::setup("21-pattern-without-files", None);
+    assert_eq!(
+        (no_lists.problems(), no_lists.targets()),
+        (vec![], vec!["signs 192.0.2.51:9201".to_owned()])
+    );
+    assert!(no_lists.has_note("lists/*.json"));
+    let short = Import::setup("22-short-group-interval", None);
+    assert!(short.problems().is_empty() && short.has_note("5s becomes 7s"));
+
+    for (name, line, message) in
+        [("18-global-is-text", 2, "plain space"), ("26-ansible-template", 5, "Jinja template")]
+    {
+        let import = Import::setup(name, None);
+        let [problem] = &import.files[0].problems[..] else { panic!("{:?}", import.problems()) };
+        assert!(problem.line == Some(line) && problem.message.contains(message), "{problem:?}");
+    }
 }
 
 #[tokio::test]

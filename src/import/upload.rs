@@ -167,10 +167,25 @@ impl Upload {
         ranked.into_iter().filter(|(rank, _)| Some(*rank) == best).map(|(_, at)| at).collect()
     }
 
-    /// Whether the file is a copy of another one, such as `prometheus.yml.bak`.
+    /// Whether the file is a copy of another one, such as `prometheus.yml.bak` or `prometheus.yml.20250301`, or its template.
     pub(super) fn is_copy(&self, name: &str) -> bool {
-        let mut originals = COPY_ENDINGS.iter().filter_map(|ending| name.strip_suffix(ending));
-        originals.any(|original| self.files.iter().any(|file| file.name == original))
+        let is_mark = |ending: &str| {
+            let is_date =
+                [".yml", ".yaml"].iter().any(|it| name.ends_with(&format!("{it}{ending}")))
+                    && ending.bytes().filter(u8::is_ascii_digit).count() >= 4
+                    && !ending.contains('/');
+            is_date || ending == ".j2" || COPY_ENDINGS.contains(&ending)
+        };
+        // `backup/prometheus.yml`
+        let (folder, file_name) = name.rsplit_once('/').unwrap_or(("", name));
+        let (above, last) = folder.split_at(folder.rfind('/').map_or(0, |at| at + 1));
+        let is_backup = |original: &str| {
+            ["backup", "backups", "bak", "old"].contains(&last)
+                && original.strip_prefix(above) == Some(file_name)
+        };
+        self.files
+            .iter()
+            .any(|it| name.strip_prefix(&it.name).is_some_and(is_mark) || is_backup(&it.name))
     }
 
     /// The report of the current file if it holds no objects of its own.

@@ -5,7 +5,7 @@ use hickory_resolver::{
     Resolver, TokioResolver,
     config::ResolverConfig,
     net::runtime::TokioRuntimeProvider,
-    proto::rr::{RData, Record},
+    proto::rr::{Name, RData, Record},
 };
 use std::{
     fmt,
@@ -142,7 +142,7 @@ pub async fn lookup(host: &str) -> Result<Vec<IpAddr>, ResolveError> {
     }
     let failed = |reason: String| ResolveError::Lookup { host: host.to_owned(), reason };
     let resolver = resolver().map_err(failed)?;
-    let response = timeout(LOOKUP_TIMEOUT, resolver.lookup_ip(host))
+    let response = timeout(LOOKUP_TIMEOUT, resolver.lookup_ip(dns_name(host)?))
         .await
         .map_err(|_| failed(format!("no answer within {} s", LOOKUP_TIMEOUT.as_secs())))?
         .map_err(|error| match error.is_nx_domain() {
@@ -164,7 +164,7 @@ async fn services_by(
     name: &str,
 ) -> Result<Vec<(String, u16)>, ResolveError> {
     let failed = |reason: String| ResolveError::Lookup { host: name.to_owned(), reason };
-    let response = timeout(LOOKUP_TIMEOUT, resolver.srv_lookup(name))
+    let response = timeout(LOOKUP_TIMEOUT, resolver.srv_lookup(dns_name(name)?))
         .await
         .map_err(|_| failed(format!("no answer within {} s", LOOKUP_TIMEOUT.as_secs())))?
         .map_err(|error| failed(error.to_string()))?;
@@ -178,6 +178,12 @@ async fn services_by(
     };
     let found: Vec<_> = response.answers().iter().filter_map(service).collect();
     if found.is_empty() { Err(failed("it has no SRV records".to_owned())) } else { Ok(found) }
+}
+
+/// The rules for international names forbid an underscore inside a label, and Docker Swarm's names have one.
+fn dns_name(host: &str) -> Result<Name, ResolveError> {
+    Name::from_str_relaxed(host)
+        .map_err(|error| ResolveError::Lookup { host: host.to_owned(), reason: error.to_string() })
 }
 
 /// Built for each lookup, since resolv.conf and hosts may have changed, and lookups are rare.
@@ -281,6 +287,12 @@ mod tests {
 
     fn list(text: &str) -> Vec<Endpoint> {
         Endpoint::parse_list(text, 8421).unwrap()
+    }
+
+    #[test]
+    fn a_name_may_have_an_underscore_or_be_international() {
+        assert_eq!(dns_name("tasks.shop_cart").unwrap().to_ascii(), "tasks.shop_cart");
+        assert_eq!(dns_name("bücher.example").unwrap().to_ascii(), "xn--bcher-kva.example");
     }
 
     #[test]

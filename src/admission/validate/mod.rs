@@ -32,6 +32,7 @@ mod threshold;
 
 pub(super) use monitor_sets::unmatched_monitors;
 pub use remote_storage::is_secretive_header;
+pub use routing::MIN_GROUP_INTERVAL;
 pub(super) use rule_group::check_rule;
 pub use scrape_job::is_forbidden_in_job;
 pub(super) use shape::read;

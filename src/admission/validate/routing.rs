@@ -9,7 +9,7 @@ use watchkeep_model::{
 
 /// Three times Alertmanager's peer timeout: below that a node could send what another one has
 /// already seen resolved.
-pub(super) const MIN_GROUP_INTERVAL: Duration = Duration::from_secs(7);
+pub const MIN_GROUP_INTERVAL: Duration = Duration::from_secs(7);
 /// Alertmanager refuses zero.
 pub(super) const MIN_REPEAT_INTERVAL: Duration = Duration::from_millis(1);
 

@@ -8,7 +8,10 @@ use super::{
 };
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
+use std::time::Duration;
 use watchkeep_admission::code::Code;
+use watchkeep_admission::validate::MIN_GROUP_INTERVAL;
+use watchkeep_model::duration::duration_ms;
 use watchkeep_model::{label::is_label_name, matcher::Matcher};
 use watchkeep_render::routing::Timing;
 
@@ -146,6 +149,16 @@ fn timing(reader: &mut Reader, path: &str, fields: &Map<String, Value>) -> Timin
         let is_zero = text.bytes().all(|byte| byte == b'0' || byte.is_ascii_alphabetic());
         if is_zero && !allows_zero {
             reader.error(&path, Code::Duration, format!("{field} cannot be zero"));
+        }
+        let is_short =
+            duration_ms(&text).is_some_and(|ms| Duration::from_millis(ms) < MIN_GROUP_INTERVAL);
+        if field == "group_interval" && is_short && !is_zero {
+            let shortest = format!("{}s", MIN_GROUP_INTERVAL.as_secs());
+            reader.note(
+                &path,
+                format!("{text} becomes {shortest}, the shortest that Watchkeep takes"),
+            );
+            return Some(shortest);
         }
         Some(text)
     };

@@ -3,7 +3,10 @@
 use super::{field, pairs, text};
 use crate::report::FileRead;
 use serde_json::{Map, Value, json};
-use watchkeep_admission::document::raw::Raw;
+use watchkeep_admission::{
+    code::Code,
+    document::raw::{Raw, RawValue},
+};
 use watchkeep_model::{cluster::DeclaredState, duration::duration_ms};
 
 const DEFAULT_INTERVAL: &str = "1m";
@@ -48,6 +51,13 @@ impl Globals {
         let cluster = state.settings().prometheus.clone();
         let mut globals = Self::default();
         let mut evaluation = has_defaults.then(|| DEFAULT_INTERVAL.to_owned());
+        if let Some(section) =
+            section.filter(|it| !matches!(it.value, RawValue::Map(_) | RawValue::Null))
+        {
+            let message =
+                "`global` is no list of settings: each colon needs a plain space after it";
+            file.problem(section.place.0, Code::Malformed, message);
+        }
         for (key, value) in section.map_or(&[][..], pairs) {
             match (key.as_str(), text(value)) {
                 ("scrape_interval" | "scrape_timeout", Some(_)) => {

@@ -51,11 +51,22 @@ impl Reader<'_> {
             let (line, pattern) = (entry.place.0, text(entry).unwrap_or_default());
             let named = self.options.upload.named_by(&pattern, Form::Targets);
             if named.is_empty() {
-                let message = format!(
-                    "job {job_name}: its targets are in {pattern}, which was not included: import \
-                     it together with this file"
-                );
-                self.file.problem(line, Code::NotSupported, message);
+                // Prometheus accepts a wildcard that matches nothing. A list that came along may be what it means.
+                let has_lists =
+                    self.options.upload.files().iter().any(|it| it.form() == Form::Targets);
+                if pattern.contains('*') && !has_lists {
+                    let message = format!(
+                        "job {job_name}: no file of this import matches {pattern}; if the old server has such files, \
+                         import them together with this one"
+                    );
+                    self.file.note(line, message);
+                } else {
+                    let message = format!(
+                        "job {job_name}: its targets are in {pattern}, which was not included: import \
+                         it together with this file"
+                    );
+                    self.file.problem(line, Code::NotSupported, message);
+                }
                 let left_out = format!("job {job_name}: the targets in {pattern}");
                 self.file.baseline.not_compared.push(left_out);
             }

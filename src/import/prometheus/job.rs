@@ -160,7 +160,8 @@ impl Reader<'_> {
     fn without_old_self(&mut self, job: &mut Job) {
         let mut addresses =
             rules(&job.spec).iter().filter(|it| it["target_label"] == "__address__");
-        if addresses.any(|rule| constant(rule).is_some()) {
+        let is_application = job.spec.get("metrics_path").is_some_and(|path| path != "/metrics");
+        if is_application || addresses.any(|rule| constant(rule).is_some()) {
             return;
         }
         for group in &mut job.groups {

@@ -57,6 +57,9 @@ impl Reader<'_> {
                 *rule = json!({"target_label": "__address__", "replacement": address});
             }
         }
+        if self.options.may_share && old_host.is_some_and(|it| !is_local(it)) {
+            keep_instances(job);
+        }
         for group in &mut job.groups {
             let mut local = None;
             group.targets.retain_mut(|address| match relocated(address, old_host) {
@@ -149,6 +152,31 @@ impl Reader<'_> {
         };
         modules.iter().map(|(name, module)| (name.clone(), ours(module))).collect()
     }
+}
+
+/// Rules and stored series name a local target by the `instance` that it had, so it keeps that at its new address. Only
+/// operators may set the label, and a job that computes it is left alone.
+fn keep_instances(job: &mut Job) {
+    if rules(&job.spec)
+        .iter()
+        .any(|rule| rule["target_label"] == "instance" || rule["target_label"] == "__address__")
+    {
+        return;
+    }
+    let mut local = Vec::new();
+    for group in job.groups.iter_mut().filter(|it| !it.labels.contains_key("instance")) {
+        for address in group.targets.extract_if(.., |it| is_local(it)) {
+            let mut labels = group.labels.clone();
+            labels.insert("instance".to_owned(), address.clone());
+            local.push(TargetGroup {
+                targets: vec![address],
+                labels,
+                line: group.line,
+                check: None,
+            });
+        }
+    }
+    job.groups.extend(local);
 }
 
 /// The last rule that sets the address.
