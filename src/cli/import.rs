@@ -50,7 +50,7 @@ pub(super) struct ImportArgs {
     /// Scrape by name where a list has names and addresses
     #[arg(long)]
     by_name: bool,
-    /// The machine that `localhost` means in prometheus.yml
+    /// The machine that `localhost` means in the imported files
     #[arg(long, value_name = "ADDRESS")]
     old_host: Option<String>,
     /// Encoding of the files, instead of the detected one

@@ -3,7 +3,7 @@
 
 use super::{
     FileKind, ImportOptions, Source, read,
-    tests::{import_one, shop},
+    tests::{import_one, options, plan_file, shop},
 };
 use std::path::{Path, PathBuf};
 use watchkeep_admission::{Request, plan};
@@ -69,12 +69,20 @@ fn external_cases_give_the_expected_objects() {
             "job-interval.yaml" => {
                 ["ping", "scrape_interval", "15s"].iter().for_each(|it| assert_reported(it))
             }
-            "mail-465.yaml" | "probe.yaml" | "alertmanager.yml" => {
+            "mail-465.yaml" | "probe.yaml" => {
                 let planned =
                     plan(&state, &Request { puts: file.puts.clone(), ..Request::default() });
                 assert_eq!((planned.errors, &file.problems), (Vec::new(), &Vec::new()), "{name}");
-                let is_routing = file.kind == FileKind::Alertmanager;
-                assert_eq!(is_routing, name == "alertmanager.yml", "{name}: {:?}", file.kind);
+                assert_ne!(file.kind, FileKind::Alertmanager, "{name}");
+            }
+            "alertmanager.yml" => {
+                // Its webhook is on the old machine's loopback.
+                assert_reported("--old-host");
+                let options = ImportOptions { old_host: Some("10.0.0.9".into()), ..options() };
+                let source = Source { name: name.clone(), bytes };
+                let moved = read(&[source], &options, &state).remove(0);
+                assert_eq!(moved.kind, FileKind::Alertmanager);
+                plan_file(&moved, &state);
             }
             "address-twice.yaml" => assert!(file.notes[0].message.contains("scraped twice")),
             _ => {}

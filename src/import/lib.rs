@@ -21,6 +21,7 @@ mod dashboards;
 mod duplicates;
 mod encoding;
 mod form;
+mod local_channels;
 mod names;
 mod nested;
 mod other_formats;

@@ -340,6 +340,48 @@ async fn what_ran_on_the_old_machine_arrives_and_keeps_its_instance() {
 }
 
 #[test]
+fn a_channel_on_the_old_machine_moves_with_it_or_is_a_problem() {
+    let import = |old_host| Import::setup("01-channel-on-old-machine", old_host);
+    let moved = import(Some("192.0.2.200"));
+    assert_eq!(moved.problems(), [""; 0]);
+    assert_eq!(moved.spec(Kind::Channel, "robot")["url"], "http://192.0.2.200:8060/robot/send");
+    assert!(import(None).problems()[0].contains("--old-host"));
+    assert!(import(Some("localhost")).problems()[0].contains("`outgoing.allow`"));
+
+    let others = "route: {receiver: a}
+receivers:
+- name: a
+  email_configs: [{to: a@shop.example, from: b@shop.example, smarthost: 'localhost:25', require_tls: false}]
+  slack_configs: [{api_url: 'http://127.0.0.1:8065/hooks/T0K'}]";
+    let files = sources(&[("alertmanager.yml", others)]);
+    let moved = Import::new(&files, Some("old"), &site());
+    assert!(moved.after.of(Kind::Channel).any(|it| it.spec["host"] == "old"));
+    assert_eq!(moved.files[0].values[0].value.expose(), "http://old:8065/hooks/T0K");
+    let mut state = site();
+    fixture::put(
+        &mut state,
+        Kind::Settings,
+        "default",
+        json!({"outgoing": {"allow": ["127.0.0.1:8065"]}}),
+    );
+    let local = Import::new(&files, None, &state);
+    assert!(
+        matches!(local.problems()[..], [problem] if problem.starts_with("channel/")),
+        "{:?}",
+        local.problems()
+    );
+}
+
+#[test]
+fn containers_are_refused_with_the_way_that_works_and_a_service_is_a_note() {
+    let job = "scrape_configs: [{job_name: pods, kubernetes_sd_configs: [{role: pod}]}]";
+    assert!(Import::of(&[("prometheus.yml", job)]).problems()[0].contains("agent mode"));
+    let folder = Import::setup("27-kubernetes-folder", None);
+    assert_eq!(folder.problems(), [""; 0]);
+    assert_eq!(folder.targets(), ["racks 192.0.2.57:9201"]);
+}
+
+#[test]
 fn old_copies_of_a_configuration_are_not_merged() {
     let dated = Import::setup("13-old-copy-of-config", None);
     assert_eq!(dated.targets(), ["doors 192.0.2.31:9201"]);

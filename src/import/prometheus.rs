@@ -33,6 +33,10 @@ use watchkeep_admission::{
 };
 use watchkeep_model::{Name, cluster::DeclaredState};
 
+/// The way that works where the targets are containers.
+pub(super) const USE_AN_AGENT: &str = "Keep a Prometheus in agent mode there, and let it send: `remote_write: [{url: \
+    \"https://NODE:8420/push/write\", authorization: {credentials_file: TOKEN_FILE}}]`. `watchkeep manual push` has the steps";
+
 /// Sections that Watchkeep manages itself, with the note for each.
 const OWN: [(&str, &str); 5] = [
     ("alerting", "alerts go to Watchkeep's own Alertmanager"),

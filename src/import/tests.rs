@@ -136,7 +136,9 @@ fn native_documents_are_read_and_unknown_ones_rejected() {
     let own = "kind: project\nname: bank\nspec: {}\n";
     let file = import_one("x.yaml", own.as_bytes(), &state);
     assert_eq!((file.kind, file.puts.len()), (FileKind::Resources, 1));
-    for text in ["apiVersion: v1\nkind: Service\nspec: {}\n", "dashboard: 1\n", "labels: 1\n"] {
+    let service = import_one("x.yaml", b"apiVersion: v1\nkind: Service\nspec: {}\n", &state);
+    assert_eq!((service.problems.len(), service.notes.len()), (0, 1));
+    for text in ["dashboard: 1\n", "labels: 1\n"] {
         assert_eq!(import_one("x.yaml", text.as_bytes(), &state).problems.len(), 1, "{text}");
     }
     assert!(import_one("x", b"", &state).problems.is_empty());

@@ -3,7 +3,7 @@
 use super::{
     FileKind, ImportOptions, alertmanager, dashboards, document, duplicates,
     form::{Form, form_of, get},
-    nested, prometheus,
+    local_channels, nested, prometheus,
     report::{FileRead, Finding},
     rule_files, targets,
 };
@@ -73,14 +73,14 @@ fn read_document(
                 read_document(text, item, form, options, state, file);
             }
         }
-        Form::Foreign => file.problem(line, Code::NotSupported, foreign(&document)),
+        Form::Foreign => foreign(&document, file),
         Form::Prometheus => {
             file.kind = FileKind::Prometheus;
             prometheus::read(&document, options, state, file);
         }
         Form::Alertmanager => {
             file.kind = FileKind::Alertmanager;
-            routing(text, state, file);
+            routing(text, options, state, file);
         }
         Form::Dashboard => {
             file.kind = FileKind::Dashboard;
@@ -102,20 +102,27 @@ fn read_document(
     }
 }
 
-/// Why a Kubernetes object is not imported.
-fn foreign(document: &Raw) -> String {
-    let kind = get(document, "kind").unwrap_or_default();
+/// A Kubernetes object is a problem only if monitoring is lost with it.
+fn foreign(document: &Raw, file: &mut FileRead) {
+    let (kind, line) = (get(document, "kind").unwrap_or_default(), document.place.0);
     match kind.as_str() {
         "ServiceMonitor" | "PodMonitor" | "Probe" | "ScrapeConfig" | "AlertmanagerConfig" => {
-            format!("a {kind} is not supported yet: it needs discovery in Kubernetes")
+            let message = format!(
+                "a {kind} is not supported yet: it needs discovery in Kubernetes. {}",
+                prometheus::USE_AN_AGENT
+            );
+            file.problem(line, Code::NotSupported, message);
         }
-        _ => format!("a {kind} of Kubernetes holds neither rules nor targets"),
+        _ => file.note(line, format!("a {kind} of Kubernetes holds neither rules nor targets")),
     }
 }
 
 /// Reads an `alertmanager.yml`.
-fn routing(text: &str, state: &DeclaredState, file: &mut FileRead) {
-    let imported = alertmanager(text, state);
+fn routing(text: &str, options: &ImportOptions, state: &DeclaredState, file: &mut FileRead) {
+    let mut imported = alertmanager(text, state);
+    for message in local_channels::relocate(&mut imported, options.old_host.as_deref(), state) {
+        file.problem(0, Code::Url, message);
+    }
     file.problems.extend(imported.errors.into_iter().map(Finding::from));
     file.problems.extend(imported.left_out.into_iter().map(|it| Finding {
         line: it.line,

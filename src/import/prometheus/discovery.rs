@@ -43,7 +43,10 @@ impl Reader<'_> {
                     self.file.note(value.place.0, note);
                 }
             } else {
-                let why = "is not supported yet; import a list of its hosts";
+                let why = match kind.starts_with("docker") || kind == "kubernetes" {
+                    true => format!("is not supported yet. {}", super::USE_AN_AGENT),
+                    false => "is not supported yet; import a list of its hosts".to_owned(),
+                };
                 let message = format!("job {job_name}: discovery by {kind} {why}");
                 self.file.problem(value.place.0, Code::NotSupported, message);
             }

@@ -12,7 +12,7 @@ fn host_range(address: &str) -> Range<usize> {
     scheme + login..scheme + login + end.unwrap_or(host.len())
 }
 
-pub(super) fn host(address: &str) -> &str {
+pub(crate) fn host(address: &str) -> &str {
     &address[host_range(address)]
 }
 
@@ -41,7 +41,7 @@ pub(crate) fn relocated(address: &str, old_host: Option<&str>) -> Option<String>
 }
 
 /// The problem with a local address.
-pub(super) fn advice(address: &str) -> String {
+pub(crate) fn advice(address: &str) -> String {
     format!(
         "{} is the machine that the old Prometheus runs on: give its address with `--old-host \
          ADDRESS`",

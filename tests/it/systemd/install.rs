@@ -175,7 +175,7 @@ async fn a_node_in_a_terminal_ends_with_it_and_becomes_a_service() {
     prints(&machine, "pgrep -l prometheus", "prometheus").await;
     fails_with(&machine, &site.install_line("10.0.0.1"), "outside of the service");
     machine.succeeds("pkill -KILL --exact script");
-    prints(&machine, "pgrep -f 'watchkeep-ful[l] up' || echo ended", "ended").await;
+    prints(&machine, "pgrep -f 'watchkeep-full u[p]' || echo ended", "ended").await;
     assert_eq!(programs_of(&machine), BTreeSet::new());
 
     machine.succeeds(&format!(
