@@ -4,7 +4,7 @@ import { colourOf, onScale } from "./colour";
 import { type Field, type Frame, titleOf, type Value } from "./frames";
 import { type Fields, fields, items, list, number, pattern, text, within } from "./json";
 import { type Mapping, mapped, mappingsOf } from "./mappings";
-import { type Write, writer } from "./units";
+import { isTime, type Write, writer } from "./units";
 
 export interface Step {
   /** Applies from this value up; the first step has no lower bound. */
@@ -57,9 +57,9 @@ export function configOf(field: Field, frame: Frame, configs: Configs): Config {
     if (!isMeant(field, frame, fields(override.matcher))) continue;
     for (const { id, value } of items(override.properties)) all = put(all, String(id).split("."), value);
   }
-  const unit = text(all.unit);
-  const write = (decimals: number | undefined) =>
-    writer(unit ?? (field.type === "time" ? "dateTimeAsIso" : undefined), decimals, language);
+  // A unit for the whole panel, or for all columns, is meant for the numbers.
+  const unit = field.type === "time" && !isTime(text(all.unit)) ? "dateTimeAsIso" : text(all.unit);
+  const write = (decimals: number | undefined) => writer(unit, decimals, language);
   const thresholds = fields(all.thresholds);
   const extremes = (all.fieldMinMax === true ? undefined : configs.extremes) ?? extremesOf([field]);
   const whole = unit === "percent" ? 100 : unit === "percentunit" ? 1 : extremes.max;

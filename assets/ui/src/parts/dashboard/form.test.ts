@@ -53,6 +53,10 @@ describe("a panel in its form", () => {
     expect(stat.fieldConfig.defaults.custom).toBeUndefined();
     const words = json(panelOfForm({ type: "text" }, { ...formOf({ type: "text" }), content: "# Hi" }));
     expect(words).toEqual({ type: "text", title: "", options: { mode: "markdown", content: "# Hi" } });
+    const old = { type: "text", mode: "html", content: "Before", options: {} };
+    expect(formOf(old).content).toBe("Before");
+    const edited = json(panelOfForm(old, { ...formOf(old), content: "After" }));
+    expect(edited).toEqual({ type: "text", title: "", options: { mode: "html", content: "After" } });
   });
 
   it("of old is one of today once it is edited", () => {

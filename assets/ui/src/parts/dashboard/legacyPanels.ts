@@ -22,9 +22,7 @@ export function upgraded(panel: Fields): Fields {
     case "heatmap":
       return ofHeatmap(panel);
     case "text":
-      return panel.options === undefined
-        ? { ...panel, options: { mode: panel.mode ?? "markdown", content: panel.content } }
-        : panel;
+      return ofText(panel);
     default:
       return panel;
   }
@@ -55,6 +53,13 @@ function ofFieldOptions(panel: Fields): Fields {
     fieldConfig: { ...fields(panel.fieldConfig), defaults: { ...all, thresholds: levels } },
     options: { ...options, reduceOptions },
   };
+}
+
+/** The old fields are dropped: Grafana would prefer them to a text that was edited here. */
+function ofText({ content, mode, ...panel }: Fields): Fields {
+  const options = fields(panel.options);
+  if (options.content !== undefined) return panel;
+  return { ...panel, options: { ...options, mode: mode ?? options.mode ?? "markdown", content } };
 }
 
 /** The unit of a heatmap's rows belongs to its axis. */

@@ -10,6 +10,7 @@ import { graphOf, legendOf, listedOf } from "./lines";
 import { panelOf } from "./panel";
 import { pluginsOf } from "./source";
 import { meaningsOf, tracksOf } from "./timeline";
+import { writer } from "./units";
 import { endsOf, singlesOf, stretchesOf } from "./values";
 
 const read = (raw: Fields) => panelOf({ targets: [{ expr: "x", legendFormat: "{{a}}" }], ...raw }, new Map());
@@ -194,6 +195,17 @@ describe("a panel", () => {
       head: [{ title: "Size" }],
       rows: [[{ text: "50 B" }], [{ text: "25 B" }]],
     });
+  });
+
+  it("shows a table's times as dates, whatever unit its numbers have", () => {
+    const timeOf = (raw: Fields) => tableOf(raw)?.rows[0]?.[0]?.text;
+    const inUnit = (unit: string) => writer(unit, undefined, "en")(twoRows.at * 1000);
+    const styles = [{ pattern: "/.*/", type: "number", unit: "short", decimals: 2 }];
+    expect(timeOf({ styles, transform: "table" })).toBe(inUnit("dateTimeAsIso"));
+    expect(timeOf({ fieldConfig: { defaults: { unit: "bytes" } } })).toBe(inUnit("dateTimeAsIso"));
+    expect(timeOf({ fieldConfig: { defaults: { unit: "dateTimeFromNow" } } })).toBe(
+      inUnit("dateTimeFromNow"),
+    );
   });
 
   it("sorts a table, and gives its gauge cells a bar", () => {

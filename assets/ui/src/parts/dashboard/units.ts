@@ -187,7 +187,7 @@ export function writer(unit: string | undefined, decimals: number | undefined, l
   };
 }
 
-const isTime = (unit: string | undefined) => /^(dateTime|time:)/.test(unit ?? "");
+export const isTime = (unit: string | undefined) => /^(dateTime|time:)/.test(unit ?? "");
 
 function writerOf(unit: string | undefined, decimals: number | undefined, language: string): Write {
   if (unit === undefined)
