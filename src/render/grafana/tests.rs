@@ -97,6 +97,17 @@ fn its_data_source_is_our_query_endpoint_with_the_users_cookie() {
 }
 
 #[test]
+fn its_scrape_interval_is_that_of_the_slowest_job_up_to_two_minutes() {
+    let mut state = cluster(1);
+    for (name, interval, expected) in [("meters", "1m30s", "90s"), ("backups", "1h", "90s")] {
+        put(&mut state, Kind::ScrapeJob, name, json!({"scrape_interval": interval}));
+        let sources = text(&rendered(&state), provisioning::SOURCES);
+        let sources: Value = serde_saphyr::from_str(&sources).unwrap();
+        assert_eq!(sources["datasources"][0]["jsonData"]["timeInterval"], expected, "{name}");
+    }
+}
+
+#[test]
 fn dashboards_are_files_in_folders_of_their_projects() {
     let mut state = cluster(1);
     for (name, spec) in [

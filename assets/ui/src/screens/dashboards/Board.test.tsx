@@ -16,11 +16,15 @@ const requests: string[] = [];
 const vector = (result: unknown[]) => ({ data: { resultType: "vector", result } });
 const one = (value: string, metric = {}) => vector([{ metric, value: [1, value] }]);
 
+/** The response to the query for scrape intervals. */
+let intervals: [number, unknown];
+
 /** The mocked responses, by request. */
 function respond(url: URL): [number, unknown] {
   const expr = url.searchParams.get("query") ?? "";
   if (url.pathname.endsWith("/label/job/values")) return [200, { data: ["node", "web"] }];
   if (url.pathname.endsWith("/query_range")) return [200, { data: { result: overTime(expr, url) } }];
+  if (expr.includes("timestamp(up)")) return intervals;
   if (expr === "broken(") return [400, { error: "parse error: unclosed left parenthesis" }];
   if (expr.startsWith("count(")) return [200, one("3")];
   if (expr === "nothing") return [200, vector([])];
@@ -41,6 +45,7 @@ function overTime(expr: string, { searchParams }: URL) {
 afterEach(cleanup);
 beforeEach(() => {
   requests.length = 0;
+  intervals = [200, vector([])];
   vi.stubGlobal("scrollTo", vi.fn());
   vi.stubGlobal("fetch", async (address: string) => {
     const url = new URL(address);
@@ -197,6 +202,36 @@ describe("a dashboard on the page", () => {
     await userEvent.click(await screen.findByRole("option", { name: "gone" }));
     expect(show).toHaveBeenCalledWith({ "var-code": ["404"] });
     for (const hidden of ["site", "source"]) expect(screen.queryByLabelText(hidden)).toBeNull();
+  });
+
+  const measured = vector(
+    Object.entries({ shop: "30", plant: "60", lab: "5" }).map(([project, seconds]) => ({
+      metric: { project },
+      value: [1, seconds],
+    })),
+  );
+  it.each([
+    ["its project", "shop", 200, "120s"],
+    ["all projects if it has none", undefined, 200, "240s"],
+    ["all projects if its own has no targets", "empty", 200, "240s"],
+    ["the cluster if its project's is shorter", "lab", 200, "60s"],
+    ["the cluster if measuring fails", "shop", 503, "60s"],
+  ])("takes rates by the scrape interval of %s", async (_, project, status, window) => {
+    intervals = [status, measured];
+    const panels = [panel("stat", "Rate", "rate(x[$__rate_interval])")];
+    const { panel: found } = await open({ project, panels, time: { from: "now-15m", to: "now" } });
+    await within(await found("Rate")).findByText("50 %");
+    expect(requests.filter((each) => each.includes("rate(x"))).toEqual([`query?rate(x[${window}])`]);
+  });
+
+  it("draws the text of an old panel, without its scripts", async () => {
+    const content = '<b>On duty</b><img src="x" onerror="alert(1)"><script>alert(2)</script>';
+    const { panel: found } = await open({
+      panels: [{ type: "text", title: "Old", gridPos: at(0, 0), mode: "html", content, options: {} }],
+    });
+    const old = await found("Old");
+    expect((await within(old).findByText("On duty")).tagName).toBe("STRONG");
+    expect(old.querySelector("img, script")).toBeNull();
   });
 
   it("folds its rows, and asks nothing for what is folded", async () => {

@@ -12,6 +12,7 @@ import { boot } from "../../app/boot";
 import { fixed, intervalOf, type TimeSearch, usualRanges } from "../../app/timeRange";
 import { useScope } from "../../app/useScope";
 import { filtersOf } from "../../parts/dashboard/filters";
+import { text } from "../../parts/dashboard/json";
 import { pluginsOf } from "../../parts/dashboard/source";
 import { timeOf } from "../../parts/dashboard/spans";
 import { variablesOf } from "../../parts/dashboard/variables";
@@ -23,6 +24,7 @@ import style from "./Board.module.css";
 import { BoardContext, type Board as Shared } from "./board";
 import { Sections } from "./Sections";
 import { type DashboardSearch, pickedOf } from "./search";
+import { useScrapeInterval } from "./useScrapeInterval";
 import { useVariables, type Variables } from "./useVariables";
 import { VariableBar } from "./VariableBar";
 
@@ -57,7 +59,8 @@ export function Board({
   const picked = Object.fromEntries(
     variables.map(({ name }) => [name, pickedOf(search, name) ?? scoped(scope, name)]),
   );
-  const found = useVariables(variables, picked, time, boot.scrapeSeconds);
+  const scrape = useScrapeInterval(text(model.project), time);
+  const found = useVariables(variables, picked, time, scrape ?? boot.scrapeSeconds);
   const problem = useProblemText(found.error);
   const names = useInstanceNames(isBuiltIn);
   const plugins = useMemo(() => pluginsOf(model), [model]);
@@ -74,6 +77,7 @@ export function Board({
   const shared = useMemo(
     (): Shared => ({
       time,
+      scrape,
       filters: filtersOf(variables, found.chosens),
       plugins,
       waiting: found.waiting,
@@ -83,7 +87,7 @@ export function Board({
       scheme,
       names,
     }),
-    [time, variables, found, plugins, zoom, isWhole, isWall, scheme, names],
+    [time, scrape, variables, found, plugins, zoom, isWhole, isWall, scheme, names],
   );
   const chosen = variables
     .filter(({ hidden }) => !hidden)

@@ -35,16 +35,16 @@ interface QueryRequest {
 /** `isSeen`: an off-screen panel sends no queries. */
 export function usePanelData(panel: Panel, chosens: Chosens, isSeen: boolean): PanelData {
   const { i18n } = useTranslation();
-  const { time: shared, filters, waiting, names } = useBoard();
+  const { time: shared, scrape, filters, waiting, names } = useBoard();
   const time = useMemo(() => panelTime(panel, shared), [panel, shared]);
   const span = intervalOf(time, Date.now() / 1000);
   const requests = panel.queries.map((query): QueryRequest => {
-    const clock = clockOf(panel, query, span, boot.scrapeSeconds, chosens);
+    const clock = clockOf(panel, query, span, scrape ?? boot.scrapeSeconds, chosens);
     const expr = inExpr(query.expr, { ...ofClock(clock), ...chosens });
     return { query, expr: withMatchers(expr, filters), step: clock.step };
   });
   const needed = panel.queries.flatMap(({ expr }) => mentioned(expr));
-  const enabled = isSeen && !needed.some((name) => waiting.has(name));
+  const enabled = isSeen && scrape !== undefined && !needed.some((name) => waiting.has(name));
 
   const instants = requests.filter(({ query }) => query.instant);
   const ranges = requests.filter(({ query }) => !query.instant);
