@@ -171,6 +171,9 @@ impl Site {
     }
 
     async fn the_report_has_the_chosen_project(&self) {
+        // Availability is measured in steps of five seconds, and a monitor younger than one has none.
+        let is_measured = |it: &Value| it["items"][0]["observed_seconds"].as_u64() > Some(0);
+        self.get_until(&self.token, "/api/v1/availability?project=shop", is_measured).await;
         let report = json!({"receiver": "ops", "schedule": "weekly", "projects": ["shop"]});
         self.post(&self.token, "/api/v1/reports/test", json!({ "report": report })).await;
         let text = self.received("Weekly report").await;
