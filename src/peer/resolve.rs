@@ -2,10 +2,13 @@
 //! `/etc/resolv.conf` itself, because a static glibc must not resolve names.
 
 use hickory_resolver::{
-    Resolver, TokioResolver,
+    Hosts, Resolver, TokioResolver,
     config::ResolverConfig,
     net::runtime::TokioRuntimeProvider,
-    proto::rr::{Name, RData, Record},
+    proto::{
+        op::Query,
+        rr::{Name, RData, Record, RecordType},
+    },
 };
 use std::{
     fmt,
@@ -141,6 +144,10 @@ pub async fn lookup(host: &str) -> Result<Vec<IpAddr>, ResolveError> {
         return Ok(vec![address]);
     }
     let failed = |reason: String| ResolveError::Lookup { host: host.to_owned(), reason };
+    let listed = listed_in(&Hosts::from_system().unwrap_or_default(), &dns_name(host)?);
+    if !listed.is_empty() {
+        return Ok(listed);
+    }
     let resolver = resolver().map_err(failed)?;
     let response = timeout(LOOKUP_TIMEOUT, resolver.lookup_ip(dns_name(host)?))
         .await
@@ -151,6 +158,14 @@ pub async fn lookup(host: &str) -> Result<Vec<IpAddr>, ResolveError> {
         })?;
     let addresses: Vec<_> = response.iter().collect();
     if addresses.is_empty() { Err(failed("it has no address".to_owned())) } else { Ok(addresses) }
+}
+
+/// The resolver would ask a name server for the family that the hosts file lacks, and fail if there is none.
+fn listed_in(hosts: &Hosts, name: &Name) -> Vec<IpAddr> {
+    let of_family = |family| hosts.lookup_static_host(&Query::query(name.clone(), family));
+    let lookups: Vec<_> =
+        [RecordType::A, RecordType::AAAA].into_iter().filter_map(of_family).collect();
+    lookups.iter().flat_map(|it| it.answers()).filter_map(|it| it.data.ip_addr()).collect()
 }
 
 /// The hosts and ports of a name's SRV records, at least one. Takes at most 5 seconds.
