@@ -164,6 +164,12 @@ impl Puller {
         before: Pull,
     ) -> Result<Option<Pull>, Failure> {
         let (store, name_copy, source_copy) = (self.store.clone(), name.clone(), source.clone());
+        let limit = if pull_request.is_some_and(|pull_request| pull_request.let_pass) {
+            100
+        } else {
+            source.max_removed
+        };
+        let held_of = before.held.map_or(usize::MAX, |it| it.of);
         // 100,000 hosts take a while.
         let read = tokio::task::spawn_blocking(move || {
             let known = rows::known(&store, &rows::prefix(&name_copy, Kind::Target))?;
@@ -173,22 +179,24 @@ impl Puller {
             let read = list.map(|list| {
                 // An incomplete list does not show which targets are gone.
                 let prune = source_copy.prune && list.errors.is_empty();
-                let changes = changes(Kind::Target, &state, &known, &list.targets, prune);
-                (list, changes, count)
+                let all = changes(Kind::Target, &state, &known, &list.targets, prune);
+                // What was added while a removal is held does not make that smaller.
+                let of = held_of.min(count - all.gone).max(all.left_out);
+                let removal = HeldRemoval { gone: all.left_out, of };
+                if may_remove(removal.gone, removal.of, limit) {
+                    return (list, all, None, count);
+                }
+                let without_removals = changes(Kind::Target, &state, &known, &list.targets, false);
+                (list, without_removals, Some(removal), count)
             });
             Ok::<_, StoreError>(read)
         });
-        let (list, changes, count) = match read.await?? {
+        let (list, changes, held, count) = match read.await?? {
             Ok(read) => read,
             Err(error) => return Ok(Some(failed_pull(error, before))),
         };
         let left_out = list.blocked.len() + list.untrusted.len();
         let found = list.targets.len() + list.elsewhere + left_out;
-        let limit = if pull_request.is_some_and(|pull_request| pull_request.let_pass) {
-            100
-        } else {
-            source.max_removed
-        };
         let blocked = list.blocked.iter().map(|address| {
             format!(
                 "{address} leads, or may lead, to loopback, link-local or the cluster's own addresses; an \
@@ -203,12 +211,7 @@ impl Puller {
         });
         let errors = list.errors.iter().cloned().chain(blocked).chain(untrusted).collect();
         let notes = list.notes.clone();
-        let pull = Pull { found, held: None, is_read: true, errors, notes, ..before };
-        let all = count - changes.gone;
-        if !may_remove(changes.left_out, all, limit) {
-            let held = Some(HeldRemoval { gone: changes.left_out, of: all });
-            return Ok(Some(Pull { held, ..pull }));
-        }
+        let pull = Pull { found, held, is_read: true, errors, notes, ..before };
         if found == 0 && count == 0 {
             return Ok(Some(Pull { errors: vec!["it names no targets".to_owned()], ..pull }));
         }
@@ -270,7 +273,7 @@ impl Puller {
         let object = Key { kind: Kind::Source, name: name.clone() }.to_string();
         let held = pull.held.map(|HeldRemoval { gone, of }| {
             format!(
-                "the new list leaves out {gone} of {of} targets, so nothing was changed. If that is right, let \
+                "the new list leaves out {gone} of {of} targets, so none was removed. If that is right, let \
                  it pass: `watchkeep source pull {name} --let-pass`"
             )
         });

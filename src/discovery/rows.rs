@@ -43,7 +43,7 @@ pub struct Pull {
     pub removed: usize,
     /// Fields that users have changed and that are preserved. Level 4.
     pub stays: usize,
-    /// Set if nothing was changed because too many targets would have been removed. Level 4.
+    /// Set if no target was removed because too many would have been. Level 4.
     pub held: Option<HeldRemoval>,
     /// Why there is no list, or the errors in it. Level 4.
     pub errors: Vec<String>,

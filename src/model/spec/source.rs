@@ -60,7 +60,7 @@ pub struct Source {
     /// Whether to delete targets that the source no longer lists.
     #[serde(default = "yes", skip_serializing_if = "is_yes")]
     pub prune: bool,
-    /// Percentage of its targets that one pull may delete: 0 to 100. Above that, nothing changes until
+    /// Percentage of its targets that one pull may delete: 0 to 100. Above that, none is deleted until
     /// a user confirms it.
     #[serde(default = "max_removed_default", skip_serializing_if = "is_max_removed_default")]
     pub max_removed: u8,

@@ -248,12 +248,12 @@ pub(super) const PAGES: &[Page] = &[
     p(
         "WK-3033",
         "A list would take too much away",
-        "Another system, such as a CMDB, sent a new list that leaves out much of what it listed before. Usually the problem is there: the list is empty, or only part of one. Nothing was changed.",
+        "Another system, such as a CMDB, sent a new list that leaves out much of what it listed before. Usually the problem is there: the list is empty, or only part of one. Nothing was removed.",
         "Check the list. If it is right, send it again with `max_removed=100`; for a declared source, confirm it under Sources in the portal, or with `watchkeep source pull NAME --let-pass`.",
     )
     .zh(
         "新清单会删除过多内容",
-        "CMDB 等外部系统发来的新清单缺少了原有的大部分内容。问题通常出在对方：清单为空，或者不完整。没有任何改动。",
+        "CMDB 等外部系统发来的新清单缺少了原有的大部分内容。问题通常出在对方：清单为空，或者不完整。没有删除任何内容。",
         "检查清单。如果没有错，请加上 `max_removed=100` 重新发送；对于已声明的数据来源，请在门户的“数据来源”页面确认，或者运行 `watchkeep source pull NAME --let-pass`。",
     ),
     p(
