@@ -22,6 +22,10 @@ pub fn blamed(component: &Component, output: &str) -> Vec<Key> {
 /// The complaint as errors: one for each object it can be traced to, else one for the component.
 pub(super) fn errors(component: &Component, output: &str) -> (Vec<Key>, Vec<FieldError>) {
     let keys = blamed(component, output);
+    if let ([key], Some((field, reason))) = (&keys[..], field(component, output)) {
+        let error = FieldError::new(format!("{key}/spec/{field}"), Code::Refused, reason);
+        return (keys, vec![error]);
+    }
     let error = |path: String| FieldError::new(path, Code::Refused, output.to_owned());
     let errors = if keys.is_empty() {
         vec![error(format!("component/{}", component.name))]
@@ -29,6 +33,27 @@ pub(super) fn errors(component: &Component, output: &str) -> (Vec<Key>, Vec<Fiel
         keys.iter().map(|key| error(format!("{key}/spec"))).collect()
     };
     (keys, errors)
+}
+
+/// If the complaint is about one line of a job or storage in `prometheus.yml`: its field, and the reason. Users never
+/// see that file, so its line number would mislead them.
+fn field<'a>(component: &'a Component, output: &'a str) -> Option<(&'a str, String)> {
+    let config = std::str::from_utf8(&component.files.get("prometheus.yml")?.bytes).ok()?;
+    let (number, reason) =
+        output.split_once("unmarshal errors:")?.1.trim().strip_prefix("line ")?.split_once(": ")?;
+    let lines: Vec<_> = parts(config).take(number.parse().ok()?).collect();
+    let mut of_part =
+        lines.iter().rev().take_while(|(line, part)| part.is_some() && line.starts_with(' '));
+    let field = of_part
+        .find_map(|(line, _)| line.strip_prefix("  ").filter(|it| !it.starts_with([' ', '-'])))?;
+    let hint = if reason.contains("!!str") && reason.contains("int") {
+        "; write a number without quotes"
+    } else {
+        ""
+    };
+    (!reason.contains("\n  line ")).then(|| {
+        (field.split(':').next().unwrap_or(field), format!("Prometheus refuses it: {reason}{hint}"))
+    })
 }
 
 /// A path as a word of its own: `rules/a.yml` is not in `rules/aa.yml` or `other-rules/a.yml`.
@@ -109,7 +134,8 @@ mod tests {
         let config = String::from_utf8(config).unwrap();
         let line = config.lines().position(|line| line == "- job_name: node").unwrap() + 3;
         let output = format!("yaml: unmarshal errors:\n  line {line}: field x");
-        assert_eq!(blamed(&output), ["scrape-job/node/spec"]);
+        assert_eq!(blamed(&output), ["scrape-job/node/spec/file_sd_configs"]);
+        assert_eq!(errors(&prometheus(), &output).1[0].message, "Prometheus refuses it: field x");
         assert_eq!(blamed("metrics path in scrape config \"web\" is bad"), ["scrape-job/web/spec"]);
         let output = "error checking CA file \"/internal/metrics\": no such file";
         assert_eq!(blamed(output), ["scrape-job/web/spec"]);

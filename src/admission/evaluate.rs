@@ -90,6 +90,13 @@ impl Admission {
             if errors.is_empty() {
                 return Ok(outcome);
             }
+            for put in request.puts.iter().filter(|put| blamed.contains(&put.key())) {
+                let prefix = format!("{}/spec/", put.key());
+                errors
+                    .iter_mut()
+                    .filter(|it| it.path.starts_with(&prefix))
+                    .for_each(|it| super::plan::locate(it, put));
+            }
             let before = request.puts.len();
             request.puts.retain(|put| !blamed.contains(&put.key()));
             if !request.partial || request.puts.len() == before {

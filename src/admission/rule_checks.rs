@@ -138,11 +138,15 @@ fn of_rules(plan: &Plan, facts: &dyn MetricFacts) -> Vec<String> {
         }
         project_label::group(&group, &mut findings);
         confinement::warn_of_other_projects(&group, &mut findings);
-        // A pack's rules come with the targets that will expose their metrics.
-        let is_new_pack = object.action == Action::Create
-            && object.after.as_ref().is_some_and(|it| it.labels.contains_key(watchkeep_pack::PACK));
+        // The rules of a pack, or of an imported set-up, come with the targets that will expose their metrics.
+        let has_new_targets = object.action == Action::Create
+            && object.after.as_ref().is_some_and(|it| {
+                [watchkeep_pack::PACK, watchkeep_model::label::IMPORTED_FOR]
+                    .iter()
+                    .any(|label| it.labels.contains_key(*label))
+            });
         let mut found = findings.into_errors();
-        found.retain(|it| !(is_new_pack && it.code == Code::UnknownMetric));
+        found.retain(|it| !(has_new_targets && it.code == Code::UnknownMetric));
         warnings.extend(found.iter().map(ToString::to_string));
     }
     let n_more = warnings.len().saturating_sub(MAX_WARNINGS);

@@ -58,6 +58,11 @@ pub(crate) struct ImportQuery {
     by_name: Option<String>,
     /// Host name or IP address of the machine that `localhost` means in a `prometheus.yml`.
     old_host: Option<String>,
+    /// Major version of the Prometheus that the files are from: 2, the default, or 3.
+    old_version: Option<u8>,
+    /// `true`: deletes what an earlier import of a `prometheus.yml` or `alertmanager.yml` for this project has created,
+    /// and the files no longer have.
+    prune: Option<String>,
     /// Name of the file, if the body is a single file.
     file: Option<String>,
     /// `true`: reports what would happen, and writes nothing.
@@ -134,7 +139,7 @@ pub(crate) struct ImportedObject {
     /// Its spec after the import.
     #[schema(value_type = Object)]
     spec: Value,
-    /// `create`, `update` or `unchanged`.
+    /// `create`, `update` or `unchanged`; with `prune` also `delete`.
     action: String,
     /// Unified diff of its YAML; none where nothing was planned.
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -211,6 +216,8 @@ async fn import(
             .filter(|text| !text.is_empty())
             .map(old_host)
             .transpose()?,
+        is_prometheus_3: is_prometheus_3(query.old_version)?,
+        prune: flag("prune", query.prune.as_deref())?,
         max_hosts: Some(MAX_OBJECTS),
         may_share,
         hidden: Arc::new(hidden(&deps)),
@@ -248,6 +255,13 @@ fn old_host(text: &str) -> Result<String, Problem> {
             "old_host: `{text}` is not a host name or IP address without a port"
         ))
     })
+}
+
+fn is_prometheus_3(version: Option<u8>) -> Result<bool, Problem> {
+    match version {
+        None | Some(2 | 3) => Ok(version == Some(3)),
+        Some(other) => Err(Problem::malformed(format!("old_version: {other} is neither 2 nor 3"))),
+    }
 }
 
 /// The targets, rule groups and dashboards that exist but are hidden from a confined client.
@@ -312,12 +326,18 @@ impl ImportPlan {
         };
         let value_only = self.values.iter().filter(is_value_only);
         let value_only = value_only.map(|(key, value)| value_only_change(key, value, state));
+        let deletes = file.deletes.iter().filter(|key| self.outcome.contains_key(key));
+        let deletes = deletes.map(|key| stored_object(key, Action::Delete, state));
         ImportedFile {
             file: file.file.clone(),
             kind: kind_text(file.kind).into(),
             encoding: file.encoding.clone(),
             left_out: self.is_left_out(at),
-            objects: valid.map(|put| self.object(put, state)).chain(value_only).collect(),
+            objects: valid
+                .map(|put| self.object(put, state))
+                .chain(value_only)
+                .chain(deletes)
+                .collect(),
             problems: file.problems.iter().map(finding).chain(refused).collect(),
             notes: file.notes.iter().map(finding).collect(),
         }
@@ -358,15 +378,23 @@ impl ImportPlan {
 
 /// A secret whose value changes while its declaration stays the same.
 fn value_only_change(key: &Key, value: &NewValue, state: &DeclaredState) -> ImportedObject {
+    ImportedObject {
+        line: value.line,
+        diff: value.diff(key),
+        ..stored_object(key, Action::Update, state)
+    }
+}
+
+fn stored_object(key: &Key, action: Action, state: &DeclaredState) -> ImportedObject {
     let declared = state.get(key.kind, key.name.as_str());
     ImportedObject {
         kind: key.kind.to_string(),
         name: key.name.to_string(),
-        line: value.line,
+        line: None,
         labels: declared.map(|it| it.labels.clone()).unwrap_or_default(),
         spec: declared.map(|it| (*it.spec).clone()).unwrap_or_default(),
-        action: action_text(Action::Update).into(),
-        diff: value.diff(key),
+        action: action_text(action).into(),
+        diff: String::new(),
         panels: Vec::new(),
     }
 }

@@ -33,7 +33,7 @@ says that there is one.
 
 One import takes at most 16 MiB, 1000 files and 20000 objects or hosts.")]
 #[command(group = ArgGroup::new("import").multiple(true).conflicts_with_all(["compare", "compare_login_file", "compare_ca"])
-    .args(["files", "project", "job", "port", "by_name", "old_host", "encoding", "dry_run", "partial", "yes"]))]
+    .args(["files", "project", "job", "port", "by_name", "old_host", "old_version", "prune", "encoding", "dry_run", "partial", "yes"]))]
 pub(super) struct ImportArgs {
     /// Files, folders, or - for standard input
     #[arg(value_name = "FILE", required_unless_present = "compare")]
@@ -53,6 +53,12 @@ pub(super) struct ImportArgs {
     /// The machine that `localhost` means in the imported files
     #[arg(long, value_name = "ADDRESS")]
     old_host: Option<String>,
+    /// Major version of the Prometheus that the files are from [default: 2]
+    #[arg(long, value_name = "2|3", value_parser = clap::value_parser!(u8).range(2..=3))]
+    old_version: Option<u8>,
+    /// Delete what an earlier import created, and the files no longer have
+    #[arg(long)]
+    prune: bool,
     /// Encoding of the files, instead of the detected one
     #[arg(long, value_name = "NAME")]
     encoding: Option<String>,
@@ -111,7 +117,8 @@ pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
         print(common, &plan)?;
         return Ok(exit);
     }
-    let (created, updated) = (changes(&plan, "create"), changes(&plan, "update"));
+    let [created, changed, deleted] = ["create", "update", "delete"].map(|it| changes(&plan, it));
+    let updated = changed + deleted;
     if updated > 0 && !args.yes {
         print(common, &plan)?;
         if !terminal::confirm(&format!("Change {updated} existing objects?"))? {
@@ -132,7 +139,8 @@ pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
         let known = items(&plan, "warnings");
         warn(items(&done, "warnings").iter().filter(|warning| !known.contains(warning)));
     }
-    output::note(&format!("{created} created, {updated} changed"));
+    let deleted = if args.prune { format!(", {deleted} deleted") } else { String::new() };
+    output::note(&format!("{created} created, {changed} changed{deleted}"));
     Ok(exit)
 }
 
@@ -142,6 +150,8 @@ fn query(args: &ImportArgs) -> Vec<(&'static str, String)> {
         ("job", args.job.clone()),
         ("port", args.port.map(|port| port.to_string())),
         ("old_host", args.old_host.clone()),
+        ("old_version", args.old_version.map(|version| version.to_string())),
+        ("prune", args.prune.then(|| "true".to_owned())),
         ("encoding", args.encoding.clone()),
         ("by_name", args.by_name.then(|| "true".to_owned())),
         ("partial", args.partial.then(|| "true".to_owned())),

@@ -21,6 +21,7 @@ mod dashboards;
 mod duplicates;
 mod encoding;
 mod form;
+mod gone;
 mod local_channels;
 mod names;
 mod nested;
@@ -30,7 +31,9 @@ mod prometheus;
 mod recognise;
 mod report;
 mod rule_files;
+mod rule_meaning;
 mod rule_tests;
+mod set_up;
 mod spreadsheet;
 mod targets;
 mod upload;
@@ -48,16 +51,18 @@ mod random_lists;
 #[cfg(test)]
 mod tests;
 
-pub use alertmanager::{RouteProbe, alertmanager};
+pub use alertmanager::RouteProbe;
 pub use passwords::SecretValue;
 pub use prometheus::{MetaLabels, old_host::parse_old_host};
 pub use recognise::begins_with_ipv6;
 pub use report::{FileKind, FileRead, Finding};
 pub use upload::Upload;
 
+use alertmanager::alertmanager;
 use encoding::{DecodedText, composed};
 use prometheus::Globals;
 use recognise::Content;
+use set_up::SetUp;
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
@@ -91,6 +96,10 @@ pub struct ImportOptions {
     pub by_name: bool,
     /// The machine that `localhost` means in a `prometheus.yml`.
     pub old_host: Option<String>,
+    /// The files are those of a Prometheus 3, not 2.
+    pub is_prometheus_3: bool,
+    /// Delete what an earlier import of these files has created, and they no longer have.
+    pub prune: bool,
     /// The most hosts that the lists of one import may have.
     pub max_hosts: Option<usize>,
     /// The author may declare rules that belong to no project.
@@ -121,6 +130,12 @@ pub fn dashboard_name(model: &Fields, state: &DeclaredState) -> Name {
 /// Reads the files in order. Each sees the objects of those before it.
 #[must_use]
 pub fn read(sources: &[Source], options: &ImportOptions, state: &DeclaredState) -> Vec<FileRead> {
+    let mut files = read_files(sources, options, state);
+    gone::report(&mut files, state, options.prune);
+    files
+}
+
+fn read_files(sources: &[Source], options: &ImportOptions, state: &DeclaredState) -> Vec<FileRead> {
     let decode = |source: &Source| match spreadsheet::is_zip(&source.bytes) {
         true => Err((0, String::new())),
         false => encoding::decode(&source.bytes, options.encoding.as_deref())
@@ -139,6 +154,7 @@ pub fn read(sources: &[Source], options: &ImportOptions, state: &DeclaredState) 
         upload: upload.clone(),
         ..options.clone()
     };
+    options.upload.set_up = SetUp::new(&options, state);
     let mut state = state.clone();
     let mut files: BTreeMap<usize, FileRead> = BTreeMap::new();
     let mut uses: Vec<Vec<FileUse>> = vec![Vec::new(); sources.len()];
@@ -154,12 +170,15 @@ pub fn read(sources: &[Source], options: &ImportOptions, state: &DeclaredState) 
             (None, Ok(test)) if uploaded.is_rule_test() => {
                 let file = rule_tests::read(name, test, &files, &options, &state);
                 let unnamed_by = configuration.filter(|_| file.puts.is_empty());
-                in_use(file, None, unnamed_by, &options)
+                in_use(file, unnamed_by)
             }
             (None, _) => {
                 let file = read_binary(&sources[at], &options, &state);
                 let file = file.unwrap_or_else(|| read_decoded(name, &texts[at], &options, &state));
-                in_use(file, plain[at], configuration.filter(|_| uses[at].is_empty()), &options)
+                in_use(
+                    file,
+                    configuration.filter(|_| uses[at].is_empty() && !uploaded.is_prometheus()),
+                )
             }
         };
         file.file.clone_from(&sources[at].name);
@@ -184,21 +203,15 @@ pub fn read(sources: &[Source], options: &ImportOptions, state: &DeclaredState) 
 }
 
 /// A `prometheus.yml` decides which lists and rule files are imported. `unnamed_by` is one that does not name this file.
-fn in_use(
-    mut file: FileRead,
-    text: Option<&str>,
-    unnamed_by: Option<&UploadedFile>,
-    options: &ImportOptions,
-) -> FileRead {
-    let is_unknown = file.kind == FileKind::Other && !file.problems.is_empty();
+fn in_use(file: FileRead, unnamed_by: Option<&UploadedFile>) -> FileRead {
+    // The queries of postgres_exporter can have a `job_name`, too.
+    let is_misread = file.kind == FileKind::Prometheus && file.puts.is_empty();
+    let is_unknown = (file.kind == FileKind::Other || is_misread) && !file.problems.is_empty();
     let may_be_unused = is_unknown || [FileKind::Targets, FileKind::Rules].contains(&file.kind);
     if let Some(configuration) = unnamed_by.filter(|_| may_be_unused) {
         let advice = if file.puts.is_empty() { "" } else { "; import it alone to take it anyway" };
         let note = format!("not in use: {} does not name it{advice}", configuration.name);
         return FileRead::with_note(&file.file, FileKind::Other, note);
-    }
-    if file.kind == FileKind::Rules && options.upload.globals.is_some() {
-        file.baseline.rule_file = text.map(str::to_owned);
     }
     file
 }
@@ -319,30 +332,28 @@ fn text(text: &str, options: &ImportOptions, state: &DeclaredState, file: &mut F
 
 /// The result of importing an `alertmanager.yml`.
 #[derive(Debug, Clone, Default)]
-pub struct RoutingImport {
+pub(crate) struct RoutingImport {
     /// The objects; those that are referred to come first.
-    pub puts: Vec<Put>,
+    pub(crate) puts: Vec<Put>,
     /// Values of secrets among them.
-    pub values: Vec<SecretValue>,
+    pub(crate) values: Vec<SecretValue>,
     /// Notes, in the order of the file.
-    pub to_do: Vec<Omission>,
+    pub(crate) to_do: Vec<Omission>,
     /// Errors for which Alertmanager would reject the file. If there are any, nothing should be written.
-    pub errors: Vec<FieldError>,
+    pub(crate) errors: Vec<FieldError>,
     /// Valid parts that Watchkeep does not support, in the order of the file.
-    pub left_out: Vec<Omission>,
+    pub(crate) left_out: Vec<Omission>,
     /// The input for comparing its routes; none if the file has errors.
-    pub probe: Option<RouteProbe>,
+    pub(crate) probe: Option<RouteProbe>,
 }
 
 /// A part of a file that was not imported.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Omission {
+pub(crate) struct Omission {
     /// Where: `receivers/0/slack_configs/0`.
-    pub path: String,
+    pub(crate) path: String,
     /// Line in the text, from 1.
-    pub line: Option<u32>,
-    /// Column in that line, from 1.
-    pub column: Option<u32>,
+    pub(crate) line: Option<u32>,
     /// What is missing, and the consequence.
-    pub message: String,
+    pub(crate) message: String,
 }

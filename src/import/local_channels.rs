@@ -1,29 +1,32 @@
-//! Channels of an `alertmanager.yml` that lead to the old machine itself. From the nodes they would reach nobody.
+//! Moves the channels of an `alertmanager.yml` with the old machine, and checks that the nodes may dial them.
 
 use super::{
     RoutingImport,
-    prometheus::old_host::{advice, host, is_local, relocated},
+    prometheus::old_host::{advice, is_local, relocated},
 };
 use serde_json::json;
+use std::net::{Ipv4Addr, SocketAddr};
 use watchkeep_base::redact::Secret;
+use watchkeep_egress::{outgoing::Guard, target_address};
 use watchkeep_model::{Kind, cluster::DeclaredState};
 
-/// Moves them to `old_host`. Returns why those that stay local cannot deliver. No URL is quoted, since it may hold a token.
+/// Moves them to `old_host`. Returns why a channel cannot deliver. No URL is quoted, since it may hold a token.
 pub(super) fn relocate(
     imported: &mut RoutingImport,
     old_host: Option<&str>,
     state: &DeclaredState,
 ) -> Vec<String> {
-    let allowed = &state.settings().outgoing.allow;
+    let guard = Guard::of(state);
     let mut problems = Vec::new();
     let mut relocate = |subject: String, address: &str, port: Option<u64>| {
         let new = relocated(address, old_host).unwrap_or_else(|| address.to_owned());
-        let is_allowed = |port: u64| allowed.iter().any(|it| it.ends_with(&format!(":{port}")));
-        if is_local(&new) && !port.or_else(|| port_of(&new)).is_some_and(is_allowed) {
-            problems.push(match old_host {
-                None => format!("{subject}: {}", advice(address)),
-                Some(_) => format!("{subject}: nodes do not send to {} until `outgoing.allow` in the settings lists it with its port", host(address)),
-            });
+        if let Some(Err(blocked)) = socket(&new, port).map(|it| guard.check(it)) {
+            let why = if is_local(address) && old_host.is_none() {
+                advice(address)
+            } else {
+                blocked.to_string()
+            };
+            problems.push(format!("{subject}: {why}"));
         }
         new
     };
@@ -49,10 +52,10 @@ pub(super) fn relocate(
     problems
 }
 
-fn port_of(url: &str) -> Option<u64> {
-    let after_host = url.split_once(host(url))?.1;
-    let default = if url.starts_with("https") { 443 } else { 80 };
-    after_host
-        .strip_prefix(':')
-        .map_or(Some(default), |it| it.split(['/', '?']).next()?.parse().ok())
+/// `None` for a name other than `localhost`: only the nodes can resolve it.
+fn socket(address: &str, port: Option<u64>) -> Option<SocketAddr> {
+    let (host, own_port) = target_address::parts(address)?;
+    let loopback = is_local(address).then_some(Ipv4Addr::LOCALHOST.into());
+    let port = port.and_then(|it| it.try_into().ok()).unwrap_or(own_port);
+    Some(SocketAddr::new(host.parse().ok().or(loopback)?, port))
 }

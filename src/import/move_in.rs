@@ -1,15 +1,19 @@
-//! Whole set-ups, imported and then checked by the real promtool: the cases in `WATCHKEEP_TEST_CASES`, and generated
-//! ones.
+//! Whole set-ups, imported and then checked by the real promtool: the cases in `WATCHKEEP_TEST_CASES`.
+
+mod generated;
+mod set_ups;
+mod teams;
 
 use super::{
     FileKind, FileRead, ImportOptions, Source, read,
     verify::{Comparison, compare},
 };
 use futures_util::future::BoxFuture;
-use proptest::{prelude::*, sample::select, strategy::ValueTree as _, test_runner::TestRunner};
 use serde_json::{Value, json};
 use std::path::Path;
-use watchkeep_admission::{CheckFailure, Checker, Request, plan};
+use watchkeep_admission::{
+    CheckFailure, Checker, Delete, Expect, Request, plan, rules::confinement::confine_expressions,
+};
 use watchkeep_model::{Kind, NodeId, cluster::DeclaredState};
 use watchkeep_render::{Component, NodeFacts, ScratchCheck, checkers, fixture};
 
@@ -56,21 +60,34 @@ struct Import {
 
 fn site() -> DeclaredState {
     let mut state = fixture::cluster(1);
+    state.meta.feature_level = watchkeep_model::level::FEATURE_LEVEL;
     fixture::put(&mut state, Kind::Project, "site", json!({}));
     state
 }
 
+fn options(project: &str) -> ImportOptions {
+    ImportOptions { project: Some(project.into()), may_share: true, ..ImportOptions::default() }
+}
+
 impl Import {
     fn new(sources: &[Source], old_host: Option<&str>, state: &DeclaredState) -> Self {
-        let options = ImportOptions {
-            project: Some("site".into()),
-            old_host: old_host.map(str::to_owned),
-            may_share: true,
-            ..ImportOptions::default()
-        };
-        let files = read(sources, &options, state);
-        let puts = files.iter().flat_map(|file| file.puts.clone()).collect();
-        let planned = plan(state, &Request { puts, ..Request::default() });
+        Self::with(
+            sources,
+            &ImportOptions { old_host: old_host.map(str::to_owned), ..options("site") },
+            state,
+        )
+    }
+
+    fn with(sources: &[Source], options: &ImportOptions, state: &DeclaredState) -> Self {
+        let files = read(sources, options, state);
+        let mut puts: Vec<_> = files.iter().flat_map(|file| file.puts.clone()).collect();
+        // Admission does this before it plans.
+        for put in puts.iter_mut().filter(|it| it.declared.kind == Kind::RuleGroup) {
+            confine_expressions(&mut put.declared.spec);
+        }
+        let deletes = files.iter().flat_map(|file| file.deletes.clone());
+        let deletes = deletes.map(|key| Delete { key, expect: Expect::Any }).collect();
+        let planned = plan(state, &Request { puts, deletes, ..Request::default() });
         assert_eq!(planned.errors, []);
         Self { files, after: planned.candidate }
     }
@@ -220,8 +237,7 @@ async fn the_comparison_finds_what_earlier_releases_made_of_the_cases() {
 
     let mut changed = Import::case("08-files-not-in-use");
     changed.corrupt(Kind::RuleGroup, "disks", "/rules/0/expr", json!("up"));
-    let expected =
-        r#"rule DiskLow: `expr` will be "up" instead of "node_filesystem_avail_bytes < 1e9""#;
+    let expected = r#"rule DiskLow: `expr` will be "up" instead of "node_filesystem_avail_bytes{project=~\"site\"} < 1000000000""#;
     assert_eq!(changed.differences().await, [expected]);
 }
 
@@ -265,8 +281,9 @@ async fn jobs_in_other_files_and_tests_of_rules_come_along() {
         ("prometheus.yml.bak", "scrape_configs: [{job_name: old}]"),
     ]);
     import.assert_same("1 of 1 targets and 1 of 1 rules are the same").await;
-    let job =
-        json!({"honor_labels": true, "scrape_interval": "7s", "sample_limit": 9, "scheme": "http"});
+    let job = json!({"honor_labels": true, "scrape_interval": "7s", "sample_limit": 9,
+        "metric_relabel_configs": [watchkeep_render::keep_dimensions()]});
+    assert_eq!(import.targets(), ["db db:80"]);
     assert_eq!(*import.spec(Kind::ScrapeJob, "db"), job);
     assert_eq!(import.after.of(Kind::ScrapeJob).count(), 1);
     assert_eq!(import.spec(Kind::RuleTest, "a-test")["rule_groups"], json!(["a"]));
@@ -311,10 +328,10 @@ async fn modules_become_checks_and_localhost_the_old_host() {
     let pages = import.spec(Kind::Target, "https-a-example");
     assert_eq!(
         pages["check"],
-        json!({"status": ["401"], "method": "HEAD", "insecure_skip_verify": true})
+        json!({"status": ["401"], "method": "HEAD", "insecure_skip_verify": true, "timeout": "10s"})
     );
     assert_eq!(pages["targets"][1], "http://192.0.2.5:3000/");
-    assert_eq!(import.spec(Kind::ScrapeJob, "ping")["params"]["module"], json!(["icmp"]));
+    assert_eq!(import.spec(Kind::ScrapeJob, "ping")["params"]["module"], json!(["icmp@10s"]));
     assert_eq!(
         import.spec(Kind::ScrapeJob, "ssh")["relabel_configs"][3]["replacement"],
         "192.0.2.5:9115"
@@ -327,93 +344,6 @@ async fn modules_become_checks_and_localhost_the_old_host() {
         problems.len() == 3 && problems.iter().all(|it| it.contains("--old-host")),
         "{problems:#?}"
     );
-}
-
-#[tokio::test]
-async fn what_ran_on_the_old_machine_arrives_and_keeps_its_instance() {
-    let application = Import::setup("04-application-on-9090", Some("192.0.2.200"));
-    assert_eq!(application.targets(), ["orders 192.0.2.200:9090"]);
-    let import = Import::setup("15-instance-changes", Some("192.0.2.200"));
-    import.assert_same("1 of 1 targets and 1 of 1 rules are the same").await;
-    let target = import.spec(Kind::Target, "192-0-2-200-9");
-    assert_eq!(target["labels"], json!({"instance": "localhost:9"}));
-}
-
-#[test]
-fn a_channel_on_the_old_machine_moves_with_it_or_is_a_problem() {
-    let import = |old_host| Import::setup("01-channel-on-old-machine", old_host);
-    let moved = import(Some("192.0.2.200"));
-    assert_eq!(moved.problems(), [""; 0]);
-    assert_eq!(moved.spec(Kind::Channel, "robot")["url"], "http://192.0.2.200:8060/robot/send");
-    assert!(import(None).problems()[0].contains("--old-host"));
-    assert!(import(Some("localhost")).problems()[0].contains("`outgoing.allow`"));
-
-    let others = "route: {receiver: a}
-receivers:
-- name: a
-  email_configs: [{to: a@shop.example, from: b@shop.example, smarthost: 'localhost:25', require_tls: false}]
-  slack_configs: [{api_url: 'http://127.0.0.1:8065/hooks/T0K'}]";
-    let files = sources(&[("alertmanager.yml", others)]);
-    let moved = Import::new(&files, Some("old"), &site());
-    assert!(moved.after.of(Kind::Channel).any(|it| it.spec["host"] == "old"));
-    assert_eq!(moved.files[0].values[0].value.expose(), "http://old:8065/hooks/T0K");
-    let mut state = site();
-    fixture::put(
-        &mut state,
-        Kind::Settings,
-        "default",
-        json!({"outgoing": {"allow": ["127.0.0.1:8065"]}}),
-    );
-    let local = Import::new(&files, None, &state);
-    assert!(
-        matches!(local.problems()[..], [problem] if problem.starts_with("channel/")),
-        "{:?}",
-        local.problems()
-    );
-}
-
-#[test]
-fn containers_are_refused_with_the_way_that_works_and_a_service_is_a_note() {
-    let job = "scrape_configs: [{job_name: pods, kubernetes_sd_configs: [{role: pod}]}]";
-    assert!(Import::of(&[("prometheus.yml", job)]).problems()[0].contains("agent mode"));
-    let folder = Import::setup("27-kubernetes-folder", None);
-    assert_eq!(folder.problems(), [""; 0]);
-    assert_eq!(folder.targets(), ["racks 192.0.2.57:9201"]);
-}
-
-#[test]
-fn old_copies_of_a_configuration_are_not_merged() {
-    let dated = Import::setup("13-old-copy-of-config", None);
-    assert_eq!(dated.targets(), ["doors 192.0.2.31:9201"]);
-    assert!(dated.has_note("not in use"));
-    let config = |address| {
-        format!("scrape_configs: [{{job_name: a, static_configs: [{{targets: ['{address}:1']}}]}}]")
-    };
-    let backup = Import::of(&[
-        ("etc/backup/prometheus.yml", &config("old")),
-        ("etc/prometheus.yml", &config("new")),
-    ]);
-    assert_eq!(backup.targets(), ["a new:1"]);
-}
-
-#[test]
-fn what_prometheus_runs_with_is_a_note_and_what_it_refuses_a_problem() {
-    let no_lists = Import::setup("21-pattern-without-files", None);
-    assert_eq!(
-        (no_lists.problems(), no_lists.targets()),
-        (vec![], vec!["signs 192.0.2.51:9201".to_owned()])
-    );
-    assert!(no_lists.has_note("lists/*.json"));
-    let short = Import::setup("22-short-group-interval", None);
-    assert!(short.problems().is_empty() && short.has_note("5s becomes 7s"));
-
-    for (name, line, message) in
-        [("18-global-is-text", 2, "plain space"), ("26-ansible-template", 5, "Jinja template")]
-    {
-        let import = Import::setup(name, None);
-        let [problem] = &import.files[0].problems[..] else { panic!("{:?}", import.problems()) };
-        assert!(problem.line == Some(line) && problem.message.contains(message), "{problem:?}");
-    }
 }
 
 #[tokio::test]
@@ -452,91 +382,4 @@ fn a_client_key_becomes_a_secret_even_from_a_file_with_its_certificate() {
     assert_eq!(import.spec(Kind::ScrapeJob, "etcd")["tls_config"], tls);
     let again = Import::new(&files, None, &import.after);
     assert_eq!(again.spec(Kind::ScrapeJob, "etcd"), import.spec(Kind::ScrapeJob, "etcd"));
-}
-
-/// A `prometheus.yml` and a list that its jobs share.
-fn set_up() -> impl Strategy<Value = (String, String)> {
-    let group = || {
-        let addresses =
-            vec!["a.example:9100", "a.example", "192.0.2.1:80", "'[2001:db8::1]:9100'", "B_1:1"];
-        let labels = vec![
-            "",
-            "rack: 1.50",
-            "job: Orders",
-            "job: db",
-            "instance: x, n: 007",
-            "__scheme__: https, empty: ''",
-            "__param_q: 'a b'",
-            "environment: test",
-            "__meta_x: m",
-            "project: other",
-        ];
-        (prop::collection::vec(select(addresses), 1..3), select(labels)).prop_map(|(it, labels)| {
-            format!("{{targets: [{}], labels: {{{labels}}}}}", it.join(", "))
-        })
-    };
-    let groups =
-        move || prop::collection::vec(group(), 1..3).prop_map(|it| format!("[{}]", it.join(", ")));
-    let setting = select(vec![
-        "",
-        "scheme: https,",
-        "scrape_interval: 5s,",
-        "scrape_timeout: 3s,",
-        "honor_labels: true,",
-        "params: {q: [1, b]},",
-        "file_sd_configs: [{files: ['*.json']}],",
-    ]);
-    let rule = select(vec![
-        "*tier",
-        "{source_labels: [job], target_label: was}",
-        "{source_labels: [rack], target_label: job, regex: (.+)}",
-        "{source_labels: [__address__], regex: 'a\\..*', action: drop}",
-        "{source_labels: [__meta_x, __meta_filepath], target_label: from}",
-        "{source_labels: [__address__], target_label: __param_target}, {target_label: __address__, replacement: 'p.example:1'}",
-        "{target_label: system, replacement: shop}",
-        "{action: labelmap, regex: __meta_(x)}",
-    ]);
-    let job = (setting, groups(), prop::collection::vec(rule, 0..3));
-    let global =
-        select(vec!["", "scrape_interval: 8s", "scrape_interval: 2m, scrape_timeout: 40s"]);
-    let names =
-        Just(vec!["db", "DB", "d b", "d-b", "db-orders", "数据库", "watchkeep"]).prop_shuffle();
-    (global, prop::collection::vec(job, 3), names, groups()).prop_map(|(global, jobs, names, list)| {
-        let mut lines = vec![
-            format!("global: {{{global}}}\nscrape_configs:"),
-            "- {job_name: first, relabel_configs: [&tier {target_label: tier, replacement: 2.0}]}".to_owned(),
-        ];
-        lines.extend(jobs.into_iter().zip(names).map(|((setting, groups, rules), name)| {
-            let rules = rules.join(", ");
-            format!("- {{job_name: {name}, {setting} static_configs: {groups}, relabel_configs: [{rules}]}}")
-        }));
-        (lines.join("\n"), list)
-    })
-}
-
-#[tokio::test]
-async fn generated_set_ups_arrive_the_same_and_a_second_import_changes_nothing() {
-    let mut runner = TestRunner::deterministic();
-    let is_long = std::env::var_os("WATCHKEEP_TEST_LONG").is_some_and(|it| !it.is_empty());
-    let mut compared = 0;
-    for _ in 0..if is_long { 60 } else { 6 } {
-        let (config, list) = set_up().new_tree(&mut runner).unwrap().current();
-        let files = sources(&[("list.json", &list), ("prometheus.yml", &config)]);
-        let import = Import::new(&files, None, &site());
-        let comparison = import.compare().await;
-        let is_same = comparison.differences().count() + comparison.not_compared().count() == 0;
-        assert!(
-            is_same && import.problems().is_empty(),
-            "{config}\n{list}\n{:?}\n{comparison:#?}",
-            import.problems()
-        );
-        compared += comparison.targets.total;
-        let objects = |state: &DeclaredState| -> Vec<_> {
-            let all = state.of(Kind::ScrapeJob).chain(state.of(Kind::Target));
-            all.map(|it| (it.key(), it.spec.clone())).collect()
-        };
-        let again = Import::new(&files, None, &import.after);
-        assert_eq!(objects(&again.after), objects(&import.after), "{config}\n{list}");
-    }
-    assert!(compared > 20, "{compared}");
 }

@@ -1,7 +1,7 @@
 //! Files within files: a ConfigMap has them as texts, the values of a Helm chart as texts or maps.
 
 use super::{
-    FileKind, ImportOptions,
+    FileKind, ImportOptions, Source,
     form::{Form, form_of, guess_kind},
     report::{FileRead, Finding},
     values::take,
@@ -15,7 +15,7 @@ use watchkeep_model::cluster::DeclaredState;
 /// How deep nested maps are searched.
 const MAX_DEPTH: u8 = 3;
 
-/// Reads each file of a ConfigMap.
+/// Reads the files of a ConfigMap as a folder, in which one can name another.
 pub(super) fn config_map(
     document: Raw,
     options: &ImportOptions,
@@ -27,8 +27,16 @@ pub(super) fn config_map(
         file.problem(line, Code::Malformed, "this ConfigMap has no `data`");
         return;
     };
-    for (name, value) in entries {
-        read_embedded(&name, &value, options, state, file);
+    let source = |(name, value): &(String, Raw)| match &value.value {
+        RawValue::Text(text) => {
+            Some((Source { name: name.clone(), bytes: text.clone().into() }, value.place.0))
+        }
+        _ => None,
+    };
+    let (sources, lines): (Vec<_>, Vec<_>) = entries.iter().filter_map(source).unzip();
+    let options = ImportOptions { encoding: Some("utf-8".to_owned()), ..options.clone() };
+    for (part, line) in super::read_files(&sources, &options, state).into_iter().zip(lines) {
+        add(file, part, line);
     }
 }
 
@@ -55,7 +63,7 @@ fn find_parts(document: &Raw, depth: u8) -> Vec<(&str, &Raw)> {
     found
 }
 
-/// Reads an embedded text file. Its findings get the line numbers of the outer file.
+/// Reads an embedded text file.
 pub(super) fn read_embedded(
     name: &str,
     value: &Raw,
@@ -66,9 +74,14 @@ pub(super) fn read_embedded(
     let RawValue::Text(text) = &value.value else { return };
     let mut part = FileRead::new(name, file.kind, &file.encoding);
     super::text(text, options, state, &mut part);
-    // The value's position is that of its first line.
+    add(file, part, value.place.0);
+}
+
+/// Gives the findings of `part` the line numbers of the outer file, in which it begins at `first_line`.
+fn add(file: &mut FileRead, part: FileRead, first_line: u32) {
+    let name = part.file.clone();
     let shift = |finding: Finding| Finding {
-        line: finding.line.map(|line| line + value.place.0.saturating_sub(1)),
+        line: finding.line.map(|line| line + first_line.saturating_sub(1)),
         message: format!("{name}: {}", finding.message),
         ..finding
     };

@@ -56,7 +56,7 @@ impl CredentialFiles {
     pub(super) fn read(&self, name: &str) -> Option<FileRead> {
         self.0.iter().find(|(known, _)| known == name)?;
         let note = "a password, key or certificate that another of these files names";
-        Some(FileRead::with_note(name, FileKind::Prometheus, note))
+        Some(FileRead::with_note(name, FileKind::Other, note))
     }
 
     /// The credential in `field`, given directly or as the path of a file.
@@ -84,7 +84,10 @@ impl CredentialFiles {
 fn is_same_file(path: &str, file: &str) -> bool {
     fn parts(path: &str) -> (Option<&str>, Option<&str>) {
         let mut parts = path.rsplit('/');
-        (parts.next(), parts.next().filter(|folder| !["", ".", "prometheus"].contains(folder)))
+        (
+            parts.next(),
+            parts.next().filter(|folder| !["", ".", "prometheus", "alertmanager"].contains(folder)),
+        )
     }
     let ((name, folder), (own_name, own_folder)) = (parts(path), parts(file));
     name == own_name && (folder.is_none() || own_folder.is_none() || folder == own_folder)

@@ -14,7 +14,7 @@ mod prober;
 mod remote;
 mod targets;
 
-pub(super) use globals::Globals;
+pub(super) use globals::{Globals, OldSelf};
 pub(super) use groups::TargetGroup;
 pub(super) use logins::is_secret_param;
 pub use meta_labels::MetaLabels;
@@ -22,6 +22,7 @@ pub use meta_labels::MetaLabels;
 use super::{
     ImportOptions,
     form::{Form, find, get},
+    gone::Coverage,
     report::FileRead,
     upload::{FileUse, UploadedFile},
 };
@@ -31,7 +32,7 @@ use watchkeep_admission::{
     code::Code,
     document::raw::{Raw, RawValue},
 };
-use watchkeep_model::{Name, cluster::DeclaredState};
+use watchkeep_model::{Kind, Name, cluster::DeclaredState};
 
 /// The way that works where the targets are containers.
 pub(super) const USE_AN_AGENT: &str = "Keep a Prometheus in agent mode there, and let it send: `remote_write: [{url: \
@@ -82,10 +83,16 @@ pub(super) fn read(
         declared_jobs: BTreeSet::new(),
         declared_targets: BTreeSet::new(),
         projects: BTreeMap::new(),
+        n_addresses: 0,
+        missing: Vec::new(),
+        unmatched_lists: Vec::new(),
     };
     match jobs {
         Some(jobs) => reader.jobs(jobs),
         None => reader.whole(document),
+    }
+    if options.upload.has_prometheus() {
+        options.upload.set_up.mark(file, state);
     }
 }
 
@@ -101,6 +108,11 @@ struct Reader<'a> {
     declared_targets: BTreeSet<Name>,
     /// Projects as the file or the request calls them; `None` where that was reported as a problem.
     projects: BTreeMap<Option<String>, Option<Name>>,
+    n_addresses: usize,
+    /// The kinds of objects in files that this one names, and the import lacks.
+    missing: Vec<Kind>,
+    /// Line, job and pattern of each `file_sd_configs` for which the import has no file.
+    unmatched_lists: Vec<(u32, String, String)>,
 }
 
 impl Reader<'_> {
@@ -122,6 +134,12 @@ impl Reader<'_> {
                     }
                 },
             }
+        }
+        if self.options.upload.has_prometheus() {
+            let mut kinds = vec![Kind::ScrapeJob, Kind::Target, Kind::Source, Kind::RuleGroup];
+            // What is in files that were not included is not gone.
+            kinds.retain(|kind| !self.missing.contains(kind));
+            self.file.coverage.push(Coverage { set_up: self.options.upload.set_up.clone(), kinds });
         }
         let relabeling = find(document, "alerting").map(|it| list(it, "alert_relabel_configs"));
         let drops_replica = |rule: &Raw| {
@@ -146,6 +164,14 @@ impl Reader<'_> {
                 unmatched.push((entry.place.0, pattern));
             }
             used.extend(named);
+        }
+        if used.is_empty() && !unmatched.is_empty() {
+            let of_jobs = [Kind::ScrapeJob, Kind::Target, Kind::Source];
+            self.missing.extend(if form == Form::Rules {
+                &[Kind::RuleGroup][..]
+            } else {
+                &of_jobs
+            });
         }
         let is_candidate = |(at, file): &(usize, &UploadedFile)| {
             file.form() == form

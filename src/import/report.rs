@@ -1,9 +1,13 @@
 //! The result of importing one file: its objects, problems and notes.
 
-use super::{RouteProbe, SecretValue, upload::FileUse, verify::Baseline};
+use super::{RouteProbe, SecretValue, gone::Coverage, upload::FileUse, verify::Baseline};
 use serde::Serialize;
 use watchkeep_admission::{code::Code, field_error::FieldError, request::Put};
-use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
+use watchkeep_model::{
+    Kind, Name,
+    label::Labels,
+    resource::{Declared, Key},
+};
 
 /// What a file is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -50,6 +54,8 @@ pub struct FileRead {
     pub encoding: String,
     /// Its objects, each before those that refer to it. Includes objects that are already declared.
     pub puts: Vec<Put>,
+    /// What an earlier import has created, and is to be deleted.
+    pub deletes: Vec<Key>,
     /// Values of secrets among them.
     pub values: Vec<SecretValue>,
     /// Errors and unsupported parts.
@@ -61,6 +67,7 @@ pub struct FileRead {
     /// The other files that it names, by their position in the import.
     pub(crate) uses: Vec<(usize, FileUse)>,
     pub(crate) baseline: Baseline,
+    pub(crate) coverage: Vec<Coverage>,
 }
 
 impl Finding {
@@ -87,12 +94,14 @@ impl FileRead {
             kind,
             encoding: encoding.to_owned(),
             puts: Vec::new(),
+            deletes: Vec::new(),
             values: Vec::new(),
             problems: Vec::new(),
             notes: Vec::new(),
             routing: None,
             uses: Vec::new(),
             baseline: Baseline::default(),
+            coverage: Vec::new(),
         }
     }
 
@@ -123,6 +132,8 @@ impl FileRead {
         self.values.extend(part.values);
         self.uses.extend(part.uses);
         self.baseline.jobs.extend(part.baseline.jobs);
+        self.coverage.extend(part.coverage);
+        self.baseline.rule_files.extend(part.baseline.rule_files);
         self.baseline.not_compared.extend(part.baseline.not_compared);
         self.problems.extend(part.problems.into_iter().map(&change));
         self.notes.extend(part.notes.into_iter().map(&change));

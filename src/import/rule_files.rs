@@ -1,7 +1,15 @@
 //! Rule files → `rule-group` objects, next to those that are already declared.
-//! [`home`] decides which project they belong to.
+//! Those of a set-up belong to its project; for others [`home`] decides.
 
-use super::{ImportOptions, form::find, names, report::FileRead, values::take};
+use super::{
+    ImportOptions,
+    form::find,
+    names,
+    report::FileRead,
+    rule_meaning::{Changes, RuleContext},
+    values::take,
+    verify::RuleBaseline,
+};
 use std::collections::BTreeSet;
 use watchkeep_admission::{
     code::Code,
@@ -16,6 +24,7 @@ use watchkeep_model::{Kind, Name, cluster::DeclaredState, resource::Declared};
 
 /// Declares the groups of a rule file.
 pub(super) fn read(
+    text: &str,
     documents: Vec<Raw>,
     options: &ImportOptions,
     state: &DeclaredState,
@@ -23,20 +32,63 @@ pub(super) fn read(
 ) {
     let (groups, errors) = rules::read(documents);
     file.problems.extend(errors.into_iter().map(Into::into));
-    let mut used_names = BTreeSet::new();
+    let (globals, context) = (options.upload.globals.as_ref(), context(options, state, file));
+    let is_of_set_up = !context.set_up.projects.is_empty();
+    let (mut used_names, mut changes, mut names) = (BTreeSet::new(), Changes::new(), Vec::new());
     for mut group in groups {
-        if let Some(globals) = &options.upload.globals {
+        if let Some(globals) = globals {
             globals.apply_to_rule_group(&mut group.spec);
         }
-        let line = group.place.0;
-        let Some(home) = owner(&group, options, state) else {
+        let place = group.place;
+        let of_set_up = is_of_set_up.then(|| context.set_up.home.clone().unwrap_or_default());
+        let Some(home) = of_set_up.or_else(|| owner(&group, options, state)) else {
             let message = "say which project these rules belong to: `--project NAME`";
-            file.problem(line, Code::MissingReference, message);
+            file.problem(place.0, Code::MissingReference, message);
             continue;
         };
+        let of_home = |home| state.of(Kind::RuleGroup).filter(move |it| belongs(it, home));
+        if let Some(shared) = of_home("").find(|it| !home.is_empty() && is_same(it, &group)) {
+            let note = format!(
+                "rule-group/{} has the same rules for all projects: delete it if an earlier import left it",
+                shared.name
+            );
+            file.note(place.0, note);
+        }
+        // An exported file, or one that an earlier release imported, stays as it is.
+        if is_of_set_up || !of_home(&home).any(|it| is_same(it, &group)) {
+            context.apply(&mut group.spec, &home, &mut changes);
+        }
         let put = declare(group, &home, options, state, &used_names, file);
+        names.push((place, put.declared.name.clone()));
         used_names.insert(put.declared.name.clone());
         file.puts.push(put);
+    }
+    for (change, rules) in changes {
+        file.note(0, format!("{}: {}", Vec::from_iter(rules).join(", "), change.text()));
+    }
+    if globals.is_some() {
+        context.set_up.mark(file, state);
+        file.baseline.rule_files.push(RuleBaseline { text: text.to_owned(), names, context });
+    }
+}
+
+/// A rule file is part of a set-up if its `prometheus.yml` names it, or if it is imported for the project of one.
+fn context(options: &ImportOptions, state: &DeclaredState, file: &mut FileRead) -> RuleContext {
+    let (set_up, globals) = (&options.upload.set_up, options.upload.globals.as_ref());
+    let is_added = || options.project.is_some() && set_up.is_imported(state);
+    if globals.is_none() && !is_added() {
+        return RuleContext::default();
+    }
+    let mut set_up = set_up.with_projects(options, state, file);
+    if !options.may_share {
+        // Its author cannot read several projects in one group.
+        set_up.projects.clear();
+    }
+    RuleContext {
+        set_up,
+        is_prometheus_2: !options.is_prometheus_3,
+        external_labels: globals.map(|it| it.external_labels.clone()),
+        old_self: globals.map(|it| it.old_self.clone()).unwrap_or_default(),
     }
 }
 
@@ -104,7 +156,7 @@ fn declare(
             format!("another group is named `{}`: this one becomes rule-group/{name}", group.name);
         file.note(line, message);
     }
-    if home.is_empty() {
+    if home.is_empty() && options.upload.globals.is_none() {
         file.note(line, format!("rule-group/{name} is for the hosts of all projects: each alert says the project of its host"));
     }
     group.into_put(name, home, state)

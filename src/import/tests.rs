@@ -210,7 +210,6 @@ fn a_prometheus_yml_becomes_jobs_and_targets_and_says_what_is_missing() {
     let expected = [
         "4 external_labels: cluster is not imported, but remote_write",
         "4 external_labels: region is not imported, but remote_write",
-        "19 job My SQL: its targets are in gone/*.yml",
         "21 job cloud: discovery by ec2",
         "23 remote_write far: headers/X-Token: not",
         "24 remote_read: reading from a storage that nothing is written to",
@@ -219,6 +218,7 @@ fn a_prometheus_yml_becomes_jobs_and_targets_and_says_what_is_missing() {
     for (problem, start) in problems.iter().zip(expected) {
         assert!(problem.starts_with(start), "{problem}");
     }
+    assert!(files[1].notes.iter().any(|it| it.message.contains("matches gone/*.yml")));
     assert!(!format!("{files:?}").contains("hush"));
     // The same value is kept once.
     let [given] = &files[1].values[..] else { panic!("{:?}", files[1].values) };
@@ -242,7 +242,7 @@ fn a_prometheus_yml_becomes_jobs_and_targets_and_says_what_is_missing() {
     assert_eq!(spec(&after, Kind::ScrapeJob, "node")["scrape_interval"], "30s");
     let both = json!({"job": "node", "project": "shop", "targets": ["10.0.0.5:9100", "10.0.0.6:9100"], "labels": {"rack": "a1"}});
     assert_eq!(*spec(&after, Kind::Target, "10-0-0-5-9100"), both);
-    assert_eq!(spec(&after, Kind::Target, "web-example")["targets"], json!(["web.example"]));
+    assert_eq!(spec(&after, Kind::Target, "web-example-80")["targets"], json!(["web.example:80"]));
     assert_eq!(spec(&after, Kind::Target, "10-0-1-1-9104")["job"], "my-sql");
     assert_eq!(after.of(Kind::Target).count(), 3);
 }

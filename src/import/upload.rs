@@ -6,6 +6,7 @@ use super::{
     passwords::{self, CredentialFiles},
     prometheus::Globals,
     report::{FileKind, FileRead},
+    set_up::SetUp,
 };
 use glob::Pattern;
 use std::{collections::BTreeSet, fmt, sync::Arc};
@@ -36,6 +37,7 @@ const COPY_ENDINGS: [&str; 12] = [
 pub struct Upload {
     files: Arc<Vec<UploadedFile>>,
     pub(super) credentials: CredentialFiles,
+    pub(super) set_up: SetUp,
     pub(super) current: usize,
     /// The `global` section of the configuration that names the current file.
     pub(super) globals: Option<Globals>,
@@ -125,15 +127,21 @@ impl Upload {
         &self.files
     }
 
-    /// A file is read after those that can name it.
+    /// Whether it has a whole `prometheus.yml`.
+    pub(super) fn has_prometheus(&self) -> bool {
+        self.files.iter().any(UploadedFile::is_prometheus)
+    }
+
+    /// A file is read after those that can name it, and rules after the routes that their alerts take.
     pub(super) fn reading_order(&self, texts: &[Option<&str>]) -> Vec<usize> {
         let mut order: Vec<usize> = (0..self.files.len()).collect();
         order.sort_by_key(|at| match &self.files[*at] {
-            file if file.is_rule_test() => 3,
+            file if file.is_rule_test() => 4,
             file if file.has("scrape_config_files") => 0,
             file if file.form() == Form::Prometheus => 1,
             _ if texts[*at].is_some_and(|text| text.contains("scrape_configs")) => 1,
-            _ => 2,
+            _ if texts[*at].is_some_and(|text| text.contains("receivers:")) => 2,
+            _ => 3,
         });
         order
     }
@@ -170,11 +178,11 @@ impl Upload {
     /// Whether the file is a copy of another one, such as `prometheus.yml.bak` or `prometheus.yml.20250301`, or its template.
     pub(super) fn is_copy(&self, name: &str) -> bool {
         let is_mark = |ending: &str| {
-            let is_date =
-                [".yml", ".yaml"].iter().any(|it| name.ends_with(&format!("{it}{ending}")))
-                    && ending.bytes().filter(u8::is_ascii_digit).count() >= 4
-                    && !ending.contains('/');
-            is_date || ending == ".j2" || COPY_ENDINGS.contains(&ending)
+            let original = name.strip_suffix(ending).unwrap_or_default();
+            let is_of_yaml = [".yml", ".yaml"].iter().any(|it| original.ends_with(it))
+                && !ending.is_empty()
+                && !ending.contains('/');
+            is_of_yaml || COPY_ENDINGS.contains(&ending)
         };
         // `backup/prometheus.yml`
         let (folder, file_name) = name.rsplit_once('/').unwrap_or(("", name));

@@ -3,15 +3,18 @@
 use super::{
     FileKind, ImportOptions, alertmanager, dashboards, document, duplicates,
     form::{Form, form_of, get},
+    gone::Coverage,
     local_channels, nested, prometheus,
     report::{FileRead, Finding},
-    rule_files, targets,
+    rule_files,
+    set_up::SetUp,
+    targets,
 };
 use watchkeep_admission::{
     code::Code,
     document::raw::{Raw, RawValue},
 };
-use watchkeep_model::cluster::DeclaredState;
+use watchkeep_model::{Kind, cluster::DeclaredState};
 
 /// Reads the documents of a text into `file`.
 pub(super) fn read(
@@ -50,6 +53,7 @@ fn read_document(
         Form::Rules => {
             file.kind = FileKind::Rules;
             rule_files::read(
+                text,
                 vec![rule_files::as_rule_file(document, &file.file)],
                 options,
                 state,
@@ -59,7 +63,7 @@ fn read_document(
         Form::RuleResource => {
             file.kind = FileKind::Rules;
             match take(document, "spec") {
-                Some(spec) => rule_files::read(vec![spec], options, state, file),
+                Some(spec) => rule_files::read(text, vec![spec], options, state, file),
                 None => file.problem(line, Code::Malformed, "this PrometheusRule has no `spec`"),
             }
         }
@@ -119,7 +123,23 @@ fn foreign(document: &Raw, file: &mut FileRead) {
 
 /// Reads an `alertmanager.yml`.
 fn routing(text: &str, options: &ImportOptions, state: &DeclaredState, file: &mut FileRead) {
-    let mut imported = alertmanager(text, state);
+    let set_up = match options.project.is_some() || options.upload.has_prometheus() {
+        true => options.upload.set_up.with_projects(options, state, file),
+        false => SetUp::default(),
+    };
+    let projects = Vec::from_iter(set_up.projects.iter().map(String::as_str)).join(", ");
+    if !projects.is_empty() {
+        file.note(
+            0,
+            format!("its routes and inhibitions apply to the alerts of project {projects} alone"),
+        );
+    } else if state.of(Kind::Project).nth(1).is_some() {
+        file.note(
+            0,
+            "its routes apply to the alerts of all projects; `--project` confines them to one",
+        );
+    }
+    let mut imported = alertmanager(text, &set_up, &options.upload.credentials, state);
     for message in local_channels::relocate(&mut imported, options.old_host.as_deref(), state) {
         file.problem(0, Code::Url, message);
     }
@@ -136,6 +156,16 @@ fn routing(text: &str, options: &ImportOptions, state: &DeclaredState, file: &mu
     file.puts.extend(imported.puts);
     file.values.extend(imported.values);
     file.routing = imported.probe;
+    set_up.mark(file, state);
+    let kinds = vec![
+        Kind::Route,
+        Kind::Policy,
+        Kind::Inhibition,
+        Kind::Receiver,
+        Kind::Channel,
+        Kind::TimeInterval,
+    ];
+    file.coverage.push(Coverage { set_up, kinds });
 }
 
 pub(super) fn take(value: Raw, key: &str) -> Option<Raw> {

@@ -8,7 +8,7 @@
 //! | 3 | what came after it: graphs, Grafana, Thanos, chat channels, hosts |
 //! | 4 | sources, topologies, regions |
 //! | 5 | daily limits of channels, rule groups that read all projects, thresholds, maintenance, dependencies, website checks, flexible on-call shifts, scheduled reports and backups, downloads, rules across targets with shards, replacement of the keys, packs from files, jobs, outbound hosts, pushed metrics, the order in which members joined; release 0.3.0 |
-//! | 6 | what came after 0.3.0: titles of targets, the sentences of packs' checks |
+//! | 6 | what came after 0.3.0: titles of targets, the sentences of packs' checks, timeouts of probes |
 //!
 //! Invariant: whatever came after a release names its level. Kinds and key spaces cannot be declared
 //! without one; fields and values of specs are listed in [`LATER`], and `store/tests/released.rs`
@@ -136,6 +136,7 @@ pub const LATER: &[Later] = &[
     Later { since: 5, kind: Kind::Settings, path: "bundles/download" },
     Later { since: 5, kind: Kind::Host, path: "outbound" },
     Later { since: 6, kind: Kind::Target, path: "title" },
+    Later { since: 6, kind: Kind::Target, path: "check/timeout" },
     Later { since: 6, kind: Kind::PackDefinition, path: "checks" },
 ];
 

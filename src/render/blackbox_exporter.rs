@@ -6,6 +6,7 @@
 //! | `http_2xx`, `tcp_connect`, `icmp` | a page, a port, a machine |
 //! | `certificate` | a port with TLS; the certificate is not verified, since only its expiry is of interest |
 //! | `dns:A:www.shop.example` | a name server, for this record |
+//! | `http_2xx@15s` | as the module before the `@`, and waits that long instead of 5 seconds |
 //! | `check:TARGET` | the websites of that target: see [`website_checks`] |
 
 use super::{
@@ -16,7 +17,7 @@ use super::{
 };
 use serde_json::{Map, Value, json};
 use std::{collections::BTreeSet, time::Duration};
-use watchkeep_model::{Kind, cluster::DeclaredState};
+use watchkeep_model::{Kind, cluster::DeclaredState, duration::duration_ms};
 
 const CONFIG: &str = "blackbox.yml";
 /// DNS record types that a module can query.
@@ -117,12 +118,11 @@ fn copies_address(rule: &Value) -> bool {
 }
 
 fn config(state: &DeclaredState, checks: Map<String, Value>) -> Result<Vec<u8>, RenderError> {
-    let mut modules = json!({
-        "http_2xx": {"prober": "http", "timeout": "5s", "http": {"preferred_ip_protocol": "ip4"}},
-        "icmp": {"prober": "icmp", "timeout": "5s", "icmp": {"preferred_ip_protocol": "ip4"}},
-        "tcp_connect": {"prober": "tcp", "timeout": "5s"},
-    });
-    for name in requested_modules(state) {
+    let mut modules = json!({});
+    for name in requested_modules(state)
+        .into_iter()
+        .chain(["http_2xx", "icmp", "tcp_connect"].map(str::to_owned))
+    {
         if let Some(module) = module(&name) {
             modules[name] = module;
         }
@@ -147,16 +147,30 @@ fn requested_modules(state: &DeclaredState) -> BTreeSet<String> {
 /// Whether the nodes' prober has a module of this name.
 #[must_use]
 pub fn has_module(name: &str) -> bool {
-    ["http_2xx", "icmp", "tcp_connect"].contains(&name) || module(name).is_some()
+    module(name).is_some()
 }
 
-/// Generates the module for `certificate` or `dns:RECORD:NAME`.
+/// The `timeout` of a module. The exporter reads no days or weeks, so it is given in milliseconds.
+pub(super) fn timeout(declared: Option<&str>) -> Option<String> {
+    declared.map_or(Some("5s".to_owned()), |text| Some(format!("{}ms", duration_ms(text)?)))
+}
+
 fn module(name: &str) -> Option<Value> {
-    if name == "certificate" {
-        let tcp = json!({"tls": true, "tls_config": {"insecure_skip_verify": true},
-            "preferred_ip_protocol": "ip4"});
-        return Some(json!({"prober": "tcp", "timeout": "5s", "tcp": tcp}));
-    }
+    let (name, declared) = name.split_once('@').map_or((name, None), |(name, it)| (name, Some(it)));
+    let mut module = match name {
+        "http_2xx" => json!({"prober": "http", "http": {"preferred_ip_protocol": "ip4"}}),
+        "icmp" => json!({"prober": "icmp", "icmp": {"preferred_ip_protocol": "ip4"}}),
+        "tcp_connect" => json!({"prober": "tcp"}),
+        "certificate" => json!({"prober": "tcp", "tcp": {"tls": true,
+            "tls_config": {"insecure_skip_verify": true}, "preferred_ip_protocol": "ip4"}}),
+        _ => dns_module(name)?,
+    };
+    module["timeout"] = timeout(declared)?.into();
+    Some(module)
+}
+
+/// The module for `dns:RECORD:NAME`.
+fn dns_module(name: &str) -> Option<Value> {
     let (record, query) = name.strip_prefix("dns:")?.split_once(':')?;
     let is_name = !query.is_empty()
         && query.len() <= 253
@@ -168,7 +182,7 @@ fn module(name: &str) -> Option<Value> {
     let answer = json!({"fail_if_none_matches_regexp": [".*"]});
     let dns = json!({"query_name": query, "query_type": record, "validate_answer_rrs": answer,
         "preferred_ip_protocol": "ip4"});
-    Some(json!({"prober": "dns", "timeout": "5s", "dns": dns}))
+    Some(json!({"prober": "dns", "dns": dns}))
 }
 
 #[cfg(test)]

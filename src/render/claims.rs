@@ -10,14 +10,22 @@ use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
-    label::Labels,
+    label::{Labels, exported},
     matcher::{Matcher, Op},
+    re2,
     spec::ScrapeJob,
 };
 use watchkeep_scope::access::DIMENSIONS;
 
 /// Between job and project in the name of a pool. No object's name contains it.
 const SEPARATOR: char = '@';
+
+/// A step of `metric_relabel_configs` that changes nothing in Prometheus. A job that has it keeps the dimensions that
+/// its exporters send, as a job that is not split does. Other jobs go on dropping them, so that their series stay the same.
+#[must_use]
+pub fn keep_dimensions() -> Value {
+    json!({"action": "labelmap", "regex": format!("({})", DIMENSIONS.join("|"))})
+}
 
 /// The jobs that are split into one pool for each project, and the projects that have targets in them.
 pub(super) struct Claims<'a> {
@@ -98,13 +106,30 @@ impl Pool<'_> {
     /// Sets the project's labels last, in targets and in samples.
     pub(super) fn enforce_labels(&self, config: &mut Map<String, Value>) {
         let job = json!({"target_label": "job", "replacement": constant(self.job)});
+        let mut metric = rules(config, "metric_relabel_configs");
+        let last = if metric.contains(&keep_dimensions()) {
+            self.exporting_rules()
+        } else {
+            self.final_rules()
+        };
         let mut relabel = vec![job];
         relabel.append(&mut rules(config, "relabel_configs"));
-        relabel.extend(self.final_rules());
+        relabel.extend(last.clone());
         config.insert("relabel_configs".to_owned(), relabel.into());
-        let mut metric = rules(config, "metric_relabel_configs");
-        metric.extend(self.final_rules());
+        metric.extend(last);
         config.insert("metric_relabel_configs".to_owned(), metric.into());
+    }
+
+    /// Sets the project's labels, and keeps another value of one as `exported_NAME`.
+    fn exporting_rules(&self) -> Vec<Value> {
+        let steps = |(name, value): (&String, &String)| {
+            [
+                json!({"source_labels": [name], "regex": re2::quote(value), "target_label": name, "replacement": ""}),
+                json!({"source_labels": [name], "regex": "(.+)", "target_label": exported(name)}),
+                json!({"target_label": name, "replacement": constant(value)}),
+            ]
+        };
+        self.labels.iter().flat_map(steps).collect()
     }
 
     fn final_rules(&self) -> Vec<Value> {
@@ -137,7 +162,8 @@ fn rules(config: &mut Map<String, Value>, field: &str) -> Vec<Value> {
 }
 
 /// Whether a target of the job could get dimension labels that are not its project's.
-fn may_claim(job: &Map<String, Value>) -> bool {
+#[must_use]
+pub fn may_claim(job: &Map<String, Value>) -> bool {
     let honours = job
         .get("honor_labels")
         .is_some_and(|value| !matches!(value, Value::Null | Value::Bool(false)));

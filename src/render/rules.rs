@@ -130,6 +130,10 @@ pub(super) fn file(
     let mut group: RuleGroup = spec(resource).cloned()?;
     let is_test = matches!(which, Which::All);
     group.rules.retain(|rule| !rule.disabled || is_test);
+    let dimensions = context.state.project_labels(&group.project);
+    if !dimensions.is_empty() && !group.read_all_projects {
+        group.rules.iter_mut().for_each(|rule| repair_joins(rule, &group.project, &dimensions));
+    }
     if let Which::Enabled(thresholds) = which {
         thresholds.apply(context.state, &mut group);
     }
@@ -142,7 +146,6 @@ pub(super) fn file(
             }
         }
     }
-    let dimensions = context.state.project_labels(&group.project);
     if group.read_all_projects {
         group
             .rules
@@ -177,6 +180,26 @@ pub(super) fn file(
     };
     let bytes = yaml::file(&path, &document)?;
     Ok((path, File::new(bytes, Some(resource.key()))))
+}
+
+/// Makes joins ignore the project's labels: all its series have the same values there, and aggregations drop them.
+fn repair_joins(rule: &mut Rule, project: &str, dimensions: &Labels) {
+    // Without parentheses nothing drops a label. A group that an earlier release stored may read other projects.
+    let is_own = |it: &promql_parser::label::Matcher| {
+        it.name == "project"
+            && !it.is_match("")
+            && [project, &re2::quote(project)].contains(&it.value.as_str())
+    };
+    let is_confined = || {
+        let selectors = promql::read(&rule.expr).map(|it| promql::selectors(&it));
+        selectors.is_ok_and(|all| all.iter().all(|it| it.matchers.matchers.iter().any(is_own)))
+    };
+    if rule.expr.contains('(') && is_confined() {
+        let names: Vec<&str> = dimensions.keys().map(String::as_str).collect();
+        if let Some(expr) = promql::ignoring_in_joins(&rule.expr, &names) {
+            rule.expr = expr;
+        }
+    }
 }
 
 /// Puts a project's labels on results of that project or of none; those of another project keep
@@ -253,6 +276,23 @@ mod tests {
         let trial = rule_test(&state, NodeId(1), &fixture::facts(), &test).unwrap().unwrap();
         let tested = text(&trial.files["rules/web.yml"]);
         assert!(tested.contains("alert: Resting") && !tested.contains("disabled"));
+    }
+
+    #[test]
+    fn joins_of_a_confined_rule_ignore_the_labels_of_its_project() {
+        let mut state = fixture::cluster(1);
+        fixture::put(&mut state, Kind::Project, "web", json!({"environment": "live"}));
+        let rules = json!([{"record": "confined", "expr": r#"a{project=~"web"} / sum(a{project="web"})"#},
+                           {"record": "earlier", "expr": "b / sum(b)"}]);
+        fixture::put(&mut state, Kind::RuleGroup, "web", json!({"project": "web", "rules": rules}));
+        let rendered = render(&state, NodeId(1), &fixture::facts()).unwrap();
+        let text = String::from_utf8_lossy(
+            &rendered.components["prometheus"].files["rules/web.yml"].bytes,
+        );
+        assert!(
+            text.contains("/ ignoring (environment, project) sum(a") && text.contains("b / sum(b)"),
+            "{text}"
+        );
     }
 
     #[test]

@@ -60,7 +60,9 @@ pub fn status_codes(text: &str) -> Option<RangeInclusive<u16>> {
 #[must_use]
 pub fn is_website_job(job: &Value) -> bool {
     let mut rules = job["relabel_configs"].as_array().into_iter().flatten();
-    job["params"]["module"][0].as_str().is_none_or(|module| module == "http_2xx")
+    job["params"]["module"][0]
+        .as_str()
+        .is_none_or(|module| module.split('@').next() == Some("http_2xx"))
         && rules.any(|it| {
             it["target_label"] == "__address__" && it["replacement"] == web_config::PROBER
         })
@@ -103,14 +105,18 @@ pub(super) fn pool(context: &Context<'_>, job: &Value, prober: &str) -> Map<Stri
 
 /// The labels that a target needs in that pool.
 pub(super) fn labels(context: &Context<'_>, name: &str, job: &str, check: &HttpCheck) -> Labels {
+    let declared = context.state.get(Kind::ScrapeJob, job);
+    // A job whose label is no name of an object sets it in its first step.
+    let first = declared.map(|it| &it.spec["relabel_configs"][0]);
+    let first = first.filter(|it| it["target_label"] == "job" && it["source_labels"].is_null());
+    let label = first.and_then(|it| it["replacement"].as_str()).map(|it| it.replace("$$", "$"));
     let mut labels = Labels::from([
-        ("job".to_owned(), job.to_owned()),
+        ("job".to_owned(), label.unwrap_or_else(|| job.to_owned())),
         (MODULE_LABEL.to_owned(), module_name(name)),
     ]);
     if let Some(interval) = &check.interval {
         // Prometheus drops a target whose timeout is above its interval.
-        let job = context.state.get(Kind::ScrapeJob, job);
-        let timeout = job.and_then(|job| job.spec["scrape_timeout"].as_str());
+        let timeout = declared.and_then(|job| job.spec["scrape_timeout"].as_str());
         let timeout = timeout.unwrap_or(&context.settings.prometheus.scrape_timeout);
         if duration_ms(timeout) > duration_ms(interval) {
             labels.insert("__scrape_timeout__".to_owned(), interval.clone());
@@ -136,7 +142,8 @@ pub(super) fn modules(context: &Context<'_>, component: &mut Component) -> Map<S
         } else {
             (check.basic_auth, check.authorization) = (None, None);
         }
-        let module = json!({"prober": "http", "timeout": "5s", "http": http(&check, &dir)});
+        let timeout = blackbox_exporter::timeout(check.timeout.as_deref());
+        let module = json!({"prober": "http", "timeout": timeout, "http": http(&check, &dir)});
         modules.insert(module_name(name), module);
     }
     component.secrets_dir = Some(dir);

@@ -1,119 +1,316 @@
-//! Set-ups from `WATCHKEEP_TEST_SETUPS` run in a Prometheus 2 and, imported, in Watchkeep. `import --compare` is the judge.
+//! Set-ups from `WATCHKEEP_TEST_SETUPS` run in a Prometheus 2 each and, imported as the projects of as many teams, on one
+//! node. `import --compare` is the judge, and the alerts that must fire keep it from agreeing on nothing.
 
 use crate::harness::{
     bundle, home,
     machine::{self, Machine, Running, Wire},
     mirror, needs,
     node::TIMEOUT,
+    unpacked,
     wait::eventually,
 };
-use std::path::{Path, PathBuf};
+use serde_json::Value;
+use std::{
+    collections::BTreeSet,
+    fs,
+    path::{Path, PathBuf},
+};
 
-/// A case, and the parts of the comparison's output. All of these still behave differently, which it has to report.
-const DIFFERENT: [(&str, &[&str]); 3] = [
+const OLD: &str = "10.0.0.2";
+const SAFE: &str = "safe to switch the old one off";
+
+/// Each with a query that must return something in its project. The first one's Prometheus has port 9090.
+const CASES: [(&str, &str); 17] = [
+    ("03", r#"absent(ALERTS{alertname="MonitorGone"}) and on () up{job="tills"}"#),
+    ("04", r#"up{job="orders",instance="localhost:9090"}"#),
+    ("06", r#"probe_success{job="pages"} == 1 and probe_duration_seconds > 7"#),
+    ("07", r#"ALERTS{alertname="OrdersSlow"}"#),
+    ("08", "queue_length == 4"),
+    ("09", r#"count(ALERTS{alertname="BigShare"}) == 2"#),
+    ("10", r#"count(ALERTS{alertname=~"HallDown|TillDown"}) == 3"#),
+    ("11", r#"ALERTS{alertname="AppBuildFailed",exported_project="app"}"#),
+    ("13", r#"count(up{job="doors"}) == 1"#),
+    ("14", r#"count(up{job="replicas"}) == 2"#),
+    ("15", r#"ALERTS{alertname="OwnMachineDown"}"#),
+    ("16", "all:load:count == 1"),
+    ("17", r#"ALERTS{alertname="LiftDown"}"#),
+    ("23", r#"probe_success{job="shop pages"}"#),
+    ("24", r#"probe_success{job="mirrors"}"#),
+    ("25", r#"up{job="stores",target_project="门店"}"#),
+    ("30", r#"ALERTS{alertname="FilesNearLimit"}"#),
+];
+
+/// A Pushgateway whose series differ only in labels that Watchkeep has, too; and an address without a port.
+const GATEWAY: [(&str, &str); 3] = [
     (
-        "03-rule-about-dropped-job",
-        &["rule MonitorGone: fires only in Watchkeep", "the old Prometheus itself"],
+        "in/prometheus.yml",
+        "global: {scrape_interval: 5s, evaluation_interval: 5s}
+rule_files: [rules.yml]
+scrape_configs:
+- {job_name: gateway, honor_labels: true, metrics_path: /pushed.txt, static_configs: [{targets: ['192.0.2.3:9201']}]}
+- {job_name: plain, static_configs: [{targets: [192.0.2.4]}]}",
     ),
-    ("09-join-and-project-label", &["rule BigShare: no longer fires", "add it to `ignoring`"]),
     (
-        "30-own-programs-share-instance",
-        &["rule FilesNearLimit: fails", "Watchkeep's own machines and programs"],
+        "in/rules.yml",
+        "groups: [{name: pushed, rules: [
+  {alert: Failed, expr: 'failed{project=\"a\",environment=\"live\"} == 1'},
+  {alert: PlainDown, expr: 'up{instance=\"192.0.2.4:80\"} == 0'},
+  {record: 'job:failed', expr: 'sum by (job) (failed)'},
+  {alert: Share, expr: 'failed / ignoring (instance, project, environment) group_left job:failed == 1'}]}]",
+    ),
+    (
+        "www/pushed.txt",
+        "failed{project=\"a\",environment=\"test\"} 0\nfailed{project=\"a\",environment=\"live\"} 1\nfailed{project=\"b\",environment=\"live\"} 0\n",
     ),
 ];
+
+/// Serves a folder, answers `/slow` after seven seconds, and appends what is posted to `posted`.
+const SERVER: &str = r#"
+import functools, http.server, sys, time
+class Handler(http.server.SimpleHTTPRequestHandler):
+    def do_GET(self):
+        if self.path != "/slow": return super().do_GET()
+        time.sleep(7); self.send_response(200); self.end_headers()
+    def do_POST(self):
+        with open("posted", "ab") as log: log.write(self.rfile.read(int(self.headers["Content-Length"])) + b"\n")
+        self.send_response(200); self.end_headers()
+    def log_message(self, *_): pass
+http.server.ThreadingHTTPServer(("", int(sys.argv[2])), functools.partial(Handler, directory=sys.argv[1])).serve_forever()
+"#;
 
 struct Pair {
     node: Machine,
     old: Machine,
     programs: PathBuf,
+    dir: PathBuf,
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_comparison_reports_what_behaves_differently_and_nothing_else() {
-    let setups = needs::path("WATCHKEEP_TEST_SETUPS", "a folder of set-ups");
+async fn after_moving_in_the_same_alerts_fire() {
     let (wire, dir) = (Wire::lay(), home());
-    let [node, old] = [("mon1", "10.0.0.1"), ("old", "10.0.0.2")]
-        .map(|(name, at)| wire.machine(dir.path(), name, at));
-    let pair = Pair { node, old, programs: machine::programs(dir.path()) };
-    let _node = pair.start_node().await;
+    let [node, old] =
+        [("mon1", "10.0.0.1"), ("old", OLD)].map(|(name, at)| wire.machine(dir.path(), name, at));
+    let pair =
+        Pair { node, old, programs: machine::programs(dir.path()), dir: dir.path().to_owned() };
+    let mut running = pair.start_servers();
+    running.push(pair.start_node().await);
 
-    let same = dir.path().join("same");
-    let copy = format!(
-        "cp -r {}/09-* {same}; sed -i 's/ignoring(instance)/on(job)/; s/BigShare/SameShare/; s/sales\\b/same/; s/same.txt/sales.txt/' {same}/in/*
-         sed -i 's/sales_open/sales_open{{job=\"same\"}}/g' {same}/in/rules.yml",
-        setups.display(),
-        same = same.display()
-    );
-    pair.node.succeeds(&pair.programs, &copy);
-    pair.compare(
-        &same,
-        0,
-        &["No difference in 2 targets and 1 rule: safe to switch the old one off"],
-    )
-    .await;
-    for (case, expected) in DIFFERENT {
-        pair.compare(&setups.join(case), 3, expected).await;
+    let gateway = ("gateway", r#"count(ALERTS{alertname=~"Failed|PlainDown|Share"}) == 3"#);
+    let cases: Vec<_> = CASES.into_iter().chain([gateway]).zip(19_090..).collect();
+    let port = |port: u16| if port == 19_090 { 9090 } else { port };
+    for ((case, _), at) in &cases {
+        running.push(pair.start_old(case, port(*at)));
+        let plan = pair.import(case, "in", "");
+        assert!(*case == "14" || plan.contains("import --compare"), "{plan}");
     }
+    for ((case, query), at) in &cases {
+        pair.returns(query).await;
+        pair.compare(&format!("http://{OLD}:{}", port(*at)), 0, SAFE).await;
+        println!("{case} is the same");
+    }
+    pair.a_summary_inhibits_and_texts_are_kept().await;
+    pair.a_channel_moves_and_a_second_team_takes_no_alert().await;
+    pair.a_name_in_the_hosts_file_needs_no_name_server().await;
+    pair.discovery_adds_at_once_and_holds_removals().await;
+    pair.a_second_import_removes_what_is_gone().await;
+
+    // The judge must also be able to disagree.
+    pair.run("watchkeep delete rule-group sales");
+    pair.compare(&format!("http://{OLD}:19095"), 3, "rule BigShare: is missing").await;
 }
 
 impl Pair {
-    async fn start_node(&self) -> Running {
-        for machine in [&self.node, &self.old] {
-            machine.succeeds(&self.programs, "ip route add local 192.0.2.0/24 dev lo");
+    fn run(&self, script: &str) -> String {
+        self.node.succeeds(&self.programs, script)
+    }
+
+    fn folder(&self, case: &str) -> PathBuf {
+        let setups = needs::path("WATCHKEEP_TEST_SETUPS", "a folder of set-ups");
+        let mut folders = fs::read_dir(setups).unwrap().map(|it| it.unwrap());
+        let found = folders.find(|it| it.file_name().to_string_lossy().starts_with(case));
+        found.map_or_else(|| self.dir.join(case), |it| it.path())
+    }
+
+    /// Both machines reach the same exporters and webhooks. The old one also has its prober.
+    fn start_servers(&self) -> Vec<Running> {
+        let write = |path: &Path, text: &str| {
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            watchkeep_base::atomic_file::write(path, text.as_bytes(), 0o644).unwrap();
+        };
+        for (name, text) in GATEWAY {
+            write(&self.dir.join("gateway").join(name), text);
         }
-        mirror::prepare_for_alertmanager(&self.node, &self.programs);
-        let up = format!("watchkeep up --bundle {} --allow-unsigned", bundle().display());
-        let running = self.node.start(&self.programs, &up);
-        eventually("Prometheus to run", TIMEOUT, || async {
-            let response = self.node.prometheus_query(&self.programs, "up");
-            if response.contains("watchkeep") { Ok(()) } else { Err(self.node.log()) }
-        })
-        .await;
-        self.node.succeeds(
+        write(&self.dir.join("server.py"), SERVER);
+        let (dir, setups) =
+            (self.dir.display(), self.folder("01").parent().unwrap().display().to_string());
+        self.run(&format!(
+            "mkdir {dir}/www; cp {setups}/*/www/* {dir}/gateway/www/* {dir}/www
+             echo modules: > {dir}/blackbox.yml; grep -hv ^modules: {setups}/*/in/blackbox.yml >> {dir}/blackbox.yml"
+        ));
+        let mut running = Vec::new();
+        for (machine, ports) in [(&self.node, [9201, 5001]), (&self.old, [9201, 8060])] {
+            machine.succeeds(&self.programs, "ip route add local 192.0.2.0/24 dev lo");
+            running.extend(ports.map(|port| {
+                machine.start(&self.programs, &format!("python3 {dir}/server.py {dir}/www {port}"))
+            }));
+        }
+        let prober =
+            &unpacked::component(&bundle(), "blackbox_exporter").programs["blackbox_exporter"];
+        running.push(self.old.start(
             &self.programs,
-            "echo '{kind: project, name: site, spec: {}}' | watchkeep apply -f -",
-        );
+            &format!("{} --config.file={dir}/blackbox.yml", prober.display()),
+        ));
         running
     }
 
-    /// Runs the case on both sides, until the comparison has this exit code and these texts.
-    async fn compare(&self, case: &Path, code: i32, expected: &[&str]) {
-        let (programs, case) = (&self.programs, case.display());
-        let prometheus = needs::path("WATCHKEEP_TEST_PROMETHEUS2", "a Prometheus 2");
-        let serve = format!("python3 -m http.server 9201 --directory {case}/www");
-        let old = format!(
-            "{} --config.file={case}/in/prometheus.yml --storage.tsdb.path=$(mktemp -d -p .)",
-            prometheus.display()
+    async fn start_node(&self) -> Running {
+        mirror::prepare_for_alertmanager(&self.node, &self.programs);
+        let up = format!("watchkeep up --bundle {} --allow-unsigned", bundle().display());
+        let running = self.node.start(&self.programs, &up);
+        self.returns(r#"node_load15{job="watchkeep"}"#).await;
+        running
+    }
+
+    fn start_old(&self, case: &str, port: u16) -> Running {
+        let line = format!(
+            "{} --config.file={}/in/prometheus.yml --storage.tsdb.path=data-{case} --web.listen-address=:{port}",
+            needs::path("WATCHKEEP_TEST_PROMETHEUS2", "a Prometheus 2").display(),
+            self.folder(case).display()
         );
-        let _running = [(&self.node, &serve), (&self.old, &serve), (&self.old, &old)]
-            .map(|(machine, line)| machine.start(programs, line));
-        let plan =
-            self.node.succeeds(programs, &format!("watchkeep import {case}/in --project site"));
-        assert!(plan.contains("import --compare"), "{plan}");
-        // Before the old server has evaluated its rules over scraped data, it would agree with anything.
-        eventually("the old Prometheus to scrape and evaluate", TIMEOUT, || async {
-            let query = "query=count_over_time(up[1h]) > 2";
-            let output = self.old.run(
-                programs,
-                &format!(
-                    "curl -s --noproxy '*' localhost:9090/api/v1/query --data-urlencode '{query}'"
-                ),
-            );
-            if String::from_utf8_lossy(&output.stdout).contains("instance") {
-                Ok(())
-            } else {
-                Err(self.old.log())
-            }
+        self.old.start(&self.programs, &line)
+    }
+
+    fn import(&self, case: &str, folder: &str, flags: &str) -> String {
+        let folder = self.folder(case).join(folder);
+        self.run(&format!(
+            "watchkeep import {} --project team-{case} --old-host {OLD} {flags}",
+            folder.display()
+        ))
+    }
+
+    async fn returns(&self, query: &str) {
+        eventually(query, TIMEOUT, || async {
+            let response = self.node.prometheus_query(&self.programs, query);
+            if response.contains(r#""metric""#) { Ok(()) } else { Err(response) }
         })
         .await;
-        eventually(&format!("the comparison of {case}"), TIMEOUT, || async {
-            let output = self.node.run(programs, "watchkeep import --compare http://10.0.0.2:9090");
+    }
+
+    async fn compare(&self, url: &str, code: i32, expected: &str) {
+        eventually(&format!("the comparison with {url}"), TIMEOUT, || async {
+            let output =
+                self.node.run(&self.programs, &format!("watchkeep import --compare {url}"));
             let text = String::from_utf8_lossy(&output.stdout);
-            println!("{text}");
-            let is_expected =
-                output.status.code() == Some(code) && expected.iter().all(|it| text.contains(it));
+            let is_expected = output.status.code() == Some(code) && text.contains(expected);
             if is_expected { Ok(()) } else { Err(format!("{output:?}")) }
         })
         .await;
+    }
+
+    /// What the webhooks on a machine have got, once it contains `text`.
+    async fn posted(&self, machine: &Machine, text: &str) -> String {
+        eventually(text, TIMEOUT, || async {
+            let posted = fs::read_to_string(machine.home.join("posted")).unwrap_or_default();
+            if posted.contains(text) { Ok(posted) } else { Err(posted) }
+        })
+        .await
+    }
+
+    async fn a_summary_inhibits_and_texts_are_kept(&self) {
+        // The first team's receiver has become the default, and so gets the alerts of teams without routes.
+        self.posted(&self.node, "Down in north").await;
+        let posted = self.posted(&self.node, "HallDown").await;
+        assert!(!posted.contains("TillDown"), "{posted}");
+    }
+
+    async fn a_channel_moves_and_a_second_team_takes_no_alert(&self) {
+        self.import("01", "in", "");
+        self.import("02", "in", "");
+        let second = self.folder("02").join("in2");
+        self.run(&format!("watchkeep import {} --project second", second.display()));
+        for (labels, receiver) in [
+            ("project=team-02 severity=critical", "first-pager"),
+            ("project=team-02 severity=warning", "first-chat"),
+            ("project=second severity=critical", "second-pager"),
+            ("project=second severity=warning", "second-chat"),
+        ] {
+            let who = self.run(&format!("watchkeep alert who {labels}"));
+            let all = ["first-pager", "first-chat", "second-pager", "second-chat"];
+            assert_eq!(
+                all.into_iter().filter(|it| who.contains(it)).collect::<Vec<_>>(),
+                [receiver],
+                "{who}"
+            );
+        }
+        self.an_alert_arrives_on_the_old_machine("team-01").await;
+    }
+
+    async fn a_name_in_the_hosts_file_needs_no_name_server(&self) {
+        let [named, original] = ["named", "01"].map(|it| self.folder(it).display().to_string());
+        self.run(&format!(
+            "rm -f /etc/resolv.conf; echo nameserver 10.0.0.9 > /etc/resolv.conf; echo {OLD} robot >> /etc/hosts
+             mkdir {named}; sed s/localhost/robot/ {original}/in/alertmanager.yml > {named}/alertmanager.yml"
+        ));
+        self.import("named", "", "");
+        self.an_alert_arrives_on_the_old_machine("team-named").await;
+    }
+
+    async fn an_alert_arrives_on_the_old_machine(&self, project: &str) {
+        let spec = format!("{{project: {project}, rules: [{{alert: Moved, expr: vector(1)}}]}}");
+        self.run(&format!(
+            "echo '{{kind: rule-group, name: {project}, spec: {spec}}}' | watchkeep apply -f -"
+        ));
+        self.posted(&self.old, project).await;
+    }
+
+    async fn discovery_adds_at_once_and_holds_removals(&self) {
+        fs::copy(self.dir.join("www/after.json"), self.dir.join("www/list.json")).unwrap();
+        self.returns(r#"count(up{job="replicas"}) == 4"#).await;
+        assert_eq!(self.addresses("replicas").len(), 4);
+        self.run("watchkeep source pull replicas --let-pass");
+        eventually("the old addresses to go", TIMEOUT, || async {
+            let addresses = self.addresses("replicas");
+            if addresses == ["192.0.2.63:9201", "192.0.2.64:9201"] {
+                Ok(())
+            } else {
+                Err(addresses.join(" "))
+            }
+        })
+        .await;
+    }
+
+    async fn a_second_import_removes_what_is_gone(&self) {
+        self.import("12", "in", "");
+        self.import("12", "in2", "--yes");
+        assert_eq!(self.addresses("kiosks"), ["192.0.2.92:9201"]);
+        let other =
+            format!("watchkeep import {}/in --project team-12", self.folder("21").display());
+        let plan = self.run(&other);
+        assert!(
+            plan.contains("left from an earlier import") && plan.contains("scrape-job/kiosks"),
+            "{plan}"
+        );
+        let unconfirmed = self.node.run(&self.programs, &format!("{other} --prune"));
+        assert!(
+            !unconfirmed.status.success() && self.addresses("kiosks").len() == 1,
+            "{unconfirmed:?}"
+        );
+        self.run(&format!("{other} --prune --yes"));
+        assert_eq!(self.addresses("kiosks"), [""; 0]);
+        self.returns(r#"up{job="signs"}"#).await;
+    }
+
+    fn addresses(&self, job: &str) -> Vec<String> {
+        let targets = self.node.json(&self.programs, "get target").unwrap();
+        let targets = targets.get("items").unwrap_or(&targets).as_array().unwrap().iter();
+        let addresses = targets
+            .filter(|it| it["spec"]["job"] == job)
+            .flat_map(|it| it["spec"]["targets"].as_array().unwrap());
+        addresses
+            .filter_map(Value::as_str)
+            .map(str::to_owned)
+            .collect::<BTreeSet<_>>()
+            .into_iter()
+            .collect()
     }
 }

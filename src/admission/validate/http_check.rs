@@ -35,6 +35,7 @@ pub(super) fn check(name: &str, target: &Target, state: &DeclaredState, findings
         let message = "must be at most 4m: Prometheus forgets a result after five minutes";
         findings.spec("check/interval", Code::Duration, message);
     }
+    duration::check(findings, "check/timeout", check.timeout.as_deref(), Duration::from_millis(1));
     duration::check(findings, "check/alert_after", check.alert_after.as_deref(), Duration::ZERO);
 }
 

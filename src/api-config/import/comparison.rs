@@ -64,11 +64,17 @@ impl ImportPlan {
         for difference in comparison.differences() {
             let (line, message) = (difference.line, difference.message.clone());
             let problem = Finding { line, code: Code::Differs, message, is_reading: false };
-            self.files[difference.file].problems.push(problem);
+            let file = &mut self.files[difference.file];
+            // It follows from what was refused, and that is the problem to solve.
+            let follows = !self.refused[difference.file].is_empty();
+            if follows { &mut file.notes } else { &mut file.problems }.push(problem);
         }
         let mut summary = comparison.summary();
         if self.left_out() > 0 {
             summary.insert_str(0, "if the files with problems are imported, too: ");
+        }
+        // A difference also cancels the deletes.
+        if self.left_out() > 0 || comparison.differences().next().is_some() {
             self.validate(deps, author).await?;
         }
         self.comparison = Some(ImportComparison {

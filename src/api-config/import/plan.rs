@@ -6,7 +6,7 @@ use axum::http::StatusCode;
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
-use watchkeep_admission::{Action, Expect, ObjectPlan, Put, Request};
+use watchkeep_admission::{Action, Delete, Expect, ObjectPlan, Put, Request};
 use watchkeep_import::{FileKind, FileRead};
 use watchkeep_model::{
     cluster::DeclaredState,
@@ -76,6 +76,18 @@ impl ImportPlan {
         puts
     }
 
+    /// Nothing is deleted while a file has problems, since its replacement might be missing.
+    fn deletes(&self, state: &DeclaredState) -> Vec<Delete> {
+        if self.refused.iter().any(|it| !it.is_empty())
+            || self.files.iter().any(|it| !it.problems.is_empty())
+        {
+            return Vec::new();
+        }
+        let keys = self.files.iter().flat_map(|file| &file.deletes);
+        let stored = keys.filter_map(|key| state.get(key.kind, key.name.as_str()));
+        stored.map(|it| Delete { key: it.key(), expect: Expect::Revision(it.revision) }).collect()
+    }
+
     /// Drops invalid objects, and then those that depend on them, until the rest is valid. Returns the resulting state.
     pub(super) async fn validate(
         &mut self,
@@ -92,11 +104,11 @@ impl ImportPlan {
             }
         }
         loop {
-            let puts = self.puts();
-            if puts.is_empty() {
+            let (puts, deletes) = (self.puts(), self.deletes(&state));
+            if puts.is_empty() && deletes.is_empty() {
                 return Ok(DeclaredState::clone(&state));
             }
-            let request = Request { puts, partial: true, ..author.request("imported") };
+            let request = Request { puts, deletes, partial: true, ..author.request("imported") };
             let (errors, outcome) = match change::dry_run(deps, author, request).await {
                 Ok(outcome) => {
                     (outcome.plan.errors.iter().map(change::item).collect(), Some(outcome))
@@ -142,8 +154,15 @@ impl ImportPlan {
                 unassigned.push(error);
                 continue;
             };
+            // That an object refers to a refused one of its file says nothing new.
+            let missing =
+                error.message.strip_suffix(" does not exist").and_then(|it| owners.get(it));
+            let follows =
+                missing.is_some_and(|(file, key, _)| file == at && self.invalid.contains(key));
             self.invalid.insert(key.clone());
-            if seen.insert((error.path.clone(), error.code.clone(), error.message.clone())) {
+            if !follows
+                && seen.insert((error.path.clone(), error.code.clone(), error.message.clone()))
+            {
                 let line = error.line.or(*line);
                 self.refused[*at].push(ProblemItem { line, ..error });
             }
@@ -175,7 +194,9 @@ impl ImportPlan {
         confirmed: Option<&str>,
     ) -> Result<Option<String>, Problem> {
         let state = deps.unconfined_state();
-        let is_update = |(_, it): &(&Key, &(Action, Value, String))| it.0 == Action::Update;
+        let is_update = |(_, it): &(&Key, &(Action, Value, String))| {
+            [Action::Update, Action::Delete].contains(&it.0)
+        };
         let updates = self.outcome.iter().filter(is_update).map(|(key, _)| key);
         let replaced = self.new_values().filter(|(_, value)| value.replaces).map(|(key, _)| key);
         let updates: BTreeSet<String> = updates.chain(replaced).map(Key::to_string).collect();
@@ -186,7 +207,9 @@ impl ImportPlan {
         }
         let mut puts = self.puts();
         puts.retain(|put| self.outcome.get(&put.key()).is_some_and(|it| it.0 != Action::Unchanged));
-        if puts.is_empty() {
+        let mut deletes = self.deletes(&state);
+        deletes.retain(|it| self.outcome.contains_key(&it.key));
+        if puts.is_empty() && deletes.is_empty() {
             return Ok(None);
         }
         for put in &mut puts {
@@ -195,7 +218,7 @@ impl ImportPlan {
         }
         let names: Vec<&str> = self.files.iter().map(|file| file.file.as_str()).take(3).collect();
         let why = format!("imported {}", names.join(", "));
-        let mut request = Request { puts, ..author.request(&why) };
+        let mut request = Request { puts, deletes, ..author.request(&why) };
         request.rows.extend(watchkeep_admission::pack_alerts::offer_for_import(
             &deps.store,
             &request.puts,

@@ -2,7 +2,6 @@
 
 use super::{
     matchers,
-    names::Names,
     reader::{Reader, child_path, put},
 };
 use serde_json::{Map, Value, json};
@@ -26,7 +25,7 @@ const FIELDS: [&str; 8] = [
 ];
 
 pub(super) fn read(reader: &mut Reader, value: Option<&Value>) -> Vec<Put> {
-    let mut names = Names::default();
+    let mut names = reader.names(&[Kind::Inhibition]);
     let mut puts = Vec::new();
     for (n, item) in reader.list("inhibit_rules", value).iter().enumerate() {
         let path = child_path("inhibit_rules", n);
@@ -35,7 +34,7 @@ pub(super) fn read(reader: &mut Reader, value: Option<&Value>) -> Vec<Put> {
         let before = reader.left_out.len();
         let source = side(reader, &path, fields, "source");
         let target = side(reader, &path, fields, "target");
-        let equal = reader.texts(&child_path(&path, "equal"), fields.get("equal"));
+        let mut equal = reader.texts(&child_path(&path, "equal"), fields.get("equal"));
         if equal.iter().any(String::is_empty) {
             reader.error(
                 &child_path(&path, "equal"),
@@ -54,9 +53,14 @@ pub(super) fn read(reader: &mut Reader, value: Option<&Value>) -> Vec<Put> {
         }
         let own = reader.text(&child_path(&path, "name"), fields.get("name")).unwrap_or_default();
         let name = names.allocate(&own, &format!("inhibition-{:02}", n + 1));
-        let texts = |side: &[Matcher]| side.iter().map(ToString::to_string).collect::<Vec<_>>();
+        let set_up = &reader.set_up;
+        equal.iter_mut().for_each(|name| set_up.rename(name));
+        let texts = |mut side: Vec<Matcher>| {
+            side.iter_mut().for_each(|it| set_up.rename(&mut it.name));
+            side.into_iter().chain(set_up.matcher()).map(|it| it.to_string()).collect::<Vec<_>>()
+        };
         let spec = json!({
-            "source_matchers": texts(&source), "target_matchers": texts(&target), "equal": equal,
+            "source_matchers": texts(source), "target_matchers": texts(target), "equal": equal,
         });
         puts.push(put(Kind::Inhibition, name, spec));
     }

@@ -19,7 +19,8 @@ pub(super) struct Intervals {
 }
 
 pub(super) fn read(reader: &mut Reader, file: &Map<String, Value>) -> Intervals {
-    let mut intervals = Intervals::default();
+    let mut intervals =
+        Intervals { names: reader.names(&[Kind::TimeInterval]), ..Intervals::default() };
     for field in ["mute_time_intervals", "time_intervals"] {
         let items = reader.list(field, file.get(field)).iter().enumerate();
         for (n, item) in items {

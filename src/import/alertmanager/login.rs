@@ -36,7 +36,7 @@ pub(super) fn authorization(
     let others: Vec<&str> =
         others.filter(|field| !LOGINS.contains(field) && !IGNORED.contains(field)).collect();
     if !others.is_empty() {
-        reader.left_out(&path, format!("not imported: {}", others.join(", ")));
+        reader.left_out(&path, format!("{}: put a proxy, or the authority of the server's certificate, into `outgoing` of the settings, and remove it here", others.join(", ")));
     }
     let value = header(reader, &path, fields)?;
     let request = ChannelSecret {

@@ -4,7 +4,8 @@
 //! The file is validated as Alertmanager 0.33 validates it. The route tree keeps its meaning: a child of
 //! the root becomes a route, or a policy if it has children. Deeper routes become lines of that policy,
 //! with the matchers of all their ancestors. A branch that cannot be expressed exactly is left out and
-//! reported, never approximated.
+//! reported, never approximated. In a set-up that is confined, each of these has its projects as a matcher, and the
+//! root becomes a last policy, since the default receiver is that of all projects.
 
 mod channels;
 mod inhibitions;
@@ -23,7 +24,11 @@ mod tree;
 #[cfg(test)]
 mod tests;
 
-use super::RoutingImport;
+use super::{
+    RoutingImport,
+    passwords::{Credential, CredentialFiles},
+    set_up::SetUp,
+};
 pub use probe::RouteProbe;
 use reader::Reader;
 pub(crate) use receivers::FileChannel;
@@ -46,13 +51,18 @@ const FIELDS: [&str; 9] = [
 ];
 
 /// Reads an `alertmanager.yml`. The settings in `state` are kept, except for those of the root route.
-#[must_use]
-pub fn alertmanager(text: &str, state: &DeclaredState) -> RoutingImport {
-    let (value, places) = match document::parse_one(text) {
+pub(super) fn alertmanager(
+    text: &str,
+    set_up: &SetUp,
+    files: &CredentialFiles,
+    state: &DeclaredState,
+) -> RoutingImport {
+    let (mut value, places) = match document::parse_one(text) {
         Ok(parsed) => parsed,
         Err(error) => return RoutingImport { errors: vec![error], ..RoutingImport::default() },
     };
-    let mut reader = Reader::new(places);
+    insert_files(&mut value, files);
+    let mut reader = Reader::new(places, set_up, state);
     let empty = Map::new();
     let fields = match &value {
         Value::Object(fields) => fields,
@@ -66,12 +76,13 @@ pub fn alertmanager(text: &str, state: &DeclaredState) -> RoutingImport {
     let inhibitions = inhibitions::read(&mut reader, fields.get("inhibit_rules"));
     let mut probe = None;
     let tree = Tree::read(&mut reader, fields.get("route"), &receivers, &intervals);
-    if let Some(tree) = tree
+    if let Some(mut tree) = tree
         && reader.errors.is_empty()
     {
         let mut puts = Vec::new();
         probe = RouteProbe::new(text, &reader, &tree, &receivers, &intervals);
-        let routes = routes::convert(&mut reader, tree, &receivers, &mut intervals, state);
+        tree.rename_labels(set_up);
+        let routes = routes::convert(&mut reader, &tree, &receivers, &mut intervals, state);
         puts.extend(intervals.into_puts());
         puts.extend(receivers.into_puts());
         puts.extend(routes);
@@ -82,6 +93,32 @@ pub fn alertmanager(text: &str, state: &DeclaredState) -> RoutingImport {
     }
     let Reader { puts, errors, left_out, to_do, values, .. } = reader;
     RoutingImport { puts, values, to_do, errors, left_out, probe }
+}
+
+/// Replaces each `FIELD_file` by `FIELD`, if the import has that file. A webhook's URL would not be kept secret.
+fn insert_files(value: &mut Value, files: &CredentialFiles) {
+    match value {
+        Value::Array(items) => items.iter_mut().for_each(|it| insert_files(it, files)),
+        Value::Object(fields) => {
+            for (key, mut value) in std::mem::take(fields) {
+                let field = key
+                    .strip_suffix("_file")
+                    .filter(|it| !["url", "ca", "cert", "key"].contains(it));
+                match field
+                    .zip(value.as_str().and_then(|path| files.resolve(&key, path.to_owned())))
+                {
+                    Some((field, Credential::Value(secret))) => {
+                        fields.insert(field.to_owned(), secret.expose().as_str().into())
+                    }
+                    _ => {
+                        insert_files(&mut value, files);
+                        fields.insert(key, value)
+                    }
+                };
+            }
+        }
+        _ => {}
+    }
 }
 
 /// Settings that have no counterpart, and do not change who is notified.

@@ -5,7 +5,7 @@ use watchkeep_model::Name;
 
 /// The names allocated so far.
 #[derive(Default)]
-pub(super) struct Names(BTreeSet<Name>);
+pub(super) struct Names(pub(super) BTreeSet<Name>);
 
 impl Names {
     /// An unused name derived from `text`, or from `fallback` if `text` has no usable characters.

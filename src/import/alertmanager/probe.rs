@@ -7,7 +7,7 @@ use super::{
     samples::{self, SampleRoute},
     tree::Tree,
 };
-use crate::form::find;
+use crate::{form::find, set_up::SetUp};
 use serde_json::{Value, json};
 use watchkeep_admission::document::raw::{self, Raw, RawValue};
 use watchkeep_model::Name;
@@ -24,6 +24,7 @@ pub struct RouteProbe {
     pub(crate) routes: Vec<SampleRoute>,
     /// The objects for the time intervals that the file declares.
     pub(crate) intervals: Vec<Name>,
+    pub(crate) set_up: SetUp,
 }
 
 impl RouteProbe {
@@ -44,6 +45,7 @@ impl RouteProbe {
             receivers: receivers.in_file().values().cloned().collect(),
             routes: samples::of(tree, reader),
             intervals: intervals.declared(),
+            set_up: reader.set_up.clone(),
         })
     }
 }

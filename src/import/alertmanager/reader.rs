@@ -1,6 +1,7 @@
 //! Typed access to a file's values. Collects errors, omissions and notes with their positions.
 
-use super::super::{Omission, SecretValue};
+use super::names::Names;
+use crate::{Omission, SecretValue, set_up::SetUp};
 use serde_json::{Map, Value};
 use watchkeep_admission::{
     code::Code,
@@ -9,10 +10,12 @@ use watchkeep_admission::{
     request::{Expect, Put},
 };
 use watchkeep_model::duration::parse_duration;
-use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
+use watchkeep_model::{Kind, Name, cluster::DeclaredState, label::Labels, resource::Declared};
 
 pub(super) struct Reader {
     places: Positions,
+    pub(super) set_up: SetUp,
+    state: DeclaredState,
     pub(super) puts: Vec<Put>,
     pub(super) errors: Vec<FieldError>,
     pub(super) left_out: Vec<Omission>,
@@ -32,9 +35,25 @@ pub(super) fn put(kind: Kind, name: Name, spec: Value) -> Put {
 }
 
 impl Reader {
-    pub(super) fn new(places: Positions) -> Self {
+    pub(super) fn new(places: Positions, set_up: &SetUp, state: &DeclaredState) -> Self {
         let (left_out, to_do, values) = (Vec::new(), Vec::new(), Vec::new());
-        Self { places, puts: Vec::new(), errors: Vec::new(), left_out, to_do, values }
+        let (set_up, state) = (set_up.clone(), state.clone());
+        Self {
+            places,
+            set_up,
+            state,
+            puts: Vec::new(),
+            errors: Vec::new(),
+            left_out,
+            to_do,
+            values,
+        }
+    }
+
+    /// Names for objects of these kinds, without those of other set-ups.
+    pub(super) fn names(&self, kinds: &[Kind]) -> Names {
+        let objects = kinds.iter().flat_map(|kind| self.state.of(*kind));
+        Names(objects.filter(|it| self.set_up.is_foreign(it)).map(|it| it.name.clone()).collect())
     }
 
     pub(super) fn error(&mut self, path: &str, code: Code, message: impl Into<String>) {
@@ -64,9 +83,7 @@ impl Reader {
     }
 
     fn omission(&self, path: &str, message: String) -> Omission {
-        let place = self.places.at(path);
-        let (line, column) = (place.map(|at| at.0), place.map(|at| at.1));
-        Omission { path: path.to_owned(), line, column, message }
+        Omission { path: path.to_owned(), line: self.line(path), message }
     }
 
     pub(super) fn known_fields(&mut self, path: &str, map: &Map<String, Value>, known: &[&str]) {

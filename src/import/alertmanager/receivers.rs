@@ -76,7 +76,12 @@ pub(super) struct ChannelSecret {
 }
 
 pub(super) fn read(reader: &mut Reader, value: Option<&Value>, global: &Global) -> Receivers {
-    let mut receivers = Receivers::default();
+    let mut receivers = Receivers {
+        names: reader.names(&[Kind::Receiver]),
+        channels: reader.names(&[Kind::Channel]),
+        secret_names: reader.names(&[Kind::Secret]),
+        ..Receivers::default()
+    };
     for (n, item) in reader.list("receivers", value).iter().enumerate() {
         receivers.read_one(reader, &child_path("receivers", n), item, global);
     }
@@ -93,7 +98,6 @@ impl Receivers {
         self.by_name.get(name)?.as_ref()
     }
 
-    /// Any receiver, for a muted route that must name one.
     pub(super) fn any(&self) -> Option<&Name> {
         self.by_name.values().flatten().next()
     }

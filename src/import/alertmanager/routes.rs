@@ -10,21 +10,52 @@ use super::{
 };
 use serde_json::{Value, json};
 use watchkeep_admission::request::Put;
-use watchkeep_model::{Kind, cluster::DeclaredState, matcher::Matcher};
+use watchkeep_model::{
+    Kind, Name,
+    cluster::DeclaredState,
+    matcher::{Matcher, Op},
+};
 use watchkeep_render::routing::Timing;
+
+/// After the routes and policies that people add with the default order.
+const LAST_ORDER: usize = 10_000;
 
 pub(super) fn convert(
     reader: &mut Reader,
-    root: Tree,
+    root: &Tree,
     receivers: &Receivers,
     intervals: &mut Intervals,
     state: &DeclaredState,
 ) -> Vec<Put> {
+    let (names, is_confined) =
+        (reader.names(&[Kind::Route, Kind::Policy]), !reader.set_up.projects.is_empty());
+    let timing = root.timing.or(&Timing {
+        group_by: Some(Vec::new()),
+        group_wait: Some("30s".to_owned()),
+        group_interval: Some("5m".to_owned()),
+        repeat_interval: Some("4h".to_owned()),
+    });
+    let placeholder = receivers
+        .any()
+        .map(Name::to_string)
+        .or_else(|| state.settings().alertmanager.default_receiver.clone());
+    let has_receiver = placeholder.is_some();
     let mut converter =
-        Converter { reader, receivers, intervals, names: Names::default(), puts: Vec::new() };
-    converter.settings(&root, state);
+        Converter { reader, receivers, intervals, names, placeholder, puts: Vec::new() };
+    // The first receivers of a cluster also get its own alerts.
+    if !is_confined || state.of(Kind::Receiver).next().is_none() {
+        converter.settings(root, &timing, state);
+    }
+    if !has_receiver {
+        converter.reader.note("route", "no receiver has a channel, so no route is needed");
+        return converter.puts;
+    }
+    let inherited = if is_confined { timing } else { Timing::default() };
     for (n, branch) in root.children.iter().enumerate() {
-        converter.branch(n, branch);
+        converter.branch(n, branch, &inherited);
+    }
+    if is_confined {
+        converter.rest(root, &inherited);
     }
     converter.puts
 }
@@ -34,22 +65,18 @@ struct Converter<'a> {
     receivers: &'a Receivers,
     intervals: &'a mut Intervals,
     names: Names,
+    /// Any receiver, for a muted route that must name one.
+    placeholder: Option<String>,
     puts: Vec<Put>,
 }
 
 impl Converter<'_> {
-    /// The root route's settings, with Alertmanager's defaults.
-    fn settings(&mut self, root: &Tree, state: &DeclaredState) {
+    fn settings(&mut self, root: &Tree, timing: &Timing, state: &DeclaredState) {
         let declared = state.get(Kind::Settings, "default");
         let mut spec = declared.map_or_else(|| json!({}), |settings| (*settings.spec).clone());
-        let or = |text: &Option<String>, default: &str| text.clone().unwrap_or(default.to_owned());
-        let timing = &root.timing;
-        let mut alertmanager = json!({
-            "group_by": timing.group_by.clone().unwrap_or_default(),
-            "group_wait": or(&timing.group_wait, "30s"),
-            "group_interval": or(&timing.group_interval, "5m"),
-            "repeat_interval": or(&timing.repeat_interval, "4h"),
-        });
+        let Timing { group_by, group_wait, group_interval, repeat_interval } = timing;
+        let mut alertmanager = json!({"group_by": group_by, "group_wait": group_wait,
+            "group_interval": group_interval, "repeat_interval": repeat_interval});
         // Null where the root notifies nobody: left out, the cluster would keep or choose a receiver.
         alertmanager["default_receiver"] = json!(self.receivers.object(&root.receiver));
         spec["alertmanager"] = alertmanager;
@@ -58,26 +85,63 @@ impl Converter<'_> {
         }
     }
 
-    fn branch(&mut self, n: usize, branch: &Tree) {
+    fn branch(&mut self, n: usize, branch: &Tree, inherited: &Timing) {
         if branch.inexpressible {
             self.reader.left_out(&branch.path, "this route and all below it: see its matchers");
             return;
         }
-        let (kind, mut spec) = if branch.children.is_empty() {
-            (Kind::Route, self.line(branch, &[], &Timing::default()))
+        let (kind, spec) = if branch.children.is_empty() {
+            (Kind::Route, self.line(branch, &[], inherited))
         } else {
             let Some(lines) = self.lines(branch) else { return };
-            (Kind::Policy, self.policy(branch, lines))
+            (Kind::Policy, self.policy(branch, inherited, lines))
         };
-        spec["order"] = json!((n + 1) * 10);
-        let name = self.names.allocate(&format!("route-{:03}-{}", n + 1, branch.receiver), "route");
-        self.puts.push(put(kind, name, spec));
+        self.declare(kind, &format!("route-{:03}-{}", n + 1, branch.receiver), (n + 1) * 10, spec);
+    }
+
+    /// The root of a confined tree. Alerts that a branch with `continue` has taken must not reach its receiver.
+    fn rest(&mut self, root: &Tree, timing: &Timing) {
+        let (mut unless, mut lines) = (Vec::new(), Vec::new());
+        for branch in root.children.iter().filter(|it| it.continue_ && !it.inexpressible) {
+            match &branch.matchers[..] {
+                [] => return,
+                [only] => unless.push(negated(only)),
+                several => lines.push(json!({
+                    "title": "Already notified",
+                    "matchers": several.iter().map(ToString::to_string).collect::<Vec<_>>(),
+                    "receiver": self.placeholder,
+                    "mute_time_intervals": [self.intervals.always()],
+                })),
+            }
+        }
+        let mut spec = self.line(root, &unless, timing);
+        spec["title"] = json!("Everything else");
+        if !lines.is_empty() {
+            spec["lines"] = lines.into();
+        }
+        self.declare(Kind::Policy, &format!("route-rest-{}", root.receiver), LAST_ORDER, spec);
+    }
+
+    /// Adds a route or policy, confined to the projects of the set-up.
+    fn declare(&mut self, kind: Kind, name: &str, order: usize, mut spec: Value) {
+        let set_up = &self.reader.set_up;
+        spec["order"] = json!(order);
+        match (set_up.matcher(), kind) {
+            (None, _) => {}
+            (Some(_), Kind::Policy) => spec["projects"] = json!(set_up.projects),
+            (Some(matcher), _) if matcher.op == Op::Equal => spec["project"] = json!(matcher.value),
+            (Some(matcher), _) => {
+                let own = spec["matchers"].as_array().cloned().unwrap_or_default();
+                spec["matchers"] = own.into_iter().chain([json!(matcher.to_string())]).collect();
+            }
+        }
+        self.puts.push(put(kind, self.names.allocate(name, "route"), spec));
     }
 
     /// A policy's time intervals also apply to its lines, unlike a route's to its children. So if the branch
     /// has any, they move to a final catch-all line.
-    fn policy(&mut self, branch: &Tree, mut lines: Vec<Value>) -> Value {
-        let mut own = self.line(branch, &[], &Timing::default());
+    fn policy(&mut self, branch: &Tree, inherited: &Timing, mut lines: Vec<Value>) -> Value {
+        let mut own = self.line(branch, &[], inherited);
         if own.get("mute_time_intervals").or(own.get("active_time_intervals")).is_some() {
             let mut last = json!({"title": "Everything else", "receiver": own["receiver"]});
             for field in ["mute_time_intervals", "active_time_intervals"] {
@@ -128,15 +192,11 @@ impl Converter<'_> {
         let matchers = above.iter().chain(&tree.matchers);
         let matchers: Vec<String> = matchers.map(ToString::to_string).collect();
         let mut mute = tree.mute.clone();
-        let receiver = self.receivers.object(&tree.receiver).cloned().or_else(|| {
+        let receiver = self.receivers.object(&tree.receiver).map(Name::to_string).or_else(|| {
             // To notify nobody, use any receiver and mute the route permanently.
             mute.push(self.intervals.always());
-            self.receivers.any().cloned()
+            self.placeholder.clone()
         });
-        if receiver.is_none() {
-            let message = "no receiver has a channel that is supported here";
-            self.reader.left_out(&tree.path, message);
-        }
         let mut spec = json!({ "receiver": receiver });
         let timing = tree.timing.or(timing);
         for (field, value) in [
@@ -158,6 +218,16 @@ impl Converter<'_> {
         }
         spec
     }
+}
+
+fn negated(matcher: &Matcher) -> Matcher {
+    let op = match matcher.op {
+        Op::Equal => Op::NotEqual,
+        Op::NotEqual => Op::Equal,
+        Op::Regex => Op::NotRegex,
+        Op::NotRegex => Op::Regex,
+    };
+    Matcher::new(&matcher.name, op, &matcher.value)
 }
 
 /// The path and reason if `tree` cannot be flattened into lines. `continue` on a nested route or on

@@ -19,7 +19,12 @@ use watchkeep_render::{
 };
 
 fn import(text: &str) -> RoutingImport {
-    alertmanager(text, &fixture::cluster(1))
+    alertmanager(
+        text,
+        &crate::SetUp::default(),
+        &crate::passwords::CredentialFiles::default(),
+        &fixture::cluster(1),
+    )
 }
 
 fn good(text: &str) -> RoutingImport {

@@ -6,6 +6,7 @@ use super::{
     reader::{Reader, child_path},
     receivers::Receivers,
 };
+use crate::set_up::SetUp;
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -74,6 +75,14 @@ impl Tree {
             reader.bad("route", "cannot have continue in root route");
         }
         Some(tree)
+    }
+
+    pub(super) fn rename_labels(&mut self, set_up: &SetUp) {
+        let of_matchers = self.matchers.iter_mut().map(|it| &mut it.name);
+        of_matchers
+            .chain(self.timing.group_by.iter_mut().flatten())
+            .for_each(|name| set_up.rename(name));
+        self.children.iter_mut().for_each(|child| child.rename_labels(set_up));
     }
 
     fn node(

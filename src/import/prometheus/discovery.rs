@@ -11,7 +11,7 @@ use watchkeep_admission::{
     },
     request::{Expect, Put},
 };
-use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
+use watchkeep_model::{Kind, Name, label::Labels, resource::Declared, spec::Source};
 
 /// The supported mechanisms: Prometheus' name, and `spec.type` of the source.
 const SYSTEMS: [(&str, &str); 3] = [("consul", "consul"), ("dns", "dns"), ("http", "http-sd")];
@@ -52,6 +52,14 @@ impl Reader<'_> {
             }
             self.file.baseline.not_compared.push(not_compared);
         }
+        if let Some(source) = sources.first() {
+            let note = format!(
+                "job {job_name}: new addresses are scraped at once. If over {} % of its targets go at one time, they stay \
+                 until `watchkeep source pull {source} --let-pass`; `max_removed` of source/{source} changes that",
+                Source::MAX_REMOVED
+            );
+            self.file.note(job.line, note);
+        }
         Some((sources.into_iter().next()?, sample_labels(job, meta)))
     }
 
@@ -60,7 +68,10 @@ impl Reader<'_> {
         names::free(&[job.to_string()], |text| {
             let stored = self.state.get(Kind::Source, text);
             !taken.iter().any(|name| name.as_str() == text)
-                && stored.is_none_or(|stored| stored.spec["job"] == job.as_str())
+                && stored.is_none_or(|stored| {
+                    stored.spec["job"] == job.as_str()
+                        && !self.options.upload.set_up.is_foreign(stored)
+                })
         })
     }
 

@@ -32,7 +32,7 @@ impl Reader<'_> {
         }
         if !unread.is_empty() {
             let message = format!(
-                "external_labels: alerts will not have {}; no route, inhibition or remote write \
+                "external_labels: alerts will not have {} of this file; no route, inhibition or remote write \
                  of this import depends on that",
                 unread.join(", ")
             );

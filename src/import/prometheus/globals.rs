@@ -3,11 +3,12 @@
 use super::{field, pairs, text};
 use crate::report::FileRead;
 use serde_json::{Map, Value, json};
+use std::collections::BTreeSet;
 use watchkeep_admission::{
     code::Code,
     document::raw::{Raw, RawValue},
 };
-use watchkeep_model::{cluster::DeclaredState, duration::duration_ms};
+use watchkeep_model::{cluster::DeclaredState, duration::duration_ms, label::Labels};
 
 const DEFAULT_INTERVAL: &str = "1m";
 const DEFAULT_TIMEOUT: &str = "10s";
@@ -38,6 +39,17 @@ pub(crate) struct Globals {
     cluster_timing: (String, String),
     of_jobs: Map<String, Value>,
     of_rule_groups: Map<String, Value>,
+    pub(crate) external_labels: Labels,
+    pub(crate) old_self: OldSelf,
+}
+
+/// The old Prometheus and Alertmanager, which are no longer scraped.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct OldSelf {
+    pub(crate) addresses: BTreeSet<String>,
+    /// The jobs that had no other targets.
+    pub(crate) jobs: BTreeSet<String>,
+    pub(crate) other_jobs: BTreeSet<String>,
 }
 
 impl Globals {
@@ -67,7 +79,12 @@ impl Globals {
                 ("rule_query_offset", Some(offset)) => {
                     globals.of_rule_groups.insert("query_offset".to_owned(), offset.into());
                 }
-                ("external_labels", _) => {}
+                ("external_labels", _) => {
+                    let labels = pairs(value)
+                        .iter()
+                        .filter_map(|(name, it)| Some((name.clone(), text(it)?)));
+                    globals.external_labels = labels.collect();
+                }
                 (name, _) if INHERITED.contains(&name) => {
                     globals.of_jobs.insert(key.clone(), field(key, value));
                 }
@@ -112,6 +129,17 @@ impl Globals {
             spec.entry("scrape_timeout").or_insert(json!(timeout));
         }
         inherit(spec, &self.of_jobs);
+    }
+
+    /// The timeout of a job to which [`Self::apply_to_job`] was applied, in milliseconds.
+    pub(super) fn timeout_ms(&self, spec: &Map<String, Value>) -> u64 {
+        let (interval, timeout) = &self.cluster_timing;
+        let own = |field: &str| spec.get(field).and_then(Value::as_str);
+        let timeout = shorter(
+            own("scrape_timeout").unwrap_or(timeout),
+            own("scrape_interval").unwrap_or(interval),
+        );
+        duration_ms(timeout).unwrap_or_default()
     }
 
     pub(crate) fn apply_to_rule_group(&self, spec: &mut Map<String, Value>) {

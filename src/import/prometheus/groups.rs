@@ -8,7 +8,7 @@ use watchkeep_admission::{
     code::Code,
     document::raw::{Raw, RawValue},
 };
-use watchkeep_model::{label::Labels, spec::HttpCheck};
+use watchkeep_model::{Kind, label::Labels, spec::HttpCheck};
 
 const FILE_LABEL: &str = "__meta_filepath";
 
@@ -51,22 +51,8 @@ impl Reader<'_> {
             let (line, pattern) = (entry.place.0, text(entry).unwrap_or_default());
             let named = self.options.upload.named_by(&pattern, Form::Targets);
             if named.is_empty() {
-                // Prometheus accepts a wildcard that matches nothing. A list that came along may be what it means.
-                let has_lists =
-                    self.options.upload.files().iter().any(|it| it.form() == Form::Targets);
-                if pattern.contains('*') && !has_lists {
-                    let message = format!(
-                        "job {job_name}: no file of this import matches {pattern}; if the old server has such files, \
-                         import them together with this one"
-                    );
-                    self.file.note(line, message);
-                } else {
-                    let message = format!(
-                        "job {job_name}: its targets are in {pattern}, which was not included: import \
-                         it together with this file"
-                    );
-                    self.file.problem(line, Code::NotSupported, message);
-                }
+                self.unmatched_lists.push((line, job_name.to_owned(), pattern.clone()));
+                self.missing.push(Kind::Target);
                 let left_out = format!("job {job_name}: the targets in {pattern}");
                 self.file.baseline.not_compared.push(left_out);
             }
@@ -89,6 +75,29 @@ impl Reader<'_> {
             }
         }
         groups
+    }
+
+    /// Prometheus accepts a wildcard that matches nothing. But a list that no job uses may be what it means.
+    pub(super) fn report_unmatched_lists(&mut self) {
+        let mut files = self.options.upload.files().iter().enumerate();
+        let is_used = |at: usize| self.file.uses.iter().any(|it| it.0 == at);
+        let has_unused = files.any(|(at, it)| {
+            it.form() == Form::Targets && !is_used(at) && !self.options.upload.is_copy(&it.name)
+        });
+        for (line, job, pattern) in std::mem::take(&mut self.unmatched_lists) {
+            if pattern.contains('*') && !has_unused {
+                let message = format!(
+                    "job {job}: no file of this import matches {pattern}; if the old server has such files, \
+                     import them together with this one"
+                );
+                self.file.note(line, message);
+            } else {
+                let message = format!(
+                    "job {job}: its targets are in {pattern}, which was not included: import it together with this file"
+                );
+                self.file.problem(line, Code::NotSupported, message);
+            }
+        }
     }
 }
 

@@ -16,7 +16,7 @@ use watchkeep_admission::{
     },
 };
 use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
-use watchkeep_render::OWN_JOB;
+use watchkeep_render::{OWN_JOB, keep_dimensions, may_claim};
 
 /// A job during its conversion.
 pub(super) struct Job {
@@ -45,17 +45,31 @@ impl Reader<'_> {
             };
             self.file.problem(job.place.0, Code::Malformed, message);
         }
+        self.report_unmatched_lists();
     }
 
     fn job(&mut self, raw: &Raw, job_name: String) {
-        let name = self.object_name(&default_name(&job_name), &job_name);
+        let mut preferred = default_name(&job_name);
+        if self.is_taken(&preferred, raw) {
+            preferred = format!(
+                "{}-{preferred}",
+                self.options.upload.set_up.home.as_deref().unwrap_or("imported")
+            );
+        }
+        let name = self.object_name(&preferred, &job_name);
         let (spec, positions) = self.settings(raw, &name, &job_name);
         let meta = MetaLabels::read_by(&Value::Object(spec.clone()));
         let groups = self.groups(raw, &job_name, &meta);
+        if self.exceeds_limit(&groups) {
+            return;
+        }
         let is_discovery = |key: &str| key.ends_with("_sd_configs") && key != "file_sd_configs";
         let discovery = pairs(raw).iter().filter(|(key, _)| is_discovery(key)).cloned().collect();
         let mut job = Job { job_name, name, line: raw.place.0, spec, groups, discovery };
         self.without_old_self(&mut job);
+        if self.options.upload.has_prometheus() && !self.options.is_prometheus_3 {
+            self.add_default_ports(&mut job);
+        }
         let mut baseline = JobBaseline::new(raw, &self.globals, job.groups.clone());
         baseline.old_host.clone_from(&self.options.old_host);
         if let Err(why) = self.relocate(&mut job, &mut baseline.prober_modules) {
@@ -64,6 +78,65 @@ impl Reader<'_> {
             self.declare_job(job, &meta, &positions, &mut baseline);
         }
         self.file.baseline.jobs.push(baseline);
+    }
+
+    /// Whether another set-up has a job of this name with other settings. With the same ones, both use it.
+    fn is_taken(&self, name: &str, job: &Raw) -> bool {
+        let stored = self.state.get(Kind::ScrapeJob, name);
+        stored.filter(|it| self.options.upload.set_up.is_foreign(it)).is_some_and(|stored| {
+            let mut spec =
+                settings_of(job).map(|(key, value)| (key.clone(), field(key, value))).collect();
+            self.globals.apply_to_job(&mut spec);
+            *stored.spec != Value::Object(spec)
+        })
+    }
+
+    fn exceeds_limit(&mut self, groups: &[TargetGroup]) -> bool {
+        let Some(limit) = self.options.max_hosts else { return false };
+        let before = self.n_addresses;
+        self.n_addresses += groups.iter().map(|it| it.targets.len()).sum::<usize>();
+        if before <= limit && self.n_addresses > limit {
+            self.file.problem(0, Code::NotSupported, crate::targets::limit_text(limit));
+        }
+        self.n_addresses > limit
+    }
+
+    /// Prometheus 2 added the port of the scheme after relabelling, and so to `instance`. Prometheus 3 does not.
+    fn add_default_ports(&mut self, job: &mut Job) {
+        let address = json!("__address__");
+        let uses_address = |rule: &Value| {
+            rule["target_label"] == address
+                || rule["source_labels"].as_array().is_some_and(|it| it.contains(&address))
+        };
+        if rules(&job.spec).iter().any(uses_address) {
+            return;
+        }
+        // An address that is scraped already keeps its series.
+        let stored = self.state.of(Kind::Target).filter(|it| it.spec["job"] == job.name.as_str());
+        let stored = stored.filter_map(|it| it.spec["targets"].as_array()).flatten();
+        let stored: BTreeSet<&str> = stored.filter_map(Value::as_str).collect();
+        let mut first = None;
+        for TargetGroup { targets, labels, .. } in &mut job.groups {
+            let scheme = labels
+                .get("__scheme__")
+                .map(String::as_str)
+                .or_else(|| job.spec.get("scheme")?.as_str());
+            for address in targets
+                .iter_mut()
+                .filter(|it| old_host::host(it) == it.as_str() && !stored.contains(it.as_str()))
+            {
+                address.push_str(if scheme == Some("https") { ":443" } else { ":80" });
+                first.get_or_insert_with(|| address.clone());
+            }
+        }
+        if let Some(first) = first {
+            let note = format!(
+                "job {}: addresses get their port, as in `instance` of Prometheus 2 ({first}); for a Prometheus 3, \
+                 give `--old-version 3`",
+                job.job_name
+            );
+            self.file.note(job.line, note);
+        }
     }
 
     fn declare_job(
@@ -78,6 +151,17 @@ impl Reader<'_> {
         if !probes && addresses.any(|address| old_host::host(address) == address) {
             // A target may leave out its port only in a job with a scheme.
             job.spec.entry("scheme").or_insert(json!("http"));
+        }
+        for (old, new) in self.options.upload.set_up.renamed_in_targets() {
+            rename_label(&mut job.spec, old, new);
+        }
+        if self.options.may_share
+            && may_claim(&job.spec)
+            && let Value::Array(steps) =
+                job.spec.entry("metric_relabel_configs").or_insert(json!([]))
+            && !steps.contains(&keep_dimensions())
+        {
+            steps.push(keep_dimensions());
         }
         let mut by_label = BTreeMap::from([(job.job_name.clone(), Vec::new())]);
         for mut group in std::mem::take(&mut job.groups) {
@@ -120,10 +204,11 @@ impl Reader<'_> {
         let (mut spec, mut positions) = (Map::new(), Positions::default());
         positions.set("", job.place);
         let holder = Holder { kind: Kind::ScrapeJob, name, original_name: job_name };
-        for (key, value) in pairs(job).iter().filter(|(_, it)| it.value != RawValue::Null) {
+        for (key, value) in settings_of(job) {
             let (key, read) = match key.as_str() {
-                "job_name" | "static_configs" => continue,
-                discovery if discovery.ends_with("_sd_configs") => continue,
+                "scrape_classic_histograms" => {
+                    ("always_scrape_classic_histograms".to_owned(), field(key, value))
+                }
                 "basic_auth" | "authorization" | "bearer_token" | "bearer_token_file" => {
                     let (key, (login, _)) = self.login(&holder, key.clone(), value.clone());
                     (key, login)
@@ -148,9 +233,14 @@ impl Reader<'_> {
                     rules.is_some_and(|rules| rules.contains(&label_rule(label)))
                 })
             };
+            let is_foreign = || {
+                self.state
+                    .get(Kind::ScrapeJob, text)
+                    .is_some_and(|it| self.options.upload.set_up.is_foreign(it))
+            };
             text != OWN_JOB
                 && !self.declared_jobs.contains(text)
-                && (text == label || (!self.job_names.contains(text) && is_same()))
+                && (text == label || (!self.job_names.contains(text) && is_same() && !is_foreign()))
         };
         let name = names::free(&[preferred.to_owned()], is_free);
         self.declared_jobs.insert(name.clone());
@@ -161,21 +251,56 @@ impl Reader<'_> {
         let mut addresses =
             rules(&job.spec).iter().filter(|it| it["target_label"] == "__address__");
         let is_application = job.spec.get("metrics_path").is_some_and(|path| path != "/metrics");
-        if is_application || addresses.any(|rule| constant(rule).is_some()) {
-            return;
-        }
+        let may_have_it = !is_application && !addresses.any(|rule| constant(rule).is_some());
+        let old_self = &mut self.globals.old_self;
         for group in &mut job.groups {
-            let removed: Vec<_> =
-                group.targets.extract_if(.., |it| old_host::is_old_self(it)).collect();
+            let removed: Vec<_> = group
+                .targets
+                .extract_if(.., |it| may_have_it && old_host::is_old_self(it))
+                .collect();
+            let jobs = if group.targets.is_empty() && !removed.is_empty() {
+                &mut old_self.jobs
+            } else {
+                &mut old_self.other_jobs
+            };
+            jobs.insert(group.labels.get("job").unwrap_or(&job.job_name).clone());
             if !removed.is_empty() {
                 let message = format!(
                     "{} was the old monitoring system itself: Watchkeep monitors its own programs",
                     removed.join(", ")
                 );
                 self.file.note(group.line, message);
+                old_self.addresses.extend(group.labels.get("instance").cloned());
+                old_self.addresses.extend(removed);
             }
         }
+        if !job.discovery.is_empty() {
+            old_self.other_jobs.insert(job.job_name.clone());
+        }
     }
+}
+
+fn rename_label(job: &mut Map<String, Value>, old: &str, new: &str) {
+    let lists = job.iter_mut().filter(|(field, _)| field.ends_with("relabel_configs"));
+    let steps =
+        lists.filter_map(|(_, it)| it.as_array_mut()).flatten().filter_map(Value::as_object_mut);
+    for (field, value) in steps.flatten() {
+        let names = match (field.as_str(), value) {
+            ("source_labels", Value::Array(names)) => &mut names[..],
+            ("target_label", name) => std::slice::from_mut(name),
+            _ => continue,
+        };
+        names.iter_mut().filter(|it| **it == old).for_each(|it| *it = new.into());
+    }
+}
+
+/// The fields of a job other than its name and targets.
+fn settings_of(job: &Raw) -> impl Iterator<Item = &(String, Raw)> {
+    pairs(job).iter().filter(|(key, value)| {
+        value.value != RawValue::Null
+            && !["job_name", "static_configs"].contains(&key.as_str())
+            && !key.ends_with("_sd_configs")
+    })
 }
 
 /// Rules and graphs select a job by the label that it had.

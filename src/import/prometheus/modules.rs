@@ -7,7 +7,10 @@ use watchkeep_model::{duration::duration_ms, spec::HttpCheck};
 use watchkeep_render::has_module;
 
 /// The timeout of the nodes' own modules.
-const TIMEOUT: &str = "5s";
+const DEFAULT_TIMEOUT_MS: u64 = 5_000;
+
+/// The feature level from which all nodes know other timeouts.
+const TIMEOUT_LEVEL: u32 = 6;
 
 /// Options with the value that the nodes' prober has, too.
 const SAME: [(&str, &str); 9] = [
@@ -30,15 +33,43 @@ pub(super) struct Module {
     pub(super) note: Option<String>,
 }
 
+impl Module {
+    /// Makes it wait as long as it did: `own_ms`, but no longer than the scrape. Earlier releases know no other timeouts.
+    fn waiting(mut self, own_ms: Option<u64>, scrape_ms: u64, level: u32) -> Self {
+        let ms = own_ms.filter(|ms| *ms > 0).map_or(scrape_ms, |ms| ms.min(scrape_ms));
+        if ms == DEFAULT_TIMEOUT_MS.min(scrape_ms) {
+            return self;
+        }
+        let timeout =
+            if ms.is_multiple_of(1_000) { format!("{}s", ms / 1_000) } else { format!("{ms}ms") };
+        match &mut self.check {
+            _ if level < TIMEOUT_LEVEL => {
+                self.note = Some(format!(
+                    "its probes wait 5s instead of {timeout}: finish the upgrade, and import again"
+                ));
+            }
+            Some(check) => check.timeout = Some(timeout),
+            None => self.name = format!("{}@{timeout}", self.name),
+        }
+        self
+    }
+}
+
 /// `config` has the `modules` of the `blackbox.yml`, if one is imported.
-pub(super) fn translate(name: &str, config: Option<&Raw>) -> Result<Module, String> {
+pub(super) fn translate(
+    name: &str,
+    config: Option<&Raw>,
+    scrape_ms: u64,
+    level: u32,
+) -> Result<Module, String> {
     let missing = |why: String| format!("the nodes' prober has no module {name} ({why})");
     let Some(module) = config.and_then(|config| find(config, name)) else {
         if !has_module(name) {
             return Err(missing("import the blackbox.yml that defines it, too".to_owned()));
         }
         let note = format!("no blackbox.yml defines {name}, so the nodes' own {name} is used");
-        return Ok(Module { name: name.to_owned(), check: None, note: Some(note) });
+        return Ok(Module { name: name.to_owned(), check: None, note: Some(note) }
+            .waiting(None, scrape_ms, level));
     };
     let prober = get(module, "prober").unwrap_or_default();
     let mut options = Vec::new();
@@ -49,6 +80,11 @@ pub(super) fn translate(name: &str, config: Option<&Raw>) -> Result<Module, Stri
         // Only a host without an IPv4 address can tell the difference.
         take(&mut options, "ip_protocol_fallback");
     }
+    let note = options.iter().any(|(key, it)| {
+        *key == "valid_http_versions"
+            && !items(it).iter().any(|it| text(it).as_deref() == Some("HTTP/1.0"))
+    });
+    let note = note.then(|| format!("module {name} also accepts a response in HTTP/1.0"));
     let (ours, check) = match prober.as_str() {
         "http" => ("http_2xx".to_owned(), http(&mut options).map_err(missing)?),
         "tcp" if options.len() == 2 && options.iter().all(|(key, it)| is_tls(key, it)) => {
@@ -69,10 +105,10 @@ pub(super) fn translate(name: &str, config: Option<&Raw>) -> Result<Module, Stri
         return Err(missing(format!("this kind of {prober} probe is not supported yet")));
     }
     let check = Some(Box::new(check)).filter(|check| **check != HttpCheck::default());
-    let timeout = get(module, "timeout").filter(|it| duration_ms(it) != duration_ms(TIMEOUT));
-    let waits = if check.is_some() { "as long as the scrape" } else { TIMEOUT };
-    let note = timeout.map(|timeout| format!("module {name} waits {waits} instead of {timeout}"));
-    Ok(Module { name: ours, check, note })
+    let timeout = get(module, "timeout").map(|it| {
+        duration_ms(&it).ok_or_else(|| missing(format!("write its timeout {it} in whole units")))
+    });
+    Ok(Module { name: ours, check, note }.waiting(timeout.transpose()?, scrape_ms, level))
 }
 
 type Options<'r> = Vec<(&'r str, &'r Raw)>;

@@ -12,11 +12,14 @@ use crate::upload::UploadedFile;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_admission::{code::Code, document::raw::Raw};
+use watchkeep_model::{label::is_label_name, re2};
 use watchkeep_render::{
     PROBER,
     website_checks::{MODULE_LABEL, MODULE_PREFIX},
 };
 
+/// The label of a moved target with its host as it was written, such as `localhost`.
+const WRITTEN_HOST: &str = "__meta_written_host";
 /// What `blackbox_exporter` uses when a request names no module.
 const DEFAULT_MODULE: &str = "http_2xx";
 
@@ -56,9 +59,25 @@ impl Reader<'_> {
             if let Some(rule) = address_rule(&mut job.spec) {
                 *rule = json!({"target_label": "__address__", "replacement": address});
             }
+            if !sets_instance(job) && address != exporter {
+                let replacement = exporter.replace('$', "$$");
+                add_rule(
+                    job,
+                    json!({"source_labels": ["instance"], "regex": "^$", "target_label": "instance", "replacement": replacement}),
+                );
+            }
         }
-        if self.options.may_share && old_host.is_some_and(|it| !is_local(it)) {
-            keep_instances(job);
+        if let Some(old_host) = old_host.filter(|it| self.options.may_share && !is_local(it)) {
+            for group in job.groups.iter().filter(|it| it.check.is_some()) {
+                let moved = group.targets.iter().filter(|it| is_local(it));
+                moved.for_each(|it| {
+                    self.file.note(
+                        group.line,
+                        format!("the check of {it} gets {old_host} in its label `instance`"),
+                    )
+                });
+            }
+            keep_labels(job, old_host);
         }
         for group in &mut job.groups {
             let mut local = None;
@@ -104,8 +123,18 @@ impl Reader<'_> {
             used.insert(&of_job);
         }
         let mut modules = BTreeMap::new();
+        let (scrape_ms, level) =
+            (self.globals.timeout_ms(&job.spec), self.state.meta.feature_level);
         for name in used {
-            modules.insert(name.clone(), modules::translate(name, self.prober_config())?);
+            modules.insert(
+                name.clone(),
+                modules::translate(name, self.prober_config(), scrape_ms, level)?,
+            );
+        }
+        if modules.values().any(|it| it.check.is_some()) && !is_plain_probe(job) {
+            return Err(
+                "a website check would lose its further parameters or relabelling".to_owned()
+            );
         }
         if !job.discovery.is_empty() && modules[&of_job].check.is_some() {
             return Err(format!("the nodes' prober has no module {of_job} for discovered targets"));
@@ -154,20 +183,26 @@ impl Reader<'_> {
     }
 }
 
-/// Rules and stored series name a local target by the `instance` that it had, so it keeps that at its new address. Only
-/// operators may set the label, and a job that computes it is left alone.
-fn keep_instances(job: &mut Job) {
-    if rules(&job.spec)
-        .iter()
-        .any(|rule| rule["target_label"] == "instance" || rule["target_label"] == "__address__")
-    {
-        return;
-    }
+/// Rules and stored series name a local target by the labels that it had, so it keeps them at its new address: its
+/// `instance`, and what relabelling derives from the address.
+fn keep_labels(job: &mut Job, old_host: &str) {
+    let has_own_instance = sets_instance(job)
+        || rules(&job.spec).iter().any(|rule| rule["target_label"] == "__address__");
+    let steps = rules(&job.spec).iter().filter(|rule| constant(rule).is_none());
+    let derived = steps
+        .filter_map(|rule| rule["target_label"].as_str())
+        .filter(|it| is_label_name(it) && !it.starts_with("__"));
+    let derived: BTreeSet<String> = derived.map(str::to_owned).collect();
     let mut local = Vec::new();
-    for group in job.groups.iter_mut().filter(|it| !it.labels.contains_key("instance")) {
+    for group in job.groups.iter_mut().filter(|it| it.check.is_none()) {
         for address in group.targets.extract_if(.., |it| is_local(it)) {
             let mut labels = group.labels.clone();
-            labels.insert("instance".to_owned(), address.clone());
+            if !has_own_instance {
+                labels.entry("instance".to_owned()).or_insert_with(|| address.clone());
+            }
+            labels.extend(
+                (!derived.is_empty()).then(|| (WRITTEN_HOST.to_owned(), host(&address).to_owned())),
+            );
             local.push(TargetGroup {
                 targets: vec![address],
                 labels,
@@ -176,7 +211,43 @@ fn keep_instances(job: &mut Job) {
             });
         }
     }
+    for label in derived.iter().filter(|_| !local.is_empty()) {
+        let regex = format!("([^;]+);(.*){}(.*)", re2::quote(old_host));
+        add_rule(
+            job,
+            json!({"source_labels": [WRITTEN_HOST, label], "regex": regex, "target_label": label, "replacement": "${2}${1}${3}"}),
+        );
+    }
     job.groups.extend(local);
+}
+
+fn sets_instance(job: &Job) -> bool {
+    rules(&job.spec).iter().any(|rule| rule["target_label"] == "instance")
+}
+
+fn add_rule(job: &mut Job, rule: Value) {
+    job.spec
+        .get_mut("relabel_configs")
+        .and_then(Value::as_array_mut)
+        .into_iter()
+        .for_each(|it| it.push(rule.clone()));
+}
+
+/// Whether the job does nothing but pass each address to the prober, which is all that the pool of checks does.
+fn is_plain_probe(job: &Job) -> bool {
+    let is_usual = |rule: &Value| match (rule["target_label"].as_str(), copied_label(rule)) {
+        (Some("__address__" | MODULE_LABEL), _) | (_, Some(MODULE_LABEL)) => true,
+        (Some("__param_target" | "instance"), source) => {
+            matches!(source, Some("__address__" | "__param_target"))
+        }
+        _ => false,
+    };
+    let mut params =
+        job.spec.get("params").and_then(Value::as_object).into_iter().flat_map(Map::keys);
+    rules(&job.spec).iter().all(is_usual)
+        && sets_instance(job)
+        && params.all(|name| name == "module")
+        && !job.spec.contains_key("metric_relabel_configs")
 }
 
 /// The last rule that sets the address.

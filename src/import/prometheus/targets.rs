@@ -1,7 +1,7 @@
 //! A job's target groups → `target` objects, with their addresses as they are written.
 
 use super::{Reader, TargetGroup, constant, rules};
-use crate::{names, targets};
+use crate::{Upload, names, set_up::PROJECT, targets};
 use serde_json::{Map, Value, json};
 use std::{
     collections::{BTreeMap, BTreeSet, HashSet},
@@ -21,11 +21,15 @@ impl Reader<'_> {
         settings: &Map<String, Value>,
         groups: Vec<TargetGroup>,
     ) -> Vec<Name> {
-        let stored = StoredTargets::of(&self.state, job);
+        let stored = StoredTargets::of(&self.state, job, &self.options.upload);
         let (mut names, mut numbers) = (Vec::new(), names::Numbers::default());
         for group in groups.into_iter().filter(|group| !group.targets.is_empty()) {
             let TargetGroup { mut targets, mut labels, line, check } = group;
-            let Some(project) = self.project(labels.remove("project"), line) else { continue };
+            for (old, new) in self.options.upload.set_up.renamed_in_targets() {
+                let own = labels.remove(old);
+                labels.extend(own.map(|own| (new.clone(), own)));
+            }
+            let Some(project) = self.project(labels.remove(PROJECT), line) else { continue };
             for rule in rules(settings) {
                 let name = rule["target_label"].as_str().filter(|it| DIMENSIONS.contains(it));
                 if let Some((name, value)) = name.zip(constant(rule)) {
@@ -41,6 +45,14 @@ impl Reader<'_> {
                 Target { title: String::new(), job, project, targets, labels, shard: None, check };
             let name = match stored.counterpart(&target, &self.declared_targets) {
                 Some((name, same)) => {
+                    if let Some(more) = same.targets.iter().find(|it| !seen.contains(*it))
+                        && self.options.upload.has_prometheus()
+                    {
+                        let note = format!(
+                            "target/{name} exists with further addresses, such as {more}: they stay"
+                        );
+                        self.file.note(line, note);
+                    }
                     target = same;
                     name
                 }
@@ -78,25 +90,36 @@ impl Reader<'_> {
 }
 
 /// The targets that a job has already, by address.
-struct StoredTargets(BTreeMap<String, Vec<Rc<(Name, Target)>>>);
+struct StoredTargets {
+    by_address: BTreeMap<String, Vec<Rc<(Name, Target)>>>,
+    /// Those that an earlier import of this set-up has created.
+    own: BTreeSet<Name>,
+}
 
 impl StoredTargets {
-    fn of(state: &DeclaredState, job: &Name) -> Self {
+    fn of(state: &DeclaredState, job: &Name, upload: &Upload) -> Self {
         let read = |it: &Resource| Some((it.name.clone(), it.parse_spec::<Target>().ok()?));
         let of_job = state.of(Kind::Target).filter(|it| it.spec["job"] == job.as_str());
+        let is_whole = upload.has_prometheus();
+        let of_job: Vec<_> = of_job.filter(|it| !upload.set_up.is_foreign(it)).collect();
+        let own = of_job
+            .iter()
+            .filter(|it| is_whole && upload.set_up.owns(it))
+            .map(|it| it.name.clone())
+            .collect();
         let mut by_address: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for stored in of_job.filter_map(read).map(Rc::new) {
+        for stored in of_job.into_iter().filter_map(read).map(Rc::new) {
             for address in &stored.1.targets {
                 by_address.entry(address.clone()).or_default().push(stored.clone());
             }
         }
-        Self(by_address)
+        Self { by_address, own }
     }
 
-    /// The stored target that corresponds to `new`, with its new spec. One that has further addresses is never changed.
+    /// The stored target that corresponds to `new`, with its new spec. Only one of this set-up can lose addresses.
     fn counterpart(&self, new: &Target, taken: &BTreeSet<Name>) -> Option<(Name, Target)> {
         let addresses: HashSet<&String> = new.targets.iter().collect();
-        let overlapping = new.targets.iter().filter_map(|it| self.0.get(it)).flatten();
+        let overlapping = new.targets.iter().filter_map(|it| self.by_address.get(it)).flatten();
         let overlapping: BTreeMap<_, _> = overlapping.map(|it| (&it.0, &it.1)).collect();
         let of_project = || overlapping.iter().filter(|(_, it)| it.project == new.project);
         let has_all = |stored: &Target| {
@@ -104,12 +127,18 @@ impl StoredTargets {
                 && stored.targets.iter().filter(|it| addresses.contains(it)).count()
                     >= addresses.len()
         };
-        if let Some((name, stored)) = of_project().find(|(_, stored)| has_all(stored)) {
+        let has_no_other = |stored: &Target| stored.targets.iter().all(|it| addresses.contains(it));
+        let is_same = |name: &Name, stored: &Target| {
+            has_all(stored)
+                && (!self.own.contains(name) || (has_no_other(stored) && !taken.contains(name)))
+        };
+        if let Some((name, stored)) = of_project().find(|(name, stored)| is_same(name, stored)) {
             return Some(((*name).clone(), (*stored).clone()));
         }
-        let (name, stored) = of_project().find(|(name, stored)| {
-            !taken.contains(**name) && stored.targets.iter().all(|it| addresses.contains(it))
-        })?;
+        let free = of_project().filter(|(name, _)| !taken.contains(**name));
+        let changeable =
+            free.filter(|(name, stored)| self.own.contains(**name) || has_no_other(stored));
+        let (name, stored) = changeable.min_by_key(|(_, stored)| stored.labels != new.labels)?;
         Some((
             (*name).clone(),
             Target { title: stored.title.clone(), shard: stored.shard, ..new.clone() },

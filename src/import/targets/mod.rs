@@ -154,7 +154,7 @@ fn is_too_long(n_rows: usize, options: &ImportOptions, file: &mut FileRead) -> b
     true
 }
 
-fn limit_text(limit: usize) -> String {
+pub(super) fn limit_text(limit: usize) -> String {
     format!(
         "one import takes at most {limit} hosts: import them in parts, or let a source fetch them"
     )

@@ -18,7 +18,12 @@ use futures_util::{StreamExt as _, stream};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_admission::document::raw::{Raw, RawValue};
-use watchkeep_model::{Kind, Name, cluster::DeclaredState, label::Labels, resource::Declared};
+use watchkeep_model::{
+    Kind, Name,
+    cluster::DeclaredState,
+    label::{Labels, exported, of_target},
+    resource::Declared,
+};
 use watchkeep_render::{
     ENCODED_ADDRESS,
     scrape_pools::{ScrapePool, scrape_pools},
@@ -186,6 +191,7 @@ impl JobBaseline {
 struct AddedLabels<'a> {
     state: &'a DeclaredState,
     seen: BTreeSet<String>,
+    moved: BTreeSet<String>,
 }
 
 impl AddedLabels<'_> {
@@ -193,6 +199,18 @@ impl AddedLabels<'_> {
     fn changes(&mut self, old: &Labels, new: &Labels) -> Vec<String> {
         let of_project =
             new.get("project").map(|it| self.state.project_labels(it)).unwrap_or_default();
+        let mut old = old.clone();
+        for name in of_project.keys() {
+            let moved = [exported(name), of_target(name)]
+                .into_iter()
+                .find(|it| !old.contains_key(it) && new.contains_key(it));
+            if let Some(moved) = moved
+                && let Some(own) = old.remove(name)
+            {
+                self.moved.insert(format!("the label {name} of targets becomes {moved}"));
+                old.insert(moved, own);
+            }
+        }
         let names: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
         let mut changes = Vec::new();
         for name in names {
@@ -257,7 +275,7 @@ pub(super) async fn compare(
     }
     let mut results =
         stream::iter(pending).buffered(CONCURRENCY).collect::<Vec<_>>().await.into_iter();
-    let mut added = AddedLabels { state: after, seen: BTreeSet::new() };
+    let mut added = AddedLabels { state: after, seen: BTreeSet::new(), moved: BTreeSet::new() };
     for (file, job, n_before, n_after) in planned {
         let mut side = |count, is_before| -> Result<Targets, ToolError> {
             let results: Vec<_> = results.by_ref().take(count).collect();
@@ -280,6 +298,7 @@ pub(super) async fn compare(
             false => format!("localhost becomes {host}"),
         }));
     }
+    intended.append(&mut added.moved);
     if !added.seen.is_empty() {
         let labels = added.seen.into_iter().collect::<Vec<_>>().join(", ");
         intended.insert(format!("targets get these labels of their project: {labels}"));

@@ -8,6 +8,7 @@ mod scrapes;
 mod tools;
 
 pub(crate) use jobs::JobBaseline;
+pub(crate) use rules::RuleBaseline;
 pub use tools::{Program, ToolError, Tools};
 
 use super::FileRead;
@@ -19,8 +20,7 @@ use watchkeep_model::cluster::DeclaredState;
 #[derive(Clone, Default)]
 pub(crate) struct Baseline {
     pub(crate) jobs: Vec<JobBaseline>,
-    /// The text of a rule file that a `prometheus.yml` names.
-    pub(crate) rule_file: Option<String>,
+    pub(crate) rule_files: Vec<RuleBaseline>,
     pub(crate) not_compared: Vec<String>,
 }
 
@@ -71,8 +71,8 @@ pub struct Comparison {
 /// Whether a file has a configuration to compare with.
 #[must_use]
 pub fn has_baseline(file: &FileRead) -> bool {
-    let Baseline { jobs, rule_file, not_compared } = &file.baseline;
-    !jobs.is_empty() || rule_file.is_some() || !not_compared.is_empty() || file.routing.is_some()
+    let Baseline { jobs, rule_files, not_compared } = &file.baseline;
+    !jobs.is_empty() || !rule_files.is_empty() || !not_compared.is_empty() || file.routing.is_some()
 }
 
 /// `after` is the state with all objects of `files` that can be written.

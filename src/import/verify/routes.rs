@@ -32,8 +32,11 @@ pub async fn compare(probe: &RouteProbe, after: &DeclaredState, tools: &Tools<'_
     let Some(matching) = tree.as_ref().and_then(|tree| Matching::of(tree).ok()) else {
         return Section::not_compared("routes: the new route tree cannot be built".to_owned());
     };
-    let effect_on =
-        |alert: &Labels| effect(before.get(alert)?, &reached(&matching.paths(alert), probe, after));
+    let effect_on = |alert: &Labels| {
+        let mut labels = probe.set_up.alert_labels(alert);
+        labels.extend(labels.get("project").map(|it| after.project_labels(it)).unwrap_or_default());
+        effect(before.get(alert)?, &reached(&matching.paths(&labels), probe, after))
+    };
     let effects: Vec<_> = probe.routes.iter().map(|it| effect_on(it.alert.as_ref()?)).collect();
     // A variant often ends at another route, whose difference is reported there.
     let mut reported: BTreeSet<String> = effects.iter().flatten().cloned().collect();

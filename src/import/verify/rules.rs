@@ -6,6 +6,7 @@ use crate::{
     FileRead,
     form::get,
     prometheus::{list, pairs, text},
+    rule_meaning::{Changes, RuleContext},
 };
 use futures_util::{StreamExt as _, stream};
 use serde_json::{Map, Value, json};
@@ -14,10 +15,19 @@ use watchkeep_admission::{
     document::raw::{self, Raw},
     rules::confinement::confine_expressions,
 };
-use watchkeep_model::{Kind, cluster::DeclaredState, duration::duration_ms};
+use watchkeep_model::{Kind, Name, cluster::DeclaredState, duration::duration_ms};
 
 /// Rule files of one import; each takes a run of promtool.
 const MAX_FILES: usize = 200;
+
+/// A rule file that a `prometheus.yml` names.
+#[derive(Clone)]
+pub(crate) struct RuleBaseline {
+    pub(crate) text: String,
+    /// The objects that its groups became, by their place in the text.
+    pub(crate) names: Vec<((u32, u32), Name)>,
+    pub(crate) context: RuleContext,
+}
 
 pub(super) async fn compare(
     files: &[FileRead],
@@ -26,21 +36,23 @@ pub(super) async fn compare(
     intended: &mut BTreeSet<String>,
 ) -> Section {
     let (mut section, mut compared, mut counts) = (Section::default(), Vec::new(), Vec::new());
-    for (at, file) in files.iter().enumerate() {
-        let Some(text) = &file.baseline.rule_file else { continue };
+    let files = files.iter().enumerate();
+    for (at, file, baseline) in
+        files.flat_map(|(at, file)| file.baseline.rule_files.iter().map(move |it| (at, file, it)))
+    {
         if compared.len() == MAX_FILES {
             section
                 .not_compared
                 .push(format!("{}: this import has too many rule files", file.file));
             continue;
         }
-        compared.push((at, file, text));
-        counts.push(count(text, tools));
+        compared.push((at, file, baseline));
+        counts.push(count(&baseline.text, tools));
     }
     let counts: Vec<_> = stream::iter(counts).buffered(CONCURRENCY).collect().await;
-    for ((at, file, text), count) in compared.into_iter().zip(counts) {
+    for ((at, file, baseline), count) in compared.into_iter().zip(counts) {
         let part = match count {
-            Ok(total) => compare_file(file, text, total, after, intended),
+            Ok(total) => compare_file(baseline, total, after, intended),
             Err(why) => Section::not_compared(format!("{}: {why}", file.file)),
         };
         section.add(part, at);
@@ -58,8 +70,7 @@ async fn count(text: &str, tools: &Tools<'_>) -> Result<usize, ToolError> {
 }
 
 fn compare_file(
-    file: &FileRead,
-    text: &str,
+    RuleBaseline { text, names, context }: &RuleBaseline,
     total: usize,
     after: &DeclaredState,
     intended: &mut BTreeSet<String>,
@@ -67,8 +78,8 @@ fn compare_file(
     let mut section = Section { total, ..Section::default() };
     let documents = raw::parse(text).unwrap_or_default();
     for group in documents.first().map_or(&[][..], |it| list(it, "groups")) {
-        let put = file.puts.iter().find(|put| put.places.at("") == Some(group.place));
-        let stored = put.and_then(|put| after.get(Kind::RuleGroup, put.declared.name.as_str()));
+        let name = names.iter().find(|(place, _)| *place == group.place);
+        let stored = name.and_then(|(_, name)| after.get(Kind::RuleGroup, name.as_str()));
         let rules = list(group, "rules");
         let Some(stored) = stored else {
             let name = get(group, "name").unwrap_or_default();
@@ -76,17 +87,27 @@ fn compare_file(
             section.differs(group.place.0, message);
             continue;
         };
-        let written: Vec<Value> = rules.iter().map(texts).collect();
-        let mut expected = json!({"project": stored.spec["project"], "rules": written});
+        let project = stored.spec["project"].as_str().unwrap_or_default();
+        let mut expected = Map::from_iter([
+            ("project".to_owned(), json!(project)),
+            ("rules".to_owned(), rules.iter().map(texts).collect()),
+        ]);
+        context.apply(&mut expected, project, &mut Changes::new());
+        let mut expected = Value::Object(expected);
         confine_expressions(&mut expected);
-        if expected["rules"] != json!(written) {
-            let project = stored.spec["project"].as_str().unwrap_or_default();
-            intended.insert(format!("rules get the matcher of project {project}"));
-        }
+        let matcher = context
+            .set_up
+            .matcher()
+            .map_or_else(|| format!("project={project:?}"), |it| it.to_string());
+        intended.insert(format!(
+            "rules read only series with {matcher}, and alerts get the labels project and cluster"
+        ));
         for (at, rule) in rules.iter().enumerate() {
             let (old, new) = (&expected["rules"][at], &stored.spec["rules"][at]);
             let fields = [old, new].into_iter().filter_map(Value::as_object).flat_map(Map::keys);
             match fields.into_iter().find(|key| !is_same(key, &old[*key], &new[*key])) {
+                // A note names it.
+                None if new["disabled"] == true => section.total = section.total.saturating_sub(1),
                 None => section.same += 1,
                 Some(key) => {
                     let name =
@@ -100,6 +121,7 @@ fn compare_file(
             }
         }
     }
+    let total = section.total;
     if section.same != total && section.differences.is_empty() {
         section
             .differs(0, format!("promtool finds {total} rules, and {} are imported", section.same));
@@ -129,7 +151,7 @@ fn is_same(field: &str, old: &Value, new: &Value) -> bool {
             duration_ms(&text(old)).unwrap_or(0) == duration_ms(&text(new)).unwrap_or(0)
         }
         "labels" | "annotations" => filled(old) == filled(new),
-        "disabled" => new != true,
+        "disabled" => (old == true) == (new == true),
         _ => text(old) == text(new),
     }
 }

@@ -5,7 +5,9 @@
 //! viable prefix is the wrong one. The final check is that of the promtool which comes with the running Prometheus.
 
 mod durations;
+mod edit;
 mod experimental;
+mod presence;
 mod print;
 pub mod reach;
 mod selectors;
@@ -13,6 +15,8 @@ mod spelling;
 #[cfg(test)]
 mod tests;
 
+pub use edit::{edited, selector_mut};
+pub use presence::{Presence, ignoring_in_joins, presence};
 pub use print::{Unprintable, print, print_matcher, print_with};
 pub use reach::{memory, reach};
 pub use selectors::{all_have, selectors};

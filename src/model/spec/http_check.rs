@@ -45,6 +45,9 @@ pub struct HttpCheck {
     /// Time between two checks: `30s`. None = the scrape job's interval.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interval: Option<String>,
+    /// How long a response may take, at most as long as the scrape: `8s`. None = 5 seconds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub timeout: Option<String>,
     /// How long the site must be down before it alerts: `5m`. None = as the rule says.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub alert_after: Option<String>,

@@ -2,9 +2,9 @@
 
 use super::regions;
 use crate::{
-    CENTRAL_JOB, Context, EXPORTERS_JOB, HOSTS_JOB, OWN_JOB, RenderError, blackbox_exporter,
-    claims::Claims, process::socket, secrets, share::Share, spec, targets, web_config,
-    website_checks, yaml,
+    CENTRAL_JOB, Context, EXPORTERS_JOB, HOSTS_JOB, OWN_JOB, PROMETHEUS, RenderError,
+    blackbox_exporter, claims::Claims, process::socket, secrets, share::Share, spec, targets,
+    web_config, website_checks, yaml,
 };
 use serde_json::{Map, Value, json};
 use std::path::{Path, PathBuf};
@@ -63,9 +63,15 @@ pub(crate) fn declared(
     let own = context.member;
     let prober = socket(own.loopback, own.ports.blackbox_exporter);
     let claims = Claims::of(context.state);
+    // Prometheus 3 refuses metrics that come with a wrong content type, or none. Prometheus 2 reads them, and has no such field.
+    let build = context.facts.builds.get(PROMETHEUS.build);
+    let needs_fallback = build.is_some_and(|it| it.minor_version() >= (3, 0));
     for resource in context.state.of(Kind::ScrapeJob) {
         let ScrapeJob(mut declared) = spec(resource).cloned()?;
         let name = resource.name.as_str();
+        if needs_fallback {
+            declared.entry("fallback_scrape_protocol").or_insert(json!("PrometheusText0.0.4"));
+        }
         secrets::use_secret_files(&mut declared, &context.facts.secrets_dir);
         web_config::point_at_prober(&mut declared, &prober);
         let Value::Object(declared) = yaml::sorted(&Value::Object(declared)) else { continue };

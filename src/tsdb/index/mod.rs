@@ -6,7 +6,7 @@ mod tests;
 mod write;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
-use watchkeep_model::label::Labels;
+use watchkeep_model::label::{Labels, normalised_bound};
 
 const HEADER: [u8; 5] = [0xBA, 0xAA, 0xD7, 0x00, 2];
 /// The id of a series is its offset divided by this.
@@ -62,7 +62,7 @@ pub struct RewrittenIndex {
 pub type SeriesLabels<'a> = BTreeMap<&'a str, &'a str>;
 
 /// Gives each series the labels that `additions` returns for it. A label that it has with another value is kept as
-/// `exported_NAME`, as in a scrape.
+/// `exported_NAME`, and `le` and `quantile` are spelled as Prometheus 3 does, both as in a scrape.
 ///
 /// # Errors
 /// [`IndexError`].
@@ -82,6 +82,7 @@ pub fn rewrite<'l>(
     for one in &series {
         check_chunks(one, chunk_file_sizes)?;
         let labels = texts(one);
+        added.extend(bounds(&labels).map(|(_, value)| value));
         for (name, value) in additions(&labels).into_iter().flatten() {
             for text in [name, value] {
                 if !added.contains(text) {
@@ -102,6 +103,8 @@ pub fn rewrite<'l>(
         let old = texts(one);
         let mut labels: BTreeMap<u32, u32> =
             old.iter().map(|(name, value)| (positions[name], positions[value])).collect();
+        labels
+            .extend(bounds(&old).map(|(name, value)| (positions[name], positions[value.as_str()])));
         for (name, value) in additions(&old).into_iter().flatten() {
             let before = labels.insert(positions[name.as_str()], positions[value.as_str()]);
             if let (Some(exported), Some(before)) = (displaced_name(&old, name, value), before) {
@@ -116,6 +119,11 @@ pub fn rewrite<'l>(
         projects: count_projects(&series, &symbols),
         bytes: write::index(&symbols, &series)?,
     })
+}
+
+/// The labels whose spelling changes, with their new values.
+fn bounds<'a>(labels: &SeriesLabels<'a>) -> impl Iterator<Item = (&'a str, String)> {
+    labels.iter().filter_map(|(name, value)| Some((*name, normalised_bound(name, value)?)))
 }
 
 /// The name under which a series keeps its own value of `name`, if that is not `value`.

@@ -40,6 +40,21 @@ fn for_shop(content: &Content) -> Result<RewrittenIndex, IndexError> {
     rewrite(&encode(content), &FILES, |series| (series.get("job") == Some(&"web")).then_some(&shop))
 }
 
+#[test]
+fn buckets_are_spelled_as_prometheus_3_stores_them() {
+    let series = |le, chunks| (labels(&[("le", le)]), chunks);
+    let old = Content::from([
+        series("1", vec![chunk(1, 2, 8)]),
+        series("1.0", vec![chunk(3, 4, 80)]),
+        series("+Inf", vec![chunk(1, 2, 40)]),
+    ]);
+    let new = Content::from([
+        series("1.0", vec![chunk(1, 2, 8), chunk(3, 4, 80)]),
+        series("+Inf", vec![chunk(1, 2, 40)]),
+    ]);
+    assert_eq!(decode(&for_shop(&old).unwrap().bytes), new);
+}
+
 /// A linear congruential generator, so that a failure can be repeated.
 fn generator(seed: u32) -> impl FnMut(u32) -> u32 {
     let mut state = u64::from(seed);

@@ -5305,7 +5305,7 @@ export interface components {
         };
         /** @description The result for one object. */
         ImportedObject: {
-            /** @description `create`, `update` or `unchanged`. */
+            /** @description `create`, `update` or `unchanged`; with `prune` also `delete`. */
             action: string;
             /** @description Unified diff of its YAML; none where nothing was planned. */
             diff?: string;
@@ -9541,6 +9541,8 @@ export interface components {
             insecure_skip_verify?: boolean;
             /** @description Time between two checks: `30s`. None = the scrape job's interval. */
             interval?: string | null;
+            /** @description How long a response may take, at most as long as the scrape: `8s`. None = 5 seconds. */
+            timeout?: string | null;
             /** @description How long the site must be down before it alerts: `5m`. None = as the rule says. */
             alert_after?: string | null;
         };
@@ -9639,7 +9641,7 @@ export interface components {
             prune?: boolean;
             /**
              * Format: uint8
-             * @description Percentage of its targets that one pull may delete: 0 to 100. Above that, nothing changes until
+             * @description Percentage of its targets that one pull may delete: 0 to 100. Above that, none is deleted until
              *     a user confirms it.
              */
             max_removed?: number;
@@ -15944,6 +15946,13 @@ export interface operations {
                 by_name?: string;
                 /** @description Host name or IP address of the machine that `localhost` means in a `prometheus.yml`. */
                 old_host?: string;
+                /** @description Major version of the Prometheus that the files are from: 2, the default, or 3. */
+                old_version?: number;
+                /**
+                 * @description `true`: deletes what an earlier import of a `prometheus.yml` or `alertmanager.yml` for this project has created,
+                 *     and the files no longer have.
+                 */
+                prune?: string;
                 /** @description Name of the file, if the body is a single file. */
                 file?: string;
                 /** @description `true`: reports what would happen, and writes nothing. */

@@ -32,6 +32,7 @@ use watchkeep_model::label::Labels;
 const MAX_SERIES: f64 = 10_000.0;
 /// Until what differs is compared again.
 const PAUSE: Duration = Duration::from_secs(15);
+const TOO_EARLY: &str = "its interval has not passed since the import: compare again later";
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(3);
 
 #[derive(Debug, Serialize)]
@@ -54,7 +55,7 @@ struct Report {
     n_targets: usize,
     n_rules: usize,
     differences: Vec<Difference>,
-    /// The addresses of the old monitoring system itself.
+    /// The addresses of the old monitoring system itself, and the rules that report its absence.
     left_out: Vec<String>,
 }
 
@@ -98,12 +99,19 @@ async fn compare(
     differences.retain(|it| is_wanted(&it.subject));
 
     let sides = Sides { old, new, old_self: old_self.into_iter().map(|it| it.0).collect() };
-    let (old_rules, new_rules) = tokio::try_join!(old.rules(), new.rules())?;
+    let (old_rules, mut new_rules) = tokio::try_join!(old.rules(), new.rules())?;
+    let projects = targets::projects(&old_targets, &new_targets);
+    new_rules.retain(|rule| !rules::is_of_others(rule, &projects));
+    let mut left_out: Vec<String> = sides.old_self.iter().map(|it| it.scrape_url.clone()).collect();
     let mut last_line = Instant::now();
     for (position, (old, new)) in
         old_rules.iter().zip(rules::pair(&old_rules, &new_rules)).enumerate()
     {
         let subject = format!("rule {}", old.name);
+        if new.is_none() && sides.expects_old_self(old).await {
+            left_out.push(subject);
+            continue;
+        }
         if !is_wanted(&subject) {
             continue;
         }
@@ -117,7 +125,6 @@ async fn compare(
         };
         differences.extend(finding.map(|(what, cause)| Difference { subject, what, cause }));
     }
-    let left_out = sides.old_self.into_iter().map(|it| it.scrape_url).collect();
     Ok(Report { n_targets: old_targets.len(), n_rules: old_rules.len(), differences, left_out })
 }
 
@@ -139,6 +146,20 @@ impl Sides<'_> {
             ["job", "instance"].iter().all(|it| labels.get(*it) == target.labels.get(*it))
         };
         !self.old_self.iter().any(is_its)
+    }
+
+    fn without_old_self(&self, query: &str) -> String {
+        let instances = self.old_self.iter().filter_map(|it| it.labels.get("instance"));
+        rules::without_instances(query, &instances.map(String::as_str).collect::<Vec<_>>())
+    }
+
+    /// Whether a rule would begin to fire without the old monitoring system. The import disables these.
+    async fn expects_old_self(&self, rule: &Rule) -> bool {
+        let fires = async || self.old.query(&self.without_old_self(&rule.query)).await;
+        !self.old_self.is_empty()
+            && rule.query.contains("absent")
+            && rule.alerts.is_empty()
+            && fires().await.is_ok_and(|series| !series.is_empty())
     }
 
     /// The first difference of a rule.
@@ -185,7 +206,8 @@ impl Sides<'_> {
                     .map_or(0.0, server::Sample::value),
             )
         };
-        let (before, now) = tokio::try_join!(count(self.old, old), count(self.new, new))?;
+        let of_old = self.without_old_self(old);
+        let (before, now) = tokio::try_join!(count(self.old, &of_old), count(self.new, new))?;
         if before.max(now) > MAX_SERIES {
             let differs = (now - before).abs() > before / 100.0;
             return Ok(differs.then(|| {
@@ -198,7 +220,7 @@ impl Sides<'_> {
         if before + now < 1.0 {
             return Ok(None);
         }
-        let (before, now) = tokio::try_join!(self.old.query(old), self.new.query(new))?;
+        let (before, now) = tokio::try_join!(self.old.query(&of_old), self.new.query(new))?;
         let [before, now] = [&before, &now].map(|all| {
             all.iter().map(|it| &it.metric).filter(|it| self.is_compared(it)).collect::<Vec<_>>()
         });
@@ -212,8 +234,13 @@ fn print(common: &Common, report: &Report) -> Result<(), Stop> {
         let document = json!({"targets": n_targets, "rules": n_rules, "differences": differences, "left_out": left_out});
         return Ok(output::json(&document)?);
     }
-    for difference in differences {
+    let (early, real): (Vec<_>, Vec<_>) =
+        differences.iter().partition(|it| it.cause.as_deref() == Some(TOO_EARLY));
+    for difference in real.iter().chain(early.first()) {
         output::line(&difference.to_string())?;
+    }
+    if early.len() > 1 {
+        output::line(&format!("  and so for {} more targets or rules", early.len() - 1))?;
     }
     if !left_out.is_empty() {
         output::line(&format!(

@@ -4,9 +4,12 @@ use super::{
     series::{self, examples},
     server::Rule,
 };
-use promql_parser::parser::{Expr, value::ValueType};
-use std::collections::HashMap;
-use watchkeep_model::{label::Labels, promql};
+use promql_parser::{
+    label::Matcher,
+    parser::{Expr, token, value::ValueType},
+};
+use std::collections::{BTreeSet, HashMap, HashSet};
+use watchkeep_model::{label::Labels, promql, re2};
 
 /// What differs, and its likely cause.
 pub(super) type Finding = (String, Option<String>);
@@ -19,12 +22,40 @@ pub(super) fn pair<'a>(old: &[Rule], new: &'a [Rule]) -> Vec<Option<&'a Rule>> {
         let candidates = by_name.get_mut(old.name.as_str())?;
         let unlikeness = |new: &&Rule| {
             let lacks_labels = old.labels.iter().any(|(name, it)| new.labels.get(name) != Some(it));
-            (!new.query.contains(&old.query), lacks_labels)
+            let (old, new) = (words(&old.query), words(&new.query));
+            (old.difference(&new).count(), lacks_labels, new.len())
         };
         let best = candidates.iter().enumerate().min_by_key(|(_, it)| unlikeness(it))?.0;
         Some(candidates.remove(best))
     };
     old.iter().map(counterpart).collect()
+}
+
+fn words(expression: &str) -> HashSet<&str> {
+    promql::tokens(expression).into_iter().map(|(start, end)| &expression[start..end]).collect()
+}
+
+/// Whether a rule of the cluster reads none of these projects: another team may have a rule of the same name.
+pub(super) fn is_of_others(rule: &Rule, projects: &BTreeSet<String>) -> bool {
+    let selectors = promql::read(&rule.query).map(|it| promql::selectors(&it)).unwrap_or_default();
+    let excludes =
+        |it: &Matcher| it.name == "project" && !projects.iter().any(|project| it.is_match(project));
+    !projects.is_empty()
+        && !selectors.is_empty()
+        && selectors.iter().all(|it| it.matchers.matchers.iter().any(excludes))
+}
+
+/// The query without the series of these instances.
+pub(super) fn without_instances(query: &str, instances: &[&str]) -> String {
+    let pattern = instances.iter().map(|it| re2::quote(it)).collect::<Vec<_>>().join("|");
+    let matcher = Matcher::new_matcher(token::T_NEQ_REGEX, "instance".to_owned(), pattern).ok();
+    let matcher = matcher.filter(|_| !instances.is_empty());
+    let mut add = |node: &mut Expr| {
+        promql::selector_mut(node)
+            .into_iter()
+            .for_each(|it| it.matchers.matchers.extend(matcher.clone()));
+    };
+    promql::edited(query, &mut add).unwrap_or_else(|| query.to_owned())
 }
 
 /// The expression, and then the operands of its comparisons that are not numbers. An alert's expression returns nothing
@@ -33,6 +64,11 @@ pub(super) fn queries(expression: &str) -> Vec<String> {
     fn collect(expr: &Expr, found: &mut Vec<String>) {
         match expr {
             Expr::Paren(inner) => collect(&inner.expr, found),
+            // The cluster wraps rules that read several projects in these.
+            Expr::Aggregate(topk) if topk.op.id() == token::T_TOPK => collect(&topk.expr, found),
+            Expr::Call(call) if call.func.name == "label_replace" => {
+                call.args.args.first().into_iter().for_each(|it| collect(it, found));
+            }
             Expr::Binary(binary) if binary.op.is_comparison_operator() => {
                 let operands = [&binary.lhs, &binary.rhs].into_iter();
                 found.extend(
@@ -64,11 +100,8 @@ pub(super) fn of_state(
     is_compared: impl Fn(&Labels) -> bool,
 ) -> Option<Finding> {
     match (old.health.as_str(), new.health.as_str()) {
-        ("ok", "unknown") => {
-            return Some((
-                "has not been evaluated yet".into(),
-                Some("compare again in a minute".into()),
-            ));
+        ("unknown", _) | (_, "unknown") => {
+            return Some(("has not been evaluated yet".into(), Some(super::TOO_EARLY.into())));
         }
         ("ok", "err") => {
             return Some((
@@ -85,15 +118,24 @@ pub(super) fn of_state(
         _ => {}
     }
     // The cluster has seen an alert for less long, so one that is still pending there is the same.
-    let [old_alerts, new_alerts] = [old, new].map(|it| {
-        it.alerts.iter().map(|it| &it.labels).filter(|it| is_compared(it)).collect::<Vec<_>>()
-    });
-    let (missing, extra) = series::unpaired(&old_alerts, &new_alerts);
-    let firing = |rule: &Rule, labels: &Labels| {
-        rule.alerts.iter().any(|it| it.labels == *labels && it.state == "firing")
+    let has_value = |name: &String| {
+        old.labels.get(name).is_some_and(|it| it.contains("$value") || it.contains(".Value"))
     };
-    let missing: Vec<&Labels> = missing.into_iter().filter(|it| firing(old, it)).collect();
-    let extra: Vec<&Labels> = extra.into_iter().filter(|it| firing(new, it)).collect();
+    let [old_alerts, new_alerts] = [old, new].map(|rule| {
+        let mut alerts = rule.alerts.clone();
+        alerts.retain(|it| is_compared(&it.labels));
+        alerts
+            .iter_mut()
+            .for_each(|it| it.labels.retain(|name, _| name != "alertname" && !has_value(name)));
+        alerts
+    });
+    let [old_labels, new_labels] =
+        [&old_alerts, &new_alerts].map(|all| all.iter().map(|it| &it.labels).collect::<Vec<_>>());
+    let (mut missing, mut extra) = series::unpaired(&old_labels, &new_labels);
+    for (unpaired, alerts) in [(&mut missing, &old_alerts), (&mut extra, &new_alerts)] {
+        unpaired
+            .retain(|labels| alerts.iter().any(|it| it.labels == **labels && it.state == "firing"));
+    }
     if !missing.is_empty() {
         return Some((
             format!("no longer fires for {}", examples(&missing)),
@@ -127,12 +169,6 @@ pub(super) fn of_series(query: &str, old: &[&Labels], new: &[&Labels]) -> Option
 
 /// `evidence` is an error or the series that are new. `has_lost`: the rule returns less than before.
 pub(super) fn cause(query: &str, evidence: &str, has_lost: bool) -> Option<String> {
-    let has_whole_number = ["le=\"", "quantile=\""].iter().any(|label| {
-        query
-            .split(label)
-            .skip(1)
-            .any(|rest| rest.split('"').next().is_some_and(|it| it.parse::<i64>().is_ok()))
-    });
     let has = |parts: &[&str]| parts.iter().any(|it| query.contains(it));
     let text = match () {
         () if evidence.contains("job=\"watchkeep\"") || evidence.contains("node=\"") => {
@@ -144,14 +180,8 @@ pub(super) fn cause(query: &str, evidence: &str, has_lost: bool) -> Option<Strin
         () if !has_lost => {
             "it also reads the targets of other projects or jobs: add a matcher for yours"
         }
-        () if has_whole_number => {
-            "Prometheus 3 stores `le` and `quantile` as \"1.0\" instead of \"1\""
-        }
-        () if has(&["project", "environment"]) => {
+        () if has(&["project=", "environment="]) => {
             "Watchkeep sets `project` and `environment`; a metric's own are renamed to `exported_…`"
-        }
-        () if has(&["ignoring"]) => {
-            "only one side of its join has the label `project`, which Watchkeep adds: add it to `ignoring`"
         }
         () if has(&[" offset "]) => {
             "it looks back further than the cluster has data: see `watchkeep storage import`"

@@ -1,9 +1,13 @@
 //! Pairs the series of the old server with those of the cluster. Pure.
 //!
-//! A series is the same if it has all the old one's labels, so whatever Watchkeep adds is set aside.
+//! A series is the same if it has all the old one's labels, so whatever Watchkeep adds is set aside. So are
+//! the spelling of `le` and `quantile`, and `exported_` or `target_` before a label that Watchkeep sets.
 
-use std::collections::{BTreeMap, HashMap};
-use watchkeep_model::label::Labels;
+use std::{
+    borrow::Cow,
+    collections::{BTreeMap, HashMap},
+};
+use watchkeep_model::label::{DIMENSIONS, Labels, exported, normalised_bound, of_target};
 
 /// How many series a message names.
 const MAX_EXAMPLES: usize = 2;
@@ -19,19 +23,34 @@ pub(super) fn pair(old: &[&Labels], new: &[&Labels]) -> Vec<Option<usize>> {
     groups.sort_by_key(|(names, _)| std::cmp::Reverse(names.len()));
     let (mut pairs, mut is_used) = (vec![None; old.len()], vec![false; new.len()]);
     for (names, positions) in groups {
-        let mut candidates: HashMap<Vec<&String>, Vec<usize>> = HashMap::new();
+        let mut candidates: HashMap<Vec<Cow<'_, str>>, Vec<usize>> = HashMap::new();
         for (position, labels) in new.iter().enumerate().rev().filter(|(it, _)| !is_used[*it]) {
-            if let Some(values) = names.iter().map(|name| labels.get(*name)).collect() {
+            if let Some(values) = values(&names, labels) {
                 candidates.entry(values).or_default().push(position);
             }
         }
         for position in positions {
-            let values: Vec<&String> = old[position].values().collect();
+            let values = values(&names, old[position]).unwrap_or_default();
             pairs[position] = candidates.get_mut(&values).and_then(Vec::pop);
             pairs[position].into_iter().for_each(|it| is_used[it] = true);
         }
     }
     pairs
+}
+
+/// The values of these labels of an old series; `None` if one is missing.
+fn values<'l>(names: &[&String], labels: &'l Labels) -> Option<Vec<Cow<'l, str>>> {
+    let value = |name: &&String| {
+        let moved = DIMENSIONS.contains(&name.as_str()).then(|| [of_target(name), exported(name)]);
+        let moved = moved
+            .into_iter()
+            .flatten()
+            .filter(|it| !names.contains(&it))
+            .find_map(|it| labels.get(&it));
+        let value = moved.or_else(|| labels.get(*name))?;
+        Some(normalised_bound(name, value).map_or(Cow::from(value), Cow::from))
+    };
+    names.iter().map(value).collect()
 }
 
 /// The old series without a counterpart, and the new ones.
@@ -49,8 +68,7 @@ pub(super) fn unpaired<'a>(
 /// `{job="a"}, {job="b"} and 7 more`
 pub(super) fn examples(series: &[&Labels]) -> String {
     let text = |labels: &&Labels| {
-        let shown =
-            labels.iter().filter(|(name, _)| !["__name__", "alertname"].contains(&name.as_str()));
+        let shown = labels.iter().filter(|(name, _)| *name != "__name__");
         format!(
             "{{{}}}",
             shown.map(|(name, value)| format!("{name}={value:?}")).collect::<Vec<_>>().join(", ")
@@ -83,6 +101,9 @@ pub(super) mod tests {
         let (old, new) = (old.each_ref(), new.each_ref());
         assert_eq!(pair(&old, &new), [Some(1), Some(0), None, None]);
         assert_eq!(unpaired(&old, &new), (old[2..].to_vec(), new[2..].to_vec()));
+        let (own, moved) =
+            (labels("project=own le=1"), labels("project=x exported_project=own le=1.0"));
+        assert_eq!(pair(&[&own], &[&moved]), [Some(0)]);
         // An aggregate that the label `project` has split.
         let (sum, parts) = (labels(""), ["project=x", "project=y"].map(labels));
         assert_eq!(unpaired(&[&sum], &parts.each_ref()), (vec![], vec![&parts[1]]));

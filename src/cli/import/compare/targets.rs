@@ -8,6 +8,9 @@ use watchkeep_model::label::Labels;
 /// Two scrapes of a busy exporter differ by less than this share of their samples.
 const SAMPLES_TOLERANCE: f64 = 0.1;
 
+/// The nodes' prober is newer, and has a few more metrics.
+const NEWER_SAMPLES: f64 = 3.0;
+
 /// A target, with the number of samples that its last scrape has stored.
 pub(super) type Scraped = (Target, Option<f64>);
 
@@ -26,7 +29,14 @@ fn is_local(url: &Url) -> bool {
 
 fn name(labels: &Labels) -> String {
     let label = |name: &str| labels.get(name).map_or("", String::as_str);
-    format!("target {} of job {}", label("instance"), label("job"))
+    let probed = labels.get("target").map(|it| format!(" ({it})")).unwrap_or_default();
+    format!("target {}{probed} of job {}", label("instance"), label("job"))
+}
+
+/// The projects that the old targets have arrived in.
+pub(super) fn projects(old: &[Scraped], new: &[Scraped]) -> BTreeSet<String> {
+    let [old, new] = [old, new].map(|all| all.iter().map(|it| &it.0.labels).collect::<Vec<_>>());
+    series::pair(&old, &new).into_iter().filter_map(|at| new[at?].get("project").cloned()).collect()
 }
 
 pub(super) fn differences(old: &[Scraped], new: &[Scraped]) -> Vec<Difference> {
@@ -41,12 +51,12 @@ pub(super) fn differences(old: &[Scraped], new: &[Scraped]) -> Vec<Difference> {
         Some(Difference { subject: name(&old.0.labels), what, cause })
     };
     let mut found: Vec<Difference> = old.iter().zip(&pairs).filter_map(of_pair).collect();
-    // Targets of other jobs are the cluster's own, or of other teams.
+    let projects = projects(old, new);
+    // Targets of other jobs and projects are the cluster's own, or of other teams.
     let jobs: BTreeSet<_> = old_labels.iter().map(|it| it.get("job")).collect();
-    let extra = series::unpaired(&old_labels, &new_labels)
-        .1
-        .into_iter()
-        .filter(|it| jobs.contains(&it.get("job")));
+    let extra = series::unpaired(&old_labels, &new_labels).1.into_iter().filter(|it| {
+        jobs.contains(&it.get("job")) && it.get("project").is_some_and(|it| projects.contains(it))
+    });
     found.extend(extra.map(|labels| Difference {
         subject: name(labels),
         what: "is scraped only by Watchkeep".into(),
@@ -62,8 +72,8 @@ fn of_same(
     (new, new_samples): &Scraped,
 ) -> Option<(String, Option<String>)> {
     match (old.health.as_str(), new.health.as_str()) {
-        ("up" | "down", "unknown") => {
-            Some(("has not been scraped yet".into(), Some("compare again in a minute".into())))
+        ("unknown", _) | (_, "unknown") => {
+            Some(("has not been scraped yet".into(), Some(super::TOO_EARLY.into())))
         }
         ("up", "down") => Some(("is down, and was up".into(), Some(new.last_error.clone()))),
         ("down", "up") => Some((
@@ -73,8 +83,9 @@ fn of_same(
         ("up", "up") => {
             let (before, now) = old_samples.zip(*new_samples)?;
             let cause = "the nodes get another response, as from another prober, or other relabelling applies";
-            ((now - before).abs() > before * SAMPLES_TOLERANCE)
-                .then(|| (format!("has {now} samples instead of {before}"), Some(cause.into())))
+            (before - now > before * SAMPLES_TOLERANCE
+                || now - before > (before * SAMPLES_TOLERANCE).max(NEWER_SAMPLES))
+            .then(|| (format!("has {now} samples instead of {before}"), Some(cause.into())))
         }
         _ => None,
     }
@@ -88,6 +99,15 @@ fn why_missing(old: &Target, new: &[Scraped]) -> Option<String> {
     }
     if Url::parse(&old.scrape_url).is_ok_and(|url| is_local(&url)) {
         return Some("--old-host has changed its address, and with it the label `instance`".into());
+    }
+    let host = |it: &Target| {
+        Some(it.labels.get("instance")?.trim_end_matches(":80").trim_end_matches(":443").to_owned())
+    };
+    if of_job
+        .clone()
+        .any(|it| host(it) == host(old) && it.labels.get("instance") != old.labels.get("instance"))
+    {
+        return Some("Prometheus 2 adds the port to `instance`, and 3 does not: import with the right `--old-version`".into());
     }
     let same = of_job.find(|it| it.scrape_url == old.scrape_url)?;
     let (name, value) =

@@ -53,7 +53,11 @@ async fn case_10_a_receiver_that_loses_its_channel_is_a_difference() {
 async fn case_19_templates_are_a_note() {
     let (file, after) = case("19-templates.yml");
     assert_eq!(file.problems, []);
-    assert!(file.notes[0].message.starts_with("templates: not imported"), "{:?}", file.notes);
+    assert!(
+        file.notes.iter().any(|it| it.message.starts_with("templates: not imported")),
+        "{:?}",
+        file.notes
+    );
     assert!([Kind::Channel, Kind::Receiver].iter().all(|kind| after.get(*kind, "desk").is_some()));
     assert_eq!(compared(&file, &after).await, Section { total: 1, same: 1, ..Section::default() });
 }
@@ -77,8 +81,8 @@ async fn a_tree_that_arrives_whole_is_the_same_until_it_is_changed() {
     let section = compared(&file, &after).await;
     assert_eq!(
         messages(&section)[0],
-        "alerts with none of the labels that routes match on will reach channel/pager; before, they \
-         reached all, of us (webhook)"
+        "alerts with none of the labels that routes match on will reach channel/all-of-us, channel/pager; \
+         before, they reached all, of us (webhook)"
     );
 }
 

@@ -56,11 +56,13 @@ scrape_configs:
   - files:
     - /var/lib/watchkeep/components/prometheus/targets/node.json
     refresh_interval: 30s
+  fallback_scrape_protocol: PrometheusText0.0.4
 - job_name: web
   file_sd_configs:
   - files:
     - /var/lib/watchkeep/components/prometheus/targets/web.json
     refresh_interval: 30s
+  fallback_scrape_protocol: PrometheusText0.0.4
   metric_relabel_configs:
   - action: drop
     regex: go_.*

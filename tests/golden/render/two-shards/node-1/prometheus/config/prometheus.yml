@@ -61,6 +61,7 @@ scrape_configs:
   - files:
     - /var/lib/watchkeep/components/prometheus/targets/node.json
     refresh_interval: 30s
+  fallback_scrape_protocol: PrometheusText0.0.4
   relabel_configs:
   - action: hashmod
     modulus: 2
@@ -76,6 +77,7 @@ scrape_configs:
   - files:
     - /var/lib/watchkeep/components/prometheus/targets/probe.json
     refresh_interval: 30s
+  fallback_scrape_protocol: PrometheusText0.0.4
   metrics_path: /probe
   relabel_configs:
   - action: hashmod
