@@ -139,7 +139,7 @@ pub(crate) struct ImportedObject {
     /// Its spec after the import.
     #[schema(value_type = Object)]
     spec: Value,
-    /// `create`, `update` or `unchanged`; with `prune` also `delete`.
+    /// `create`, `update`, `unchanged`, or `delete` for what an earlier import has created.
     action: String,
     /// Unified diff of its YAML; none where nothing was planned.
     #[serde(skip_serializing_if = "String::is_empty")]

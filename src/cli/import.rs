@@ -139,7 +139,7 @@ pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
         let known = items(&plan, "warnings");
         warn(items(&done, "warnings").iter().filter(|warning| !known.contains(warning)));
     }
-    let deleted = if args.prune { format!(", {deleted} deleted") } else { String::new() };
+    let deleted = if deleted > 0 { format!(", {deleted} deleted") } else { String::new() };
     output::note(&format!("{created} created, {changed} changed{deleted}"));
     Ok(exit)
 }

@@ -15,7 +15,8 @@ pub(crate) struct Coverage {
     pub(crate) kinds: Vec<Kind>,
 }
 
-/// With `prune`, these objects become the deletes of their file. Otherwise a note says that they stay.
+/// With `prune`, these objects become the deletes of their file. Otherwise a note says that they stay. Routes and
+/// inhibitions are always deleted: they are named by their position, and one that is left would take alerts from the new ones.
 pub(super) fn report(files: &mut [FileRead], state: &DeclaredState, prune: bool) {
     // A file with problems does not show what is gone.
     if files.iter().all(|it| it.coverage.is_empty())
@@ -37,9 +38,10 @@ pub(super) fn report(files: &mut [FileRead], state: &DeclaredState, prune: bool)
     let unused = unused(by_file.iter().flatten().cloned().collect(), &after);
     for (file, mut gone) in files.iter_mut().zip(by_file) {
         gone.retain(|key| unused.contains(key));
-        if prune {
-            file.deletes = gone;
-        } else if !gone.is_empty() {
+        let is_routing =
+            |key: &Key| [Kind::Route, Kind::Policy, Kind::Inhibition].contains(&key.kind);
+        file.deletes = gone.extract_if(.., |key| prune || is_routing(key)).collect();
+        if !gone.is_empty() {
             let mut names: Vec<String> = gone.iter().take(MAX_NAMED).map(Key::to_string).collect();
             names.extend(
                 (gone.len() > MAX_NAMED).then(|| format!("{} more", gone.len() - MAX_NAMED)),

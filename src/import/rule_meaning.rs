@@ -15,7 +15,7 @@ use std::{
 };
 use watchkeep_admission::rules::confinement::{confine_expressions, reads_other_projects};
 use watchkeep_model::{
-    label::{Labels, normalised_bound},
+    label::{Labels, exported, normalised_bound},
     monitor::OWN_JOB,
     promql::{self, edited, selector_mut},
     re2,
@@ -178,7 +178,30 @@ impl RuleContext {
         }
     }
 
+    /// With `honor_labels`, a metric's own `project` is not kept apart if it is the name of the project.
+    fn accept_own_project(&self, node: &mut Expr) {
+        let name = exported(PROJECT);
+        let is_home = |it: &&mut Matcher| {
+            it.name == PROJECT
+                && it.op == MatchOp::Equal
+                && Some(&it.value) == self.set_up.home.as_ref()
+        };
+        let matchers = selector_mut(node).into_iter().flat_map(|it| &mut it.matchers.matchers);
+        for matcher in
+            matchers.filter(is_home).filter(|_| self.set_up.renamed.get(PROJECT) == Some(&name))
+        {
+            if let Ok(or_none) = Matcher::new_matcher(
+                token::T_EQL_REGEX,
+                name.clone(),
+                format!("{}|", re2::quote(&matcher.value)),
+            ) {
+                *matcher = or_none;
+            }
+        }
+    }
+
     fn rename_in(&self, node: &mut Expr) {
+        self.accept_own_project(node);
         let names: Vec<&mut String> = match node {
             Expr::Aggregate(aggregate) => {
                 let of_count_values = aggregate.param.as_deref_mut().and_then(literal);
@@ -372,6 +395,7 @@ mod tests {
             ),
             (r#"a{le="1"} / a{le="+Inf"}"#, r#"a{le=~"1|1\\.0"} / a{le="+Inf"}"#),
             (r#"a{quantile!~"0|1"}"#, r#"a{quantile!~"(?:0|1)(\\.0)?"}"#),
+            (r#"a{project="site"}"#, r#"a{exported_project=~"site|"}"#),
             ("delta(r[1m]) + delta(a[1m])", "delta(r[1m1ms]) + delta(a[1m])"),
             ("a  >  1 # as written", "a  >  1 # as written"),
         ] {

@@ -156,9 +156,10 @@ fn new_name(files: &[UploadedFile], name: &str, value: &str) -> Option<String> {
     for file in files.iter().filter(|it| [Form::Prometheus, Form::Targets].contains(&it.form())) {
         file.document.iter().for_each(|document| collect(document, (name, value), &mut agrees));
     }
+    // Another dimension that contradicts the project is refused: the project can do without it.
     if agrees.is_empty() {
         Some(exported(name))
     } else {
-        agrees.contains(&false).then(|| of_target(name))
+        (name == PROJECT && agrees.contains(&false)).then(|| of_target(name))
     }
 }

@@ -15,7 +15,7 @@ use watchkeep_model::{
     label::Labels,
     re2,
     reference::references,
-    spec::{HttpCheck, JsonCondition, Target},
+    spec::{HttpCheck, JsonCondition, ScrapeJob, Target},
 };
 use watchkeep_scope::owner;
 
@@ -106,10 +106,7 @@ pub(super) fn pool(context: &Context<'_>, job: &Value, prober: &str) -> Map<Stri
 /// The labels that a target needs in that pool.
 pub(super) fn labels(context: &Context<'_>, name: &str, job: &str, check: &HttpCheck) -> Labels {
     let declared = context.state.get(Kind::ScrapeJob, job);
-    // A job whose label is no name of an object sets it in its first step.
-    let first = declared.map(|it| &it.spec["relabel_configs"][0]);
-    let first = first.filter(|it| it["target_label"] == "job" && it["source_labels"].is_null());
-    let label = first.and_then(|it| it["replacement"].as_str()).map(|it| it.replace("$$", "$"));
+    let label = declared.and_then(|it| ScrapeJob::label(&it.spec));
     let mut labels = Labels::from([
         ("job".to_owned(), label.unwrap_or_else(|| job.to_owned())),
         (MODULE_LABEL.to_owned(), module_name(name)),

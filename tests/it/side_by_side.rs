@@ -114,6 +114,8 @@ async fn after_moving_in_the_same_alerts_fire() {
     pair.discovery_adds_at_once_and_holds_removals().await;
     pair.a_second_import_removes_what_is_gone().await;
 
+    pair.a_maintenance_covers_a_job_with_another_name().await;
+
     // The judge must also be able to disagree.
     pair.run("watchkeep delete rule-group sales");
     pair.compare(&format!("http://{OLD}:19095"), 3, "rule BigShare: is missing").await;
@@ -298,6 +300,23 @@ impl Pair {
         self.run(&format!("{other} --prune --yes"));
         assert_eq!(self.addresses("kiosks"), [""; 0]);
         self.returns(r#"up{job="signs"}"#).await;
+    }
+
+    async fn a_maintenance_covers_a_job_with_another_name(&self) {
+        let rule = "{project: team-23, rules: [{alert: PageDown, expr: probe_success == 0}]}";
+        self.run(&format!(
+            "echo '{{kind: rule-group, name: pages, spec: {rule}}}' | watchkeep apply -f -
+             watchkeep maintenance start https://www.shop.example/ --project team-23 --for 10m"
+        ));
+        eventually("the alert to be silenced", TIMEOUT, || async {
+            let alerts = self.run("watchkeep alert list --project team-23");
+            if alerts.lines().any(|it| it.contains("PageDown") && it.contains("silenced")) {
+                Ok(())
+            } else {
+                Err(alerts)
+            }
+        })
+        .await;
     }
 
     fn addresses(&self, job: &str) -> Vec<String> {

@@ -88,7 +88,10 @@ impl Catalog {
                 || monitor.labels.clone().into_iter().filter(|(name, _)| is_public(name)).collect();
             Entry {
                 public_labels: (!monitor.labels.keys().all(is_public)).then(public),
-                pack: packs.of_job(&scrape_job).cloned(),
+                pack: packs
+                    .of_job(&scrape_job)
+                    .or_else(|| packs.of_job(monitor.label("job")))
+                    .cloned(),
                 scrape_job,
                 check: source
                     .and_then(|it| HttpCheck::deserialize(it.spec.get("check")?).ok())

@@ -45,6 +45,10 @@ async fn a_second_team_changes_nothing_of_the_first() {
             );
         }
         assert_eq!(compare(&first.files, &second.after, &RealTools).await.summary(), SAME);
+        let changed = team("site", "40s", "", &second.after, true);
+        assert_eq!(changed.spec(Kind::ScrapeJob, job), second.spec(Kind::ScrapeJob, job));
+        let monitors = watchkeep_model::monitor::all(&changed.after);
+        assert!(monitors.iter().all(|it| it.label("job") == "app"));
         let again = team("other", interval, routes, &second.after, true);
         let objects = |state: &DeclaredState| -> Vec<_> {
             state
@@ -62,7 +66,8 @@ async fn a_second_team_changes_nothing_of_the_first() {
 async fn what_the_files_no_longer_have_is_named_or_removed() {
     let first = team("site", "20s", "{matchers: [a=1], receiver: nobody}", &site(), false);
     let kept = team("site", "20s", "", &first.after, false);
-    assert!(kept.has_note("still in effect: route/route-001-nobody, time-interval/always;"));
+    assert!(kept.has_note("still in effect: time-interval/always;"));
+    kept.assert_same(SAME).await;
     let pruned = team("site", "20s", "", &first.after, true);
     assert_eq!(
         pruned.after.of(Kind::Route).count() + pruned.after.of(Kind::TimeInterval).count(),

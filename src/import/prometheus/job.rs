@@ -80,10 +80,14 @@ impl Reader<'_> {
         self.file.baseline.jobs.push(baseline);
     }
 
-    /// Whether another set-up has a job of this name with other settings. With the same ones, both use it.
+    /// Whether another set-up uses a job of this name with other settings. With the same ones, both use it.
     fn is_taken(&self, name: &str, job: &Raw) -> bool {
         let stored = self.state.get(Kind::ScrapeJob, name);
-        stored.filter(|it| self.options.upload.set_up.is_foreign(it)).is_some_and(|stored| {
+        let set_up = &self.options.upload.set_up;
+        let has_other_user = || {
+            self.state.of(Kind::Target).any(|it| it.spec["job"] == name && set_up.is_foreign(it))
+        };
+        stored.filter(|it| set_up.is_foreign(it) || has_other_user()).is_some_and(|stored| {
             let mut spec =
                 settings_of(job).map(|(key, value)| (key.clone(), field(key, value))).collect();
             self.globals.apply_to_job(&mut spec);

@@ -44,8 +44,8 @@ pub const OWN_JOB: &str = "watchkeep";
 pub const IDENTITY: [&str; 5] = ["project", "job", "instance", "exporter", "via"];
 
 /// The kinds that monitors are made from.
-pub(crate) const SOURCES: [Kind; 5] =
-    [Kind::Host, Kind::Target, Kind::Exporter, Kind::Job, Kind::Project];
+pub(crate) const SOURCES: [Kind; 6] =
+    [Kind::Host, Kind::Target, Kind::Exporter, Kind::Job, Kind::Project, Kind::ScrapeJob];
 
 /// One thing that is watched.
 #[derive(Debug, Clone, PartialEq, Eq)]

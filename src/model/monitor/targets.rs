@@ -5,7 +5,7 @@ use crate::{
     Kind, Name, Resource,
     cluster::DeclaredState,
     label::Labels,
-    spec::{StoredSpec, Target},
+    spec::{ScrapeJob, StoredSpec, Target},
 };
 use std::{collections::HashMap, sync::Arc};
 
@@ -19,6 +19,8 @@ struct Entry {
     spec: StoredSpec,
     project: String,
     project_spec: Option<StoredSpec>,
+    job: String,
+    job_spec: Option<StoredSpec>,
     monitors: Vec<Arc<Monitor>>,
 }
 
@@ -47,7 +49,12 @@ impl Entry {
         state: &DeclaredState,
         dimensions: &mut HashMap<String, Labels>,
     ) -> Option<Self> {
-        let target = object.parse_spec::<Target>().ok()?;
+        let mut target = object.parse_spec::<Target>().ok()?;
+        let job = target.job.clone();
+        let job_spec = state.get(Kind::ScrapeJob, &job).map(|it| it.spec.clone());
+        if let Some(label) = job_spec.as_ref().and_then(|spec| ScrapeJob::label(spec)) {
+            target.job = label;
+        }
         let project = target.project.clone();
         let dimensions =
             dimensions.entry(project.clone()).or_insert_with(|| state.project_labels(&project));
@@ -58,6 +65,8 @@ impl Entry {
             project_spec: state.get(Kind::Project, &project).map(|it| it.spec.clone()),
             monitors: target.targets.iter().map(monitor).collect(),
             project,
+            job,
+            job_spec,
         })
     }
 
@@ -66,6 +75,10 @@ impl Entry {
         self.name == object.name
             && self.spec.ptr_eq(&object.spec)
             && StoredSpec::option_ptr_eq(self.project_spec.as_ref(), project_spec())
+            && StoredSpec::option_ptr_eq(
+                self.job_spec.as_ref(),
+                state.get(Kind::ScrapeJob, &self.job).map(|it| &it.spec),
+            )
     }
 }
 

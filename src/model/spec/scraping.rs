@@ -46,6 +46,16 @@ pub fn host_and_port(address: &str) -> Option<(String, u16)> {
 #[serde(transparent)]
 pub struct ScrapeJob(pub Map<String, Value>);
 
+impl ScrapeJob {
+    /// The label `job` of its series, if its first step sets one: an imported job may have got another name.
+    #[must_use]
+    pub fn label(spec: &Value) -> Option<String> {
+        let first = &spec["relabel_configs"][0];
+        let is_constant = first["target_label"] == "job" && first["source_labels"].is_null();
+        first["replacement"].as_str().filter(|_| is_constant).map(|it| it.replace("$$", "$"))
+    }
+}
+
 /// The exporter that every host with an agent runs.
 pub const HOST_EXPORTER: &str = "node_exporter";
 

@@ -280,8 +280,15 @@ impl Watch {
             let (node, shard) = *replica;
             let prometheus = Prometheus { fleet: &*safety.fleet, node, shard };
             let Ok(now) = prometheus.now(&self.jobs()).await else { continue };
-            let fallen =
-                Fallen::of(baseline, &now, &self.scope, &context.removed_targets, &context.dead);
+            let judge = |now| {
+                Fallen::of(baseline, &now, &self.scope, &context.removed_targets, &context.dead)
+            };
+            let mut fallen = judge(now);
+            if fallen.is_a_drop(settings) {
+                // Targets of other pools can have the same label `job`.
+                let Ok(all) = prometheus.all_now().await else { continue };
+                fallen = judge(all);
+            }
             if !fallen.is_a_drop(settings) {
                 unaffected.insert(shard);
                 continue;

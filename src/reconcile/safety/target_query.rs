@@ -99,14 +99,19 @@ impl Prometheus<'_> {
                 self.get(format!("/api/v1/targets?state=active{pool}")).await?;
             if is_separate && response.data.active_targets.is_empty() {
                 // Its targets may be in separate pools, one for each project.
-                let response: QueryResponse<Targets> =
-                    self.get("/api/v1/targets?state=active".to_owned()).await?;
-                now.extend(response.data.active_targets.into_iter().map(id_and_health));
-                break;
+                return self.all_now().await;
             }
             now.extend(response.data.active_targets.into_iter().map(id_and_health));
         }
         Ok(now)
+    }
+
+    /// The health of all its targets. A Prometheus lists none for some seconds after its start.
+    pub(super) async fn all_now(&self) -> Result<Now, String> {
+        let response: QueryResponse<Targets> =
+            self.get("/api/v1/targets?state=active".to_owned()).await?;
+        let now: Now = response.data.active_targets.into_iter().map(id_and_health).collect();
+        if now.is_empty() { Err("it has no targets yet".to_owned()) } else { Ok(now) }
     }
 
     /// How many targets of all other jobs were up at `at`, and how many of those are not now.
@@ -159,6 +164,14 @@ mod tests {
     use std::sync::Mutex;
     use tokio::sync::watch;
     use watchkeep_base::http_client::RequestError;
+
+    #[tokio::test]
+    async fn a_prometheus_that_has_just_started_has_lost_no_targets() {
+        let responses = vec![("targets", r#"{"status":"success","data":{"activeTargets":[]}}"#)];
+        let fleet = Scripted { responses, requests: Mutex::default() };
+        let prometheus = Prometheus { fleet: &fleet, node: NodeId(1), shard: Shard::FIRST };
+        assert!(prometheus.now(&["web"]).await.is_err());
+    }
 
     /// Responds with the first body whose pattern is in the path.
     struct Scripted {

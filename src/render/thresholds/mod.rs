@@ -134,8 +134,15 @@ pub struct Thresholds {
 
 impl Thresholds {
     /// The kinds that they are read from.
-    pub const SOURCES: [Kind; 6] =
-        [Kind::Threshold, Kind::Target, Kind::Host, Kind::Exporter, Kind::Job, Kind::Project];
+    pub const SOURCES: [Kind; 7] = [
+        Kind::Threshold,
+        Kind::Target,
+        Kind::Host,
+        Kind::Exporter,
+        Kind::Job,
+        Kind::Project,
+        Kind::ScrapeJob,
+    ];
 
     /// As [`Self::of`], computed once for all states with the same sources.
     #[must_use]

@@ -5,7 +5,7 @@ import type { Schemas } from "./types";
 export type ImportFinding = Schemas["ImportFinding"];
 export type ImportedObject = Omit<Schemas["ImportedObject"], "spec" | "action"> & {
   spec: unknown;
-  action: "create" | "update" | "unchanged";
+  action: "create" | "update" | "unchanged" | "delete";
 };
 export type ImportedFile = Omit<Schemas["ImportedFile"], "objects"> & { objects: ImportedObject[] };
 export type Imported = Omit<Schemas["Imported"], "files"> & { files: ImportedFile[] };

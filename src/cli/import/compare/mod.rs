@@ -92,7 +92,8 @@ async fn compare(
     subjects: Option<&BTreeSet<String>>,
 ) -> Result<Report, Stop> {
     let is_wanted = |subject: &String| subjects.is_none_or(|all| all.contains(subject));
-    let (old_targets, new_targets) = tokio::try_join!(scraped(old), scraped(new))?;
+    let (old_targets, mut new_targets) = tokio::try_join!(scraped(old), scraped(new))?;
+    targets::sort_by_likeness(&old_targets, &mut new_targets);
     let (old_self, old_targets): (Vec<_>, Vec<_>) =
         old_targets.into_iter().partition(|it| targets::is_old_self(&it.0));
     let mut differences = targets::differences(&old_targets, &new_targets);

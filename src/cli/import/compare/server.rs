@@ -89,9 +89,10 @@ impl Server {
             login.map(|it| it.ok_or_else(|| usage("the login must be one line"))).transpose()?;
         let configure = |builder: reqwest::ClientBuilder| builder.no_proxy().timeout(TIMEOUT);
         let http = match ca.map(read).transpose()? {
-            Some(pem) => {
-                configure(http_client::with_tls(http_client::config_for(&pem)?)).build()?
-            }
+            Some(pem) => configure(http_client::with_tls(
+                http_client::config_for(&pem).context("--compare-ca")?,
+            ))
+            .build()?,
             None => http_client::build(configure)?,
         };
         Ok(Self::Old { http, base: url.as_str().trim_end_matches('/').to_owned(), login })

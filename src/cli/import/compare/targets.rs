@@ -2,7 +2,10 @@
 
 use super::{Difference, series, server::Target};
 use reqwest::Url;
-use std::collections::BTreeSet;
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+};
 use watchkeep_model::label::Labels;
 
 /// Two scrapes of a busy exporter differ by less than this share of their samples.
@@ -31,6 +34,22 @@ fn name(labels: &Labels) -> String {
     let label = |name: &str| labels.get(name).map_or("", String::as_str);
     let probed = labels.get("target").map(|it| format!(" ({it})")).unwrap_or_default();
     format!("target {}{probed} of job {}", label("instance"), label("job"))
+}
+
+/// Puts the project that has most of the old targets first. Its targets are then paired, if another team has some of them too.
+pub(super) fn sort_by_likeness(old: &[Scraped], new: &mut [Scraped]) {
+    let old: Vec<&Labels> = old.iter().map(|it| &it.0.labels).collect();
+    let mut by_project: BTreeMap<Option<String>, Vec<&Labels>> = BTreeMap::new();
+    for (target, _) in &*new {
+        by_project.entry(target.labels.get("project").cloned()).or_default().push(&target.labels);
+    }
+    let n_paired = |labels: Vec<&Labels>| series::pair(&old, &labels).into_iter().flatten().count();
+    let counts: BTreeMap<_, _> =
+        by_project.into_iter().map(|(project, it)| (project, n_paired(it))).collect();
+    new.sort_by_cached_key(|(target, _)| {
+        let project = target.labels.get("project").cloned();
+        (Reverse(counts[&project]), project)
+    });
 }
 
 /// The projects that the old targets have arrived in.
@@ -154,6 +173,20 @@ mod tests {
         assert!(found[1].starts_with("target thin of job a: has 80 samples instead of 100"));
         assert!(found[2].ends_with(r#"its label project was "own", and is "site""#));
         assert!(found[3].starts_with("target renamed of job a: is scraped only by Watchkeep"));
+    }
+
+    #[test]
+    fn a_target_that_two_teams_have_is_paired_within_the_right_project() {
+        let up = |instance, more| target(instance, more, "up", 1.0);
+        let old = [up("common", ""), up("own", "")];
+        let mut new = [
+            up("common", "project=a"),
+            up("theirs", "project=a"),
+            up("common", "project=b"),
+            up("own", "project=b"),
+        ];
+        sort_by_likeness(&old, &mut new);
+        assert!(differences(&old, &new).is_empty());
     }
 
     #[test]
