@@ -286,7 +286,7 @@ impl Pair {
         self.import("12", "in2", "--yes");
         assert_eq!(self.addresses("kiosks"), ["192.0.2.92:9201"]);
         let other =
-            format!("watchkeep import {}/in --project team-12", self.folder("21").display());
+            format!("watchkeep import {}/in --project team-12", self.folder("08").display());
         let plan = self.run(&other);
         assert!(
             plan.contains("left from an earlier import") && plan.contains("scrape-job/kiosks"),
@@ -299,7 +299,7 @@ impl Pair {
         );
         self.run(&format!("{other} --prune --yes"));
         assert_eq!(self.addresses("kiosks"), [""; 0]);
-        self.returns(r#"up{job="signs"}"#).await;
+        self.returns(r#"up{job="queue",project="team-12"}"#).await;
     }
 
     async fn a_maintenance_covers_a_job_with_another_name(&self) {

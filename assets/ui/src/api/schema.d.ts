@@ -5305,7 +5305,7 @@ export interface components {
         };
         /** @description The result for one object. */
         ImportedObject: {
-            /** @description `create`, `update` or `unchanged`; with `prune` also `delete`. */
+            /** @description `create`, `update`, `unchanged`, or `delete` for what an earlier import has created. */
             action: string;
             /** @description Unified diff of its YAML; none where nothing was planned. */
             diff?: string;
