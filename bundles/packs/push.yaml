@@ -151,10 +151,12 @@ manual:
     same names, and `DELETE` removes it. Unlike there, a group ends two days after its last push (`push.expiry`).
 
     ```
-    echo "backup_bytes 4.2e9" | curl -fsS -H @token.header --data-binary @- https://mon1:8420/push/metrics/job/backup
+    echo "backup_bytes 4.2e9" | curl -fsS --cacert ca.pem -H @token.header --data-binary @- https://mon1:8420/push/metrics/job/backup
     ```
 
-    The file `token.header` holds the line `Authorization: Bearer TOKEN`.
+    The file `token.header` holds the line `Authorization: Bearer TOKEN`, and `ca.pem` is `/var/lib/watchkeep/components/tls/ca.pem`
+    of a node. A sender is expected every minute, and alerts four minutes later: add a daily script with `--set schedule=1d
+    --set grace=1h`.
 
     ## From Prometheus and Kubernetes
 
@@ -180,12 +182,15 @@ manual:
     Samples go to both replicas of the first shard. A replica that is away gets up to 30 minutes or 64 MiB of them later,
     unless the node that took them restarts. Use the cluster's virtual address, if it has one.
 
+    Give vmagent `-remoteWrite.queues=1`, or it sends a backlog out of order. Give Telegraf's `outputs.http`
+    `non_retryable_statuscodes = [400, 413]`, or it repeats a refused request and sends nothing new. Both are from their sources, and untested.
+
     ## Limits
 
     | what | limit |
     | --- | --- |
     | series of a sender | 100,000 that were written through one node in 20 minutes; `push.max_series` allows a million. Known series go on |
-    | one remote write | version 1.0, 100,000 series, 16 MiB. Samples must be in order. No native histograms; exemplars and metadata are dropped |
+    | one remote write | version 1.0, 100,000 series, 16 MiB. Samples must be in order: one that is not costs its whole request. Those older than 55 minutes are refused alone. No native histograms; exemplars and metadata are dropped |
     | groups | 250 KiB each, 2 MiB together, 600 pushes a minute; no timestamps. They need a quorum |
 
     Maintenance of a sender covers the alerts of this page. For those of your own rules, silence `sender="NAME"`. If the
@@ -211,10 +216,10 @@ manual:
     Pushgateway 的客户端使用地址 `https://NODE:8420/push`。`PUT` 替换整个分组，`POST` 替换其中的同名指标，`DELETE` 删除分组。与 Pushgateway 不同，分组在最后一次推送两天后过期（`push.expiry`）。
 
     ```
-    echo "backup_bytes 4.2e9" | curl -fsS -H @token.header --data-binary @- https://mon1:8420/push/metrics/job/backup
+    echo "backup_bytes 4.2e9" | curl -fsS --cacert ca.pem -H @token.header --data-binary @- https://mon1:8420/push/metrics/job/backup
     ```
 
-    文件 `token.header` 的内容是一行 `Authorization: Bearer TOKEN`。
+    文件 `token.header` 的内容是一行 `Authorization: Bearer TOKEN`，`ca.pem` 是任一节点上的 `/var/lib/watchkeep/components/tls/ca.pem`。发送方默认应每分钟发送一次，再过四分钟即告警：每天运行的脚本请用 `--set schedule=1d --set grace=1h` 添加。
 
     ## 从 Prometheus 和 Kubernetes 推送
 
@@ -238,12 +243,14 @@ manual:
 
     样本会写入第一个分片的两个副本。暂时离线的副本之后会补上最多 30 分钟或 64 MiB 的数据，除非接收这些数据的节点重启。如果集群有虚拟地址，请使用它。
 
+    vmagent 需要 `-remoteWrite.queues=1`，否则会乱序发送积压的数据。Telegraf 的 `outputs.http` 需要 `non_retryable_statuscodes = [400, 413]`，否则它会反复重发被拒绝的请求，不再发送新数据。这两点来自它们的源码，未经测试。
+
     ## 限制
 
     | 对象 | 限制 |
     | --- | --- |
     | 一个发送方的序列数 | 20 分钟内经同一节点写入 100,000 条；`push.max_series` 最多可设为一百万。已有的序列不受影响 |
-    | 一次 remote write | 1.0 版，100,000 条序列，16 MiB。样本必须按时间顺序。不支持原生直方图；exemplar 和元数据会被丢弃 |
+    | 一次 remote write | 1.0 版，100,000 条序列，16 MiB。样本必须按时间顺序，否则整个请求都会丢失。早于 55 分钟的样本会被单独拒绝。不支持原生直方图；exemplar 和元数据会被丢弃 |
     | 分组 | 每个 250 KiB，合计 2 MiB，每分钟 600 次推送；不能带时间戳。需要法定人数 |
 
     发送方的维护只涵盖本页的告警。对于你自己的规则产生的告警，请静默 `sender="NAME"`。如果令牌已泄露，请增大任务的 `generation`。

@@ -166,6 +166,13 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
         output::note(&format!("`watchkeep job {service}` shows the address that it has to call"));
     } else if name == "push" {
         output::note(&format!("`watchkeep job {service}` shows its addresses and its token"));
+        let status: Value = client::run(client.get(&format!("/api/v1/jobs/{service}/status"), &[]))
+            .unwrap_or_default();
+        if let Some(deadline) = status["deadline"].as_str() {
+            output::note(&format!(
+                "it alerts unless it has sent by {deadline}; `--set schedule=1d` is for a daily script"
+            ));
+        }
     }
     Ok(Exit::Done)
 }

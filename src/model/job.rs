@@ -196,7 +196,15 @@ impl Schedule {
 }
 
 fn cron(text: &str) -> Result<Cron, String> {
-    let parser = CronParser::builder().seconds(Seconds::Disallowed).year(Year::Disallowed).build();
+    // Debian's cron needs both day fields to match if one of them begins with `*`, as `*/2` does.
+    let needs_both = [2, 4]
+        .iter()
+        .any(|at| text.split_whitespace().nth(*at).is_some_and(|it| it.starts_with('*')));
+    let parser = CronParser::builder()
+        .dom_and_dow(needs_both)
+        .seconds(Seconds::Disallowed)
+        .year(Year::Disallowed)
+        .build();
     let hint = "write a period such as 1d (1s to 366d), or a cron line of five fields such as `30 2 * * *`";
     if !text.is_ascii() || !text.contains([' ', '\t', '@']) {
         return Err(hint.to_owned());
@@ -274,6 +282,11 @@ mod tests {
         );
         // As in Vixie's cron: the day of the month or the day of the week, and 7 is Sunday.
         assert_eq!(next("0 12 15 * 7", "01-01T00:00"), at("01-04T11:00"));
+        assert_eq!(
+            next("0 12 */2 * 1", "01-06T00:00"),
+            at("01-19T11:00"),
+            "an odd day that is a Monday"
+        );
         assert_eq!(next("@daily", "01-01T00:00"), at("01-01T23:00"));
     }
 

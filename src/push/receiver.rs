@@ -59,7 +59,8 @@ impl Receiver {
             let (mut series, owned) = (series.lock_owned().await, sender.clone());
             let rewrite = tokio::task::spawn_blocking(move || {
                 series.advance(now());
-                (remote_write::rewrite(&body, &owned, &mut series), series.len())
+                let oldest_ms = now().0.saturating_sub(remote_write::MAX_AGE_MS);
+                (remote_write::rewrite(&body, &owned, &mut series, oldest_ms), series.len())
             });
             let (rewritten, count) =
                 rewrite.await.map_err(|error| PushError::Unavailable(error.to_string()))?;

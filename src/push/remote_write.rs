@@ -10,6 +10,8 @@ use snap::raw::{Decoder, Encoder, decompress_len};
 pub const MAX_BODY_BYTES: usize = 8 << 20;
 const MAX_MESSAGE_BYTES: usize = 16 << 20;
 const MAX_SERIES: usize = 100_000;
+/// Prometheus refuses a whole request for one sample that is an hour older than its newest.
+pub(crate) const MAX_AGE_MS: u64 = 55 * 60_000;
 
 // Keys of length-delimited fields.
 const SERIES: usize = 1 << 3 | 2;
@@ -38,11 +40,12 @@ pub(crate) fn check_format(content_type: &str, encoding: &str) -> Result<(), Pus
     Ok(())
 }
 
-/// Metadata and exemplars are dropped: the replicas keep neither.
+/// Metadata and exemplars are dropped: the replicas keep neither. So are samples from before `oldest_ms`.
 pub(crate) fn rewrite(
     body: &[u8],
     sender: &Sender,
     active: &mut ActiveSeries,
+    oldest_ms: u64,
 ) -> Result<Rewritten, PushError> {
     let too_large = |what: &str| {
         PushError::TooLarge(format!("a request may have {what}: lower `max_samples_per_send`"))
@@ -57,7 +60,7 @@ pub(crate) fn rewrite(
     }
     let mut output = Vec::with_capacity(message.len() * 2);
     let (mut labels, mut series) = (Vec::new(), Vec::new());
-    let (mut refused, mut first) = (0, None);
+    let (mut refused, mut first, mut too_old) = (0, None, 0);
     for fields in Fields(&message).only(SERIES) {
         let has_histograms = read_labels(fields, &mut labels)?;
         let name = labels::value(&labels, labels::NAME).unwrap_or_default();
@@ -68,7 +71,12 @@ pub(crate) fn rewrite(
         if confined.is_ok() {
             write_labels(&mut series, &labels);
             if active.admit(&series, sender.limits.max_series) {
-                Fields(fields).only(SAMPLE).for_each(|sample| put(&mut series, SAMPLE, sample));
+                for sample in Fields(fields).only(SAMPLE) {
+                    match timestamp(sample) < oldest_ms {
+                        true => too_old += 1,
+                        false => put(&mut series, SAMPLE, sample),
+                    }
+                }
                 put(&mut output, SERIES, &series);
                 continue;
             }
@@ -80,12 +88,28 @@ pub(crate) fn rewrite(
         });
     }
     let compress = || Encoder::new().compress_vec(&output).map_err(|_| too_large("fewer labels"));
+    let of_age = (too_old > 0).then(|| {
+        format!(
+            "{too_old} samples were refused, and any others stored; they are older than {} minutes",
+            MAX_AGE_MS / 60_000
+        )
+    });
     Ok(Rewritten {
         body: (!output.is_empty()).then(compress).transpose()?,
-        refusal: first.map(|reason| {
-            format!("{refused} series were refused, and any others stored; {reason}")
-        }),
+        refusal: first
+            .map(|reason| format!("{refused} series were refused, and any others stored; {reason}"))
+            .or(of_age),
     })
+}
+
+/// A sample has its value and then its time; each is left out if it is zero. Prometheus judges any other form.
+fn timestamp(sample: &[u8]) -> u64 {
+    match sample {
+        [9, _, _, _, _, _, _, _, _, 16, time @ ..] | [16, time @ ..] => {
+            prost::decode_length_delimiter(time).map_or(u64::MAX, |it| it as u64)
+        }
+        _ => u64::MAX,
+    }
 }
 
 fn damaged() -> PushError {
@@ -214,7 +238,7 @@ mod tests {
             grace_ms: 1,
         };
         let body = Encoder::new().compress_vec(message).unwrap();
-        let Rewritten { body, refusal } = rewrite(&body, &sender, &mut ActiveSeries::default())?;
+        let Rewritten { body, refusal } = rewrite(&body, &sender, &mut ActiveSeries::default(), 1)?;
         let message = body.map(|body| Decoder::new().decompress_vec(&body).unwrap());
         Ok((WriteRequest::decode(&*message.unwrap_or_default()).unwrap().series, refusal))
     }
@@ -227,6 +251,19 @@ mod tests {
         assert!(
             refusal.unwrap().starts_with("2 series were refused, and any others stored; `ALERTS`")
         );
+    }
+
+    #[test]
+    fn samples_that_are_too_old_cost_no_fresh_ones() {
+        let (old, fresh) = ([&[9; 9][..], &[16, 0]].concat(), [&[9; 9][..], &[16, 1]].concat());
+        let sent = Series {
+            samples: vec![old, vec![16, 0], fresh.clone()],
+            ..series(&[("__name__", "a")])
+        };
+        let (stored, refusal) =
+            run(&WriteRequest { series: vec![sent] }.encode_to_vec(), 1).unwrap();
+        assert_eq!(stored[0].samples, [fresh]);
+        assert!(refusal.unwrap().starts_with("2 samples were refused"));
     }
 
     #[test]

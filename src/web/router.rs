@@ -86,6 +86,10 @@ impl GuardedRouter {
             .layer(from_fn_with_state((self.state.clone(), policy), guard::guard));
         for (path, methods) in routes.paths {
             self.router = self.router.route(&path, guarded.clone());
+            // Healthchecks takes a slash at the end, and scripts that were written for it have one.
+            if path.starts_with("/ping/") {
+                self.router = self.router.route(&format!("{path}/"), guarded.clone());
+            }
             let declared = |method| RoutePolicy { method, path: path.clone(), policy };
             self.declared.extend(methods.into_iter().map(declared));
         }

@@ -105,6 +105,15 @@ async fn a_job_that_fails_or_never_reports_alerts_and_a_restart_hides_neither() 
         .unwrap();
     let by_file = format!("run --address-file {} -- true", file.display());
     assert_eq!(cli(&node, &by_file, &[]).await.stderr, b"");
+    // The child writes only when `run` has gone.
+    let background = "(while kill -0 $PPID 2>/dev/null; do sleep 0.1; done; echo late) &";
+    let mut run = Command::new(program());
+    run.args(["run", "--address-file"]).arg(&file).args(["--", "sh", "-c", background]);
+    let mut run = run.stdout(Stdio::piped()).spawn().unwrap();
+    let (mut stdout, mut late) = (run.stdout.take().unwrap(), String::new());
+    assert!(run.wait().await.unwrap().success());
+    stdout.read_to_string(&mut late).await.unwrap();
+    assert_eq!(late, "late\n");
     node.put(&token, "jobs/silent", json!({"project": "shop", "schedule": "1d"})).await;
     monitor_is(&node, &token, "backup", "up", "The last run succeeded").await;
     let all = [

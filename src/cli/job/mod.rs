@@ -88,6 +88,7 @@ fn sender_text(status: &Value) -> String {
         ("pushgateway", text("/address")),
         ("token", text("/token")),
         ("last push", Some(text("/last/at").unwrap_or_else(|| "none yet".to_owned()) + late)),
+        ("late after", text("/deadline")),
         (
             "last refusal",
             text("/log/at").zip(text("/log/output")).map(|(at, why)| format!("{at}: {why}")),

@@ -92,18 +92,36 @@ async fn execute(command: &[OsString], tail: &RefCell<VecDeque<u8>>) -> io::Resu
     let mut process = tokio::process::Command::new(&command[0]);
     let mut child =
         process.args(&command[1..]).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
-    let (stdout, stderr) = (child.stdout.take(), child.stderr.take());
-    let mut copying = std::pin::pin!(async {
-        // If both outputs are ready, standard error is copied last, since messages show the last line as the reason.
-        tokio::join!(biased; copy(stdout, io::stdout(), tail), copy(stderr, io::stderr(), tail));
-    });
-    let mut waiting = std::pin::pin!(wait(&mut child));
-    tokio::select! {
-        () = &mut copying => waiting.await,
-        code = &mut waiting => {
-            let _ = timeout(DRAIN, copying).await;
-            code
+    let (mut stdout, mut stderr) = (child.stdout.take(), child.stderr.take());
+    let code = {
+        let mut copying = std::pin::pin!(async {
+            // If both outputs are ready, standard error is copied last, since messages show the last line as the reason.
+            tokio::join!(biased; copy(&mut stdout, io::stdout(), tail), copy(&mut stderr, io::stderr(), tail));
+        });
+        let mut waiting = std::pin::pin!(wait(&mut child));
+        tokio::select! {
+            () = &mut copying => waiting.await,
+            code = &mut waiting => {
+                let _ = timeout(DRAIN, copying).await;
+                code
+            }
         }
+    };
+    hand_over(stdout, io::stdout().into());
+    hand_over(stderr, io::stderr().into());
+    code
+}
+
+/// A child in the background may still write, and would be killed by a closed pipe. `cat` outlives this process.
+fn hand_over(pipe: Option<impl TryInto<Stdio>>, to: Stdio) {
+    let Some(Ok(pipe)) = pipe.map(TryInto::try_into) else { return };
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "part of a command of the user's, outside of any node"
+    )]
+    let mut cat = std::process::Command::new("cat");
+    if let Err(error) = cat.stdin(pipe).stdout(to).stderr(Stdio::null()).spawn() {
+        output::note(&format!("warning: the output of background processes is lost: cat: {error}"));
     }
 }
 
@@ -127,12 +145,13 @@ async fn wait(child: &mut Child) -> io::Result<u8> {
     }
 }
 
+/// Closes the pipe at its end, or when `to` fails.
 async fn copy(
-    from: Option<impl AsyncRead + Unpin>,
+    pipe: &mut Option<impl AsyncRead + Unpin>,
     mut to: impl Write,
     tail: &RefCell<VecDeque<u8>>,
 ) {
-    let Some(mut from) = from else { return };
+    let Some(from) = pipe else { return };
     let mut buffer = vec![0; 65_536];
     while let Ok(count @ 1..) = from.read(&mut buffer).await {
         let mut tail = tail.borrow_mut();
@@ -141,7 +160,8 @@ async fn copy(
         tail.drain(..excess);
         // Closing the pipe passes the failure on, or a backup into a full disk would succeed.
         if to.write_all(&buffer[..count]).and_then(|()| to.flush()).is_err() {
-            return;
+            break;
         }
     }
+    *pipe = None;
 }

@@ -114,6 +114,33 @@ async fn groups_arrive(site: &Site, app: &Machine) {
     replicas_have(site, &format!("({} > 20) - {}", count("proto"), count("text")), "0").await;
 }
 
+/// The line is taken from the pack's page.
+async fn the_example_for_scripts_works(site: &Site, app: &Machine) {
+    let page = include_str!("../../../bundles/packs/push.yaml");
+    let example = page.lines().find(|line| line.contains("| curl")).unwrap();
+    let add = site.node.run(
+        &site.programs,
+        "watchkeep monitor push --name nightly --project shop --set schedule=1d --set grace=1h",
+    );
+    assert!(
+        String::from_utf8_lossy(&add.stderr).contains("it alerts unless it has sent by 2"),
+        "{add:?}"
+    );
+    let token = site.node.json(&site.programs, "job nightly").unwrap()["token"].clone();
+    fs::write(
+        app.home.join("token.header"),
+        format!("Authorization: Bearer {}\n", token.as_str().unwrap()),
+    )
+    .unwrap();
+    let authority = run(&site.node, &site.programs, "cat /var/lib/watchkeep/components/tls/ca.pem");
+    fs::write(app.home.join("ca.pem"), authority).unwrap();
+    app.succeeds(
+        &site.programs,
+        &format!("echo 10.0.0.1 mon1 >>/etc/hosts; export no_proxy=mon1\n{example}"),
+    );
+    replicas_have(site, r#"backup_bytes{sender="nightly"}"#, "4200000000").await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn pushed_series_reach_both_replicas_in_their_project_and_silence_is_notified() {
     let site = Site::cluster("127-push", 2).await;
@@ -145,5 +172,6 @@ async fn pushed_series_reach_both_replicas_in_their_project_and_silence_is_notif
         value(&site, &site.node, "watchkeep_sender_series > 100")
     })
     .await;
+    the_example_for_scripts_works(&site, &app).await;
     assert!(site.nodes().iter().all(|node| !node.log().contains(&token)));
 }

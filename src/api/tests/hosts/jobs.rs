@@ -76,6 +76,7 @@ async fn a_run_lasts_from_its_start_to_its_failure() {
     let failed = report("/fail").await;
     assert!(failed["running_since"].is_null() && failed["duration_ms"].is_u64(), "{failed}");
     assert_eq!((&failed["last"]["exit_code"], &failed["last_success"]), (&json!(1), &Value::Null));
+    assert!(report("/").await["last_success"].is_string());
 }
 
 #[tokio::test]
