@@ -159,10 +159,11 @@ manual:
     | `command` | runs a Nagios plugin, without a shell. Its exit code is the state, its first line is in the alert, and its values become `check_value`, `check_value_seconds`, `_bytes`, `_percent` or `_total` | `user` (default: one without privileges), `timeout` (`30s`; then it is critical) |
     | `command`, `format = "prometheus"` | runs a script that prints metrics. An exit code other than 0 is critical | the same |
     | `folder` | reads its `*.prom` files; write each elsewhere and rename it | `max_age`: an older file is critical |
-    | `log`, `pattern` | counts new lines that match the regular expression. A match is critical, and the line is in the alert | `encoding` (`utf-8`, `gbk`, …), `hold` (`5m`: how long it stays critical; more than a minute) |
+    | `log`, `pattern` | counts new lines that match the regular expression. A match is critical, and the last three are in the alert | `encoding` (`utf-8`, `gbk`, …), `hold` (`5m`: how long it stays critical; more than a minute) |
 
-    `interval` is `1m` for commands, and otherwise `15s`. A log may be renamed or truncated. Lines from before the
-    agent's start do not count.
+    `interval` is `1m` for commands, and otherwise `15s`. A log's file name may be a pattern, such as `app-*.log`; links
+    are not followed. No line is lost to a restart of the agent, or to a rotation that adds a number or date to the name,
+    also with `copytruncate` or gzip. Lines from before the check's first run do not count. At most 400 files are read.
 
     ```toml
     log = "/var/log/app/server.log"
@@ -170,13 +171,13 @@ manual:
     ```
 
     Everybody who sees the monitor sees the check's text. While the state stays the same, the text follows every ten
-    minutes. A check may have 5,000 series without timestamps, and print 256 KiB; a folder may have 100 files of 1 MiB.
+    minutes, that of a log every minute. A check may have 5,000 series without timestamps, and print 256 KiB; a folder may have 100 files of 1 MiB.
     Values with units that are not Nagios' are left out. Tested with Debian's monitoring plugins and logrotate.
 
     | if it does not work | what to do |
     | --- | --- |
     | the monitor is *Unknown* | its reason names the file and the cause |
-    | the plugin works for root only | set `user` to an account in `/etc/passwd`; it gets that account's primary group |
+    | the plugin works for root only | set `user` to an account in `/etc/passwd`; it gets that account's primary group. Setuid and `sudo` give no privileges here: `check_icmp` and the like need `user = "root"` |
   zh: |
     # 自定义检查和日志
 
@@ -197,18 +198,18 @@ manual:
     | `command` | 运行 Nagios 插件，不经过 shell。退出码是状态，第一行输出会出现在告警中，数值成为 `check_value`、`check_value_seconds`、`_bytes`、`_percent` 或 `_total` | `user`（默认是无特权用户）、`timeout`（`30s`，超时为严重） |
     | `command`、`format = "prometheus"` | 运行输出指标的脚本。退出码非 0 为严重 | 同上 |
     | `folder` | 读取其中的 `*.prom` 文件；请先写到别处再重命名 | `max_age`：文件更旧时为严重 |
-    | `log`、`pattern` | 统计与正则表达式匹配的新行。匹配即为严重，该行会出现在告警中 | `encoding`（`utf-8`、`gbk` 等）、`hold`（`5m`：保持严重状态的时长，须大于一分钟） |
+    | `log`、`pattern` | 统计与正则表达式匹配的新行。匹配即为严重，最近三行会出现在告警中 | `encoding`（`utf-8`、`gbk` 等）、`hold`（`5m`：保持严重状态的时长，须大于一分钟） |
 
-    `interval` 对命令默认为 `1m`，其他为 `15s`。日志可以被重命名或截断。代理启动之前的行不计入。
+    `interval` 对命令默认为 `1m`，其他为 `15s`。日志的文件名可以是通配模式，例如 `app-*.log`；不会跟随链接。代理重启，或在文件名后加上编号或日期的轮转（包括 `copytruncate` 和 gzip），都不会丢失任何一行。检查首次运行之前的行不计入。最多读取 400 个文件。
 
     ```toml
     log = "/var/log/app/server.log"
     pattern = "OutOfMemoryError|FATAL"
     ```
 
-    能看到该监控项的人都能看到检查的文本。状态不变时，文本每十分钟更新一次。每项检查最多 5,000 条不带时间戳的序列，最多输出 256 KiB；一个目录最多 100 个文件，每个 1 MiB。单位不属于 Nagios 规范的数值会被忽略。已用 Debian 的 monitoring-plugins 和 logrotate 测试。
+    能看到该监控项的人都能看到检查的文本。状态不变时，文本每十分钟更新一次，日志的文本每分钟更新一次。每项检查最多 5,000 条不带时间戳的序列，最多输出 256 KiB；一个目录最多 100 个文件，每个 1 MiB。单位不属于 Nagios 规范的数值会被忽略。已用 Debian 的 monitoring-plugins 和 logrotate 测试。
 
     | 遇到的问题 | 处理方法 |
     | --- | --- |
     | 监控项显示 *未知* | 原因中会给出文件和问题所在 |
-    | 插件只有 root 能运行 | 把 `user` 设为 `/etc/passwd` 中的账号；它会使用该账号的主组 |
+    | 插件只有 root 能运行 | 把 `user` 设为 `/etc/passwd` 中的账号；它会使用该账号的主组。setuid 和 `sudo` 在这里不会带来权限：`check_icmp` 之类需要 `user = "root"` |

@@ -3,8 +3,8 @@ name: containers
 title: {en: Containers, zh: 容器}
 monitor: {type: service, up: watchkeep_check_up, alert: ContainerEngineDown}
 about:
-  en: Stopped, unhealthy and restarting containers of Docker or Podman, with CPU and memory. Not yet tested with a real engine.
-  zh: Docker 或 Podman 中停止、不健康和反复重启的容器，以及 CPU 和内存。尚未在真实的容器引擎上测试。
+  en: Stopped, unhealthy and restarting containers of Docker or Podman, with CPU and memory.
+  zh: Docker 或 Podman 中停止、不健康和反复重启的容器，以及 CPU 和内存。
 
 fields:
   - name: hosts
@@ -49,8 +49,8 @@ shared:
           labels: {severity: critical}
           annotations:
             summary:
-              en: "Container {{ $labels.name }} on {{ $labels.instance }} has stopped"
-              zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 已停止"
+              en: "Container {{ $labels.name }} on {{ $labels.instance }} has stopped{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}"
+              zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 已停止{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}"
         - alert: ContainerUnhealthy
           expr: container_unhealthy{job="agent_containers"} == 1
           for: 2m
@@ -60,13 +60,28 @@ shared:
               en: "Container {{ $labels.name }} on {{ $labels.instance }} is unhealthy"
               zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 不健康"
         - alert: ContainerRestarting
-          expr: increase(container_restarts_total{job="agent_containers"}[15m]) > 3
+          # It ends five minutes after the last crash.
+          expr: increase(container_restarts_total{job="agent_containers"}[15m]) > 3 and increase(container_restarts_total{job="agent_containers"}[5m]) > 0
           for: 0s
           labels: {severity: warning}
           annotations:
             summary:
-              en: "Container {{ $labels.name }} on {{ $labels.instance }} keeps restarting"
-              zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 反复重启"
+              en: "Container {{ $labels.name }} on {{ $labels.instance }} keeps restarting{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}"
+              zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 反复重启{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}"
+  # A group of its own, so that it also comes to clusters that have the one above already.
+  - kind: rule-group
+    name: containers-unreadable
+    spec:
+      title: {en: Containers that cannot be read, zh: 无法读取的容器}
+      rules:
+        - alert: ContainerUnreadable
+          expr: container_unreadable{job="agent_containers"} == 1
+          for: 3m
+          labels: {severity: warning}
+          annotations:
+            summary:
+              en: "The engine on {{ $labels.instance }} cannot report on container {{ $labels.name }}: it is stuck or damaged"
+              zh: "{{ $labels.instance }} 上的引擎无法报告容器 {{ $labels.name }} 的状态：它已卡住或损坏"
   - kind: dashboard
     name: containers
     spec:
@@ -126,6 +141,7 @@ checks:
   ContainerEngineDown: {text: {en: Container engine is down, zh: 容器引擎不可用}}
   ContainersNotRead: {text: {en: Containers cannot be listed, zh: 无法读取容器列表}}
   ContainerStopped: {text: {en: A container has stopped, zh: 有容器已停止}, part: name}
+  ContainerUnreadable: {text: {en: A container is stuck or damaged, zh: 有容器已卡住或损坏}, part: name}
   ContainerUnhealthy: {text: {en: A container is unhealthy, zh: 有容器不健康}, part: name}
   ContainerRestarting: {text: {en: "More than {} restarts in 15 minutes", zh: "15 分钟内重启超过 {} 次"}, part: name}
 
@@ -139,6 +155,23 @@ updates:
     replaces:
       - old: "Container {{ $labels.name }} on {{ $labels.instance }} restarts again and again"
         new: "Container {{ $labels.name }} on {{ $labels.instance }} keeps restarting"
+  - edition: 15
+    adds: [containers-unreadable]
+    replaces:
+      - old: 'increase(container_restarts_total{job="agent_containers"}[15m]) > 3'
+        new: 'increase(container_restarts_total{job="agent_containers"}[15m]) > 3 and increase(container_restarts_total{job="agent_containers"}[5m]) > 0'
+      - old:
+          en: "Container {{ $labels.name }} on {{ $labels.instance }} has stopped"
+          zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 已停止"
+        new:
+          en: "Container {{ $labels.name }} on {{ $labels.instance }} has stopped{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}"
+          zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 已停止{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}"
+      - old:
+          en: "Container {{ $labels.name }} on {{ $labels.instance }} keeps restarting"
+          zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 反复重启"
+        new:
+          en: "Container {{ $labels.name }} on {{ $labels.instance }} keeps restarting{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}"
+          zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 反复重启{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}"
 
 tests:
   - name: each rule fires
@@ -148,6 +181,9 @@ tests:
       - {series: 'watchkeep_check_state{job="agent_containers",instance="app-1",exporter="c"}', values: "3x60"}
       - {series: 'watchkeep_check_text{job="agent_containers",instance="app-1",exporter="c",text="why"}', values: "1x60"}
       - {series: 'container_stopped{job="agent_containers",instance="app-1",name="db"}', values: "1x60"}
+      - {series: 'container_exit_code{job="agent_containers",instance="app-1",name="db"}', values: "137x60"}
+      - {series: 'container_unreadable{job="agent_containers",instance="app-1",name="stuck"}', values: "1x60"}
+      - {series: 'container_restarts_total{job="agent_containers",instance="app-1",name="mended"}', values: "0+1x22 22x38"}
       - {series: 'container_unhealthy{job="agent_containers",instance="app-1",name="web"}', values: "1x60"}
       - {series: 'container_restarts_total{job="agent_containers",instance="app-1",name="web"}', values: "0+1x60"}
       - {series: 'container_restarts_total{job="agent_containers",instance="app-1",name="once"}', values: "0x25 1x35"}
@@ -166,7 +202,12 @@ tests:
         alertname: ContainerStopped
         exp_alerts:
           - exp_labels: {severity: critical, job: agent_containers, instance: app-1, name: db}
-            exp_annotations: {summary: "Container db on app-1 has stopped"}
+            exp_annotations: {summary: "Container db on app-1 has stopped (exit code 137)"}
+      - eval_time: 30m
+        alertname: ContainerUnreadable
+        exp_alerts:
+          - exp_labels: {severity: warning, job: agent_containers, instance: app-1, name: stuck}
+            exp_annotations: {summary: "The engine on app-1 cannot report on container stuck: it is stuck or damaged"}
       - eval_time: 30m
         alertname: ContainerUnhealthy
         exp_alerts:
@@ -194,15 +235,26 @@ manual:
     ```
 
     For Podman, the socket is `/run/podman/podman.sock`, after `systemctl enable --now podman.socket`. The agent only
-    lists and inspects containers, and keeps nothing of their environment.
+    reads containers and their events, and keeps nothing of their environment.
 
-    The containers of a host are one monitor, with an alert for each container. A stopped one alerts if its restart policy
-    says that it should run. At most 500 containers are read. Tested against a stand-in only, not with a real engine.
+    The containers of a host are one monitor, with an alert for each container, which has its exit code.
+
+    | a container | alerts |
+    | --- | --- |
+    | with a restart policy | when it has stopped or cannot start; with `always` or `unless-stopped` also when it is paused |
+    | without one, of Compose or seen running before | when it ends with an error or cannot start, but not after `stop` or `kill` |
+    | of a systemd unit (Podman) | when it has crashed and the unit has failed |
+    | in `must_run = ["db", "web"]` of that file | whenever it does not run, also if it is missing |
+    | of any kind | when its name has crashed more than three times in 15 minutes, or the engine cannot report on it |
+
+    Containers with `--rm` or `-i`, those of `compose run`, and those that had ended before the first read stay quiet.
+    Removing a container ends its alert. At most 500 are read. Tested with Debian's Docker and Podman as root; not with
+    Compose itself, and the state of a unit only with a stand-in for systemd.
 
     | if it does not work | what to do |
     | --- | --- |
     | `the host has no /etc/watchkeep/checks/containers.toml` | create it as above; see [own checks](check.md) for its owner and mode |
-    | a container that was stopped on purpose alerts | remove it, or give it the restart policy `no` |
+    | a container that was stopped on purpose alerts | remove it, or give it the restart policy `no`. Podman 4.3 does not report a `stop`, so there one that ignores SIGTERM alerts |
   zh: |
     # 容器
 
@@ -217,11 +269,21 @@ manual:
     watchkeep monitor containers --host app-1
     ```
 
-    Podman 的套接字是 `/run/podman/podman.sock`，需要先执行 `systemctl enable --now podman.socket`。代理只会列出和查看容器，不会保留它们的环境变量。
+    Podman 的套接字是 `/run/podman/podman.sock`，需要先执行 `systemctl enable --now podman.socket`。代理只会读取容器及其事件，不会保留它们的环境变量。
 
-    一台主机上的所有容器是一个监控项，每个容器有各自的告警。已停止的容器只有在重启策略要求它运行时才会告警。最多读取 500 个容器。仅用模拟程序测试过，尚未在真实的容器引擎上测试。
+    一台主机上的所有容器是一个监控项，每个容器有各自的告警，其中带有退出码。
+
+    | 容器 | 何时告警 |
+    | --- | --- |
+    | 有重启策略 | 已停止或无法启动时；策略为 `always` 或 `unless-stopped` 时，暂停也会告警 |
+    | 没有重启策略，但属于 Compose 或曾经运行过 | 因错误退出或无法启动时，`stop` 或 `kill` 之后除外 |
+    | 属于 systemd 单元（Podman） | 已崩溃且单元处于失败状态时 |
+    | 列在该文件的 `must_run = ["db", "web"]` 中 | 只要没有运行就告警，不存在时也一样 |
+    | 任何容器 | 同一名称在 15 分钟内崩溃超过三次，或引擎无法报告其状态时 |
+
+    使用 `--rm` 或 `-i` 的容器、`compose run` 的容器，以及首次读取之前就已结束的容器不会告警。删除容器会结束它的告警。最多读取 500 个容器。已用 Debian 的 Docker 和 Podman 以 root 身份测试；未用 Compose 本身测试，单元的状态只用 systemd 的模拟程序测试过。
 
     | 遇到的问题 | 处理方法 |
     | --- | --- |
     | 出现 `the host has no /etc/watchkeep/checks/containers.toml` | 按上文创建它；属主和权限的要求见 `watchkeep manual check` |
-    | 有意停止的容器产生告警 | 删除该容器，或把它的重启策略设为 `no` |
+    | 有意停止的容器产生告警 | 删除该容器，或把它的重启策略设为 `no`。Podman 4.3 不报告 `stop`，因此忽略 SIGTERM 的容器在那里会告警 |

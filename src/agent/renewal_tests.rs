@@ -55,7 +55,7 @@ async fn agent(data_dir: &Path, listen: IpAddr, node: Endpoint) -> Agent {
         options,
         stored,
         programs,
-        checks: crate::checks::Checks::new(None),
+        checks: crate::checks::Checks::new(None, std::path::Path::new("")),
         nodes,
         plan_status,
         port,

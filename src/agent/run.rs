@@ -86,7 +86,7 @@ pub async fn run<F: Future<Output = Infallible>>(
         status: plan_status.subscribe(),
         shutdown: to_end.clone(),
     };
-    let checks = Checks::new(options.check_user);
+    let checks = Checks::new(options.check_user, &options.data_dir);
     let mut agent =
         Agent { options, stored, programs, checks, nodes, plan_status, port, listeners };
     let result = tokio::select! {

@@ -23,8 +23,15 @@ pub(super) enum Source {
     Command(Command),
     Folder(Folder),
     Log(Log),
-    /// The socket of Docker or Podman.
-    Containers(PathBuf),
+    Containers(Containers),
+}
+
+#[derive(Debug)]
+pub(super) struct Containers {
+    /// Of Docker or Podman.
+    pub(super) socket: PathBuf,
+    /// Names of containers that have failed whenever they do not run.
+    pub(super) must_run: Vec<String>,
 }
 
 #[derive(Debug)]
@@ -50,6 +57,7 @@ pub(super) struct Folder {
 
 #[derive(Debug)]
 pub(super) struct Log {
+    /// Its file name may be a pattern.
     pub(super) path: PathBuf,
     pub(super) pattern: Regex,
     pub(super) encoding: &'static Encoding,
@@ -70,6 +78,7 @@ struct File {
     encoding: Option<String>,
     hold: Option<String>,
     containers: Option<PathBuf>,
+    must_run: Option<Vec<String>>,
     interval: Option<String>,
     timeout: Option<String>,
 }
@@ -137,7 +146,8 @@ impl File {
             .containers
             .take()
             .ok_or("it needs one of `command`, `folder`, `log` and `containers`")?;
-        absolute("`containers`", socket).map(Source::Containers)
+        let must_run = self.must_run.take().unwrap_or_default();
+        Ok(Source::Containers(Containers { socket: absolute("`containers`", socket)?, must_run }))
     }
 
     fn take_log(&mut self, path: PathBuf) -> Result<Log, String> {

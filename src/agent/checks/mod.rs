@@ -8,14 +8,16 @@ mod containers;
 mod definition;
 mod folder;
 mod log;
+mod memory;
 mod nagios;
 mod trust;
 
 use super::plan::Plan;
 use definition::{Definition, Source};
+use memory::Memory;
 use std::{
     collections::BTreeMap,
-    path::Path,
+    path::{Path, PathBuf},
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
@@ -32,6 +34,8 @@ const MAX_SERIES: usize = 5_000;
 const MAX_TEXT_CHARS: usize = 300;
 /// Each distinct text is a new series, so it is updated only this often while the state stays the same.
 const TEXT_REFRESH: Duration = Duration::from_mins(10);
+/// For a log, whose text is its latest matches.
+const LOG_TEXT_REFRESH: Duration = Duration::from_mins(1);
 /// Retry interval while a check's file is unusable.
 const RETRY: Duration = Duration::from_secs(10);
 
@@ -97,11 +101,17 @@ impl Table {
 pub(super) struct Checks {
     table: Table,
     user: Option<RunAs>,
+    /// Has a file with the [`Memory`] of each check.
+    folder: PathBuf,
 }
 
 impl Checks {
-    pub(super) fn new(user: Option<RunAs>) -> Self {
-        Self { table: Table::default(), user }
+    pub(super) fn new(user: Option<RunAs>, data_dir: &Path) -> Self {
+        Self { table: Table::default(), user, folder: data_dir.join("checks") }
+    }
+
+    fn memory_file(&self, exporter: &str) -> PathBuf {
+        self.folder.join(format!("{exporter}.json"))
     }
 
     pub(super) fn follow(&self, plan: &Plan) {
@@ -111,7 +121,11 @@ impl Checks {
         let mut table = self.table.lock();
         let outdated =
             table.extract_if(.., |name, it| wanted.get(name) != Some(&it.check.as_str()));
-        outdated.for_each(|(_, running)| running.task.abort());
+        for (name, running) in outdated {
+            running.task.abort();
+            // Most checks have no such file.
+            _ = std::fs::remove_file(self.memory_file(&name));
+        }
         for (name, check) in wanted {
             table.entry(name.clone()).or_insert_with(|| {
                 let task = tokio::spawn(repeat(
@@ -119,6 +133,7 @@ impl Checks {
                     name.clone(),
                     check.to_owned(),
                     self.user,
+                    self.memory_file(name),
                 ));
                 Running { check: check.to_owned(), task: task.abort_handle(), result: None }
             });
@@ -145,22 +160,37 @@ impl Drop for Checks {
 }
 
 /// A run never starts while the last one goes on.
-async fn repeat(table: Table, name: String, check: String, user: Option<RunAs>) {
-    let (mut log, mut shown) = (None, None::<(State, String, Instant)>);
+async fn repeat(
+    table: Table,
+    name: String,
+    check: String,
+    user: Option<RunAs>,
+    memory_file: PathBuf,
+) {
+    let file = memory_file.clone();
+    let mut memory = blocking(move || Ok(Memory::load(&file))).await.unwrap_or_default();
+    let mut shown = None::<(State, String, Instant)>;
     loop {
         let (started, file) = (Instant::now(), check.clone());
         let definition = blocking(move || Definition::read(Path::new(FOLDER), &file)).await;
         let (interval, timeout) =
             definition.as_ref().map_or((RETRY, RETRY), |it| (it.interval, it.timeout));
+        let is_log = definition.as_ref().is_ok_and(|it| matches!(it.source, Source::Log(_)));
+        let refresh = if is_log { LOG_TEXT_REFRESH } else { TEXT_REFRESH };
         let outcome = match definition {
-            Ok(definition) => run(definition, user, &mut log).await,
+            Ok(definition) => run(definition, user, &mut memory).await,
             Err(reason) => Err(reason),
         };
+        let file = memory_file.clone();
+        memory = blocking(move || {
+            memory.save(&file);
+            Ok(memory)
+        })
+        .await
+        .unwrap_or_default();
         let mut outcome = outcome.unwrap_or_else(|reason| Outcome::new(State::Unknown, reason));
         match &shown {
-            Some((state, text, since))
-                if *state == outcome.state && since.elapsed() < TEXT_REFRESH =>
-            {
+            Some((state, text, since)) if *state == outcome.state && since.elapsed() < refresh => {
                 outcome.text.clone_from(text);
             }
             _ => shown = Some((outcome.state, outcome.text.clone(), started)),
@@ -181,20 +211,21 @@ async fn repeat(table: Table, name: String, check: String, user: Option<RunAs>) 
 async fn run(
     definition: Definition,
     user: Option<RunAs>,
-    log: &mut Option<log::Tail>,
+    memory: &mut Memory,
 ) -> Result<Outcome, String> {
     let Definition { source, timeout, .. } = definition;
     match source {
         Source::Command(command) => command::run(command, user, timeout).await,
         Source::Folder(folder) => blocking(move || folder::read(&folder)).await,
-        Source::Containers(socket) => containers::read(&socket, timeout).await,
-        Source::Log(wanted) => {
-            let mut tail = log
-                .take()
-                .filter(|it| it.follows(&wanted))
-                .unwrap_or_else(|| log::Tail::new(&wanted));
-            let (outcome, tail) = blocking(move || Ok((tail.read(&wanted), tail))).await?;
-            *log = Some(tail);
+        Source::Containers(check) => {
+            memory.keep_for(&check.socket);
+            Ok(containers::read(&check, timeout, &mut memory.containers).await)
+        }
+        Source::Log(log) => {
+            memory.keep_for(&log.path);
+            let mut tail = std::mem::take(&mut memory.log);
+            let (outcome, tail) = blocking(move || Ok((tail.read(&log), tail))).await?;
+            memory.log = tail;
             outcome
         }
     }

@@ -204,6 +204,11 @@ pub fn programs(dir: &Path) -> PathBuf {
 pub struct Running(Child);
 
 impl Running {
+    #[allow(dead_code, reason = "not every binary of tests needs it")]
+    pub fn id(&self) -> u32 {
+        self.0.id()
+    }
+
     pub fn ended(&mut self) -> bool {
         self.0.try_wait().unwrap().is_some()
     }

@@ -57,7 +57,7 @@ const CHECKS: [(&str, &str, &str, &str); 10] = [
     ),
 ];
 
-const DECLARED: &str = r#"
+pub(super) const DECLARED: &str = r#"
 kind: settings
 name: default
 spec:
@@ -118,7 +118,7 @@ fn start_engine(socket: &Path) -> watch::Sender<&'static str> {
         async { Json(body) }
     };
     let routes = Router::new()
-        .route("/containers/json", get(Json(json!([{"Id": "db"}]))))
+        .route("/containers/json", get(Json(json!([{"Id": "db", "Names": ["/db"]}]))))
         .route("/containers/db/json", get(inspect));
     tokio::spawn(axum::serve(UnixListener::bind(socket).unwrap(), routes).into_future());
     sender

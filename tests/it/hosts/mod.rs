@@ -4,6 +4,7 @@
 mod chat;
 mod checks;
 mod down;
+mod engines;
 mod many;
 mod night;
 mod outbound;

@@ -45,6 +45,7 @@ case "$1" in
     until [ -s $pid ]; do sleep 0.1; done
     ;;
   disable) end -TERM ;;
+  is-active) cat "/run/unit.$3" 2>/dev/null || true ;;
 esac
 "#;
 

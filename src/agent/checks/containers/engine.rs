@@ -1,0 +1,234 @@
+//! The API of Docker and Podman. Access to the socket is root on the machine, so only these five `GET`s are sent. Paths
+//! have no version, since engines refuse old ones.
+
+use reqwest::{Client, StatusCode, header::HeaderMap};
+use serde::{Deserialize, de::DeserializeOwned};
+use std::{collections::BTreeMap, path::Path, time::Duration};
+use watchkeep_base::{error_chain::ErrorChain, http_client};
+
+const MAX_RESPONSE_BYTES: usize = 8 << 20;
+/// `{"type":["container"]}`
+const EVENT_FILTERS: &str = "%7B%22type%22%3A%5B%22container%22%5D%7D";
+
+#[derive(Deserialize)]
+#[serde(rename_all = "PascalCase")]
+pub(super) struct Listing {
+    pub(super) id: String,
+    names: Option<Vec<String>>,
+}
+
+/// Without the environment, which holds passwords.
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(super) struct Inspection {
+    pub(super) id: String,
+    pub(super) name: String,
+    pub(super) state: ContainerState,
+    pub(super) restart_count: u32,
+    pub(super) host_config: HostConfig,
+    pub(super) config: Config,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(super) struct ContainerState {
+    pub(super) status: String,
+    pub(super) exit_code: i32,
+    /// Why Docker could not start it.
+    pub(super) error: String,
+    health: Option<Health>,
+    /// Podman's name for it before 4.3.
+    healthcheck: Option<Health>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+struct Health {
+    status: String,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(super) struct HostConfig {
+    restart_policy: Option<RestartPolicy>,
+    pub(super) auto_remove: bool,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+struct RestartPolicy {
+    name: String,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(super) struct Config {
+    pub(super) open_stdin: bool,
+    labels: Option<BTreeMap<String, String>>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(super) struct Event {
+    pub(super) action: String,
+    pub(super) actor: Actor,
+    #[serde(rename = "timeNano")]
+    pub(super) nanos: u64,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(super) struct Actor {
+    #[serde(rename = "ID")]
+    pub(super) id: String,
+    /// The container's name and labels, and details of the event.
+    attributes: BTreeMap<String, String>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(super) struct Stats {
+    pub(super) cpu_stats: CpuStats,
+    pub(super) memory_stats: MemoryStats,
+    pub(super) networks: Option<BTreeMap<String, Network>>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(super) struct CpuStats {
+    pub(super) cpu_usage: CpuUsage,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(super) struct CpuUsage {
+    /// Nanoseconds.
+    pub(super) total_usage: f64,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(super) struct MemoryStats {
+    pub(super) usage: f64,
+    pub(super) limit: f64,
+    pub(super) stats: Option<BTreeMap<String, f64>>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(super) struct Network {
+    pub(super) rx_bytes: f64,
+    pub(super) tx_bytes: f64,
+}
+
+impl Listing {
+    /// Docker also lists the aliases of links, which have a further slash.
+    pub(super) fn name(&self) -> &str {
+        let mut names = self.names.iter().flatten().map(|it| it.trim_start_matches('/'));
+        names.find(|it| !it.contains('/')).unwrap_or(&self.id)
+    }
+}
+
+impl Inspection {
+    pub(super) fn name(&self) -> &str {
+        self.name.trim_start_matches('/')
+    }
+
+    pub(super) fn is_running(&self) -> bool {
+        self.state.status == "running"
+    }
+
+    pub(super) fn is_unhealthy(&self) -> bool {
+        let health = self.state.health.as_ref().or(self.state.healthcheck.as_ref());
+        self.is_running() && health.is_some_and(|it| it.status == "unhealthy")
+    }
+
+    pub(super) fn restart_policy(&self) -> &str {
+        self.host_config.restart_policy.as_ref().map_or("", |it| &it.name)
+    }
+
+    pub(super) fn label(&self, name: &str) -> Option<&str> {
+        self.config.labels.as_ref()?.get(name).map(String::as_str)
+    }
+}
+
+impl Event {
+    pub(super) fn attribute(&self, name: &str) -> Option<&str> {
+        self.actor.attributes.get(name).map(String::as_str)
+    }
+}
+
+pub(super) struct Engine {
+    client: Client,
+    pub(super) is_podman: bool,
+    pub(super) timeout: Duration,
+}
+
+impl Engine {
+    /// Lists all containers. `timeout` is that of each request.
+    pub(super) async fn connect(
+        socket: &Path,
+        timeout: Duration,
+    ) -> Result<(Self, Vec<Listing>), String> {
+        let client = http_client::local_builder().unix_socket(socket).timeout(timeout);
+        let client = client.redirect(reqwest::redirect::Policy::none()).build();
+        let mut engine =
+            Self { client: client.map_err(|error| error.to_string())?, is_podman: false, timeout };
+        let response = engine.get("containers/json?all=1").await?;
+        let (headers, body) = response.ok_or("this is not the API of Docker or Podman")?;
+        engine.is_podman = headers.contains_key("libpod-api-version");
+        let mut listed: Vec<Listing> = parse(&body)?;
+        listed.retain(|it| it.id.bytes().all(|byte| byte.is_ascii_alphanumeric()));
+        Ok((engine, listed))
+    }
+
+    /// `None` if it was removed meanwhile.
+    pub(super) async fn inspect(&self, id: &str) -> Result<Option<Inspection>, String> {
+        self.get(&format!("containers/{id}/json")).await?.map(|(_, body)| parse(&body)).transpose()
+    }
+
+    pub(super) async fn stats(&self, id: &str) -> Result<Option<Stats>, String> {
+        let response = self.get(&format!("containers/{id}/stats?stream=0&one-shot=1")).await?;
+        response.map(|(_, body)| parse(&body)).transpose()
+    }
+
+    /// Whether the engine can list its processes, which takes the container's own monitor.
+    pub(super) async fn is_responsive(&self, id: &str) -> bool {
+        self.get(&format!("containers/{id}/top")).await.is_ok()
+    }
+
+    /// What happened to containers between two times, in nanoseconds.
+    pub(super) async fn events(&self, after: u64, now: u64) -> Result<Vec<Event>, String> {
+        let time = |nanos: u64| format!("{}.{:09}", nanos / 1_000_000_000, nanos % 1_000_000_000);
+        // Podman 4 ends the response at once if `until` has passed, and Docker knows no `stream`.
+        let end =
+            if self.is_podman { "stream=false".to_owned() } else { format!("until={}", time(now)) };
+        let response = self
+            .get(&format!("events?since={}&{end}&filters={EVENT_FILTERS}", time(after)))
+            .await?;
+        let body = response.map(|(_, body)| body).unwrap_or_default();
+        let events = serde_json::Deserializer::from_slice(&body).into_iter::<Event>();
+        Ok(events.map_while(Result::ok).filter(|it| it.nanos > after).collect())
+    }
+
+    async fn get(&self, path: &str) -> Result<Option<(HeaderMap, Vec<u8>)>, String> {
+        let failed = |error: reqwest::Error| ErrorChain(&error.without_url()).to_string();
+        let response =
+            self.client.get(format!("http://localhost/{path}")).send().await.map_err(failed)?;
+        if response.status() == StatusCode::NOT_FOUND {
+            return Ok(None);
+        }
+        let (mut response, mut body) = (response.error_for_status().map_err(failed)?, Vec::new());
+        while let Some(chunk) = response.chunk().await.map_err(failed)? {
+            body.extend(chunk);
+            if body.len() > MAX_RESPONSE_BYTES {
+                return Err("its response is too large".to_owned());
+            }
+        }
+        Ok(Some((std::mem::take(response.headers_mut()), body)))
+    }
+}
+
+fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, String> {
+    serde_json::from_slice(body).map_err(|_| "its response cannot be read".to_owned())
+}

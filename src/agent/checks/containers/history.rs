@@ -1,0 +1,291 @@
+//! Decides which containers have failed. Pure.
+//!
+//! A crash and a deliberate stop leave the same state, and a container with `--rm` leaves none. So the engine's events
+//! count, too, and what was seen is remembered by name, which outlives a container's re-creation.
+
+use super::engine::{Event, Inspection};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+const UNIT_LABEL: &str = "PODMAN_SYSTEMD_UNIT";
+const ONE_OFF_LABEL: &str = "com.docker.compose.oneoff";
+/// A name that is gone is kept this long after its last event: the window of `ContainerRestarting`.
+const KEPT_NANOS: u64 = 15 * 60 * 1_000_000_000;
+const TERMINATED: i32 = 143;
+const KILLED: i32 = 137;
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(in crate::checks) struct History {
+    /// The time of the last event, in nanoseconds; `None` before the first read.
+    pub(super) cursor: Option<u64>,
+    /// The ids of containers that were stopped on purpose.
+    stopped: BTreeSet<String>,
+    /// The ids of those that have not run since the first read.
+    dormant: BTreeSet<String>,
+    pub(super) names: BTreeMap<String, Record>,
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Record {
+    pub(super) is_running: bool,
+    pub(super) has_failed: bool,
+    pub(super) restarts: u32,
+    pub(super) exit_code: Option<i32>,
+    /// The systemd unit whose container has crashed and is gone.
+    pub(super) unit: Option<String>,
+    /// It ran at two reads in a row.
+    is_established: bool,
+    restart_count: Option<u32>,
+    last_event: u64,
+}
+
+/// One read of an engine.
+#[derive(Default)]
+pub(super) struct Reading<'a> {
+    pub(super) now: u64,
+    pub(super) is_podman: bool,
+    pub(super) containers: Vec<&'a Inspection>,
+    /// Ids and names of those that could not be inspected. They keep their state.
+    pub(super) unreadable: Vec<(&'a str, &'a str)>,
+    /// Read after the containers, so that they explain each state.
+    pub(super) events: Vec<Event>,
+}
+
+impl History {
+    /// A record with a `unit` has failed if systemd says so, which the caller has to find out.
+    pub(super) fn update(&mut self, reading: &Reading<'_>, must_run: &[String]) {
+        let Reading { now, containers, unreadable, .. } = reading;
+        let is_first = self.cursor.is_none();
+        for container in containers {
+            if container.is_running() {
+                self.stopped.remove(&container.id);
+                self.dormant.remove(&container.id);
+                self.names.entry(container.name().to_owned()).or_default().unit = None;
+            } else if is_first {
+                self.dormant.insert(container.id.clone());
+            }
+        }
+        let mut crashes = self.apply_events(reading);
+        self.cursor = reading.events.iter().map(|it| it.nanos).max().or(self.cursor).or(Some(*now));
+        for container in containers {
+            let has_failed = self.has_failed(container);
+            let record = self.names.entry(container.name().to_owned()).or_default();
+            // The engine's own count covers restarts whose events were lost, and those after exit code 0.
+            let before = record.restart_count.replace(container.restart_count);
+            let restarts =
+                container.restart_count.saturating_sub(before.unwrap_or(container.restart_count));
+            record.restarts += restarts.max(crashes.remove(container.name()).unwrap_or(0));
+            record.is_established |= record.is_running && container.is_running();
+            (record.is_running, record.has_failed) = (container.is_running(), has_failed);
+            if !container.is_running() {
+                record.exit_code = Some(container.state.exit_code)
+                    .filter(|code| *code != 0 || container.state.status != "created");
+            }
+        }
+        let listed: Vec<_> = containers
+            .iter()
+            .map(|it| (it.id.as_str(), it.name()))
+            .chain(unreadable.iter().copied())
+            .collect();
+        let (ids, names): (BTreeSet<&str>, BTreeSet<&str>) = listed.into_iter().unzip();
+        self.stopped.retain(|id| ids.contains(id.as_str()));
+        self.dormant.retain(|id| ids.contains(id.as_str()));
+        self.names.retain(|name, record| {
+            if !names.contains(name.as_str()) {
+                record.restarts += crashes.remove(name).unwrap_or(0);
+                (record.is_running, record.has_failed, record.restart_count) = (false, false, None);
+            }
+            names.contains(name.as_str())
+                || record.unit.is_some()
+                || now.saturating_sub(record.last_event) < KEPT_NANOS
+        });
+        for name in must_run {
+            let record = self.names.entry(name.clone()).or_default();
+            record.has_failed = !record.is_running;
+        }
+    }
+
+    /// Returns the number of crashes by name.
+    fn apply_events(
+        &mut self,
+        Reading { events, is_podman, .. }: &Reading<'_>,
+    ) -> BTreeMap<String, u32> {
+        let mut crashes = BTreeMap::new();
+        for (at, event) in events.iter().enumerate() {
+            let (id, Some(name)) = (&event.actor.id, event.attribute("name")) else { continue };
+            match event.action.as_str() {
+                "start" => {
+                    self.stopped.remove(id);
+                    self.dormant.remove(id);
+                }
+                // Other signals make a program read its configuration.
+                "stop" | "kill"
+                    if event
+                        .attribute("signal")
+                        .is_none_or(|it| ["2", "3", "9", "15"].contains(&it)) =>
+                {
+                    self.stopped.insert(id.clone());
+                }
+                "die" | "died" => {
+                    let code = event.attribute("exitCode").or(event.attribute("containerExitCode"));
+                    let code = code.and_then(|it| it.parse().ok()).unwrap_or(0);
+                    let unit = event.attribute(UNIT_LABEL);
+                    let later = events[at..]
+                        .iter()
+                        .filter(|it| it.actor.id == *id)
+                        .take_while(|it| it.action != "start");
+                    let is_next = |action: &str| later.clone().any(|it| it.action == action);
+                    // Podman 4.3 has no event for `stop` or `rm -f`.
+                    let is_removed = code == KILLED && unit.is_none() && is_next("remove");
+                    if is_next("stop") || (*is_podman && (code == TERMINATED || is_removed)) {
+                        self.stopped.insert(id.clone());
+                    }
+                    let is_crash = code != 0 && !self.stopped.contains(id);
+                    let record = self.names.entry(name.to_owned()).or_default();
+                    (record.last_event, record.exit_code) = (event.nanos, Some(code));
+                    record.unit = unit.filter(|_| is_crash).map(str::to_owned);
+                    *crashes.entry(name.to_owned()).or_default() += u32::from(is_crash);
+                }
+                _ => {}
+            }
+        }
+        crashes
+    }
+
+    fn has_failed(&self, container: &Inspection) -> bool {
+        let (state, policy) = (&container.state, container.restart_policy());
+        let is_always = ["always", "unless-stopped"].contains(&policy);
+        let has_policy = is_always || policy == "on-failure";
+        let has_ended = ["exited", "stopped", "dead"].contains(&state.status.as_str());
+        if has_ended && has_policy {
+            return is_always || state.exit_code != 0;
+        }
+        if self.dormant.contains(&container.id) || self.stopped.contains(&container.id) {
+            return false;
+        }
+        let has_run = self.names.get(container.name()).is_some_and(|it| it.is_established);
+        let is_service = match container.label(ONE_OFF_LABEL) {
+            Some(is_one_off) => !is_one_off.eq_ignore_ascii_case("true"),
+            None => has_run && !container.host_config.auto_remove && !container.config.open_stdin,
+        };
+        match state.status.as_str() {
+            "paused" => is_always,
+            // Podman keeps no error of a start that has failed.
+            "created" | "configured" => {
+                has_policy || (is_service && (has_run || !state.error.is_empty()))
+            }
+            _ => has_ended && is_service && state.exit_code != 0,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::{Value, json};
+
+    fn container(id: &str, status: &str, code: i32, more: &Value) -> Inspection {
+        let mut fields =
+            json!({"Id": id, "Name": "/db", "State": {"Status": status, "ExitCode": code}});
+        fields.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap_or_default());
+        serde_json::from_value(fields).unwrap()
+    }
+
+    /// `events` are like `kill:signal=1 die:exitCode=3`, of the container `1`.
+    fn read(history: &mut History, containers: &[Inspection], events: &str) {
+        let event = |text: &str| {
+            let mut parts = text.split(':');
+            let action = parts.next();
+            let attributes: BTreeMap<_, _> =
+                parts.filter_map(|it| it.split_once('=')).chain([("name", "db")]).collect();
+            let event = json!({"Action": action, "Actor": {"ID": "1", "Attributes": attributes}, "timeNano": 1});
+            serde_json::from_value(event).unwrap()
+        };
+        let events = events.split_whitespace().map(event).collect();
+        history.update(
+            &Reading { containers: containers.iter().collect(), events, ..Reading::default() },
+            &[],
+        );
+        // The agent may restart at any time.
+        *history = serde_json::from_value(json!(history)).unwrap();
+    }
+
+    fn after_running(more: &Value) -> History {
+        let mut history = History::default();
+        (0..2).for_each(|_| read(&mut history, &[container("1", "running", 0, more)], ""));
+        history
+    }
+
+    #[test]
+    fn only_a_service_that_was_not_stopped_on_purpose_has_failed() {
+        let (plain, always) =
+            (json!({}), json!({"HostConfig": {"RestartPolicy": {"Name": "always"}}}));
+        let (shell, one_off) = (
+            json!({"Config": {"OpenStdin": true}}),
+            json!({"Config": {"Labels": {ONE_OFF_LABEL: "True"}}}),
+        );
+        for (more, (id, status, code), events, has_failed) in [
+            (&plain, ("1", "exited", 137), "die:exitCode=137", true),
+            (&plain, ("1", "exited", 1), "kill:signal=1 die:exitCode=1", true),
+            (
+                &plain,
+                ("1", "exited", 1),
+                "kill:signal=15 die:exitCode=143 stop start die:exitCode=1",
+                true,
+            ),
+            (&plain, ("2", "created", 0), "kill:signal=15 die:exitCode=143", true),
+            (&always, ("1", "paused", 0), "", true),
+            (&always, ("1", "exited", 0), "stop", true),
+            (&plain, ("1", "exited", 137), "die:exitCode=137 stop", false),
+            (&plain, ("1", "exited", 0), "die:exitCode=0", false),
+            (&shell, ("1", "exited", 130), "die:exitCode=130", false),
+            (&one_off, ("1", "exited", 1), "die:exitCode=1", false),
+        ] {
+            let mut history = after_running(more);
+            for events in [events, ""] {
+                read(&mut history, &[container(id, status, code, more)], events);
+                assert_eq!(history.names["db"].has_failed, has_failed, "{more} {status} {events}");
+            }
+            read(&mut history, &[], "");
+            assert!(history.names.values().all(|it| !it.has_failed), "it was removed");
+        }
+    }
+
+    #[test]
+    fn what_died_before_the_first_read_is_quiet_until_it_dies_again() {
+        let dead =
+            [container("1", "exited", 1, &json!({"Config": {"Labels": {ONE_OFF_LABEL: "False"}}}))];
+        let mut history = History::default();
+        (0..2).for_each(|_| read(&mut history, &dead, ""));
+        assert!(!history.names["db"].has_failed);
+        read(&mut history, &dead, "start die:exitCode=1");
+        assert!(history.names["db"].has_failed);
+    }
+
+    #[test]
+    fn crashes_count_by_name_and_leave_their_unit() {
+        let mut history = after_running(&json!({}));
+        // It crashes between the list and the events.
+        read(
+            &mut history,
+            &[container("1", "running", 0, &json!({}))],
+            "die:exitCode=3:PODMAN_SYSTEMD_UNIT=db.service",
+        );
+        assert!(history.names["db"].unit.is_some());
+        let crash = "start die:exitCode=3:PODMAN_SYSTEMD_UNIT=db.service remove ";
+        read(&mut history, &[], crash);
+        let record = &history.names["db"];
+        assert_eq!(
+            (record.restarts, record.exit_code, record.unit.as_deref()),
+            (2, Some(3), Some("db.service"))
+        );
+        read(
+            &mut history,
+            &[],
+            "start kill:signal=9 die:exitCode=137:PODMAN_SYSTEMD_UNIT=db.service",
+        );
+        assert_eq!((history.names["db"].restarts, &history.names["db"].unit), (2, &None));
+    }
+}

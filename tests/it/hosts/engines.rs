@@ -1,0 +1,204 @@
+//! Containers of a real Docker and a real Podman: each fault is one firing and one resolved message, and nothing else is
+//! notified. The waits of the rules are shortened. A script stands in for systemd.
+
+use super::{
+    checks::DECLARED,
+    site::{Site, TIMEOUT, run},
+};
+use crate::harness::{
+    machine::{Machine, Running, runtime_on},
+    needs,
+    wait::eventually,
+};
+use std::{collections::BTreeMap, fs};
+use watchkeep_demo::inbox::Inbox;
+
+/// Ends at SIGTERM, as most services do.
+const SERVICE: &str = "bb sh -c 'trap \"exit 143\" TERM; sleep 9999 & wait'";
+const CGROUP: &str = "watchkeep-test";
+
+#[test]
+fn docker_containers_that_fail_are_notified_and_no_others() {
+    story("docker");
+}
+
+#[test]
+fn podman_containers_that_fail_are_notified_and_no_others() {
+    story("podman");
+}
+
+struct Engine<'s> {
+    site: &'s Site,
+    host: Machine,
+    chat: Inbox,
+    name: &'static str,
+    daemon: Running,
+}
+
+fn story(name: &'static str) {
+    let runtime = tokio::runtime::Runtime::new().unwrap();
+    let site = runtime.block_on(Site::with_alertmanager("127-engines"));
+    let services = runtime_on(&site.node);
+    let chat = runtime.block_on(services.spawn(Inbox::start("127.0.0.1:0".parse().unwrap())));
+    runtime.block_on(async {
+        let engine = Engine::start(&site, chat.unwrap().unwrap(), name).await;
+        engine.monitor().await;
+        engine.faults_fire_and_resolve().await;
+    });
+}
+
+impl<'s> Engine<'s> {
+    async fn start(site: &'s Site, chat: Inbox, name: &'static str) -> Self {
+        let programs = needs::path("WATCHKEEP_TEST_ENGINES", "Docker and Podman");
+        let host = site.host("dock1", "10.0.0.11");
+        fs::write(host.home.join("start.sh"), include_str!("../../data/engines/start.sh")).unwrap();
+        let line = format!(
+            "unshare -m -p -C -f --mount-proc --kill-child sh start.sh {name} {}",
+            programs.display()
+        );
+        let daemon = host.start(&site.programs, &line);
+        eventually("the engine", TIMEOUT, || async {
+            let is_ready = host
+                .run(&site.programs, "test -e /run/engine.ready -a -S /run/engine.sock")
+                .status
+                .success();
+            if is_ready { Ok(()) } else { Err(host.log()) }
+        })
+        .await;
+        Self { site, host, chat, name, daemon }
+    }
+
+    /// Runs a script in the engine's namespaces, in which `e` is its command line and `run` starts a container.
+    fn try_script(&self, script: &str) -> std::process::Output {
+        let name = self.name;
+        let functions = format!(
+            "set -e; export PATH=/usr/sbin:/usr/bin DOCKER_HOST=unix:///run/engine.sock
+             e() {{ {name} \"$@\"; }}; run() {{ e run --network none --cgroup-parent /{CGROUP} \"$@\"; }}"
+        );
+        fs::write(self.host.home.join("script"), format!("{functions}\n{script}")).unwrap();
+        let init = format!("$(pgrep -P {})", self.daemon.id());
+        self.host.run(
+            &self.site.programs,
+            &format!("nsenter -t {init} -m -p -C sh -c \"$(cat script)\""),
+        )
+    }
+
+    #[track_caller]
+    fn script(&self, script: &str) {
+        let output = self.try_script(script);
+        assert!(output.status.success(), "{script}\n{output:?}");
+    }
+
+    async fn monitor(&self) {
+        self.script(&format!(
+            "run --name before -l com.docker.compose.oneoff=False bb false || true
+             for name in killed stopped replaced recreated stuck; do run -d --name $name {SERVICE}; done
+             run -d --name web --restart always {SERVICE}"
+        ));
+        let Site { node, programs, .. } = self.site;
+        fs::write(
+            node.home.join("site.yaml"),
+            DECLARED.replace("@CHAT@", &self.chat.addr.to_string()),
+        )
+        .unwrap();
+        let check = "containers = '/run/engine.sock'\nmust_run = ['needed']\ninterval = '1s'\ntimeout = '20s'\n";
+        fs::write(self.host.home.join("check"), check).unwrap();
+        run(&self.host, programs, "install -D -m 600 check /etc/watchkeep/checks/containers.toml");
+        run(
+            node,
+            programs,
+            r"set -e; watchkeep apply -f site.yaml; watchkeep host add --ssh root@dock1; watchkeep monitor containers --host dock1
+              for group in containers containers-unreadable; do
+                watchkeep get rule-group $group | sed 's/for: [23]m/for: 15s/; s/\[5m\]/[30s]/' | watchkeep apply -f -
+              done",
+        );
+        self.notified("needed", "has stopped", &["firing"]).await;
+    }
+
+    async fn faults_fire_and_resolve(&self) {
+        self.script(&format!(
+            "e stop stopped; run --name once bb false || true; run --rm bb false || true
+             for round in 1 2 3 4 5; do e rm -f recreated; run -d --name recreated {SERVICE}; done
+             kill -9 $(e inspect -f '{{{{.State.Pid}}}}' killed)
+             e rm -f web; run -d --name web --restart always bb /bin/missing || true
+             e rm -f replaced; run -d --name replaced bb /bin/missing || true
+             echo failed >/run/unit.db.service; run --rm --name unit -l PODMAN_SYSTEMD_UNIT=db.service bb sh -c 'exit 4' || true
+             for round in 1 2 3 4 5 6 7 8; do run --rm --name loop bb sh -c 'sleep 1; exit 3' || true; done"
+        ));
+        // Podman reads the figures without the container's monitor.
+        let stuck = "pkill -SIGNAL -f \"^[^ ]*containerd-shim.*$(e inspect -f '{{.Id}}' stuck)\"";
+        let mut faults = vec![
+            ("needed", "has stopped"),
+            ("killed", "has stopped (exit code 137)"),
+            ("web", "has stopped"),
+            ("replaced", "has stopped"),
+            ("unit", "has stopped (exit code 4)"),
+        ];
+        if self.name == "docker" {
+            self.script(&stuck.replace("SIGNAL", "STOP"));
+            faults.push(("stuck", "is stuck or damaged"));
+        }
+        for (name, text) in &faults {
+            self.notified(name, text, &["firing"]).await;
+        }
+        self.notified("loop", "keeps restarting (exit code 3)", &["firing", "resolved"]).await;
+
+        run(&self.host, &self.site.programs, "systemctl restart watchkeep-agent");
+        if self.name == "docker" {
+            self.script(&stuck.replace("SIGNAL", "CONT"));
+        }
+        self.script(&format!(
+            "e start killed; e rm -f web replaced; rm /run/unit.db.service
+             for name in web needed; do run -d --name $name {SERVICE}; done"
+        ));
+        for (name, text) in &faults {
+            self.notified(name, text, &["firing", "resolved"]).await;
+        }
+        assert_eq!(self.messages().len(), faults.len() + 1, "{:#?}", self.messages());
+        let figures = self
+            .site
+            .node
+            .prometheus_query(&self.site.programs, "container_memory_working_set_bytes > 0");
+        assert!(figures.contains("recreated"), "{figures}");
+    }
+
+    /// Status and summary of each message, by container.
+    fn messages(&self) -> BTreeMap<String, Vec<[String; 2]>> {
+        let mut by_name: BTreeMap<String, Vec<_>> = BTreeMap::new();
+        for message in self.chat.messages(0) {
+            for alert in message.body["data"]["alerts"].as_array().into_iter().flatten() {
+                let text = |path| {
+                    alert.pointer(path).and_then(|it| it.as_str()).unwrap_or_default().to_owned()
+                };
+                if text("/labels/job") == "agent_containers" {
+                    by_name
+                        .entry(text("/labels/name"))
+                        .or_default()
+                        .push(["/status", "/annotations/summary"].map(text));
+                }
+            }
+        }
+        by_name
+    }
+
+    async fn notified(&self, name: &str, text: &str, states: &[&str]) {
+        eventually(&format!("{states:?} for {name}"), TIMEOUT, || async {
+            let all = self.messages();
+            let is_expected = |own: &Vec<[String; 2]>| {
+                own.iter().map(|it| &it[0]).eq(states) && own[0][1].contains(text)
+            };
+            if all.get(name).is_some_and(is_expected) { Ok(()) } else { Err(format!("{all:#?}")) }
+        })
+        .await;
+    }
+}
+
+impl Drop for Engine<'_> {
+    fn drop(&mut self) {
+        self.try_script(&format!(
+            "pkill -CONT containerd-shim || true; e rm -f $(e ps -aq)
+             find /sys/fs/cgroup -depth -type d -path '*/{CGROUP}*' -exec rmdir {{}} +"
+        ));
+        self.daemon.kill();
+    }
+}
