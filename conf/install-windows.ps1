@@ -14,6 +14,7 @@ param(
 )
 $ErrorActionPreference = 'Stop'
 $sha256 = '@SHA256@'
+$version = '@VERSION@'
 $port = 9182
 
 function Open-Response($path, $token, $body) {
@@ -53,10 +54,11 @@ function Get-Token {
   [Net.NetworkCredential]::new('', (Read-Host 'API token' -AsSecureString)).Password.Trim()
 }
 
+# Empty in a cluster without projects, where the first machine creates `default`.
 function Get-Project($token) {
   $projects = Invoke-Api projects $token
-  if ($projects.total -ne 1) { throw "watchkeep: the token has $($projects.total) projects: add -Project NAME to the line" }
-  $projects.items[0].name
+  if ($projects.total -gt 1) { throw "watchkeep: the token has $($projects.total) projects: add -Project NAME to the line" }
+  [string]$projects.items.name
 }
 
 # The address from which this machine reaches the nodes. Connecting a UDP socket sends nothing.
@@ -65,9 +67,22 @@ function Get-Address {
   try { $socket.Connect($Nodes[0], $port); $socket.Client.LocalEndPoint.Address } finally { $socket.Close() }
 }
 
+# Windows Installer reinstalls a version only from a file with the name that it was installed from. A name of upstream's
+# form is not kept: it is the same for this version, and another version is replaced whatever its name.
+function Get-InstallerName {
+  $name = Get-ItemProperty 'HKLM:\SOFTWARE\Classes\Installer\Products\*' -ErrorAction Ignore |
+    Where-Object { $_.ProductName -eq 'windows_exporter' } |
+    ForEach-Object { (Get-ItemProperty "$($_.PSPath)\SourceList" -ErrorAction Ignore).PackageName } |
+    Select-Object -First 1
+  if ($name -and $name -notmatch '^windows_exporter-[\d.]+-amd64\.msi$') { return $name }
+  "windows_exporter-$version-amd64.msi"
+}
+
 function Install-Exporter {
-  $msi = Join-Path ([IO.Path]::GetTempPath()) "windows_exporter-$([guid]::NewGuid()).msi"
-  $log = "$msi.log"
+  $folder = Join-Path ([IO.Path]::GetTempPath()) "watchkeep-$([guid]::NewGuid())"
+  $msi = Join-Path $folder (Get-InstallerName)
+  $log = "$folder.log"
+  $null = [IO.Directory]::CreateDirectory($folder)
   try {
     $response = Open-Response install/windows_exporter.msi
     $file = [IO.File]::Create($msi)
@@ -75,17 +90,22 @@ function Install-Exporter {
     if ((Get-FileHash -LiteralPath $msi -Algorithm SHA256).Hash -ne $sha256) {
       throw 'watchkeep: the installer has a wrong checksum; nothing was installed'
     }
-    $arguments = "/i `"$msi`" /qn /norestart /l* `"$log`" ADDLOCAL=FirewallException REMOTE_ADDR=$($Nodes -join ',')"
+    $arguments = "/i `"$msi`" /qn /norestart /l*v `"$log`" ADDLOCAL=FirewallException REMOTE_ADDR=$($Nodes -join ',')"
     if ($Collectors) { $arguments += " ENABLED_COLLECTORS=[defaults],$($Collectors -join ',')" }
     $code = (Start-Process msiexec.exe $arguments -Wait -PassThru).ExitCode
     if ($code -eq 3010) { Write-Host 'Windows asks for a restart to finish the installation.' }
-    elseif ($code -ne 0) { throw "watchkeep: msiexec failed with $code; is PowerShell run as administrator? See $log" }
+    elseif ($code -ne 0) {
+      # Most failures have the code 1603, and only the log tells them apart.
+      $reason = Get-Content -LiteralPath $log -ErrorAction Ignore | Select-String 'windows_exporter -- (.+)' |
+        Select-Object -First 1 | ForEach-Object { $_.Matches[0].Groups[1].Value }
+      throw "watchkeep: msiexec failed with $code; see $log`n$reason"
+    }
     Remove-Item -LiteralPath $log -ErrorAction Ignore
-  } finally { Remove-Item -LiteralPath $msi -ErrorAction Ignore }
+  } finally { Remove-Item -LiteralPath $folder -Recurse -ErrorAction Ignore }
 }
 
 function Main {
-  if (-not $sha256) { throw 'watchkeep: this node has no windows_exporter yet: see `watchkeep manual windows`' }
+  if (-not $sha256) { throw 'watchkeep: this node has no windows_exporter yet: see `watchkeep status` and `watchkeep manual windows`' }
   $token = Get-Token
   if (-not $Project) { $Project = Get-Project $token }
   if (-not $Address) { $Address = Get-Address }
@@ -98,6 +118,7 @@ function Main {
   Install-Exporter
   if ($known) { Write-Host "windows_exporter is installed; $target is already monitored in $($known.project)."; return }
   $null = Invoke-Api packs/windows/services $token $form
+  if (-not $Project) { $Project = 'default' }
   Write-Host "windows_exporter is installed; $Name ($target) is now monitored in $Project."
 }
 

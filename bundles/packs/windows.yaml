@@ -245,17 +245,21 @@ manual:
     Windows.** The line below was tested with PowerShell 7 on Linux and a stand-in for `msiexec`; alerts and graphs with
     a stand-in that has the metrics of windows_exporter 0.31.
 
-    An admin makes a token for the project, and gets the line here or under *Add monitor*, *Windows machines*:
+    An admin makes a token, and gets the line here or under *Add monitor*, *Windows machines*:
 
     ```
-    watchkeep token new --name windows --role operator --scope 'project="shop"'
+    watchkeep token new --name windows --role operator
     watchkeep monitor windows
     ```
 
     Run the line in PowerShell as administrator. It asks for the token, or takes `$env:WATCHKEEP_TOKEN`. It knows the node by
     its certificate, downloads the installer from it, checks the sum, opens the firewall for the nodes alone, and adds
-    the machine to the token's project. Run a new line when nodes have been added, or for a newer exporter. Revoke the
-    token afterwards: the machines do not keep it. Append to the line:
+    the machine to the token's project, or to `default` if there is none yet. Revoke the token afterwards: the machines
+    do not keep it. The first machine brings the job and the alerts for all projects, so its token must hold everywhere.
+    For further machines, a token with `--scope 'project="shop"'` is enough.
+
+    Run a new line when nodes have been added, for other collectors, or for a newer exporter. Each run replaces the
+    options of the exporter's service, also those of an installation by hand, so repeat `-Collectors`. Append to the line:
 
     | option | when |
     | --- | --- |
@@ -273,8 +277,8 @@ manual:
     restart. `WindowsServiceStopped` watches SQL Server, IIS, Active Directory, DNS, DHCP, Hyper-V and Exchange where they
     start automatically. Add other services to that rule under *Rules*.
 
-    The installer is part of bundles from upstream. A cluster that runs `--online` downloads it once a machine has been added
-    with the form. For any other cluster:
+    The installer is part of bundles from upstream. A cluster that runs `--online` downloads it when it starts, and
+    `watchkeep status` shows the progress. For any other cluster:
 
     ```
     watchkeep bundle build --from upstream --only windows_exporter --key release.key --out windows.wkb
@@ -285,6 +289,7 @@ manual:
     | --- | --- |
     | the line fails with an error about TLS or trust | the node has a new certificate: get the line again |
     | the token may not change a rule group | the first machine brings the alerts for all projects: an operator of all projects adds it |
+    | `msiexec failed` | the message has the reason from the installer's log, and the log's path; 1618 means that another installation is running |
     | the machine is down | the nodes must reach its port 9182; a group policy may override local firewall rules |
     | CPU or disks are missing | its performance counters are broken: run `lodctr /R` as administrator |
   zh: |
@@ -292,14 +297,16 @@ manual:
 
     节点从 9182 端口采集 windows_exporter，要求 Windows Server 2016 或更新的版本。**此功能未在真实的 Windows 上测试。** 下面的命令是在 Linux 上用 PowerShell 7 和模拟的 `msiexec` 测试的；告警和图表是用具有 windows_exporter 0.31 指标的模拟程序测试的。
 
-    由管理员为项目生成令牌，并用下面的命令或在 *添加监控项* 的 *Windows 主机* 中获取安装命令：
+    由管理员生成令牌，并用下面的命令或在 *添加监控项* 的 *Windows 主机* 中获取安装命令：
 
     ```
-    watchkeep token new --name windows --role operator --scope 'project="shop"'
+    watchkeep token new --name windows --role operator
     watchkeep monitor windows
     ```
 
-    以管理员身份在 PowerShell 中运行这一行命令。它会询问令牌，或读取 `$env:WATCHKEEP_TOKEN`。它通过证书确认节点的身份，从节点下载安装包并核对校验和，只对节点开放防火墙，然后把机器添加到令牌所属的项目。增加节点后或需要更新 exporter 时，请重新获取并运行命令。机器不会保存令牌，用完后请吊销。命令末尾可以追加：
+    以管理员身份在 PowerShell 中运行这一行命令。它会询问令牌，或读取 `$env:WATCHKEEP_TOKEN`。它通过证书确认节点的身份，从节点下载安装包并核对校验和，只对节点开放防火墙，然后把机器添加到令牌所属的项目；还没有项目时添加到 `default`。机器不会保存令牌，用完后请吊销。第一台机器会带来适用于所有项目的采集任务和告警，因此它的令牌不能限定范围。之后的机器使用带 `--scope 'project="shop"'` 的令牌即可。
+
+    增加节点、更换采集器或更新 exporter 时，请重新获取并运行命令。每次运行都会替换 exporter 服务的选项（包括手动安装时设置的），因此需要再次加上 `-Collectors`。命令末尾可以追加：
 
     | 选项 | 适用情况 |
     | --- | --- |
@@ -315,7 +322,7 @@ manual:
 
     exporter 有响应即表示主机正常；重启后 exporter 会延迟启动，因此 `WindowsDown` 等待五分钟才触发。`WindowsServiceStopped` 监控设为自动启动的 SQL Server、IIS、Active Directory、DNS、DHCP、Hyper-V 和 Exchange；其他服务可以在 *规则* 页面添加到这条规则中。
 
-    用官方版本制作的组件包中含有安装包。以 `--online` 运行的集群在通过表单添加第一台机器后会自动下载。其他集群请运行：
+    用官方版本制作的组件包中含有安装包。以 `--online` 运行的集群在启动时自动下载，`watchkeep status` 显示进度。其他集群请运行：
 
     ```
     watchkeep bundle build --from upstream --only windows_exporter --key release.key --out windows.wkb
@@ -326,5 +333,6 @@ manual:
     | --- | --- |
     | 命令报告 TLS 或信任错误 | 节点的证书已更换，请重新获取命令 |
     | 令牌无权修改规则组 | 第一台机器会带来适用于所有项目的告警，需要由所有项目的运维人员添加 |
+    | `msiexec failed` | 消息中有安装日志给出的原因和日志的路径；1618 表示另一个安装正在进行 |
     | 主机显示为故障 | 节点必须能访问它的 9182 端口；组策略可能覆盖本地的防火墙规则 |
     | 缺少 CPU 或磁盘数据 | 性能计数器已损坏，请以管理员身份运行 `lodctr /R` |

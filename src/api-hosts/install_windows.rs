@@ -41,7 +41,7 @@ pub(super) fn line(url: &str, pin: Option<&str>, state: &DeclaredState) -> Strin
     )
 }
 
-async fn installer(deps: &Deps) -> Result<Option<Program>, Problem> {
+async fn installer(deps: &Deps) -> Result<Option<(Program, String)>, Problem> {
     let installer = deps.installer.for_windows().await;
     installer
         .map_err(|error| Problem::internal(format!("windows_exporter cannot be read: {error}")))
@@ -52,13 +52,17 @@ async fn installer(deps: &Deps) -> Result<Option<Program>, Problem> {
     responses((status = 200, description = "For PowerShell", body = String, content_type = "text/plain")))]
 async fn windows_script(ScopedDeps(deps): ScopedDeps) -> Result<Response, Problem> {
     // A missing installer is reported by the script, since the command line would show only an HTTP status.
-    let sha256 = installer(&deps).await?.map(|it| it.sha256).unwrap_or_default();
-    Ok(([(header::CACHE_CONTROL, "no-store")], SCRIPT.replace("@SHA256@", &sha256)).into_response())
+    let installer = installer(&deps).await?.map(|(program, version)| (program.sha256, version));
+    let (sha256, version) = installer.unwrap_or_default();
+    let script = SCRIPT.replace("@SHA256@", &sha256).replace("@VERSION@", &version);
+    Ok(([(header::CACHE_CONTROL, "no-store")], script).into_response())
 }
 
 /// The installer of `windows_exporter`, from the cluster's bundles.
 #[utoipa::path(get, path = "/install/windows_exporter.msi", tag = "hosts",
     responses((status = 200, description = "For x86-64", content_type = "application/octet-stream")))]
 async fn windows_installer(ScopedDeps(deps): ScopedDeps) -> Result<Response, Problem> {
-    installer(&deps).await?.map(download).ok_or_else(|| Problem::missing("windows_exporter"))
+    let (program, _) =
+        installer(&deps).await?.ok_or_else(|| Problem::missing("windows_exporter"))?;
+    Ok(download(program))
 }

@@ -62,12 +62,10 @@ impl OwnProgram {
 fn windows_installer(
     bundles: &Intake,
     last: &mut Option<HashedFile>,
-) -> io::Result<Option<Program>> {
+) -> io::Result<Option<(Program, String)>> {
     let installed = bundles.library().and_then(|library| library.install(WINDOWS_EXPORTER));
-    let installed = installed.map_err(io::Error::other)?;
-    let Some(path) = installed.and_then(|mut it| it.programs.remove(WINDOWS_EXPORTER)) else {
-        return Ok(None);
-    };
+    let Some(mut installed) = installed.map_err(io::Error::other)? else { return Ok(None) };
+    let Some(path) = installed.programs.remove(WINDOWS_EXPORTER) else { return Ok(None) };
     let file = File::open(&path)?.into();
     let hashed = match last.take().filter(|it| it.path == path) {
         Some(hashed) => hashed,
@@ -77,7 +75,8 @@ fn windows_installer(
         }
     };
     let HashedFile { sha256, bytes, .. } = last.insert(hashed);
-    Ok(Some(Program { file, bytes: *bytes, sha256: sha256.clone(), arch: "amd64" }))
+    let program = Program { file, bytes: *bytes, sha256: sha256.clone(), arch: "amd64" };
+    Ok(Some((program, installed.version)))
 }
 
 impl Installer for OwnProgram {
@@ -93,7 +92,7 @@ impl Installer for OwnProgram {
         self.public.certificate_pin()
     }
 
-    fn for_windows(&self) -> BoxFuture<'_, io::Result<Option<Program>>> {
+    fn for_windows(&self) -> BoxFuture<'_, io::Result<Option<(Program, String)>>> {
         Box::pin(async {
             let mut last = Arc::clone(&self.for_windows).lock_owned().await;
             let bundles = self.bundles.clone();

@@ -128,8 +128,8 @@ pub trait Installer: Send + Sync + 'static {
     /// The pin for PowerShell, which cannot read the key's bytes: the SHA-256 of the certificate, in Base64.
     fn certificate_pin(&self) -> Option<String>;
 
-    /// Opens the installer of `windows_exporter`; `None` if no bundle on this node contains it.
-    fn for_windows(&self) -> BoxFuture<'_, std::io::Result<Option<Program>>>;
+    /// Opens the installer of `windows_exporter`, and returns its version too; `None` if no bundle on this node contains it.
+    fn for_windows(&self) -> BoxFuture<'_, std::io::Result<Option<(Program, String)>>>;
 }
 
 /// The handles of a node whose cluster is formed.

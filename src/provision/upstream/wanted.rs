@@ -33,9 +33,9 @@ pub(super) fn programs(
         Some(_) => &["thanos"],
     };
     let chosen = settings.bundles.download.iter().flatten().map(String::as_str);
-    // The job comes with the first machine of the pack.
-    let for_windows = state.get(Kind::ScrapeJob, "windows").map(|_| WINDOWS_EXPORTER);
-    let components = needed.chain(for_storage.iter().copied()).chain(chosen).chain(for_windows);
+    // Always, since a Windows machine needs its installer before the cluster knows of the machine.
+    let components =
+        needed.chain(for_storage.iter().copied()).chain(chosen).chain([WINDOWS_EXPORTER]);
     let mut programs: BTreeSet<Program> = components.map(|name| (name.to_owned(), own)).collect();
     let declared = state.of(Kind::Exporter).filter_map(|it| it.spec["program"].as_str());
     for name in declared.chain([HOST_EXPORTER]) {
@@ -65,7 +65,7 @@ mod tests {
     use serde_json::{Value, json};
     use watchkeep_model::fixture;
 
-    /// Besides the four that every cluster has.
+    /// Besides the five that every cluster has.
     fn more(settings: Value, exporter: Option<&str>, hosts: &[Arch]) -> Vec<String> {
         let mut state = fixture::empty();
         fixture::put(&mut state, Kind::Settings, "default", settings);
@@ -74,16 +74,14 @@ mod tests {
         }
         let (own, nothing) = (Arch::Amd64, fixture::empty());
         let always = programs(&nothing, &Settings::default(), own, &BTreeSet::new());
-        assert_eq!(always.len(), 4);
+        assert_eq!(always.len(), 5);
         let all = programs(&state, state.settings(), own, &hosts.iter().copied().collect());
         all.difference(&always).map(|(name, arch)| format!("{name} {arch}")).collect()
     }
 
     #[test]
-    fn the_installer_for_windows_comes_with_the_job_of_its_pack() {
-        let mut state = fixture::empty();
-        fixture::put(&mut state, Kind::ScrapeJob, "windows", json!({}));
-        let all = programs(&state, &Settings::default(), Arch::Arm64, &BTreeSet::new());
+    fn the_installer_for_windows_comes_before_the_first_machine() {
+        let all = programs(&fixture::empty(), &Settings::default(), Arch::Arm64, &BTreeSet::new());
         assert!(all.contains(&(WINDOWS_EXPORTER.to_owned(), Arch::Arm64)));
     }
 

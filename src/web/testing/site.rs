@@ -59,8 +59,8 @@ impl Installer for FakeInstaller {
         Some("DeF=".into())
     }
 
-    fn for_windows(&self) -> BoxFuture<'_, std::io::Result<Option<Program>>> {
-        async { self.program().await.map(Some) }.boxed()
+    fn for_windows(&self) -> BoxFuture<'_, std::io::Result<Option<(Program, String)>>> {
+        async { Ok(Some((self.program().await?, "0.31.8".into()))) }.boxed()
     }
 }
 

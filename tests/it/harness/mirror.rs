@@ -161,7 +161,9 @@ fn add(entry: &catalog::Entry, dir: &Path, content: &mut Content) {
         Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{}-{file_name}", real.sha256))
     });
     let archive = cached.unwrap_or_else(|| dir.join(file_name));
-    if !archive.exists() {
+    if upstream.is_program {
+        fs::copy(&script, &archive).unwrap();
+    } else if !archive.exists() {
         pack(&files, &archive);
     }
     let sha256 = sum::of_reader(&mut File::open(&archive).unwrap()).unwrap().0;
@@ -174,11 +176,12 @@ fn add(entry: &catalog::Entry, dir: &Path, content: &mut Content) {
         upstream.programs.iter().map(|(it, path)| format!("{it} = {path:?}")).collect();
     let text = format!(
         "name = {name:?}\ntitle = {name:?}\nkind = {}\nlicence = {:?}\n[upstream]\nversion = {version:?}\nurl = {url:?}\n\
-         sums = \"https://{ADDRESS}/sha256sums.txt\"\nstrip = {}\nprograms = {{ {} }}\n\
+         sums = \"https://{ADDRESS}/sha256sums.txt\"\nstrip = {}\nis_program = {}\nprograms = {{ {} }}\n\
          [[upstream.archives]]\nversion = {version:?}\narch = \"{arch}\"\n{pin}\n",
         serde_json::json!(entry.kind),
         entry.licence,
         upstream.strip,
+        upstream.is_program,
         programs.join(", ")
     );
     fs::write(dir.join(format!("catalogue/{name}.toml")), text).unwrap();

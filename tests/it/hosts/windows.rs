@@ -1,14 +1,49 @@
-//! The install command for Windows, run by PowerShell for Linux against a real node. `msiexec` and the exporter are
-//! fakes.
+//! The install command for Windows, run by PowerShell for Linux against a real node. `msiexec`, the registry and the
+//! exporter are fakes.
 
 use super::site::{Site, TIMEOUT, run};
 use crate::harness::{machine::Machine, needs, wait::eventually};
 use serde_json::{Value, json};
 use std::{fs, os::unix::fs::PermissionsExt as _};
 
-/// A fake `msiexec` that saves its arguments and the installer, and exits with the code in the file `code`.
-const MSIEXEC: &str =
-    "#!/bin/sh\necho \"$@\" >arguments\ncp \"$2\" installed\nexit \"$(cat code)\"\n";
+/// A fake `msiexec` that saves its arguments and the installer. As the real one is reported to, it records the file's
+/// name in the registry, refuses the same package under another name, and gives the reason only in its log. It also
+/// fails with the text of the file `error`, once. 67 is what Linux leaves of the exit code 1603.
+const MSIEXEC: &str = r#"#!/bin/sh
+log=$6
+fail() {
+  printf 'MSI (s) (60:7C) [21:41:10:215]: Product: windows_exporter -- %s\r\n' "$1" 'Installation failed.' |
+    iconv -t UTF-16 >"$log"
+  rm -f error
+  exit 67
+}
+[ ! -f error ] || fail "$(cat error)"
+products=registry/SOFTWARE/Classes/Installer/Products
+key=$products/F$(md5sum <"$2" | cut -c-31)
+source="PackageName=${2##*/}"
+if [ -d $key ] && [ "$(cat $key/SourceList/values)" != "$source" ]; then
+  fail 'Error 1316. The specified account already exists.'
+fi
+rm -rf $products/F*
+mkdir -p $key/SourceList $products/0/SourceList
+echo ProductName=other >$products/0/values
+echo PackageName=other.msi >$products/0/SourceList/values
+echo ProductName=windows_exporter >$key/values
+echo "$source" >$key/SourceList/values
+echo "$@" >arguments
+cp "$2" installed
+"#;
+
+/// PowerShell for Linux has no registry. Here a key is a folder, with its values in a file.
+const REGISTRY: &str = r#"
+$null = New-PSDrive HKLM FileSystem "$PWD/registry"
+function Get-ItemProperty {
+  [CmdletBinding()] param($Path)
+  Get-Item $Path | ForEach-Object {
+    [pscustomobject]((ConvertFrom-StringData (Get-Content -Raw "$_/values")) + @{ PSPath = $_.PSPath })
+  }
+}
+"#;
 
 const EXPORTER: &str = r#"
 import http.server, time
@@ -34,13 +69,14 @@ struct Windows<'s> {
 }
 
 impl Windows<'_> {
-    /// Runs `line` and returns its output. `code` is the exit code of `msiexec`.
-    fn run(&self, line: &str, token: &str, code: u8) -> Result<String, String> {
+    /// Runs `line` and returns its output.
+    fn run(&self, line: &str, token: &str) -> Result<String, String> {
         let pwsh = needs::path("WATCHKEEP_TEST_POWERSHELL", "PowerShell");
-        let script = format!("try {{ {line} }} catch {{ $_.Exception.ToString(); exit 1 }}");
+        let script =
+            format!("{REGISTRY}try {{ {line} }} catch {{ $_.Exception.ToString(); exit 1 }}");
         fs::write(self.machine.home.join("line.ps1"), script).unwrap();
         let script = format!(
-            "rm -f installed; echo {code} >code; mkdir -p tmp\n\
+            "rm -f installed; mkdir -p tmp registry\n\
              TMPDIR=$PWD/tmp POWERSHELL_TELEMETRY_OPTOUT=1 WATCHKEEP_TOKEN={token} {} -NonInteractive -File line.ps1",
             pwsh.display()
         );
@@ -53,14 +89,55 @@ impl Windows<'_> {
 
     #[track_caller]
     fn refuses(&self, line: &str, token: &str, reason: &str) {
-        let printed = self.run(line, token, 0).unwrap_err();
+        let printed = self.run(line, token).unwrap_err();
         assert!(printed.contains(reason), "{printed}");
         assert!(!self.machine.home.join("installed").exists());
+    }
+
+    /// The name of the file that `msiexec` last installed.
+    fn installer_name(&self) -> String {
+        let arguments = self.file("arguments");
+        arguments.split(" /qn").next().unwrap().rsplit('/').next().unwrap().to_owned()
     }
 
     fn file(&self, name: &str) -> String {
         fs::read_to_string(self.machine.home.join(name)).unwrap()
     }
+}
+
+/// Restarts the node with `--online`, and a mirror on its loopback that has only the installer.
+async fn go_online(site: &Site) {
+    let script = format!(
+        r#"folder=mirror/github.com/prometheus-community/windows_exporter/releases/download/v0.31.8
+mkdir -p $folder catalogue
+echo upstream >$folder/windows_exporter-0.31.8-amd64.msi
+sum=$(echo upstream | sha256sum | cut -c-64)
+sed "s/^sha256 = .*/sha256 = '$sum'/" >catalogue/windows_exporter.toml <<'E'
+{}E
+cat >>watchkeep.toml <<E
+[bundle]
+online = true
+mirror = "http://127.0.0.1:8000"
+catalogue = "$PWD/catalogue"
+E"#,
+        include_str!("../../../bundles/windows_exporter.toml")
+    );
+    site.node.succeeds(&site.programs, &script);
+    let _mirror =
+        site.node.start(&site.programs, "python3 -m http.server -b 127.0.0.1 -d mirror 8000");
+    let succeeds = |script: &'static str| async move {
+        let output = site.node.run(&site.programs, script);
+        if output.status.success() {
+            Ok(())
+        } else {
+            Err(format!("{output:?}\n{}", site.node.log()))
+        }
+    };
+    eventually("the mirror", TIMEOUT, || succeeds("ss -Hltn sport = 8000 | grep .")).await;
+    site.kill_node(0);
+    site.start_node(0);
+    let has_installer = "watchkeep get settings && watchkeep bundle list | grep windows_exporter";
+    eventually("the installer to be downloaded", TIMEOUT, || succeeds(has_installer)).await;
 }
 
 fn monitors(site: &Site, project: &str) -> Vec<Value> {
@@ -79,17 +156,29 @@ async fn one_line_installs_the_exporter_and_registers_the_machine() {
     let msiexec = site.programs.join("msiexec.exe");
     fs::write(&msiexec, MSIEXEC).unwrap();
     fs::set_permissions(&msiexec, fs::Permissions::from_mode(0o755)).unwrap();
+    let token = |name: &str, role: &str, scope: &str| {
+        node(&format!("watchkeep token new --name {name} --role {role} --scope '{scope}'"))
+    };
+    let shop_token = token("shop", "operator", r#"project="shop""#);
+    windows.refuses(&node("watchkeep monitor windows"), &shop_token, "has no windows_exporter yet");
+
+    go_online(&site).await;
+    let example = include_str!("../../../bundles/packs/windows.yaml").split("```").nth(1).unwrap();
+    let printed = node(example);
+    let (first_token, line) = printed.split_once('\n').unwrap();
+    windows.refuses(&format!("{line} -Project shop"), &shop_token, "scope");
+    let first = Windows { site: &site, machine: site.host("first", "10.0.0.10") };
+    let printed = first.run(line, first_token).unwrap();
+    assert!(printed.contains("first (10.0.0.10:9182) is now monitored in default"), "{printed}");
+    assert_eq!(monitors(&site, "default").len(), 1);
+    first.run(line, first_token).unwrap();
+    assert_eq!(first.installer_name(), "windows_exporter-0.31.8-amd64.msi");
+
     for project in ["shop", "bank"] {
         node(&format!(
             "echo '{{kind: project, name: {project}, spec: {{}}}}' | watchkeep apply -f -"
         ));
     }
-    let token = |name: &str, role: &str, scope: &str| {
-        node(&format!("watchkeep token new --name {name} --role {role} --scope '{scope}'"))
-    };
-    let shop_token = token("shop", "operator", r#"project="shop""#);
-    let line = node("watchkeep monitor windows");
-    windows.refuses(&line, &shop_token, "has no windows_exporter yet");
 
     // The catalogue knows the sum of its own version, and of no other.
     node("mkdir files; echo installer >files/windows_exporter-0.31.8-amd64.msi");
@@ -99,20 +188,26 @@ async fn one_line_installs_the_exporter_and_registers_the_machine() {
     node(&format!("{build}\nwatchkeep bundle import windows.wkb --allow-unsigned"));
 
     windows.refuses(&line.replace("$p='", "$p='A"), &shop_token, "certificate");
-    windows.refuses(&line, "wk_unknown", "watchkeep: ");
-    windows.refuses(&line, &shop_token, "rule");
-    node("watchkeep monitor windows 10.0.0.12:9182 --project bank");
-    windows.refuses(&line, &token("viewer", "viewer", r#"project="shop""#), "role");
-    windows.refuses(&line, &token("both", "operator", r#"project=~"shop|bank""#), "-Project");
+    windows.refuses(line, "wk_unknown", "watchkeep: ");
+    windows.refuses(line, &token("viewer", "viewer", r#"project="shop""#), "role");
+    windows.refuses(line, &token("both", "operator", r#"project=~"shop|bank""#), "-Project");
     windows.refuses(&format!("{line} -Project bank"), &shop_token, "watchkeep: ");
-    let unpacked = "/var/lib/watchkeep/components-store/*/tree/windows_exporter.msi";
+    let unpacked = node("grep -lx installer /var/lib/watchkeep/components-store/*/tree/*.msi");
     node(&format!("echo INSTALLER | tee {unpacked}"));
-    windows.refuses(&line, &shop_token, "wrong checksum");
+    windows.refuses(line, &shop_token, "wrong checksum");
     node(&format!("echo installer | tee {unpacked}"));
-    assert!(windows.run(&line, &shop_token, 67).unwrap_err().contains("msiexec failed with 67"));
+    for (error, is_about_rights) in [
+        ("Error 1925. You lack the privileges of an administrator.", true),
+        ("A later version of windows_exporter is already installed.", false),
+    ] {
+        fs::write(windows.machine.home.join("error"), error).unwrap();
+        let printed = windows.run(line, &shop_token).unwrap_err();
+        assert!(printed.contains("failed with 67") && printed.contains(error), "{printed}");
+        assert_eq!(printed.contains("administrator"), is_about_rights, "{printed}");
+    }
     assert_eq!(monitors(&site, "shop"), Vec::<Value>::new());
 
-    let printed = windows.run(&line, &shop_token, 0).unwrap();
+    let printed = windows.run(line, &shop_token).unwrap();
     assert!(printed.contains("files1 (10.0.0.11:9182) is now monitored in shop"), "{printed}");
     assert_eq!(windows.file("installed"), "installer\n");
     let arguments = windows.file("arguments");
@@ -120,9 +215,28 @@ async fn one_line_installs_the_exporter_and_registers_the_machine() {
         arguments.ends_with(" ADDLOCAL=FirewallException REMOTE_ADDR=10.0.0.1\n"),
         "{arguments}"
     );
-    let printed = windows.run(&format!("{line} -Collectors iis,mssql"), &shop_token, 0).unwrap();
+    let printed = windows.run(&format!("{line} -Collectors iis,mssql"), &shop_token).unwrap();
     assert!(printed.contains("already monitored in shop"), "{printed}");
     assert!(windows.file("arguments").ends_with(" ENABLED_COLLECTORS=[defaults],iis,mssql\n"));
+    windows.run(&format!("{line},'10.0.0.2'"), &shop_token).unwrap();
+    assert!(windows.file("arguments").ends_with(" REMOTE_ADDR=10.0.0.1,10.0.0.2\n"));
+
+    // Installed but not registered: by hand or before a failed registration, by Watchkeep 0.3.0, and an older version.
+    let upstream = "windows_exporter-9.9.9-amd64.msi";
+    let random = "windows_exporter-0f8fad5b-d9cb-469f-a165-70867728950e.msi";
+    let earlier = [
+        ("installer", upstream, upstream),
+        ("installer", random, random),
+        ("older", "windows_exporter-0.30.0-amd64.msi", upstream),
+    ];
+    for (n, (content, name, expected)) in earlier.into_iter().enumerate() {
+        let machine = site.host(&format!("old{n}"), &format!("10.0.0.2{n}"));
+        machine.succeeds(&site.programs, &format!("echo {content} >{name}; msiexec.exe /i {name}"));
+        let old = Windows { site: &site, machine };
+        let printed = old.run(&format!("{line} -Project bank"), first_token).unwrap();
+        assert!(printed.contains("is now monitored in bank"), "{printed}");
+        assert_eq!(old.installer_name(), expected);
+    }
     assert_eq!(run(&windows.machine, &site.programs, "find tmp -name '*.msi'"), "");
 
     fs::write(windows.machine.home.join("exporter.py"), EXPORTER).unwrap();
