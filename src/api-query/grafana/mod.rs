@@ -12,8 +12,11 @@
 
 mod annotations;
 mod call;
+mod empty;
+mod folders;
 mod gate;
 mod keys;
+mod library;
 mod link;
 mod paths;
 mod prepare;

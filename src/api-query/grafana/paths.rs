@@ -4,7 +4,7 @@
 use super::{
     annotations,
     call::{Call, to_client},
-    gate, link, prepare, save, user_state,
+    empty, folders, gate, library, link, prepare, save, user_state,
     visibility::{self, Visibility},
 };
 use axum::{
@@ -57,7 +57,6 @@ const COMMON: &[&str] = &[
     "/apis/{group}",
     "/apis/{group}/{version}",
     "/apis/dashboard.grafana.app/{version}/namespaces/{ns}/search/sortable",
-    "/apis/folder.grafana.app/{version}/namespaces/{ns}/folders/{uid}/access",
     "/apis/plugins.grafana.app/{*rest}",
 ];
 
@@ -77,14 +76,19 @@ const LISTS: &[&str] = &[
     "/api/search",
     "/apis/dashboard.grafana.app/{version}/namespaces/{ns}/search",
     "/apis/folder.grafana.app/{version}/namespaces/{ns}/folders",
-    "/apis/folder.grafana.app/{version}/namespaces/{ns}/folders/{uid}/parents",
 ];
 
-/// The dashboard list requests these for its filter.
+/// The tag filter of older versions; newer ones request a facet of the search.
 const TAGS: &[&str] = &["/api/dashboards/tags"];
 
-const FOLDERS: &[&str] =
-    &["/api/folders/{uid}", "/apis/folder.grafana.app/{version}/namespaces/{ns}/folders/{uid}"];
+const FOLDERS: &[&str] = &[
+    "/api/folders/{uid}",
+    "/api/folders/{uid}/counts",
+    "/apis/folder.grafana.app/{version}/namespaces/{ns}/folders/{uid}",
+    "/apis/folder.grafana.app/{version}/namespaces/{ns}/folders/{uid}/access",
+    "/apis/folder.grafana.app/{version}/namespaces/{ns}/folders/{uid}/counts",
+    "/apis/folder.grafana.app/{version}/namespaces/{ns}/folders/{uid}/parents",
+];
 
 const DASHBOARDS: &[&str] = &[
     "/api/dashboards/uid/{uid}",
@@ -92,14 +96,13 @@ const DASHBOARDS: &[&str] = &[
     "/apis/dashboard.grafana.app/{version}/namespaces/{ns}/dashboards/{uid}/{*rest}",
 ];
 
-/// Paths that reveal all dashboards or users.
-const UNCONFINED: &[&str] = &[
-    "/api/folders/{uid}/counts",
-    "/api/library-elements",
-    "/apis/dashboard.grafana.app/{version}/namespaces/{ns}/dashboards",
-    "/apis/folder.grafana.app/{version}/namespaces/{ns}/folders/{uid}/counts",
-    "/apis/iam.grafana.app/{version}/namespaces/{ns}/display",
-];
+/// Paths that reveal all dashboards.
+const UNCONFINED: &[&str] = &["/apis/dashboard.grafana.app/{version}/namespaces/{ns}/dashboards"];
+
+const USER_NAMES: &[&str] = &["/apis/iam.grafana.app/{version}/namespaces/{ns}/display"];
+const REPOSITORIES: &[&str] =
+    &["/apis/provisioning.grafana.app/{version}/namespaces/{ns}/settings"];
+const LIBRARY: &[&str] = &["/api/library-elements"];
 
 /// Declared objects, which must not be changed in Grafana directly.
 const DECLARED: &[&str] = &[
@@ -113,8 +116,9 @@ const DECLARED: &[&str] = &[
 /// the same for everybody).
 #[cfg(feature = "test-util")]
 pub fn paths_with_rules() -> impl Iterator<Item = (&'static str, bool)> {
-    let (forwarded, filtered) =
-        ([OWN, COMMON, DATA], [LISTS, TAGS, FOLDERS, DASHBOARDS, UNCONFINED]);
+    let forwarded = [OWN, COMMON, DATA];
+    let filtered =
+        [LISTS, TAGS, FOLDERS, DASHBOARDS, UNCONFINED, USER_NAMES, REPOSITORIES, LIBRARY];
     let forwarded = forwarded.concat().into_iter().map(|path| (path, true));
     forwarded.chain(filtered.concat().into_iter().map(|path| (path, false)))
 }
@@ -135,9 +139,12 @@ pub(super) fn router(state: &AppState) -> Router {
         (DATA, get(pass).post(pass)),
         (LISTS, get(list)),
         (TAGS, get(tags)),
-        (FOLDERS, get(folder)),
+        (FOLDERS, get(folders::get)),
         (DASHBOARDS, get(dashboard)),
         (UNCONFINED, get(unconfined_only)),
+        (USER_NAMES, get(empty::user_names)),
+        (REPOSITORIES, get(empty::repositories)),
+        (LIBRARY, get(empty::library_panels)),
     ] {
         for path in paths {
             router = router.route(path, handler.clone());
@@ -170,6 +177,7 @@ async fn pass_own(State(state): State<AppState>, call: Call) -> Result<Response,
 
 /// The fallback for all paths without a rule.
 async fn fallback(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
+    library::check_request(&call)?;
     let path = call.path();
     let is_api = ["/api", "/apis"].iter().any(|api| {
         path.strip_prefix(api).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
@@ -271,23 +279,9 @@ async fn tags(State(state): State<AppState>, call: Call) -> Result<Response, Pro
     if !response.status().is_success() {
         return Ok(to_client(response));
     }
-    Ok(Json(visible.tags(&extract::json(response.body())?)).into_response())
-}
-
-async fn folder(
-    State(state): State<AppState>,
-    Path(path): Path<PathParams>,
-    call: Call,
-) -> Result<Response, Problem> {
-    let visible = visibility_of(&state, &call)?;
-    // `general` is the root folder.
-    if matches!(visible, Visibility::All) || path.uid == "general" {
-        return call.pass(&state).await;
-    }
-    let response = call.read(&state, call.target()).await?;
-    let is_visible =
-        response.status().is_success() && visible.shows(&extract::json::<Value>(response.body())?);
-    if is_visible { Ok(to_client(response)) } else { Err(Problem::missing("such folder")) }
+    let mut found: Vec<Value> = extract::json(response.body())?;
+    found.retain(|item| visible.shows(item));
+    Ok(Json(visibility::count_tags(&found)).into_response())
 }
 
 async fn unconfined_only(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {

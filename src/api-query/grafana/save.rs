@@ -1,7 +1,10 @@
 //! Saving a dashboard in Grafana. It is declared in the store first, and only then forwarded to Grafana. If two users
 //! save the same one at once, both get a revision, as in the portal.
 
-use super::call::{Call, to_client};
+use super::{
+    call::{Call, to_client},
+    folders, library,
+};
 use axum::{
     extract::{Path, State},
     http::{Method, StatusCode},
@@ -162,6 +165,7 @@ async fn declare(state: &AppState, call: &Call, saved: SaveRequest) -> Result<St
         labels: labels.unwrap_or_default(),
         spec: model.into(),
     };
+    library::check_dashboard(&declared.spec)?;
     let identity = &call.visitor.identity;
     let author = Author::of(identity.clone(), &call.parts)?;
     let why = Some(reason(&saved.why)).filter(|why| !why.is_empty());
@@ -177,14 +181,7 @@ async fn project(state: &AppState, call: &Call, folder: &str) -> Result<Option<S
     if ["", "general"].contains(&folder) {
         return Ok(None);
     }
-    if !uid::is_valid(folder) {
-        return Err(Problem::malformed("this is not the uid of a folder"));
-    }
-    let response = call.read(state, &format!("/api/folders/{folder}")).await?;
-    if !response.status().is_success() {
-        return Err(Problem::missing("such folder"));
-    }
-    let title = text(&extract::json(response.body())?, "title");
+    let title = folders::title(state, call, folder).await?;
     match state.deps()?.unconfined_state().get(Kind::Project, &title) {
         Some(_) => Ok(Some(title)),
         None => {

@@ -74,25 +74,13 @@ impl Visibility {
         }
     }
 
-    /// The tags of the visible dashboards in `found`, with their counts.
-    pub(super) fn tags(&self, found: &Value) -> Value {
-        let visible = found.as_array().into_iter().flatten().filter(|item| self.shows(item));
-        let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-        for tag in visible.filter_map(|item| item["tags"].as_array()).flatten() {
-            if let Some(tag) = tag.as_str() {
-                *counts.entry(tag).or_default() += 1;
-            }
-        }
-        counts.into_iter().map(|(term, count)| json!({"term": term, "count": count})).collect()
-    }
-
     /// Filters and pages a list, in any of Grafana's formats.
     pub(super) fn filter_list(&self, mut response: Value, page: Page) -> Value {
         let list = match &mut response {
             Value::Array(list) => Some(list),
             Value::Object(fields) => {
-                // These fields count hidden items too.
-                for field in ["facets", "metadata", "totalHits"] {
+                // These fields are computed from hidden items too.
+                for field in ["facets", "maxScore", "metadata", "queryCost", "totalHits"] {
                     fields.remove(field);
                 }
                 let field = if fields.contains_key("hits") { "hits" } else { "items" };
@@ -102,13 +90,33 @@ impl Visibility {
         };
         let Some(list) = list else { return Value::Null };
         list.retain(|item| self.shows(item));
-        let n_all = list.len();
+        // A score depends on how many dashboards of all projects have the word.
+        for item in list.iter_mut().filter_map(Value::as_object_mut) {
+            item.retain(|field, _| !["explain", "score"].contains(&field.as_str()));
+        }
+        let (n_all, tags) = (list.len(), page.counts_tags.then(|| count_tags(list)));
         *list = std::mem::take(list).into_iter().skip(page.skip).take(page.take).collect();
         if let Some(fields) = response.as_object_mut().filter(|it| it.contains_key("hits")) {
             fields.insert("totalHits".to_owned(), n_all.into());
+            if let Some(terms) = tags {
+                fields.insert(
+                    "facets".to_owned(),
+                    json!({"tags": {"field": "tags", "terms": terms}}),
+                );
+            }
         }
         response
     }
+}
+
+/// The tags of `items`, with their counts.
+pub(super) fn count_tags(items: &[Value]) -> Value {
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    let tags = items.iter().filter_map(|item| item["tags"].as_array()).flatten();
+    for tag in tags.filter_map(Value::as_str) {
+        *counts.entry(tag).or_default() += 1;
+    }
+    counts.into_iter().map(|(term, count)| json!({"term": term, "count": count})).collect()
 }
 
 /// The requested part of a list.
@@ -116,6 +124,8 @@ impl Visibility {
 pub(super) struct Page {
     skip: usize,
     take: usize,
+    /// Whether the facet `tags` is requested, which covers all pages.
+    counts_tags: bool,
 }
 
 /// Rewrites a query to request the whole list, and returns the page that it asked for.
@@ -129,11 +139,12 @@ pub(super) fn unpaged(query: Option<&str>) -> Result<(String, Page), Problem> {
     let take = number("limit").unwrap_or(DEFAULT_LIMIT).min(MAX_LIMIT);
     let before = |page: usize| page.saturating_sub(1).saturating_mul(take);
     let skip = number("offset").or_else(|| number("page").map(before)).unwrap_or_default();
+    let counts_tags = pairs.iter().any(|(name, value)| name == "facet" && value == "tags");
     pairs.retain(|(name, _)| !["limit", "offset", "page", "continue"].contains(&name.as_str()));
     pairs.push(("limit".to_owned(), MAX_LIMIT.to_string()));
     let pairs: Vec<(&str, String)> =
         pairs.iter().map(|(name, value)| (name.as_str(), value.clone())).collect();
-    Ok((params::write(&pairs), Page { skip, take }))
+    Ok((params::write(&pairs), Page { skip, take, counts_tags }))
 }
 
 #[cfg(test)]
@@ -148,7 +159,7 @@ mod tests {
         Visibility::Part { uids: ["web".to_owned()].into(), state: Arc::new(state) }
     }
 
-    const ALL: Page = Page { skip: 0, take: 9 };
+    const ALL: Page = Page { skip: 0, take: 9, counts_tags: false };
 
     #[test]
     fn lists_hold_only_items_of_the_users_projects() {
@@ -170,7 +181,7 @@ mod tests {
                 {"resource": "folders", "name": "f1", "title": "shop"},
             ],
         });
-        let filtered = shop().filter_list(hits.clone(), Page { skip: 1, take: 1 });
+        let filtered = shop().filter_list(hits.clone(), Page { skip: 1, take: 1, ..ALL });
         assert_eq!(filtered, json!({"totalHits": 2, "hits": [hits["hits"][2]]}));
         let folders = json!({"items": [{"metadata": {"name": "f2"}, "spec": {"title": "bank"}}]});
         assert_eq!(shop().filter_list(folders, ALL), json!({"items": []}));
@@ -183,10 +194,10 @@ mod tests {
         let (query, page) = of("query=a%26b&limit=50&page=3");
         assert_eq!(
             (query.as_str(), page),
-            ("query=a%26b&limit=5000", Page { skip: 100, take: 50 })
+            ("query=a%26b&limit=5000", Page { skip: 100, take: 50, ..ALL })
         );
-        assert_eq!(of("offset=20&limit=10").1, Page { skip: 20, take: 10 });
-        assert_eq!(unpaged(None).unwrap().1, Page { skip: 0, take: DEFAULT_LIMIT });
+        assert_eq!(of("offset=20&limit=10").1, Page { skip: 20, take: 10, ..ALL });
+        assert_eq!(unpaged(None).unwrap().1, Page { skip: 0, take: DEFAULT_LIMIT, ..ALL });
         assert!(unpaged(Some("a=1;limit=2")).is_err());
     }
 }

@@ -191,7 +191,7 @@ async fn a_scoped_user_finds_nothing_of_the_other_tenant() {
         ("GET", format!("/api/dashboards/uid/{theirs}"), Value::Null, 404),
         ("GET", format!("/api/dashboards/uid/{theirs}/versions"), Value::Null, 404),
         ("GET", "/api/folders/f-bank".into(), Value::Null, 404),
-        ("GET", "/api/library-elements".into(), Value::Null, 403),
+        ("GET", "/api/library-elements/cpu".into(), Value::Null, 403),
         ("GET", format!("/api/annotations?dashboardUID={mine}"), Value::Null, 200),
         ("GET", "/api/annotations".into(), Value::Null, 403),
         ("POST", "/api/annotations".into(), json!({"dashboardUID": mine, "text": "deployed"}), 200),
@@ -213,6 +213,108 @@ async fn a_scoped_user_finds_nothing_of_the_other_tenant() {
         let response = dev.request(method, &path, body).await;
         let text = String::from_utf8_lossy(&response.body);
         assert_eq!(response.status.as_u16(), status, "{method} {path}: {text}");
+    }
+}
+
+#[tokio::test]
+async fn the_folder_page_gets_all_it_requests_for_the_users_own_projects_only() {
+    let tenants = Tenants::new().await;
+    let site = &tenants.site;
+    let dev = Client::new(site, "authorization", format!("Bearer {}", tenants.developer));
+    let get = async |path: &str| dev.request("GET", path, Value::Null).await;
+    let has = |path: &str, body: &Value| site.cluster.set_response(1, "grafana", path, body);
+    let folders = "/apis/folder.grafana.app/v1beta1/namespaces/default/folders";
+    for title in ["shop", "bank"] {
+        has(&format!("/api/folders/f-{title}"), &json!({"title": title}));
+    }
+    for part in ["", "/access", "/parents", "/counts"] {
+        let body = json!({ "part": part });
+        has(&format!("{folders}/f-shop{part}"), &body);
+        assert_eq!(get(&format!("{folders}/f-shop{part}")).await.json(), body);
+        let theirs = get(&format!("{folders}/f-bank{part}")).await;
+        assert_eq!(theirs.status, StatusCode::NOT_FOUND, "{part}");
+        assert_eq!(theirs.body, get(&format!("{folders}/f-none{part}")).await.body, "{part}");
+    }
+    for uid in ["general", "sharedwithme"] {
+        assert_eq!(get(&format!("{folders}/{uid}/access")).await.status, StatusCode::OK);
+        assert_eq!(get(&format!("{folders}/{uid}/counts")).await.status, StatusCode::NOT_FOUND);
+    }
+    let save = json!({"dashboard": {"title": "New", "panels": []}, "folderUid": "f-bank"});
+    let refused = dev.request("POST", "/api/dashboards/db", save).await.json();
+    assert_eq!(refused["message"], "there is no such folder (WK-2006)");
+
+    let admin = Client::new(site, "cookie", site.cookie("admin").await);
+    for (path, list) in [
+        ("/apis/iam.grafana.app/v0alpha1/namespaces/default/display", "/display"),
+        ("/apis/provisioning.grafana.app/v0alpha1/namespaces/default/settings", "/items"),
+        ("/api/library-elements", "/result/elements"),
+    ] {
+        has(path, &json!([CANARY]));
+        assert_eq!(get(path).await.json().pointer(list), Some(&json!([])), "{path}");
+        assert_eq!(admin.request("GET", path, Value::Null).await.json(), json!([CANARY]));
+    }
+}
+
+#[tokio::test]
+async fn the_tag_filter_counts_all_of_the_users_dashboards_and_no_others() {
+    let tenants = Tenants::new().await;
+    let site = &tenants.site;
+    site.put(Kind::Dashboard, "cart", json!({"title": "Cart", "project": "shop"})).await;
+    let dev = Client::new(site, "authorization", format!("Bearer {}", tenants.developer));
+    let search = "/apis/dashboard.grafana.app/v0alpha1/namespaces/default/search";
+    let hit =
+        |uid: &str, tags: &[&str]| json!({"resource": "dashboards", "name": uid, "tags": tags});
+    let mine = hit(&named(Kind::Dashboard, "of-shop"), &["prod"]);
+    let cart = hit("cart", &["prod", "web"]);
+    let mut all = json!({
+        "hits": [hit(&named(Kind::Dashboard, CANARY), &["prod", CANARY]), mine, cart],
+        "totalHits": 3,
+        "maxScore": 0.9,
+        "queryCost": 3,
+        "facets": {"tags": {"total": 5, "terms": [{"term": CANARY, "count": 1}]}},
+    });
+    all["hits"][1]["score"] = json!(0.4);
+    site.cluster.set_response(1, "grafana", search, &all);
+    let terms = json!([{"term": "prod", "count": 2}, {"term": "web", "count": 1}]);
+    let facets = json!({"tags": {"field": "tags", "terms": terms}});
+    for (page, hits) in [
+        ("limit=1", json!([mine])),
+        ("limit=1&offset=1", json!([cart])),
+        ("limit=0", json!([mine, cart])),
+    ] {
+        let path = format!("{search}?facet=tags&facetLimit=1000&query=*&{page}");
+        let found = dev.request("GET", &path, Value::Null).await.json();
+        assert_eq!(found, json!({"hits": hits, "totalHits": 2, "facets": facets}), "{page}");
+    }
+}
+
+#[tokio::test]
+async fn saving_a_library_panel_is_refused_with_advice() {
+    let site = site().await;
+    let admin = Client::new(&site, "cookie", site.cookie("admin").await);
+    let resources = "/apis/dashboard.grafana.app/v0alpha1/namespaces/default";
+    let linked = json!({"id": 2, "libraryPanel": {"uid": "cpu", "name": "CPU"}});
+    let row = json!({"type": "row", "collapsed": true, "panels": [linked]});
+    let model = json!({"title": "Web", "uid": "web", "panels": [row]});
+    let resource = json!({"metadata": {}, "spec": model});
+    let (copy, unlink) = ("Copy an ordinary panel", "in the menu of `CPU`");
+    for (method, path, body, advice) in [
+        ("POST", "/api/library-elements".to_owned(), json!({}), copy),
+        ("PATCH", "/api/library-elements/cpu".to_owned(), json!({}), copy),
+        ("POST", format!("{resources}/librarypanels"), json!({}), copy),
+        ("POST", "/api/dashboards/db".to_owned(), json!({ "dashboard": model }), unlink),
+        ("POST", format!("{resources}/dashboards"), resource, unlink),
+    ] {
+        let refused = admin.request(method, &path, body).await;
+        assert_eq!(refused.status, StatusCode::FORBIDDEN, "{path}");
+        let message = refused.json()["message"].to_string();
+        assert!(message.contains("would be lost") && message.contains(advice), "{message}");
+    }
+    assert!(site.cluster.last.lock().unwrap().is_none());
+    assert!(site.store.state().get(Kind::Dashboard, "web").is_none());
+    for method in ["GET", "DELETE"] {
+        let response = admin.request(method, "/api/library-elements/cpu", Value::Null).await;
+        assert_eq!(response.status, StatusCode::OK);
     }
 }
 
