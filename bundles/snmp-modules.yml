@@ -30,6 +30,10 @@ modules:
       - {<<: *port, name: ifHCOutOctets, oid: 1.3.6.1.2.1.31.1.1.1.10, type: counter, help: Bytes}
       - {<<: *port, name: ifHighSpeed, oid: 1.3.6.1.2.1.31.1.1.1.15, type: gauge, help: Mbit/s}
   watchkeep_health:
+    # A dead device must fail before the pack's timeout, or it would count as slow: 20 seconds above, and here 12 for
+    # the filter and 12 for the rest.
+    timeout: 4s
+    retries: 2
     get:
       # Cisco's processor pool. Some of its other pools are always full.
       - 1.3.6.1.4.1.9.9.48.1.1.1.5.1
@@ -38,10 +42,17 @@ modules:
       - 1.3.6.1.4.1.4881.1.1.10.2.1.1.16.0
     walk: [1.3.6.1.2.1.47.1.1.1.1.7,
       1.3.6.1.4.1.9.9.109.1.1.1.1.2, 1.3.6.1.4.1.9.9.109.1.1.1.1.7, 1.3.6.1.4.1.9.9.13.1.3.1.2, 1.3.6.1.4.1.9.9.13.1.3.1.3,
+      1.3.6.1.4.1.9.9.221.1.1.1.1.3, 1.3.6.1.4.1.9.9.221.1.1.1.1.18, 1.3.6.1.4.1.9.9.221.1.1.1.1.20,
       1.3.6.1.4.1.2011.5.25.31.1.1.1.1.5, 1.3.6.1.4.1.2011.5.25.31.1.1.1.1.7, 1.3.6.1.4.1.2011.5.25.31.1.1.1.1.11,
       1.3.6.1.4.1.25506.2.6.1.1.1.1.6, 1.3.6.1.4.1.25506.2.6.1.1.1.1.8, 1.3.6.1.4.1.25506.2.6.1.1.1.1.12,
       1.3.6.1.4.1.2011.10.2.6.1.1.1.1.6, 1.3.6.1.4.1.2011.10.2.6.1.1.1.1.8, 1.3.6.1.4.1.2011.10.2.6.1.1.1.1.12,
       1.3.6.1.4.1.4881.1.1.10.2.35.1.1.1.3, 1.3.6.1.4.1.4881.1.1.10.2.1.1.23.1.2, 1.3.6.1.4.1.4881.1.1.10.2.1.1.23.1.3]
+    filters:
+      # Most of Cisco's sensors measure volts, fans or light, so only those of type 8 (Celsius) are read.
+      - oid: 1.3.6.1.4.1.9.9.91.1.1.1.1.1
+        values: ["^8$"]
+        targets: [1.3.6.1.4.1.9.9.91.1.1.1.1.2, 1.3.6.1.4.1.9.9.91.1.1.1.1.3, 1.3.6.1.4.1.9.9.91.1.1.1.1.4,
+          1.3.6.1.4.1.9.9.91.1.1.1.1.5]
     metrics:
       # Huawei
       - oid: 1.3.6.1.4.1.2011.5.25.31.1.1.1.1.5
@@ -86,6 +97,22 @@ modules:
         oid: 1.3.6.1.4.1.9.9.13.1.3.1.3
         indexes: [{labelname: sensor, type: gauge}]
         lookups: [{labels: [sensor], labelname: part, oid: 1.3.6.1.4.1.9.9.13.1.3.1.2, type: DisplayString}]
+      # Newer Cisco. The pack's rules choose the pool and make degrees of the readings. The columns of 32 bits would
+      # wrap at 4 GiB.
+      - name: device_pool_used_bytes
+        oid: 1.3.6.1.4.1.9.9.221.1.1.1.1.18
+        help: Memory in use
+        <<: &pool
+          type: gauge
+          indexes: [{labelname: entity, type: gauge}, {labelname: pool, type: gauge}]
+          lookups:
+            - *part
+            - {labels: [entity, pool], labelname: pool_name, oid: 1.3.6.1.4.1.9.9.221.1.1.1.1.3, type: DisplayString}
+      - {<<: *pool, name: device_pool_free_bytes, oid: 1.3.6.1.4.1.9.9.221.1.1.1.1.20, help: Free memory}
+      - {<<: *entity, name: device_sensor_scale, oid: 1.3.6.1.4.1.9.9.91.1.1.1.1.2, type: gauge, help: "9 = units, 8 = milli"}
+      - {<<: *entity, name: device_sensor_precision, oid: 1.3.6.1.4.1.9.9.91.1.1.1.1.3, type: gauge, help: Decimal places}
+      - {<<: *entity, name: device_sensor_value, oid: 1.3.6.1.4.1.9.9.91.1.1.1.1.4, type: gauge, help: Unscaled temperature}
+      - {<<: *entity, name: device_sensor_status, oid: 1.3.6.1.4.1.9.9.91.1.1.1.1.5, type: gauge, help: 1 = working}
       # Ruijie
       - {<<: *cpu, oid: 1.3.6.1.4.1.4881.1.1.10.2.36.1.1.2, regex_extracts: *idle_too}
       - {<<: *memory, oid: 1.3.6.1.4.1.4881.1.1.10.2.35.1.1.1.3, indexes: [{labelname: pool, type: gauge}]}

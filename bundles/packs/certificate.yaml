@@ -118,7 +118,7 @@ manual:
     # Certificates
 
     Every node that runs Prometheus connects to the port and reads the certificate; nothing is installed
-    anywhere. It may be of an authority of your own, or have ended:
+    anywhere. The certificate may come from your own authority, or have expired:
 
     ```
     watchkeep monitor certificate mail.shop.example:993 10.0.1.9:8443 --project shop

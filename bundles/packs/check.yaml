@@ -170,9 +170,10 @@ manual:
     pattern = "OutOfMemoryError|FATAL"
     ```
 
-    Everybody who sees the monitor sees the check's text. While the state stays the same, the text follows every ten
-    minutes, that of a log every minute. A check may have 5,000 series without timestamps, and print 256 KiB; a folder may have 100 files of 1 MiB.
-    Values with units that are not Nagios' are left out. Tested with Debian's monitoring plugins and logrotate.
+    Everybody who sees the monitor sees the check's text. While the state stays the same, the text is updated every ten
+    minutes, that of a log every minute. A check may have 5,000 series without timestamps, and print 256 KiB; a folder may
+    have 100 files of 1 MiB. Values with units that are not Nagios' are left out. Tested with Debian's monitoring plugins
+    and logrotate.
 
     | if it does not work | what to do |
     | --- | --- |

@@ -16,6 +16,8 @@ fields:
     title: {en: Project, zh: 项目}
     optional: true
 
+finds: {processes: [dockerd, podman]}
+
 own:
   - kind: exporter
     name: "${name}"
@@ -248,8 +250,8 @@ manual:
     | of any kind | when its name has crashed more than three times in 15 minutes, or the engine cannot report on it |
 
     Containers with `--rm` or `-i`, those of `compose run`, and those that had ended before the first read stay quiet.
-    Removing a container ends its alert. At most 500 are read. Tested with Debian's Docker and Podman as root; not with
-    Compose itself, and the state of a unit only with a stand-in for systemd.
+    Removing a container ends its alert. At most 500 are read. Tested with Debian's Docker, Compose 1 and Podman, also
+    under systemd; not with rootless engines.
 
     | if it does not work | what to do |
     | --- | --- |
@@ -281,7 +283,7 @@ manual:
     | 列在该文件的 `must_run = ["db", "web"]` 中 | 只要没有运行就告警，不存在时也一样 |
     | 任何容器 | 同一名称在 15 分钟内崩溃超过三次，或引擎无法报告其状态时 |
 
-    使用 `--rm` 或 `-i` 的容器、`compose run` 的容器，以及首次读取之前就已结束的容器不会告警。删除容器会结束它的告警。最多读取 500 个容器。已用 Debian 的 Docker 和 Podman 以 root 身份测试；未用 Compose 本身测试，单元的状态只用 systemd 的模拟程序测试过。
+    使用 `--rm` 或 `-i` 的容器、`compose run` 的容器，以及首次读取之前就已结束的容器不会告警。删除容器会结束它的告警。最多读取 500 个容器。已用 Debian 的 Docker、Compose 1 和 Podman（包括由 systemd 运行）测试；未测试 rootless 引擎。
 
     | 遇到的问题 | 处理方法 |
     | --- | --- |

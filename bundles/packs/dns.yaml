@@ -105,13 +105,13 @@ manual:
   en: |
     # Name servers
 
-    Every node that runs Prometheus asks the name servers itself; nothing is installed anywhere:
+    Every node that runs Prometheus queries the name servers itself; nothing is installed anywhere:
 
     ```
     watchkeep monitor dns 10.0.1.2 10.0.1.3 --set query=www.shop.example --project shop
     ```
 
-    An answer without a record of that name counts as none. Ask for another kind of record with `type`:
+    A response without a record of that name counts as a failure. Query another kind of record with `type`:
 
     ```
     watchkeep monitor dns 10.0.1.2 --name mail --set query=shop.example --set type=MX --project shop

@@ -94,7 +94,7 @@ manual:
     | alert | fires after two minutes in which |
     | --- | --- |
     | `EndpointDown` | a target cannot be scraped |
-    | `ProbeFails` | a probe fails, in a scrape job of your own or on a [host](hosts.md#machines-that-only-connect-outwards) |
+    | `ProbeFails` | a probe fails, in a scrape job of your own or in an `exporter` with modules of your own |
 
     `EndpointDown` leaves a target to any other alert about it whose name ends in `Down`, such as `HostDown` or your own
     `InstanceDown`, so that an outage is notified once.
@@ -110,6 +110,6 @@ manual:
     | 告警 | 以下情况持续两分钟后触发 |
     | --- | --- |
     | `EndpointDown` | 无法采集某个目标 |
-    | `ProbeFails` | 自定义采集任务中的探测或[主机](hosts.md)上的探测失败 |
+    | `ProbeFails` | 自定义采集任务中的探测，或使用自定义模块的 `exporter` 的探测失败 |
 
     如果同一目标已有名称以 `Down` 结尾的其他告警（例如 `HostDown` 或你自己的 `InstanceDown`），`EndpointDown` 不会触发，因此一次故障只通知一次。

@@ -15,6 +15,12 @@ fields:
   - name: project
     type: project
     title: {en: Project, zh: 项目}
+  - name: hosts
+    type: hosts
+    title: {en: Check from hosts, zh: 从这些主机检查}
+    help: {en: "For what the nodes cannot reach, as in an office. Default: the nodes.", zh: 用于节点无法访问的地址，例如办公室内部。默认由节点检查。}
+    optional: true
+    advanced: true
   - name: status
     type: list
     title: {en: Accepted status codes, zh: 接受的状态码}
@@ -114,11 +120,12 @@ own:
     value: "${token}"
   - kind: target
     name: "${name}"
+    unless: hosts
     spec:
       job: blackbox-http
       project: "${project}"
       targets: "${targets}"
-      check:
+      check: &check
         status: "${status}"
         contains: "${contains}"
         excludes: "${excludes}"
@@ -132,6 +139,14 @@ own:
         insecure_skip_verify: "${insecure}"
         interval: "${interval}"
         alert_after: "${alert_after}"
+  - kind: exporter
+    name: "${name}"
+    when: hosts
+    spec:
+      program: blackbox_exporter
+      hosts: "${hosts}"
+      project: "${project}"
+      asks: {path: /probe, job: blackbox-http, targets: "${targets}", check: *check}
 
 shared:
   - kind: scrape-job
@@ -229,13 +244,13 @@ manual:
   en: |
     # Websites
 
-    Every node that runs Prometheus asks for the page itself; nothing is installed anywhere:
+    The nodes request the page, so nothing is installed anywhere:
 
     ```
     watchkeep monitor http https://www.shop.example/ https://api.shop.example/health --project shop
     ```
 
-    A page is up if it answers with a status from 200 to 299 within five seconds, after redirects, and if
+    A page is up if it responds with a status from 200 to 299 within five seconds, after redirects, and if
     its certificate is valid. *More options* in the form, or `--set`, change that:
 
     ```
@@ -245,6 +260,7 @@ manual:
 
     | field | meaning | in the target's `check` |
     | --- | --- | --- |
+    | `hosts` | [hosts that check it](hosts.md#machines-that-only-connect-outwards) instead of the nodes; `--host` on the command line | it is then an `exporter`, with `asks.check` |
     | `status` | accepted codes, such as `200-299,401` | `status` |
     | `contains`, `excludes` | text that the body must, or must not, have; case matters | the same |
     | `json_path`, `json_value` | a value in a JSON body, such as `db.status` and `UP`; not together with a text | `json.path`, `json.equals` |
@@ -255,16 +271,17 @@ manual:
     | `insecure` | `true` accepts any certificate | `insecure_skip_verify` |
     | `interval` | time between two checks, from `5s` to `4m` | `interval` |
     | `alert_after` | how long the site must be down before it alerts; the alert gets this as a label | `alert_after` |
+    | not in the form | how long a response may take, up to the timeout of the scrape; `5s` unless set | `timeout` |
 
     A login, headers and a body go to the check's own addresses only. Such a check follows no redirect at all, and
     neither does one with another method than `GET` or `HEAD`, one that accepts a 3xx code, or one with a
     condition on the page, which may have up to 10 MB.
-    A check uses the interval and timeout of its scrape job, but not its relabelling.
+    A check uses the interval and `scrape_timeout` of its scrape job, but not its relabelling.
 
     | if it does not work | what to do |
     | --- | --- |
     | a check with a login or a condition on the page gets status 301 or 302 | enter the address that the redirect leads to |
-    | only nodes cannot reach it | let the nodes out through the firewall: they ask, not your browser |
+    | only nodes cannot reach it | let the nodes out through the firewall, or check it from a host |
   zh: |
     # 网站
 
@@ -283,6 +300,7 @@ manual:
 
     | 字段 | 含义 | 在目标的 `check` 中 |
     | --- | --- | --- |
+    | `hosts` | 代替节点[执行检查的主机](hosts.md#只能向外连接的机器)；命令行中为 `--host` | 此时是带 `asks.check` 的 `exporter` |
     | `status` | 接受的状态码，例如 `200-299,401` | `status` |
     | `contains`, `excludes` | 响应体必须包含或不得包含的文本，区分大小写 | 同名 |
     | `json_path`, `json_value` | JSON 响应体中的值，例如 `db.status` 和 `UP`；不能与文本同时使用 | `json.path`, `json.equals` |
@@ -293,11 +311,12 @@ manual:
     | `insecure` | 设为 `true` 时接受任何证书 | `insecure_skip_verify` |
     | `interval` | 两次检查的间隔，`5s` 到 `4m` | `interval` |
     | `alert_after` | 网站持续不可用多久后告警；告警会带上这个标签 | `alert_after` |
+    | 不在表单中 | 等待响应的时长，不超过采集的超时；默认 `5s` | `timeout` |
 
     登录信息、请求头和请求体只会发往该检查自己的地址，因此这类检查完全不跟随重定向。设置了页面内容条件、使用 `GET`、`HEAD` 以外的方法，
-    或接受 3xx 状态码的检查同样不跟随。需要查找内容的响应体最大为 10 MB。检查沿用所属采集任务的间隔和超时，但不使用它的重新标记规则。
+    或接受 3xx 状态码的检查同样不跟随。需要查找内容的响应体最大为 10 MB。检查沿用所属采集任务的间隔和 `scrape_timeout`，但不使用它的重新标记规则。
 
     | 遇到的问题 | 处理方法 |
     | --- | --- |
     | 带登录信息或页面内容条件的检查得到 301 或 302 | 改填重定向之后的地址 |
-    | 只有节点访问不了 | 请在防火墙上放行节点的出站访问：发起访问的是节点，而不是你的浏览器 |
+    | 只有节点访问不了 | 请在防火墙上放行节点的出站访问，或改为从主机检查 |

@@ -127,10 +127,10 @@ manual:
     watchkeep job backup
     ```
 
-    The first job of a cluster takes an operator, because it also declares the alert rules. Add it with this command or
-    in the portal: a `job` that is applied as YAML before that shows its state, but has no alert rules.
+    With this command or in the portal, the first job of a cluster takes an operator, because it also declares the alert
+    rules. A first `job` that is applied as YAML [brings them](monitor.md#alerts-come-with-the-monitors), too.
 
-    The second line shows the address, as does the job's page. Put it into a file that only the job can read, one line
+    `watchkeep job` shows the address, as does the job's page. Put it into a file that only the job can read, one line
     for each node that it may call. `watchkeep run` then reports the start, the exit code and the last 10,000 bytes of
     output, which everybody in the project can read. The command runs even if no node responds; its end is
     then retried for 40 seconds.
@@ -182,9 +182,9 @@ manual:
     watchkeep job backup
     ```
 
-    集群的第一个任务需要由运维人员添加，因为它同时声明告警规则。请用这条命令或在门户中添加：在此之前以 YAML 应用的 `job` 只显示状态，没有告警规则。
+    用这条命令或在门户中添加集群的第一个任务时，需要由运维人员操作，因为它同时声明告警规则。以 YAML 应用的第一个 `job` 同样会[带来这些规则](monitor.md#告警随监控项添加)。
 
-    第二行命令和任务的页面都会显示这个地址。请把它写入只有该任务能读取的文件，每个可调用的节点一行。之后 `watchkeep run` 会报告开始时间、退出码和最后 10,000 字节的输出，项目中的所有人都能看到这些输出。即使没有节点响应，命令也会照常运行；结束报告会重试 40 秒。
+    `watchkeep job` 和任务的页面都会显示这个地址。请把它写入只有该任务能读取的文件，每个可调用的节点一行。之后 `watchkeep run` 会报告开始时间、退出码和最后 10,000 字节的输出，项目中的所有人都能看到这些输出。即使没有节点响应，命令也会照常运行；结束报告会重试 40 秒。
 
     ```
     watchkeep run --address-file /etc/backup.address --ca ca.pem -- /usr/local/bin/backup

@@ -214,7 +214,7 @@ manual:
     watchkeep monitor nginx --host web-1 --set address=http://127.0.0.1:81/status
     ```
 
-    The status has numbers for the server as a whole. How single sites do is for the [http](http.md) pack.
+    The status has numbers for the server as a whole. To check single sites, use the [http](http.md) pack.
   zh: |
     # NGINX
 

@@ -189,7 +189,7 @@ manual:
 
     The names are those that `ps -e` shows; they have at most 15 characters. `ProcessGone` fires for programs
     that have ended, and for those that did not come back when the machine was started again. One that has
-    never run is not known. The monitor is down while one of the programs has no process.
+    never run raises no alert. The monitor is down while one of the programs has no process.
 
     For services of systemd, [systemd](systemd.md) knows more: whether they failed, and how often they started
     again.

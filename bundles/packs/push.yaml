@@ -183,13 +183,14 @@ manual:
     unless the node that took them restarts. Use the cluster's virtual address, if it has one.
 
     Give vmagent `-remoteWrite.queues=1`, or it sends a backlog out of order. Give Telegraf's `outputs.http`
-    `non_retryable_statuscodes = [400, 413]`, or it repeats a refused request and sends nothing new. Both are from their sources, and untested.
+    `non_retryable_statuscodes = [400, 413]`, or it repeats a refused request and sends nothing new. Both settings come
+    from reading those programs' source code, and are untested.
 
     ## Limits
 
     | what | limit |
     | --- | --- |
-    | series of a sender | 100,000 that were written through one node in 20 minutes; `push.max_series` allows a million. Known series go on |
+    | series of a sender | 100,000 that were written through one node in 20 minutes; `push.max_series` allows a million. Above the limit, only new series are refused |
     | one remote write | version 1.0, 100,000 series, 16 MiB. Samples must be in order: one that is not costs its whole request. Those older than 55 minutes are refused alone. No native histograms; exemplars and metadata are dropped |
     | groups | 250 KiB each, 2 MiB together, 600 pushes a minute; no timestamps. They need a quorum |
 

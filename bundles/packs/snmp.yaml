@@ -1,7 +1,7 @@
 # Metrics: snmp_exporter, with the modules of ../snmp-modules.yml.
 name: snmp
 title: {en: Network devices (SNMP), zh: 网络设备（SNMP）}
-monitor: {type: device, alert: DeviceDown}
+monitor: {type: device, alert: DeviceDown, scrape: {interval: 1m, timeout: 55s}}
 about:
   en: >-
     Whether switches, routers and firewalls are up, and the traffic, errors and state of their ports. CPU, memory and
@@ -125,7 +125,13 @@ shared:
       title: {en: "Network devices: CPU, memory, temperature", zh: 网络设备：CPU、内存、温度}
       rules:
         - record: device_memory_percent
-          expr: 100 * device_memory_used_bytes / (device_memory_used_bytes + device_memory_free_bytes)
+          # Some of Cisco's pools are always full. The name tells them apart, since newer firewalls give all one type.
+          # The older MIB comes second, because its numbers are wrong above 4 GiB.
+          expr: &memory_percent >-
+            100 * device_pool_used_bytes{pool_name=~"(?i)processor|(DP )?system memory"}
+            / (device_pool_used_bytes + device_pool_free_bytes > 0)
+            or ignoring (entity, part, pool, pool_name)
+            100 * device_memory_used_bytes / (device_memory_used_bytes + device_memory_free_bytes)
         - alert: DeviceCpuBusy
           expr: device_cpu_percent > 90
           for: 15m
@@ -150,6 +156,20 @@ shared:
             summary:
               en: '{{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }} is at {{ $value | printf "%.0f" }} °C'
               zh: '{{ $labels.instance }}{{ with $labels.part }}（{{ . }}）{{ end }} 的温度为 {{ $value | printf "%.0f" }} °C'
+  # An update can add a group, but no rule to one.
+  - kind: rule-group
+    name: snmp-sensors
+    spec:
+      title: {en: "Network devices: Cisco's sensors", zh: 网络设备：思科传感器}
+      rules:
+        - record: device_temperature_celsius
+          # A negative precision only tells the accuracy. A device that also has the older MIB (label `sensor`) keeps to
+          # that, or one hot part would alert twice.
+          expr: >-
+            device_sensor_value / 10 ^ (3 * (9 - device_sensor_scale) + clamp_min(device_sensor_precision, 0))
+            > -100 < 200 != 0
+            and device_sensor_status == 1
+            unless ignoring (entity, part, sensor) device_temperature_celsius{sensor!=""}
   - kind: dashboard
     name: snmp
     spec:
@@ -265,6 +285,11 @@ updates:
         new: '{{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }}: CPU at {{ $value | printf "%.0f" }}%'
       - old: '{{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }} uses {{ $value | printf "%.0f" }} % of its memory'
         new: '{{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }}: memory at {{ $value | printf "%.0f" }}%'
+  - edition: 16
+    adds: [snmp-sensors]
+    replaces:
+      - old: 100 * device_memory_used_bytes / (device_memory_used_bytes + device_memory_free_bytes)
+        new: *memory_percent
 
 tests:
   - name: nothing fires where all is well
@@ -339,12 +364,69 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: 10.0.9.4, ifName: ge-1}
             exp_annotations: {summary: "Port ge-1 of 10.0.9.4 is at 95% of its bandwidth"}
+  - name: Cisco's newer MIBs give percent and degrees
+    interval: 1m
+    input_series:
+      # Both MIBs, and a pool that is always full.
+      - {series: 'device_pool_used_bytes{instance="10.0.9.1",entity="1",pool="1",pool_name="processor"}', values: "6000000000x10"}
+      - {series: 'device_pool_free_bytes{instance="10.0.9.1",entity="1",pool="1",pool_name="processor"}', values: "2000000000x10"}
+      - {series: 'device_pool_used_bytes{instance="10.0.9.1",entity="1",pool="2",pool_name="reserved"}', values: "128x10"}
+      - {series: 'device_pool_free_bytes{instance="10.0.9.1",entity="1",pool="2",pool_name="reserved"}', values: "0x10"}
+      - {series: 'device_memory_used_bytes{instance="10.0.9.1"}', values: "990x10"}
+      - {series: 'device_memory_free_bytes{instance="10.0.9.1"}', values: "10x10"}
+      # A firewall, and a device with the older MIB alone.
+      - {series: 'device_pool_used_bytes{instance="10.0.9.2",entity="1",pool="1",pool_name="DP System memory"}', values: "200x10"}
+      - {series: 'device_pool_free_bytes{instance="10.0.9.2",entity="1",pool="1",pool_name="DP System memory"}', values: "800x10"}
+      - {series: 'device_memory_used_bytes{instance="10.0.9.3"}', values: "600x10"}
+      - {series: 'device_memory_free_bytes{instance="10.0.9.3"}', values: "400x10"}
+      # Tenths, thousandths, and a negative precision.
+      - {series: 'device_sensor_value{instance="10.0.9.1",entity="1"}', values: "455x10"}
+      - {series: 'device_sensor_scale{instance="10.0.9.1",entity="1"}', values: "9x10"}
+      - {series: 'device_sensor_precision{instance="10.0.9.1",entity="1"}', values: "1x10"}
+      - {series: 'device_sensor_status{instance="10.0.9.1",entity="1"}', values: "1x10"}
+      - {series: 'device_sensor_value{instance="10.0.9.1",entity="2"}', values: "38000x10"}
+      - {series: 'device_sensor_scale{instance="10.0.9.1",entity="2"}', values: "8x10"}
+      - {series: 'device_sensor_precision{instance="10.0.9.1",entity="2"}', values: "0x10"}
+      - {series: 'device_sensor_status{instance="10.0.9.1",entity="2"}', values: "1x10"}
+      - {series: 'device_sensor_value{instance="10.0.9.1",entity="3"}', values: "40x10"}
+      - {series: 'device_sensor_scale{instance="10.0.9.1",entity="3"}', values: "9x10"}
+      - {series: 'device_sensor_precision{instance="10.0.9.1",entity="3"}', values: "-1x10"}
+      - {series: 'device_sensor_status{instance="10.0.9.1",entity="3"}', values: "1x10"}
+      # A broken sensor, and one that overflows.
+      - {series: 'device_sensor_value{instance="10.0.9.1",entity="4"}', values: "127x10"}
+      - {series: 'device_sensor_scale{instance="10.0.9.1",entity="4"}', values: "9x10"}
+      - {series: 'device_sensor_precision{instance="10.0.9.1",entity="4"}', values: "0x10"}
+      - {series: 'device_sensor_status{instance="10.0.9.1",entity="4"}', values: "3x10"}
+      - {series: 'device_sensor_value{instance="10.0.9.1",entity="5"}', values: "1000000000x10"}
+      - {series: 'device_sensor_scale{instance="10.0.9.1",entity="5"}', values: "9x10"}
+      - {series: 'device_sensor_precision{instance="10.0.9.1",entity="5"}', values: "0x10"}
+      - {series: 'device_sensor_status{instance="10.0.9.1",entity="5"}', values: "1x10"}
+      # One sensor in both MIBs.
+      - {series: 'device_sensor_value{instance="10.0.9.3",entity="1"}', values: "50x10"}
+      - {series: 'device_sensor_scale{instance="10.0.9.3",entity="1"}', values: "9x10"}
+      - {series: 'device_sensor_precision{instance="10.0.9.3",entity="1"}', values: "0x10"}
+      - {series: 'device_sensor_status{instance="10.0.9.3",entity="1"}', values: "1x10"}
+      - {series: 'device_temperature_celsius{instance="10.0.9.3",sensor="1"}', values: "50x10"}
+    promql_expr_test:
+      - expr: device_memory_percent
+        eval_time: 5m
+        exp_samples:
+          - {labels: 'device_memory_percent{instance="10.0.9.1",entity="1",pool="1",pool_name="processor"}', value: 75}
+          - {labels: 'device_memory_percent{instance="10.0.9.2",entity="1",pool="1",pool_name="DP System memory"}', value: 20}
+          - {labels: 'device_memory_percent{instance="10.0.9.3"}', value: 60}
+      - expr: device_temperature_celsius
+        eval_time: 5m
+        exp_samples:
+          - {labels: 'device_temperature_celsius{instance="10.0.9.1",entity="1"}', value: 45.5}
+          - {labels: 'device_temperature_celsius{instance="10.0.9.1",entity="2"}', value: 38}
+          - {labels: 'device_temperature_celsius{instance="10.0.9.1",entity="3"}', value: 40}
+          - {labels: 'device_temperature_celsius{instance="10.0.9.3",sensor="1"}', value: 50}
 
 manual:
   en: |
     # Network devices (SNMP)
 
-    One host asks the devices, so only that host has to reach them. Give it a community (version 2c) or a user
+    One host polls the devices once a minute, so only that host has to reach them. Give it a community (version 2c) or a user
     (version 3) that may read, and then:
 
     ```
@@ -352,8 +434,8 @@ manual:
     watchkeep monitor snmp 10.0.9.3 --host ops-1 --name core --set user=monitor --set auth_protocol=SHA256
     ```
 
-    The first line asks for the community, the second for the user's two passwords. To change a login, remove the
-    service and add it again; its history stays.
+    The first line asks for the community, the second for the user's two passwords. To change a login, choose *Edit* on
+    the monitor's page, and enter the whole login again.
 
     The vendor need not be named. All have the same metrics, `device_cpu_percent`, `device_memory_percent` and
     `device_temperature_celsius`, with the board or sensor as `part`:
@@ -361,6 +443,7 @@ manual:
     | vendor | read from |
     | --- | --- |
     | Cisco IOS and IOS XE | CISCO-PROCESS-MIB, the processor pool of CISCO-MEMORY-POOL-MIB, CISCO-ENVMON-MIB |
+    | Cisco NX-OS, IOS XR and newer ASA | CISCO-PROCESS-MIB, the processor or system pool of CISCO-ENHANCED-MEMPOOL-MIB, CISCO-ENTITY-SENSOR-MIB |
     | Huawei | HUAWEI-ENTITY-EXTENT-MIB |
     | H3C | HH3C-ENTITY-EXT-MIB, also under its older number |
     | Ruijie | RUIJIE-PROCESS-MIB, RUIJIE-MEMORY-MIB, RUIJIE-SYSTEM-MIB |
@@ -375,25 +458,27 @@ manual:
     | if it does not work | what to do |
     | --- | --- |
     | a device refuses the login | the user, a password or a protocol differs from the device's |
-    | a device does not answer | its access list must have the address of the host. A wrong community or encryption password gets no answer either |
+    | a device does not respond | its access list must have the address of the host. A wrong community or encryption password gets no response either |
+    | a device runs, but cannot be read | a poll takes more than 55 seconds. Give its `exporter` more time, up to 4m: `labels: {__scrape_interval__: 3m, __scrape_timeout__: 3m}` in its `spec` |
     | ports or values are missing | devices show only the view that the login may read. Huawei's and H3C's parts that report 0 are left out |
   zh: |
     # 网络设备（SNMP）
 
-    由一台主机负责采集，因此只有这台主机需要能访问设备。先在设备上为它配置只读的团体名（v2c）或用户（v3），然后运行：
+    由一台主机每分钟采集一次，因此只有这台主机需要能访问设备。先在设备上为它配置只读的团体名（v2c）或用户（v3），然后运行：
 
     ```
     watchkeep monitor snmp 10.0.9.1 10.0.9.2 --host ops-1
     watchkeep monitor snmp 10.0.9.3 --host ops-1 --name core --set user=monitor --set auth_protocol=SHA256
     ```
 
-    第一行会提示输入团体名，第二行会提示输入该用户的两个密码。如需更改登录信息，请移除该服务后重新添加，历史数据会保留。
+    第一行会提示输入团体名，第二行会提示输入该用户的两个密码。如需更改登录信息，请在监控项的页面上选择*编辑*，并重新输入完整的登录信息。
 
     不需要指定厂商。所有厂商都使用相同的指标 `device_cpu_percent`、`device_memory_percent` 和 `device_temperature_celsius`，标签 `part` 是板卡或传感器：
 
     | 厂商 | 数据来源 |
     | --- | --- |
     | 思科 IOS 和 IOS XE | CISCO-PROCESS-MIB、CISCO-MEMORY-POOL-MIB 的处理器内存池、CISCO-ENVMON-MIB |
+    | 思科 NX-OS、IOS XR 和较新的 ASA | CISCO-PROCESS-MIB、CISCO-ENHANCED-MEMPOOL-MIB 的处理器或系统内存池、CISCO-ENTITY-SENSOR-MIB |
     | 华为 | HUAWEI-ENTITY-EXTENT-MIB |
     | H3C | HH3C-ENTITY-EXT-MIB，包括旧的 OID |
     | 锐捷 | RUIJIE-PROCESS-MIB、RUIJIE-MEMORY-MIB、RUIJIE-SYSTEM-MIB |
@@ -406,4 +491,5 @@ manual:
     | --- | --- |
     | 设备拒绝登录 | 用户名、密码或协议与设备上的不一致 |
     | 设备没有响应 | 设备的访问列表必须包含该主机的地址。团体名或加密密码错误时，设备同样不会响应 |
+    | 设备正在运行，但无法读取 | 一次采集超过了 55 秒。请在它的 `exporter` 的 `spec` 中加上 `labels: {__scrape_interval__: 3m, __scrape_timeout__: 3m}`，最长 4m |
     | 缺少端口或数值 | 设备只提供该登录信息有权读取的视图。华为和 H3C 设备上读数为 0 的部件会被忽略 |

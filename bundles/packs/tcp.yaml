@@ -12,11 +12,26 @@ fields:
   - name: project
     type: project
     title: {en: Project, zh: 项目}
+  - name: hosts
+    type: hosts
+    title: {en: Check from hosts, zh: 从这些主机检查}
+    help: {en: "For what the nodes cannot reach, as in an office. Default: the nodes.", zh: 用于节点无法访问的地址，例如办公室内部。默认由节点检查。}
+    optional: true
+    advanced: true
 
 own:
   - kind: target
     name: "${name}"
+    unless: hosts
     spec: {job: blackbox-tcp, project: "${project}", targets: "${targets}"}
+  - kind: exporter
+    name: "${name}"
+    when: hosts
+    spec:
+      program: blackbox_exporter
+      hosts: "${hosts}"
+      project: "${project}"
+      asks: {path: /probe, job: blackbox-tcp, targets: "${targets}"}
 
 shared:
   - kind: scrape-job
@@ -68,14 +83,14 @@ manual:
   en: |
     # Ports
 
-    Every node that runs Prometheus connects to the port itself; nothing is installed anywhere:
+    The nodes connect to the port, so nothing is installed anywhere:
 
     ```
     watchkeep monitor tcp mail.shop.example:25 10.0.1.7:6379 --project shop
     ```
 
     This says that something listens, not that it works. For databases and web servers there are packs that
-    know more.
+    know more. With `--host`, [a host checks it](hosts.md#machines-that-only-connect-outwards) instead of the nodes.
   zh: |
     # 端口
 
@@ -85,4 +100,4 @@ manual:
     watchkeep monitor tcp mail.shop.example:25 10.0.1.7:6379 --project shop
     ```
 
-    这只能说明端口上有程序在监听，不代表服务工作正常。数据库和 Web 服务器有更详细的专用监控包。
+    这只能说明端口上有程序在监听，不代表服务工作正常。数据库和 Web 服务器有更详细的专用监控包。加上 `--host` 后，改由[主机检查](hosts.md#只能向外连接的机器)。

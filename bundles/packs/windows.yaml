@@ -255,7 +255,7 @@ manual:
     Run the line in PowerShell as administrator. It asks for the token, or takes `$env:WATCHKEEP_TOKEN`. It knows the node by
     its certificate, downloads the installer from it, checks the sum, opens the firewall for the nodes alone, and adds
     the machine to the token's project, or to `default` if there is none yet. Revoke the token afterwards: the machines
-    do not keep it. The first machine brings the job and the alerts for all projects, so its token must hold everywhere.
+    do not keep it. The first machine brings the job and the alerts for all projects, so its token must have no scope.
     For further machines, a token with `--scope 'project="shop"'` is enough.
 
     Run a new line when nodes have been added, for other collectors, or for a newer exporter. Each run replaces the
@@ -273,7 +273,7 @@ manual:
     watchkeep monitor windows 10.0.2.5:9182 --project shop
     ```
 
-    A machine is up while its exporter answers; `WindowsDown` waits five minutes, since the exporter starts late after a
+    A machine is up while its exporter responds; `WindowsDown` waits five minutes, since the exporter starts late after a
     restart. `WindowsServiceStopped` watches SQL Server, IIS, Active Directory, DNS, DHCP, Hyper-V and Exchange where they
     start automatically. Add other services to that rule under *Rules*.
 

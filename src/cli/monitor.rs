@@ -45,7 +45,7 @@ pub(super) struct MonitorArgs {
     /// Its address, if it is checked from outside
     #[arg(value_name = "ADDRESS")]
     addresses: Vec<String>,
-    /// Hosts that it runs on
+    /// Hosts that it runs on, or that check it
     #[arg(long, value_name = "HOSTS", value_delimiter = ',', requires = "pack")]
     host: Vec<String>,
     /// Project that it belongs to [default: the only one, or `default`]

@@ -137,7 +137,11 @@ pub const LATER: &[Later] = &[
     Later { since: 5, kind: Kind::Host, path: "outbound" },
     Later { since: 6, kind: Kind::Target, path: "title" },
     Later { since: 6, kind: Kind::Target, path: "check/timeout" },
+    Later { since: 6, kind: Kind::Exporter, path: "asks/job" },
+    Later { since: 6, kind: Kind::Exporter, path: "asks/check" },
     Later { since: 6, kind: Kind::PackDefinition, path: "checks" },
+    Later { since: 6, kind: Kind::PackDefinition, path: "monitor/scrape" },
+    Later { since: 6, kind: Kind::PackDefinition, path: "own/*/unless" },
 ];
 
 impl fmt::Display for Later {

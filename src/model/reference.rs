@@ -34,6 +34,8 @@ const FIELDS: &[(Kind, &str, Kind)] = &[
     (Kind::Project, "team", Kind::Team),
     (Kind::Exporter, "project", Kind::Project),
     (Kind::Exporter, "secrets/*/secret", Kind::Secret),
+    (Kind::Exporter, "asks/check/basic_auth/password_secret", Kind::Secret),
+    (Kind::Exporter, "asks/check/authorization/credentials_secret", Kind::Secret),
     (Kind::ScrapeJob, "basic_auth/password_secret", Kind::Secret),
     (Kind::ScrapeJob, "authorization/credentials_secret", Kind::Secret),
     (Kind::ScrapeJob, "tls_config/key_secret", Kind::Secret),

@@ -19,7 +19,10 @@ fn job_of(kind: Kind, spec: &Value) -> Option<(&str, bool)> {
     match kind {
         Kind::Host => Some((HOST_EXPORTER, false)),
         Kind::Target => Some((spec["labels"]["job"].as_str().or(spec["job"].as_str())?, true)),
-        Kind::Exporter => Some((spec["program"].as_str()?, spec["asks"].is_object())),
+        Kind::Exporter => Some((
+            spec["asks"]["job"].as_str().or(spec["program"].as_str())?,
+            spec["asks"].is_object(),
+        )),
         Kind::Job => Some((job::pool(spec), false)),
         _ => None,
     }

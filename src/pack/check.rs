@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{
     Kind,
+    duration::duration_ms,
     label::{is_label_name, is_metric_name},
     monitor::MACHINE_JOBS,
 };
@@ -25,6 +26,9 @@ const KINDS: [Kind; 8] = [
     Kind::Dashboard,
     Kind::Job,
 ];
+
+/// Prometheus forgets a series five minutes after its last sample.
+const LONGEST_INTERVAL_MS: u64 = 240_000;
 
 /// Pairs of a path in the file and a message.
 type Problems = Vec<(String, String)>;
@@ -91,7 +95,11 @@ impl Pack {
             if !KINDS.contains(&template.kind) {
                 let kinds = KINDS.map(Kind::singular).join(", ");
                 problems.push((format!("{path}/kind"), format!("must be one of {kinds}")));
-            } else if is_shared && (template.kind == Kind::Secret || template.when.is_some()) {
+            } else if is_shared
+                && (template.kind == Kind::Secret
+                    || template.when.is_some()
+                    || template.unless.is_some())
+            {
                 problems.push((
                     path,
                     "belongs in `own`: shared objects do not depend on the form".into(),
@@ -110,7 +118,8 @@ impl Pack {
         let mut used = BTreeSet::new();
         for (at, template) in self.own.iter().enumerate() {
             let mut public: BTreeSet<&str> = placeholders(&template.name).collect();
-            let mut conditions: BTreeSet<&str> = template.when.as_deref().into_iter().collect();
+            let mut conditions: BTreeSet<&str> =
+                template.when.iter().chain(&template.unless).map(String::as_str).collect();
             references(&template.spec, &mut public, &mut conditions);
             let mut all: BTreeSet<&str> = public.union(&conditions).copied().collect();
             template.value.iter().for_each(|it| references(it, &mut all, &mut conditions));
@@ -168,6 +177,19 @@ impl Pack {
         }
         if monitor.program_label.as_ref().is_some_and(|label| !is_label_name(label)) {
             add("program_label", "must be the name of a label");
+        }
+        if let Some(scrape) = &monitor.scrape {
+            match duration_ms(&scrape.timeout).zip(duration_ms(&scrape.interval)) {
+                _ if self.program().is_none() => {
+                    add("scrape", "is for exporters; give the scrape job its own `scrape_interval`")
+                }
+                Some((timeout, interval))
+                    if (1..=interval).contains(&timeout) && interval <= LONGEST_INTERVAL_MS => {}
+                _ => add(
+                    "scrape",
+                    "needs an `interval` of at most 4m, and a `timeout` that is no longer",
+                ),
+            }
         }
     }
 

@@ -119,14 +119,15 @@ impl Pack {
 }
 
 impl Template {
-    /// `None` if the form leaves its condition, or a part of its name, empty.
+    /// `None` if the form does not meet its conditions, or leaves a part of its name empty.
     fn declare(
         &self,
         form_values: &FormValues,
         labels: Labels,
         language: Language,
     ) -> Result<Option<Declared>, NameError> {
-        let is_needed = self.when.as_deref().is_none_or(|field| form_values.has(field));
+        let is_needed = self.when.as_deref().is_none_or(|field| form_values.has(field))
+            && self.unless.as_deref().is_none_or(|field| !form_values.has(field));
         let name = fill_text(&self.name, form_values).filter(|_| is_needed);
         let Some(name) = name else { return Ok(None) };
         let spec = fill(&language.localized(&self.spec), form_values);

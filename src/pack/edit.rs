@@ -93,6 +93,8 @@ impl Pack {
                 let old = old.iter().find(|it| has_key(it, &current.key())).map(|it| &it.spec);
                 declared.spec = merged(old, current, &declared.spec, &mut edit.kept);
                 declared.labels.clone_from(&current.labels);
+            } else {
+                set_title(&mut declared, &stored.title);
             }
             change.title.iter().for_each(|title| set_title(&mut declared, title.trim()));
             edit.puts.push(declared);

@@ -194,10 +194,12 @@ impl FormValues {
         let _ = self.take(field, None, None);
     }
 
-    /// Where the service runs: the first host, or else the first address.
+    /// Where the service runs: the first host, or else the first address. A host among the advanced fields only checks it.
     pub(super) fn place(&self, pack: &Pack) -> Option<&str> {
         let first = |kind: FieldKind| {
-            let mut fields = pack.fields.iter().filter(|field| field.kind == kind);
+            let mut fields = pack.fields.iter().filter(|field| {
+                field.kind == kind && !(kind == FieldKind::Hosts && field.advanced)
+            });
             fields.find_map(|field| self.list(&field.name)?.first())
         };
         first(FieldKind::Hosts).or_else(|| first(FieldKind::List)).map(String::as_str)

@@ -48,7 +48,7 @@ pub use declare::{Declaration, PACK, SERVICE};
 pub use edit::{Edit, FormChange};
 pub use find::{DetectedService, Product, found, is_packaged};
 pub use form::{Field, FieldError, FieldKind, FormValues, InputValue};
-pub use monitor::{MonitorSpec, MonitorType};
+pub use monitor::{MonitorSpec, MonitorType, ScrapeTiming};
 pub use outage::{MonitorSeries, Outage, PROBE_SUCCESS};
 pub use packs::Packs;
 pub use recover::StoredForm;
@@ -122,6 +122,9 @@ struct Template {
     /// It is declared only if this field is filled in.
     #[serde(default)]
     when: Option<String>,
+    /// It is declared only if this field is empty.
+    #[serde(default)]
+    unless: Option<String>,
 }
 
 impl Pack {
@@ -143,10 +146,13 @@ impl Pack {
         file
     }
 
-    /// The exporter that hosts run for it; `None` if the service is scraped directly.
+    /// The exporter that hosts run for it; `None` if the service is, or can be, scraped directly.
     #[must_use]
     pub fn program(&self) -> Option<&str> {
-        let exporter = self.own.iter().find(|object| object.kind == Kind::Exporter)?;
+        let is_optional = |object: &Template| {
+            object.when.is_some() && self.own.iter().any(|it| it.unless == object.when)
+        };
+        let exporter = self.own.iter().find(|it| it.kind == Kind::Exporter && !is_optional(it))?;
         exporter.spec["program"].as_str()
     }
 

@@ -21,6 +21,17 @@ pub struct MonitorSpec {
     pub program_label: Option<String>,
     /// The alert that fires while it is down.
     pub alert: String,
+    /// For exporters that take long to read what they watch.
+    #[serde(default)]
+    pub scrape: Option<ScrapeTiming>,
+}
+
+/// Prometheus durations. The timeout must be longer than the exporter takes to give up on a dead server.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ScrapeTiming {
+    pub interval: String,
+    pub timeout: String,
 }
 
 /// What a monitor watches.

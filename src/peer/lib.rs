@@ -41,6 +41,7 @@ pub mod testing;
 mod tests;
 pub mod tls;
 pub mod token;
+mod unreadable;
 
 pub use address_book::{AddressVerdict, RefusedCopy, UnreachablePeer};
 pub use connection_error::{ConnectionError, ProxyError};

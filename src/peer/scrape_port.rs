@@ -6,10 +6,13 @@ use super::{
     cert::Holder,
     connection::serve_http,
     local_http::LocalTarget,
+    refused_login,
     tls::{Identity, TlsError},
+    unreadable,
 };
 use axum::{
     Router,
+    body::{Body, to_bytes},
     extract::{Path, Request, State},
     response::{IntoResponse, Response},
     routing::get,
@@ -33,7 +36,9 @@ use watchkeep_model::UnixMs;
 
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 const MAX_HANDSHAKES: usize = 256;
-const METRICS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
+/// Of an exporter's error.
+const MAX_ERROR_BYTES: usize = 64 << 10;
+pub(super) const METRICS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 /// Gives this process's own metrics, text format.
 pub type OwnMetrics = Arc<dyn Fn() -> String + Send + Sync>;
@@ -216,11 +221,34 @@ async fn exporter(
             return ([(header::CONTENT_TYPE, METRICS_TYPE)], text).into_response();
         }
     }
-    let response = scrape(target, &name, request).await;
+    let patience = unreadable::patience(&request);
+    let scrape = timeout(patience.unwrap_or(Duration::MAX), scrape(target, &name, request));
+    let Ok(response) = scrape.await else {
+        return unreadable::response(StatusCode::GATEWAY_TIMEOUT);
+    };
+    if response.status() == StatusCode::INTERNAL_SERVER_ERROR {
+        return explain(response, &name, patience.is_some()).await;
+    }
     if response.status().is_success() {
         shared.note_scrape(name);
     }
-    super::refused_login::mark(response).await
+    response
+}
+
+/// Prometheus keeps only the status of an exporter's error, so its text is read here.
+async fn explain(response: Response, name: &str, may_be_unreadable: bool) -> Response {
+    let (mut parts, body) = response.into_parts();
+    let Ok(body) = to_bytes(body, MAX_ERROR_BYTES).await else {
+        return parts.status.into_response();
+    };
+    let error = String::from_utf8_lossy(&body);
+    if refused_login::is_in(&error) {
+        parts.status = StatusCode::FORBIDDEN;
+    } else if let Some(error) = unreadable::repeated_series(&error).filter(|_| may_be_unreadable) {
+        warn!(exporter = name, error, "its metrics are invalid");
+        return unreadable::response(parts.status);
+    }
+    Response::from_parts(parts, Body::from(body))
 }
 
 impl Shared {
@@ -249,5 +277,31 @@ async fn scrape(target: Option<LocalTarget>, name: &str, mut request: Request) -
     match target.send(request).await {
         Ok(response) => response,
         Err(error) => (StatusCode::BAD_GATEWAY, format!("{name}: {error}")).into_response(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn only_a_refused_snmp_login_and_a_repeated_series_change_an_error() {
+        let snmp = |cause: &str| {
+            format!(r#"Desc{{fqName: "snmp_error"}}: error getting target 10.0.9.1: {cause}"#)
+        };
+        let refused = snmp("incoming packet is not authentic, discarding");
+        let repeated =
+            "* collected metric lag was collected before with the same name and label values";
+        for (body, may_be_unreadable, expected) in [
+            (refused.clone(), true, 403),
+            (snmp("request timeout (after 3 retries)"), true, 500),
+            ("another exporter: unknown username".to_owned(), true, 500),
+            (refused.repeat(1_000), true, 500),
+            (repeated.to_owned(), false, 500),
+            (repeated.to_owned(), true, 200),
+        ] {
+            let response = (StatusCode::INTERNAL_SERVER_ERROR, body).into_response();
+            assert_eq!(explain(response, "x", may_be_unreadable).await.status(), expected);
+        }
     }
 }

@@ -83,7 +83,7 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
     Ok(component)
 }
 
-fn decodes_twice(context: &Context<'_>) -> bool {
+pub(super) fn decodes_twice(context: &Context<'_>) -> bool {
     context.facts.builds.get(NAME).is_some_and(|build| build.minor_version() >= DECODES_TWICE)
 }
 
@@ -155,7 +155,7 @@ pub(super) fn timeout(declared: Option<&str>) -> Option<String> {
     declared.map_or(Some("5s".to_owned()), |text| Some(format!("{}ms", duration_ms(text)?)))
 }
 
-fn module(name: &str) -> Option<Value> {
+pub(super) fn module(name: &str) -> Option<Value> {
     let (name, declared) = name.split_once('@').map_or((name, None), |(name, it)| (name, Some(it)));
     let mut module = match name {
         "http_2xx" => json!({"prober": "http", "http": {"preferred_ip_protocol": "ip4"}}),

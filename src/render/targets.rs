@@ -6,8 +6,8 @@
 mod declared;
 
 use super::{
-    CENTRAL_JOB, Context, EXPORTERS_JOB, File, HOSTS_JOB, OWN_JOB, RenderError, known,
-    process::socket, rules, spec,
+    CENTRAL_JOB, Context, EXPORTERS_JOB, File, HOSTS_JOB, OWN_JOB, RenderError, blackbox_exporter,
+    host_probes, known, process::socket, rules, scrape_timing, spec,
 };
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -36,13 +36,10 @@ pub(super) fn file_name(job: &str) -> String {
 /// One file for each scrape job, also for one without targets, and one for [`OWN_JOB`].
 pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, RenderError> {
     let mut files = declared::files(context)?;
-    files.extend(
-        context
-            .state
-            .cached_if(&HostFiles::SOURCES, |_| true, |_| HostFiles::of(context))?
-            .0
-            .clone(),
-    );
+    let is_valid = |it: &HostFiles| it.decodes_twice == blackbox_exporter::decodes_twice(context);
+    let of_hosts =
+        context.state.cached_if(&HostFiles::SOURCES, is_valid, |_| HostFiles::of(context))?;
+    files.extend(of_hosts.files.clone());
     files.extend([write(OWN_JOB, &own(context))?]);
     let central = central(context, &mut Projects::of(context.state))?;
     if !central.is_empty() {
@@ -57,15 +54,21 @@ pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, Ren
     Ok(files)
 }
 
-struct HostFiles(Vec<(String, File)>);
+struct HostFiles {
+    /// Addresses are encoded for this kind of prober.
+    decodes_twice: bool,
+    files: Vec<(String, File)>,
+}
 
 impl HostFiles {
-    const SOURCES: [Kind; 3] = [Kind::Host, Kind::Exporter, Kind::Project];
+    const SOURCES: [Kind; 5] =
+        [Kind::Host, Kind::Exporter, Kind::Project, Kind::PackDefinition, Kind::Settings];
 
     fn of(context: &Context<'_>) -> Result<Self, RenderError> {
+        let decodes_twice = blackbox_exporter::decodes_twice(context);
         let mut on_hosts = hosts(context)?;
         if on_hosts.is_empty() {
-            return Ok(Self(Vec::new()));
+            return Ok(Self { decodes_twice, files: Vec::new() });
         }
         on_hosts.extend(exporters(context, &mut Projects::of(context.state))?);
         let (owned, shared): (Vec<_>, Vec<_>) =
@@ -74,7 +77,7 @@ impl HostFiles {
         if !owned.is_empty() {
             files.push(write(EXPORTERS_JOB, &owned)?);
         }
-        Ok(Self(files))
+        Ok(Self { decodes_twice, files })
     }
 }
 
@@ -130,6 +133,7 @@ fn exporters(
         let exporter: &Exporter = spec(resource)?;
         let (choice, name) = (Choice::of(exporter), resource.name.as_str());
         let of_project = exporter.project.as_deref().map(|it| projects.labels(it).clone());
+        let timing = scrape_timing::labels(context.state, resource);
         let with = |dimensions: Labels| -> Labels {
             exporter.labels.clone().into_iter().chain(dimensions).collect()
         };
@@ -138,39 +142,46 @@ fn exporters(
             let inherited = || host::dimensions(host, context.state);
             let mut labels = with(of_project.clone().unwrap_or_else(inherited));
             labels.insert("exporter".to_owned(), name.to_owned());
+            if exporter.asks.is_none() {
+                labels.extend(timing.clone());
+            }
             entries.push(host_entry(host, name, &exporter.program, labels)?);
             for address in exporter.asks.iter().flat_map(|remote| &remote.targets) {
                 let labels = with(of_project.clone().unwrap_or_default());
-                entries.push(remote_target(host, (name, exporter), address, labels)?);
+                let mut entry =
+                    host_entry(host, &RemoteTargets::place(name), &exporter.program, labels)?;
+                entry.labels.extend(remote_labels(context, (name, exporter), address));
+                entry.labels.extend(timing.clone());
+                entry.labels.insert("host".to_owned(), host.name.to_string());
+                entries.push(entry);
             }
         }
     }
     Ok(entries)
 }
 
-/// The entry for a remote machine that the exporter `name` on a host queries.
-fn remote_target(
-    host: &Resource,
+/// The labels that make an exporter query a remote machine.
+fn remote_labels(
+    context: &Context<'_>,
     (name, exporter): (&str, &Exporter),
     address: &str,
-    labels: Labels,
-) -> Result<Entry, RenderError> {
-    let mut entry = host_entry(host, &RemoteTargets::place(name), &exporter.program, labels)?;
-    entry.labels.extend(remote_labels(name, exporter, address));
-    entry.labels.insert("host".to_owned(), host.name.to_string());
-    Ok(entry)
-}
-
-/// The labels that make an exporter query a remote machine.
-fn remote_labels(name: &str, exporter: &Exporter, address: &str) -> Labels {
+) -> Labels {
     let params = exporter.asks.iter().flat_map(|remote| &remote.params);
     let params = params.map(|(param, value)| (format!("__param_{param}"), value.clone()));
     let own = [
-        ("__param_target".to_owned(), address.to_owned()),
-        ("instance".to_owned(), address.to_owned()),
-        ("via".to_owned(), name.to_owned()),
+        ("__param_target", address),
+        ("instance", address),
+        ("via", name),
+        ("job", exporter.job()),
     ];
-    params.chain(own).collect()
+    let mut labels: Labels =
+        params.chain(own.map(|(name, value)| (name.to_owned(), value.to_owned()))).collect();
+    if exporter.asks.as_ref().is_some_and(|remote| remote.job.is_some()) {
+        labels.insert("__param_module".to_owned(), host_probes::MODULE.to_owned());
+        let encoded = blackbox_exporter::encoded_address(context, address);
+        labels.extend(encoded.map(|it| ("__param_target".to_owned(), it)));
+    }
+    labels
 }
 
 /// The exporters on this node. Every node runs the same ones, with the same labels.
@@ -194,9 +205,12 @@ fn central(context: &Context<'_>, projects: &mut Projects<'_>) -> Result<Vec<Ent
             entries.push(Entry { targets: vec![own.clone()], labels });
         };
         let itself = ["exporter", "instance"].map(|label| (label.to_owned(), name.to_owned()));
-        add(name, itself.into());
+        let timing = scrape_timing::labels(context.state, resource);
+        let own_timing = timing.clone().into_iter().filter(|_| exporter.asks.is_none());
+        add(name, own_timing.chain(itself).collect());
         for address in exporter.asks.iter().flat_map(|remote| &remote.targets) {
-            add(&RemoteTargets::place(name), remote_labels(name, exporter, address));
+            let labels = remote_labels(context, (name, exporter), address).into_iter();
+            add(&RemoteTargets::place(name), labels.chain(timing.clone()).collect());
         }
     }
     Ok(entries)

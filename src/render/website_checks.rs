@@ -7,7 +7,7 @@ use super::{
     Component, Context, blackbox_exporter, secrets, target_index::TargetIndex, web_config,
 };
 use serde_json::{Map, Value, json};
-use std::{collections::BTreeSet, ops::RangeInclusive, path::Path};
+use std::{collections::BTreeSet, ops::RangeInclusive};
 use watchkeep_model::{
     Kind, Resource,
     cluster::DeclaredState,
@@ -139,15 +139,23 @@ pub(super) fn modules(context: &Context<'_>, component: &mut Component) -> Map<S
         } else {
             (check.basic_auth, check.authorization) = (None, None);
         }
-        let timeout = blackbox_exporter::timeout(check.timeout.as_deref());
-        let module = json!({"prober": "http", "timeout": timeout, "http": http(&check, &dir)});
+        let mut module = module(&check);
+        if let Some(http) = module["http"].as_object_mut() {
+            secrets::use_secret_files(http, &dir);
+        }
         modules.insert(module_name(name), module);
     }
     component.secrets_dir = Some(dir);
     modules
 }
 
-fn http(check: &HttpCheck, secrets_dir: &Path) -> Map<String, Value> {
+/// Its login still names a secret.
+pub(super) fn module(check: &HttpCheck) -> Value {
+    let timeout = blackbox_exporter::timeout(check.timeout.as_deref());
+    json!({"prober": "http", "timeout": timeout, "http": http(check)})
+}
+
+fn http(check: &HttpCheck) -> Map<String, Value> {
     let codes: Vec<u16> = check.status.iter().filter_map(|it| status_codes(it)).flatten().collect();
     let expects_redirect = codes.iter().any(|code| (300..400).contains(code));
     let pattern = |text: &Option<String>| text.as_deref().map(|text| [re2::quote(text)]);
@@ -175,7 +183,6 @@ fn http(check: &HttpCheck, secrets_dir: &Path) -> Map<String, Value> {
     });
     let Value::Object(mut fields) = fields else { return Map::new() };
     fields.retain(|_, value| !value.is_null());
-    secrets::use_secret_files(&mut fields, secrets_dir);
     fields
 }
 

@@ -15,7 +15,7 @@ use std::{
 };
 
 /// In the order in which their samples are applied: later ones build on earlier ones.
-const PAGES: [&str; 25] = [
+const PAGES: [&str; 26] = [
     include_str!("../../README.md"),
     include_str!("../../assets/manual/install.md"),
     include_str!("../../assets/manual/cluster.md"),
@@ -39,6 +39,7 @@ const PAGES: [&str; 25] = [
     include_str!("../../assets/manual/hosts.md"),
     include_str!("../../assets/manual/backup.md"),
     include_str!("../../assets/manual/upgrade.md"),
+    include_str!("../../assets/manual/packs.md"),
     include_str!("../../assets/manual/channel.md"),
     include_str!("../../assets/manual/measure.md"),
 ];
@@ -66,7 +67,7 @@ fn blocks() -> Vec<Block> {
 pub fn lines_with(wanted: &str) -> &'static str {
     let found: BTreeSet<&str> = blocks()
         .into_iter()
-        .filter(|block| block.language.is_empty() && block.text.contains(wanted))
+        .filter(|block| ["", "sh"].contains(&block.language) && block.text.contains(wanted))
         .map(|block| block.text)
         .collect();
     assert_eq!(found.len(), 1, "blocks with `{wanted}`: {found:#?}");

@@ -31,11 +31,27 @@ pub struct Case {
     /// Alerts whose threshold nobody reaches in a minute: what is replaced, and by what.
     #[serde(default)]
     pub edits: BTreeMap<String, (String, String)>,
+    /// For a pack with a timing of its own.
+    #[serde(default)]
+    pub slow: Option<Slow>,
     /// In this order. The last one stops the server of the first monitor.
     pub faults: Vec<Fault>,
     /// Alerts that nothing real can fire here, with the reason: promtool's tests of the pack prove them.
     #[serde(default)]
     pub promtool: BTreeMap<String, String>,
+}
+
+/// Scripts that change how fast the server responds.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Slow {
+    /// A read takes longer than Prometheus' usual 10 seconds.
+    pub busy: String,
+    /// A read takes longer than the pack allows.
+    pub too_slow: String,
+    /// It drops every request.
+    pub silent: String,
+    pub undo: String,
 }
 
 /// One form that is filled in.

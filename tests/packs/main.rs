@@ -24,6 +24,7 @@ mod down;
 mod harness;
 #[path = "../it/hosts/site.rs"]
 mod site;
+mod slow;
 mod watch;
 
 use case::Case;

@@ -32,8 +32,8 @@ const PRELUDE: &str = r#"run() { setsid "$@" >>out 2>&1 </dev/null & }
 stop() { kill "$@" && while readlink "/proc/${!#}/exe"; do sleep 0.1; done; }"#;
 
 pub struct Watch<'s> {
-    site: &'s Site,
-    chat: &'s Chat,
+    pub site: &'s Site,
+    pub chat: &'s Chat,
     machine: Machine,
     address: String,
     pub pack: &'static Pack,
@@ -72,7 +72,7 @@ impl<'s> Watch<'s> {
     }
 
     /// Runs a script on the machine. What it leaves behind goes on.
-    fn script(&self, script: &str) {
+    pub fn script(&self, script: &str) {
         let server = format!("$WATCHKEEP_TEST_OTHER_SERVERS/{}", self.pack.name);
         let text =
             format!("export ADDRESS={} SERVER={server}\n{PRELUDE}\n{script}\n", self.address);
@@ -102,7 +102,7 @@ impl<'s> Watch<'s> {
     }
 
     /// Asks Prometheus, not too often.
-    async fn asks(&self, query: &str) -> Result<Vec<Value>, String> {
+    pub async fn asks(&self, query: &str) -> Result<Vec<Value>, String> {
         sleep(LOOK).await;
         asked(self.site, query)
     }
@@ -111,6 +111,10 @@ impl<'s> Watch<'s> {
         let found = self.found().await;
         self.monitor(&found);
         self.all_are_fired();
+        if let Some(slow) = &self.case.slow {
+            self.slow_is_not_down(slow).await;
+        }
+        self.scrape_often();
         self.answers().await;
         self.objects("rule-group").into_iter().for_each(|group| self.shorten(group));
         let (last, earlier) = self.case.faults.split_last().unwrap();
@@ -143,7 +147,7 @@ impl<'s> Watch<'s> {
     }
 
     /// The status in each message about an alert of this pack.
-    fn messages(&self, alert: &str) -> Vec<Value> {
+    pub fn messages(&self, alert: &str) -> Vec<Value> {
         let is_it = |it: &Value| {
             it["labels"]["alertname"] == alert && it["labels"]["project"] == self.pack.name.as_str()
         };
@@ -223,7 +227,7 @@ impl<'s> Watch<'s> {
         for (n, service) in self.case.monitor.iter().enumerate() {
             let mut values = if n == 0 { found.clone() } else { BTreeMap::new() };
             for field in &self.pack.fields {
-                if matches!(field.kind, FieldKind::Hosts | FieldKind::Project) {
+                if matches!(field.kind, FieldKind::Hosts | FieldKind::Project) && !field.advanced {
                     values.insert(field.name.clone(), name.to_string());
                 }
             }
@@ -252,7 +256,7 @@ impl<'s> Watch<'s> {
         );
     }
 
-    fn apply(&self, document: &Value) {
+    pub fn apply(&self, document: &Value) {
         let file = format!("{}.yaml", self.pack.name);
         fs::write(self.site.node.home.join(&file), document.to_string()).unwrap();
         run(&self.site.node, &self.site.programs, &format!("watchkeep apply -f {file}"));
@@ -278,7 +282,7 @@ impl<'s> Watch<'s> {
     }
 
     /// Series of this machine.
-    fn of_machine(&self, metric: &str, matchers: &str) -> String {
+    pub fn of_machine(&self, metric: &str, matchers: &str) -> String {
         let address = self.address.replace('.', "[.]");
         format!(
             "{metric}{{{matchers}instance=~\"{}|(.*[^0-9])?{address}([^0-9].*)?\"}}",
@@ -287,7 +291,7 @@ impl<'s> Watch<'s> {
     }
 
     /// Objects of a kind that the pack has declared.
-    fn objects(&self, kind: &str) -> Vec<Value> {
+    pub fn objects(&self, kind: &str) -> Vec<Value> {
         let line = format!("watchkeep get {kind} --label pack={} --output json", self.pack.name);
         let list = run(&self.site.node, &self.site.programs, &line);
         let list: Value = serde_json::from_str(&list).unwrap();
@@ -299,7 +303,7 @@ impl<'s> Watch<'s> {
     }
 
     /// Changes the rules in the store, as anybody may, so that they fire within seconds.
-    fn shorten(&self, mut group: Value) {
+    pub fn shorten(&self, mut group: Value) {
         let spans = regex::Regex::new(r"\[\d+[smhd]\]").unwrap();
         for rule in group["spec"]["rules"].as_array_mut().unwrap() {
             rule.as_object_mut().unwrap().remove("for");

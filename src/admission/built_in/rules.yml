@@ -54,6 +54,17 @@ groups:
           description: >-
             There are no metrics from {{ $labels.job }}. The machine's page shows its last error and log lines.
 
+      - alert: WatchkeepTargetUnreadable
+        # The scrape port gives this series instead of a failed scrape, for packs that set their own timeout.
+        expr: watchkeep_target_unreadable > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} runs, but {{ $labels.job }} cannot read it"
+          description: >-
+            Its other alerts have no data. {{ if eq $value 504.0 }}Reading it takes longer than the timeout; the page of
+            its pack says how to raise that.{{ else }}The exporter repeats a series; the agent's log names it.{{ end }}
+
       - alert: WatchkeepTaskStuck
         # A task that crashes again and again looks well for a moment after each start.
         expr: max by (job, node, project) (max_over_time(watchkeep_task_stuck{job="watchkeep"}[1m])) == 1
@@ -73,7 +84,7 @@ groups:
         annotations:
           summary: "The new list of {{ $labels.list }} removes too many targets"
           description: >-
-            The list was not applied. Check the system that it comes from. If the list is right, `watchkeep status`
+            They are still monitored. Check the system that the list comes from. If the list is right, `watchkeep status`
             says how to accept it.
 
       - alert: WatchkeepRulesFailing

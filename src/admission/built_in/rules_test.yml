@@ -96,6 +96,22 @@ tests:
               description: >-
                 There are no metrics from mysqld_exporter. The machine's page shows its last error and log lines.
 
+  - name: a device that is too slow, and one that is slow now and then
+    interval: 1m
+    input_series:
+      - {series: 'watchkeep_target_unreadable{job="snmp_exporter",instance="core"}', values: 504x10}
+      - {series: 'watchkeep_target_unreadable{job="snmp_exporter",instance="edge"}', values: 504x3 stale 504x3}
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: WatchkeepTargetUnreadable
+        exp_alerts:
+          - exp_labels: {severity: warning, job: snmp_exporter, instance: core}
+            exp_annotations:
+              summary: core runs, but snmp_exporter cannot read it
+              description: >-
+                Its other alerts have no data. Reading it takes longer than the timeout; the page of its pack says how to
+                raise that.
+
   - name: a list that leaves out too much, and one whose next answer was whole again
     interval: 30s
     input_series:

@@ -11,12 +11,15 @@ WatchkeepReplicaMissing:
 WatchkeepExporterDown:
   summary: "{{ $labels.instance }} 上 {{ $labels.exporter }} 的采集器不可用"
   description: "没有来自 {{ $labels.job }} 的指标。主机页面上有它最近的错误和日志。"
+WatchkeepTargetUnreadable:
+  summary: "{{ $labels.instance }} 正在运行，但 {{ $labels.job }} 无法读取它"
+  description: "它的其他告警没有数据。{{ if eq $value 504.0 }}读取时间超过了超时限制；监控包的手册页说明了如何调高。{{ else }}采集器输出了重复的序列；详见 agent 的日志。{{ end }}"
 WatchkeepTaskStuck:
   summary: "节点 {{ $labels.node }} 的后台任务卡住了"
   description: "该任务反复崩溃、卡住或持续失败，节点的部分工作因此没有完成。`watchkeep status` 会显示是哪个任务及其错误。"
 WatchkeepListHeld:
   summary: "{{ $labels.list }} 的新列表移除了过多目标"
-  description: "该列表未被应用。请检查它的来源系统。如果列表无误，`watchkeep status` 会说明如何接受它。"
+  description: "这些目标仍在监控中。请检查列表的来源系统。如果列表无误，`watchkeep status` 会说明如何接受它。"
 WatchkeepRulesFailing:
   summary: "规则组 {{ $labels.rule_group }} 中有规则求值失败"
   description: "该规则无法触发告警。`watchkeep status` 和“规则”页面会显示是哪条规则及其错误。"

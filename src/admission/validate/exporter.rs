@@ -1,6 +1,6 @@
 //! Exporters on hosts. A missing program is reported by the hosts, because its bundle may come later.
 
-use super::{Code, Findings, labels, matcher};
+use super::{Code, Findings, http_check, labels, matcher};
 use std::collections::BTreeSet;
 use watchkeep_model::{
     cluster::DeclaredState,
@@ -10,6 +10,8 @@ use watchkeep_model::{
         AGENT_PROGRAMS, CHECK_PARAMETER, Exporter, ExporterSecret, HOST_EXPORTER, RemoteTargets,
     },
 };
+
+use watchkeep_render::host_probes::{CONFIG_FLAG, PATH, PORT_JOB, PROGRAM, WEBSITE_JOB};
 
 /// The flag that the agent sets.
 const LISTEN: &str = "web.listen-address";
@@ -74,6 +76,7 @@ pub(super) fn check(name: &str, it: &Exporter, state: &DeclaredState, findings: 
     }
     if let Some(remote) = &it.asks {
         remote_targets(remote, findings);
+        probes(it, remote, findings);
         for name in REMOTE_LABELS.iter().filter(|name| it.labels.contains_key(**name)) {
             let message = format!("`{name}` is set by Watchkeep and cannot be declared here");
             findings.spec(format_args!("labels/{name}"), Code::Label, message);
@@ -126,6 +129,32 @@ fn remote_targets(it: &RemoteTargets, findings: &mut Findings) {
         let message = "must be the name of a parameter, such as module";
         findings.spec(format_args!("asks/params/{name}"), Code::BadValue, message);
     }
+}
+
+/// Websites and ports, for which Watchkeep configures the exporter.
+fn probes(it: &Exporter, remote: &RemoteTargets, findings: &mut Findings) {
+    if let Some(check) = &remote.check {
+        if remote.job.as_deref() != Some(WEBSITE_JOB) {
+            findings.spec("asks/check", Code::BadValue, format!("needs `job: {WEBSITE_JOB}`"));
+        }
+        http_check::options("asks/check", check, findings);
+    }
+    let Some(job) = remote.job.as_deref() else { return };
+    let has_own_config = it.parameters.contains_key(CONFIG_FLAG)
+        || it.secrets.iter().any(|secret| secret.parameter.as_deref() == Some(CONFIG_FLAG))
+        || remote.params.contains_key("module");
+    let message = if ![WEBSITE_JOB, PORT_JOB].contains(&job) {
+        format!("must be {WEBSITE_JOB} or {PORT_JOB}")
+    } else if it.program != PROGRAM || remote.path != PATH {
+        format!("is for the program {PROGRAM}, with the path {PATH}")
+    } else if has_own_config {
+        format!(
+            "has Watchkeep write the configuration; remove this, or your own `{CONFIG_FLAG}` and `module`"
+        )
+    } else {
+        return;
+    };
+    findings.spec("asks/job", Code::BadValue, message);
 }
 
 fn is_blank(c: char) -> bool {
@@ -228,6 +257,10 @@ mod tests {
 
     #[test]
     fn what_cannot_work_or_would_show_a_password_is_refused() {
+        let probe = |mut asks: serde_json::Value| {
+            (asks["path"], asks["targets"]) = (json!("/probe"), json!(["a:1"]));
+            json!({"program": "blackbox_exporter", "asks": asks})
+        };
         for (more, path) in [
             (json!({"program": "../sh"}), "spec/program"),
             (json!({"hosts": []}), "spec/hosts"),
@@ -262,6 +295,13 @@ mod tests {
             (
                 json!({"asks": {"path": "/snmp", "targets": ["a"]}, "labels": {"via": "x"}}),
                 "spec/labels/via",
+            ),
+            (probe(json!({"job": "node"})), "spec/asks/job"),
+            (probe(json!({"job": "blackbox-tcp", "params": {"module": "own"}})), "spec/asks/job"),
+            (probe(json!({"job": "blackbox-tcp", "check": {}})), "spec/asks/check"),
+            (
+                probe(json!({"job": "blackbox-http", "check": {"method": "FLY"}})),
+                "spec/asks/check/method",
             ),
             (json!({"labels": {"project": "shop"}}), "spec/labels/project"),
             (json!({"labels": {"environment": "x"}, "project": "shop"}), "spec/labels/environment"),

@@ -27,16 +27,32 @@ pub(super) fn check(name: &str, target: &Target, state: &DeclaredState, findings
         findings.spec("check", Code::BadValue, message);
     }
     duplicates(name, target, state, findings);
-    request(check, findings);
-    response(check, findings);
+    options("check", check, findings);
+}
+
+/// `at` is the path of the check in the spec.
+pub(super) fn options(at: &str, check: &HttpCheck, findings: &mut Findings) {
+    request(at, check, findings);
+    response(at, check, findings);
     let interval = check.interval.as_deref();
-    let interval = duration::check(findings, "check/interval", interval, SHORTEST_INTERVAL);
+    let interval =
+        duration::check(findings, &format!("{at}/interval"), interval, SHORTEST_INTERVAL);
     if interval.is_some_and(|interval| interval > LONGEST_INTERVAL) {
         let message = "must be at most 4m: Prometheus forgets a result after five minutes";
-        findings.spec("check/interval", Code::Duration, message);
+        findings.spec(format_args!("{at}/interval"), Code::Duration, message);
     }
-    duration::check(findings, "check/timeout", check.timeout.as_deref(), Duration::from_millis(1));
-    duration::check(findings, "check/alert_after", check.alert_after.as_deref(), Duration::ZERO);
+    duration::check(
+        findings,
+        &format!("{at}/timeout"),
+        check.timeout.as_deref(),
+        Duration::from_millis(1),
+    );
+    duration::check(
+        findings,
+        &format!("{at}/alert_after"),
+        check.alert_after.as_deref(),
+        Duration::ZERO,
+    );
 }
 
 /// Two checks of one address would write to the same series.
@@ -67,58 +83,58 @@ fn duplicates(name: &str, target: &Target, state: &DeclaredState, findings: &mut
     }
 }
 
-fn request(check: &HttpCheck, findings: &mut Findings) {
+fn request(at: &str, check: &HttpCheck, findings: &mut Findings) {
     if check.method.as_deref().is_some_and(|method| !METHODS.contains(&method)) {
         findings.spec(
-            "check/method",
+            format_args!("{at}/method"),
             Code::BadValue,
             format!("must be one of {}", METHODS.join(", ")),
         );
     }
     for (name, value) in &check.headers {
         let outcome = remote_storage::public_header(name, value);
-        findings.check(format_args!("check/headers/{name}"), Code::BadValue, outcome);
+        findings.check(format_args!("{at}/headers/{name}"), Code::BadValue, outcome);
     }
     remote_storage::login(
-        "check/",
+        &format!("{at}/"),
         check.basic_auth.as_ref(),
         check.authorization.as_ref(),
         findings,
     );
     if let Some(ca) = &check.ca {
-        findings.check("check/ca", Code::BadValue, check_certificates(ca));
+        findings.check(format_args!("{at}/ca"), Code::BadValue, check_certificates(ca));
         if check.insecure_skip_verify {
             let message = "has no effect while any certificate is accepted; choose one";
-            findings.spec("check/ca", Code::BadValue, message);
+            findings.spec(format_args!("{at}/ca"), Code::BadValue, message);
         }
     }
 }
 
-fn response(check: &HttpCheck, findings: &mut Findings) {
+fn response(at: &str, check: &HttpCheck, findings: &mut Findings) {
     for (position, text) in check.status.iter().enumerate() {
         if status_codes(text).is_none() {
             let message = "must be a status code from 100 to 599, or a range such as 200-299";
-            findings.spec(format_args!("check/status/{position}"), Code::BadValue, message);
+            findings.spec(format_args!("{at}/status/{position}"), Code::BadValue, message);
         }
     }
     for (field, text) in [("contains", &check.contains), ("excludes", &check.excludes)] {
         if text.as_ref().is_some_and(String::is_empty) {
-            findings.spec(format_args!("check/{field}"), Code::BadValue, "must not be empty");
+            findings.spec(format_args!("{at}/{field}"), Code::BadValue, "must not be empty");
         }
     }
     let has_text = check.contains.is_some() || check.excludes.is_some();
     if check.method.as_deref() == Some("HEAD") && (has_text || check.json.is_some()) {
         let message = "the response to HEAD has no body to check; use GET";
-        findings.spec("check/method", Code::BadValue, message);
+        findings.spec(format_args!("{at}/method"), Code::BadValue, message);
     }
     let Some(json) = &check.json else { return };
     if json.path.split('.').any(str::is_empty) {
         let message = "must be field names separated by dots, such as components.db.status";
-        findings.spec("check/json/path", Code::BadValue, message);
+        findings.spec(format_args!("{at}/json/path"), Code::BadValue, message);
     }
     // blackbox_exporter reads the body once: after a search for text, nothing is left to parse.
     if has_text {
         let message = "cannot be used together with `contains` or `excludes`; choose one";
-        findings.spec("check/json", Code::BadValue, message);
+        findings.spec(format_args!("{at}/json"), Code::BadValue, message);
     }
 }

@@ -9,6 +9,7 @@ use watchkeep_model::{
     secret::ReadSecretError,
     spec::{Exporter, ExporterSecret},
 };
+use watchkeep_render::host_probes;
 use watchkeep_scope::Owner;
 
 /// Reads the value of a secret by its name.
@@ -30,13 +31,19 @@ pub(super) fn assignment(
         ..Assignment::default()
     };
     let owner = Owner::of(Kind::Exporter, resource.name.as_str(), &resource.spec, state);
+    // Admission refuses this, but two separately validated writes may have combined to allow it.
+    let open = |secret: &str| match owner.may_use(state, Kind::Secret, secret) {
+        true => open(secret).map_err(|error| error.to_string()),
+        false => Err(format!("secret `{secret}` cannot be used by this exporter")),
+    };
+    match spec.asks.as_ref().map_or(Ok(None), |remote| host_probes::config(remote, open)) {
+        Ok(config) => assignment
+            .files
+            .extend(config.map(|it| (host_probes::CONFIG_FLAG.to_owned(), it.into()))),
+        Err(reason) => assignment.error = Some(reason),
+    }
     for ExporterSecret { secret, parameter, variable } in &spec.secrets {
-        // Admission refuses this, but two separately validated writes may have combined to allow it.
-        let value = match owner.may_use(state, Kind::Secret, secret) {
-            true => open(secret).map_err(|error| error.to_string()),
-            false => Err(format!("secret `{secret}` cannot be used by this exporter")),
-        };
-        match value {
+        match open(secret) {
             Ok(value) => {
                 let value = value.expose().clone();
                 let targets =

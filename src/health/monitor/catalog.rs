@@ -94,7 +94,7 @@ impl Catalog {
                     .cloned(),
                 scrape_job,
                 check: source
-                    .and_then(|it| HttpCheck::deserialize(it.spec.get("check")?).ok())
+                    .and_then(|it| HttpCheck::deserialize(monitor::check_of(&it.spec)).ok())
                     .map(Box::new),
                 maintenances: maintenances.remove(&monitor.id).unwrap_or_default(),
                 monitor,

@@ -158,6 +158,10 @@ impl Entry {
         let address = &self.monitor.address;
         match failure {
             ProbeFailure::NameNotResolved => pick(("The name cannot be resolved", "无法解析域名")),
+            ProbeFailure::Unreadable => pick((
+                "Runs, but is too slow to read, or its metrics are invalid",
+                "正在运行，但读取太慢或指标无效",
+            )),
             ProbeFailure::TimedOut => pick(("Timed out", "响应超时")),
             ProbeFailure::Status(code)
                 if (300.0..400.0).contains(&code) && self.check.is_some() =>

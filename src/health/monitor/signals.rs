@@ -7,7 +7,11 @@ use super::{
 use std::{collections::BTreeSet, time::Duration};
 use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_model::{
-    cluster::DeclaredState, job, label::Labels, maintenance::Window, monitor::MACHINE_JOBS,
+    cluster::DeclaredState,
+    job,
+    label::Labels,
+    maintenance::Window,
+    monitor::{MACHINE_JOBS, UNREADABLE},
     spec::HOST_EXPORTER,
 };
 use watchkeep_pack::{PROBE_SUCCESS, Pack, Packs};
@@ -117,6 +121,10 @@ impl Signals {
             let failure = Some(ProbeFailure::JobReportLost);
             return Some(Signal { pack: pack.map(|it| &**it), is_up: false, failure });
         }
+        if get(UNREADABLE).is_some() {
+            let (pack, failure) = (packs.of_job(&entry.scrape_job), Some(ProbeFailure::Unreadable));
+            return Some(Signal { pack: pack.map(|it| &**it), is_up: false, failure });
+        }
         let of_pack = packs.iter().find_map(|pack| {
             let is_up = get(pack.monitor.up.as_deref()?)? > 0.0;
             let late = get(job::LATE).map(|_| ProbeFailure::JobLate);
@@ -136,7 +144,7 @@ fn parts(state: &DeclaredState, matcher: &str) -> Parts {
     let details = [STATUS, REGEX, CEL, PROTOCOL, DURATION].map(|it| {
         (it.to_owned(), format!("{it}{{{matcher}}} and {PROBE_SUCCESS}{{{matcher}}} == 0"))
     });
-    let of_jobs = [job::LATE, job::EXIT_CODE, job::REPORT_LOST]
+    let faults = [job::LATE, job::EXIT_CODE, job::REPORT_LOST, UNREADABLE]
         .map(|it| (it.to_owned(), format!("{it}{{{matcher}}} > 0")));
     // In other jobs, the exporter often counts every program that has ever run.
     let processes = packs.iter().filter_map(|pack| {
@@ -144,7 +152,7 @@ fn parts(state: &DeclaredState, matcher: &str) -> Parts {
         let selector = format!(r#"{metric}{{job="{}",{matcher}}}"#, pack.job()?);
         Some((metric, selector))
     });
-    own.chain(details).chain(of_jobs).chain(processes).collect()
+    own.chain(details).chain(faults).chain(processes).collect()
 }
 
 /// Whether the metric comes from a program of ours, whose failure says nothing about the monitor.

@@ -42,6 +42,8 @@ pub enum ProbeFailure {
     JobFailed(f64),
     /// The job may have reported while the cluster was down.
     JobReportLost,
+    /// It runs, but its exporter takes too long, or gives invalid metrics.
+    Unreadable,
 }
 
 /// Why a monitor is in its state.
@@ -70,8 +72,10 @@ impl Reason<'_> {
             | Self::NotChecked
             | Self::ProberUnreachable
             | Self::ProbeFailed(ProbeFailure::JobReportLost) => State::Unknown,
+            Self::Alert(_) | Self::Recovering | Self::ProbeFailed(ProbeFailure::Unreadable) => {
+                State::Degraded
+            }
             Self::ScrapeFailed | Self::ProbeFailed(_) | Self::ServerUnreachable => State::Down,
-            Self::Alert(_) | Self::Recovering => State::Degraded,
             Self::AlertsUnknown | Self::Responding => State::Up,
         }
     }

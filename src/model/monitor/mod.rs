@@ -43,6 +43,11 @@ pub const OWN_JOB: &str = "watchkeep";
 /// The labels that tell the series of one monitor from those of all others.
 pub const IDENTITY: [&str; 5] = ["project", "job", "instance", "exporter", "via"];
 
+/// The one series of a scrape whose exporter runs but gives no metrics. Its value is an HTTP status: 504 or 500.
+pub const UNREADABLE: &str = "watchkeep_target_unreadable";
+/// The parameter with which a scrape asks the scrape port for [`UNREADABLE`] instead of a failure.
+pub const UNREADABLE_PARAMETER: &str = "watchkeep_unreadable";
+
 /// The kinds that monitors are made from.
 pub(crate) const SOURCES: [Kind; 6] =
     [Kind::Host, Kind::Target, Kind::Exporter, Kind::Job, Kind::Project, Kind::ScrapeJob];
@@ -100,6 +105,12 @@ pub fn place(labels: &Labels) -> Option<&str> {
     let node = label("node").filter(|_| label("job") == Some(OWN_JOB));
     // The `host` of a probe is the machine that it is sent from.
     node.or_else(|| label("host").filter(|_| label("via").is_none())).or_else(|| label("instance"))
+}
+
+/// The options of the website check in the spec of a target or an exporter; null if it has none.
+#[must_use]
+pub fn check_of(spec: &serde_json::Value) -> &serde_json::Value {
+    &spec.get("asks").unwrap_or(spec)["check"]
 }
 
 /// All monitors: hosts, then targets, then exporters, then jobs, each by name.
@@ -195,7 +206,7 @@ fn of_exporter(object: &Resource, exporter: &Exporter, state: &DeclaredState) ->
     let labels = |inherited: Labels| {
         let mut labels = exporter.labels.clone();
         labels.extend(of_project.clone().unwrap_or(inherited));
-        with(labels, [("job", &exporter.program)])
+        with(labels, [("job", exporter.job())])
     };
     let mut monitors = Vec::new();
     for host in &places {

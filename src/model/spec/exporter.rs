@@ -84,6 +84,21 @@ pub struct RemoteTargets {
     /// Further parameters: `module: if_mib`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub params: BTreeMap<String, String>,
+    /// For `blackbox_exporter`: `blackbox-http` checks websites, and `blackbox-tcp` ports. Watchkeep then writes its
+    /// configuration, and the targets get this as `job`, like those that the nodes check.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub job: Option<String>,
+    /// Options for the websites of `blackbox-http`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub check: Option<Box<super::HttpCheck>>,
+}
+
+impl Exporter {
+    /// The label `job` of its monitors.
+    #[must_use]
+    pub fn job(&self) -> &str {
+        self.asks.as_ref().and_then(|remote| remote.job.as_deref()).unwrap_or(&self.program)
+    }
 }
 
 impl RemoteTargets {

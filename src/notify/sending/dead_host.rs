@@ -26,14 +26,24 @@ impl SharedHosts {
         state.cached(&[Kind::Host, Kind::Exporter, Kind::Project], |_| {
             let mut hosts: BTreeMap<String, Vec<Labels>> = BTreeMap::new();
             for monitor in monitor::all(state).iter() {
-                let (alert, host) = match (monitor.source.kind, &monitor.machine) {
-                    (Kind::Host, Some(host)) => (HOST_DOWN, host),
-                    (Kind::Exporter, Some(host)) => (EXPORTER_DOWN, host),
-                    _ => continue,
-                };
                 let mut labels = monitor.labels.clone();
+                let (alert, host) =
+                    match (monitor.source.kind, &monitor.machine, monitor.labels.get("host")) {
+                        (Kind::Host, Some(host), _) => (HOST_DOWN, host),
+                        (Kind::Exporter, Some(host), _) => (EXPORTER_DOWN, host),
+                        // The alert is about the exporter, and not about the devices or websites that it queries.
+                        (Kind::Exporter, None, Some(host)) => {
+                            labels.retain(|name, _| name != "via" && name != "host");
+                            labels.insert("instance".to_owned(), host.clone());
+                            labels.insert("exporter".to_owned(), monitor.source.name.to_string());
+                            (EXPORTER_DOWN, host)
+                        }
+                        _ => continue,
+                    };
                 labels.insert("alertname".to_owned(), alert.to_owned());
-                hosts.entry(host.clone()).or_default().push(labels);
+                let alerts = hosts.entry(host.clone()).or_default();
+                alerts.push(labels);
+                alerts.dedup();
             }
             hosts.retain(|_, alerts| {
                 alerts.iter().map(|it| it.get("project")).collect::<BTreeSet<_>>().len() > 1
@@ -116,6 +126,14 @@ mod tests {
                 json!({"program": "check", "hosts": [host], "project": project}),
             );
         }
+        put(&mut state, Kind::Host, "branch", json!({"agent": "2", "address": "10.0.0.2"}));
+        let asks = json!({"path": "/probe", "targets": ["a:1"]});
+        put(
+            &mut state,
+            Kind::Exporter,
+            "ports",
+            json!({"program": "probe", "hosts": ["branch"], "project": "shop", "asks": asks}),
+        );
         let wait_ms = |receiver: &str, alert: serde_json::Value| {
             let alert: Labels = serde_json::from_value(alert).unwrap();
             SharedHosts::of(&state).wait_ms(&state, receiver, [&alert].into_iter())
@@ -123,6 +141,7 @@ mod tests {
         let of_host = |alert: &str, host: &str| json!({"alertname": alert, "instance": host});
         let of_check = |host: &str, project: &str| json!({"alertname": EXPORTER_DOWN, "instance": host, "project": project});
         assert_eq!(wait_ms("ops", of_host(HOST_DOWN, "office")), Some(35_000));
+        assert_eq!(wait_ms("ops", of_host(HOST_DOWN, "branch")), Some(35_000));
         assert_eq!(wait_ms("ops", of_check("office", "shop")), Some(35_000));
         assert_eq!(wait_ms("ops", of_host("HostDiskAlmostFull", "office")), None);
         assert_eq!(wait_ms("ops", of_host(HOST_DOWN, "plain")), None);

@@ -9,7 +9,7 @@ use watchkeep_model::{
     label::Labels,
     monitor::{self, Monitor, Monitors},
 };
-use watchkeep_render::thresholds::Thresholds;
+use watchkeep_render::{scrape_timing, thresholds::Thresholds};
 
 /// Reads a state only as far as it is needed: most rounds need nothing.
 pub struct Definitions<'s> {
@@ -39,6 +39,10 @@ impl<'s> Definitions<'s> {
         let index =
             || self.monitors().shared().iter().map(|it| (it.id.clone(), it.clone())).collect();
         self.by_id.get_or_init(index).get(id).map(|it| &**it)
+    }
+
+    pub(super) fn scrape_interval_ms(&self, monitor: Option<&Monitor>) -> u64 {
+        scrape_timing::interval_ms(self.state, monitor)
     }
 
     /// Whether the monitor that had this id has moved to another address: its service still exists, with one address.
@@ -91,7 +95,7 @@ impl<'s> Definitions<'s> {
         let (spec, fields): (&Value, &[&str]) = match source.kind {
             Kind::Job => (spec, &["schedule", "zone", "grace"]),
             _ => (
-                &spec["check"],
+                monitor::check_of(spec),
                 &["status", "contains", "excludes", "json", "insecure_skip_verify"],
             ),
         };

@@ -48,7 +48,7 @@ pub(super) enum RuleState {
     NotEvaluated,
     Failed,
     Active,
-    Inactive(Evaluation),
+    Inactive { at: UnixMs, interval_ms: u64 },
 }
 
 pub(super) fn name(labels: &Labels) -> &str {
@@ -100,13 +100,13 @@ impl ReplicaRules {
         }
         let evaluations = rules.iter().map(|&(rule, interval_ms)| {
             let at = rule.last_evaluation.filter(|_| rule.health == "ok")?;
-            Some(Evaluation { at, interval_ms })
+            Some((at, interval_ms))
         });
         match evaluations.min() {
             None => RuleState::NotLoaded,
             Some(None) if rules.iter().any(|(rule, _)| rule.health == "err") => RuleState::Failed,
             Some(None) => RuleState::NotEvaluated,
-            Some(Some(evaluation)) => RuleState::Inactive(evaluation),
+            Some(Some((at, interval_ms))) => RuleState::Inactive { at, interval_ms },
         }
     }
 }
@@ -149,6 +149,16 @@ impl Evidence<'_> {
         self.definitions.owner(&alert.labels).or_else(by_id)
     }
 
+    pub(super) fn evaluation(
+        &self,
+        alert: &TrackedAlert,
+        at: UnixMs,
+        interval_ms: u64,
+    ) -> Evaluation {
+        let scrape_ms = self.definitions.scrape_interval_ms(self.monitor(alert));
+        Evaluation { at, interval_ms, scrape_ms }
+    }
+
     /// The best state of the alert's target at these evaluations. The outer `None`: some shard did not respond.
     pub(super) fn target(
         &self,
@@ -181,7 +191,9 @@ impl Evidence<'_> {
                 RuleState::NotEvaluated | RuleState::Failed => {
                     failing.push(replica.replica.component)
                 }
-                RuleState::Inactive(evaluation) => found.push((replica, evaluation)),
+                RuleState::Inactive { at, interval_ms } => {
+                    found.push((replica, self.evaluation(alert, at, interval_ms)))
+                }
             }
         }
         let has_twin = |shard: &&str| found.iter().any(|(it, _)| it.replica.component == *shard);
@@ -239,6 +251,8 @@ impl Evidence<'_> {
         if !has_moved && (alert.definition.is_some_and(is_changed) || is_off()) {
             return end(EndReason::Changed);
         }
+        let is_too_early = evaluations.len() > 1
+            && evaluations.iter().any(|(_, it)| it.may_precede_scrape(alert.since));
         match self.target(alert, &evaluations) {
             None | Some(Some(TargetState::Flapping)) => Outcome::Wait,
             Some(Some(TargetState::Down)) => Outcome::NoData,
@@ -246,6 +260,7 @@ impl Evidence<'_> {
             Some(Some(TargetState::Gone)) => end(EndReason::Removed),
             Some(None) if has_moved || alert.no_data && monitor.is_some() => Outcome::NoData,
             Some(_) if has_moved => end(EndReason::Changed),
+            Some(_) if is_too_early => Outcome::Wait,
             Some(Some(TargetState::Up) | None) => end(EndReason::Recovered),
         }
     }

@@ -4,8 +4,11 @@ use super::missed::UnixSeconds;
 use crate::prometheus::QueryRequest;
 use std::collections::{BTreeSet, HashMap};
 use watchkeep_model::{
-    UnixMs, cluster::DeclaredState, duration::duration_ms, label::Labels, matcher::Matcher,
-    monitor::IDENTITY,
+    UnixMs,
+    cluster::DeclaredState,
+    label::Labels,
+    matcher::Matcher,
+    monitor::{IDENTITY, UNREADABLE},
 };
 use watchkeep_pack::Packs;
 
@@ -17,6 +20,16 @@ const MAX_INSTANCES: usize = 200;
 pub struct Evaluation {
     pub at: UnixMs,
     pub interval_ms: u64,
+    /// The scrape interval of the alert's monitor.
+    pub scrape_ms: u64,
+}
+
+impl Evaluation {
+    /// Replicas scrape at different moments. So a twin may find nothing within one scrape interval of a firing's start,
+    /// and raise the same alert after the first replica has ended it.
+    pub(super) const fn may_precede_scrape(&self, firing_since: UnixMs) -> bool {
+        self.at.0 < firing_since.0 + self.scrape_ms
+    }
 }
 
 /// A target at an [`Evaluation`], from worst to best.
@@ -24,7 +37,7 @@ pub struct Evaluation {
 pub enum TargetState {
     /// It was scraped within the last hour, and is no target any more.
     Gone,
-    /// Its scrape failed, or its exporter cannot reach what it watches.
+    /// Its scrape failed, or its exporter cannot reach or read what it watches.
     Down,
     /// It is up, but was not a scrape before or after. The rule may not have seen its data, and a rate needs two samples.
     Flapping,
@@ -96,13 +109,13 @@ pub(super) fn request(
     let monitors = packs.iter().map(|pack| &pack.monitor).filter(|it| it.program_label.is_none());
     let signals: BTreeSet<&str> = monitors.filter_map(|it| it.up.as_deref()).collect();
     let signals = Matcher::any_of("__name__", &signals.into_iter().collect::<Vec<_>>());
-    let before = duration_ms(&state.settings().prometheus.scrape_interval).unwrap_or(0).max(1);
+    let before = evaluation.scrape_ms.max(1);
     // A response of the rules API may have the alerts of one evaluation, and the time of the one before.
     let after = evaluation.interval_ms.max(1);
     let up = format!("up{{{selector}}}");
     let around = format!("min_over_time({up}[{}ms] offset -{after}ms)", before + after);
     let query = format!(
-        "{{{signals}, {selector}}} == 0 and {up} \
+        "{{{signals}, {selector}}} == 0 and {up} or {UNREADABLE}{{{selector}}} * 0 \
          or {up} + ({around} or {up}) * ({up} offset {before}ms) or {up} \
          or last_over_time({up}[1h]) * 0 - 1"
     );

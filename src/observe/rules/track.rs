@@ -267,10 +267,14 @@ fn interruption<'e>(
     if !has_restarted(known, alert, evidence.watched) || at <= known.since {
         return Vec::new();
     }
+    let evaluation = evidence.evaluation(known, at, interval_ms);
+    if evidence.replicas.len() > 1 && evaluation.may_precede_scrape(known.since) {
+        return Vec::new();
+    }
     let has_run =
         |it: &&ReplicaRules| it.replica.ready_since.is_some_and(|it| it <= evidence.watched);
     let witnesses = evidence.replicas.iter().filter(has_run);
-    witnesses.map(|replica| (replica, Evaluation { at, interval_ms })).collect()
+    witnesses.map(|replica| (replica, evaluation)).collect()
 }
 
 /// Whether an alert that is active has ended and begun again since the last round.

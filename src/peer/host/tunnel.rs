@@ -34,7 +34,7 @@ const PEER_PREFIX: &str = "/peer/v1";
 const REQUEST_HEADERS: [HeaderName; 3] = [
     header::ACCEPT,
     header::ACCEPT_ENCODING,
-    HeaderName::from_static("x-prometheus-scrape-timeout-seconds"),
+    HeaderName::from_static(crate::unreadable::TIMEOUT_HEADER),
 ];
 const RESPONSE_HEADERS: [HeaderName; 2] = [header::CONTENT_TYPE, header::CONTENT_ENCODING];
 

@@ -17,6 +17,8 @@ const MAX_PAUSE: Duration = Duration::from_secs(10);
 /// Targets and groups with longer intervals are not waited for: they would hold back all other alerts. The table of
 /// firings checks the evaluation and the target of each alert before it ends it.
 const SLOW: Duration = Duration::from_mins(1);
+/// Nor are targets with a longer timeout, such as network devices.
+const SLOW_SCRAPE: Duration = Duration::from_secs(30);
 
 #[derive(Deserialize)]
 struct QueryResponse<T> {
@@ -36,6 +38,8 @@ struct Target {
     last_scrape: UnixMs,
     #[serde(default)]
     scrape_interval: String,
+    #[serde(default)]
+    scrape_timeout: String,
 }
 
 /// Returns once it has scraped every target after `since`, and then evaluated. `url`: `http://address:port`.
@@ -81,8 +85,10 @@ fn all_scraped(response: &str, discovered: bool, since: UnixMs) -> bool {
         return false;
     };
     let targets = response.data.active_targets;
-    let is_slow =
-        |it: &Target| duration_ms(&it.scrape_interval).map(Duration::from_millis) > Some(SLOW);
+    let exceeds = |text: &str, limit| duration_ms(text).map(Duration::from_millis) > Some(limit);
+    let is_slow = |it: &Target| {
+        exceeds(&it.scrape_interval, SLOW) || exceeds(&it.scrape_timeout, SLOW_SCRAPE)
+    };
     let scraped = |target: &Target| target.last_scrape > since || is_slow(target);
     (discovered || !targets.is_empty()) && targets.iter().all(scraped)
 }

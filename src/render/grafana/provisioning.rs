@@ -43,6 +43,7 @@ fn scrape_interval(context: &Context<'_>) -> String {
     let jobs = context.state.of(Kind::ScrapeJob);
     let longest_ms = jobs
         .filter_map(|job| duration_ms(job.spec["scrape_interval"].as_str()?))
+        .chain(crate::scrape_timing::exporter_intervals_ms(context.state))
         .filter(|ms| *ms <= LONGEST_INTERVAL_MS)
         .chain(duration_ms(&context.settings.prometheus.scrape_interval))
         .fold(0, u64::max);

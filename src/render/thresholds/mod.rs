@@ -168,8 +168,11 @@ impl Thresholds {
     pub fn of(state: &DeclaredState) -> Self {
         let mut all = Self::read(state, |_| true);
         let checks = website_checks::all(state);
+        let delay = |it: &Resource| {
+            Some((it.key(), monitor::check_of(&it.spec)["alert_after"].as_str()?.to_owned()))
+        };
         let delays: BTreeMap<_, _> =
-            checks.filter_map(|it| Some((it.object.key(), it.check.alert_after?))).collect();
+            checks.map(|it| it.object).chain(state.of(Kind::Exporter)).filter_map(delay).collect();
         if !delays.is_empty() {
             for monitor in monitor::all(state).iter() {
                 let Some(delay) = delays.get(&monitor.source) else { continue };

@@ -30,6 +30,8 @@ const GROUP: &str = "/api/v1/rule-groups/watchkeep";
 /// These need Thanos. The tests in `storage` make uploads fail, and make Compact fail and halt.
 const NEED_THANOS: [&str; 3] =
     ["WatchkeepUploadsFailing", "WatchkeepCompactFailing", "WatchkeepCompactHalted"];
+/// Needs a slow device, which the pack case `snmp` has.
+const NEEDS_A_DEVICE: &str = "WatchkeepTargetUnreadable";
 /// Only a bug triggers this one. `app::task_tests` shows the metric in a real node, and promtool tests the rule.
 const NEEDS_A_BUG: &str = "WatchkeepTaskStuck";
 
@@ -129,7 +131,9 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
 
     let fired = site.fired.lock().unwrap().clone();
     let is_shown = |rule: &&String| {
-        fired.contains(*rule) || NEED_THANOS.contains(&rule.as_str()) || *rule == NEEDS_A_BUG
+        fired.contains(*rule)
+            || NEED_THANOS.contains(&rule.as_str())
+            || [NEEDS_A_BUG, NEEDS_A_DEVICE].contains(&rule.as_str())
     };
     let silent: Vec<_> = site.rules.iter().filter(|rule| !is_shown(rule)).collect();
     assert!(silent.is_empty(), "rules that never fired: {silent:?}");

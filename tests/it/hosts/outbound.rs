@@ -4,15 +4,20 @@ use super::{
     chat::{Chat, apply, monitor_is, replicas_have, value},
     site::{Site, TIMEOUT, run},
 };
-use crate::harness::{
-    machine::{Machine, Running},
-    needs,
-    wait::eventually,
+use crate::{
+    harness::{
+        machine::{Machine, Running, runtime_on},
+        needs,
+        wait::eventually,
+    },
+    readme::lines_with,
 };
+use axum::http::{HeaderMap, StatusCode};
 use std::fs;
+use tokio::{net::TcpListener, runtime::Runtime, task::JoinHandle};
 
 const PROXY: &str = "Port 8888\nListen 10.0.1.1\nBasicAuth office canary-7\nConnectPort 8421\n";
-/// As in the manual. The proxy stands in for a service that only the office reaches.
+/// With modules of its own. The proxy stands in for a service that only the office reaches.
 const CHECK: &str = r#"
 kind: exporter
 name: office
@@ -162,4 +167,82 @@ async fn hosts_behind_nat_are_scraped_and_only_a_real_outage_is_notified() {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_restart_of_a_single_node_is_no_outage_of_its_hosts() {
     scenario("127-outbound-1", 1).await;
+}
+
+/// Responds with 200 to the right login, and with 401 to another.
+async fn intranet(headers: HeaderMap) -> (StatusCode, &'static str) {
+    match headers.get("authorization") {
+        // ann:canary "9"
+        Some(login) if login != "Basic YW5uOmNhbmFyeSAiOSI=" => (StatusCode::UNAUTHORIZED, ""),
+        Some(_) => (StatusCode::OK, "Hello, Ann"),
+        None => (StatusCode::OK, "Sign in"),
+    }
+}
+
+/// The website and the port of the manual, until the task is aborted.
+fn start_server(runtime: &Runtime) -> JoinHandle<()> {
+    runtime.spawn(async {
+        let bind = async |port| TcpListener::bind(("10.0.1.20", port)).await.unwrap();
+        let (web, _shares) = (bind(80).await, bind(445).await);
+        axum::serve(web, axum::Router::new().fallback(intranet)).await.unwrap();
+    })
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_websites_and_ports_of_an_office_have_the_usual_alerts() {
+    let site = Site::with_alertmanager("127-office").await;
+    let on_node = |script: &str| run(&site.node, &site.programs, &format!("set -e; {script}"));
+    let chat = Chat::open(&site).await;
+    let office = site.host("office", "10.0.0.11");
+    on_node("umask 077; watchkeep token new --role host >host.token");
+    let token = site.node.home.join("host.token");
+    office.succeeds(
+        &site.programs,
+        &format!(
+            "ip addr add 10.0.1.20/32 dev lo; echo 10.0.1.20 intranet.example >>/etc/hosts
+             watchkeep agent install --server 10.0.0.1 --outbound --token-file {}",
+            token.display()
+        ),
+    );
+    let runtime = runtime_on(&office);
+    let server = start_server(&runtime);
+    on_node(lines_with("--host office"));
+    let (website, port) = ("http://intranet.example", "10.0.1.20:445");
+    for name in [website, port] {
+        monitor_is(&site, name, "up: Responds").await;
+    }
+
+    on_node(
+        r#"printf 'canary "9"' >password
+           watchkeep monitor http --edit http-intranet.example --set contains=Hello --set alert_after=4s
+           watchkeep get rule-group blackbox-tcp | sed 's/for: 2m/for: 4s/' | watchkeep apply -f -"#,
+    );
+    let messages = ["firing", "resolved", "firing", "resolved"]
+        .map(|it| format!("WebsiteDown {website} {it}"));
+    let messages = messages.each_ref().map(String::as_str);
+    chat.receives("Website", &messages[..1]).await;
+    monitor_is(&site, website, "down: The text “Hello” is missing").await;
+    on_node(
+        "watchkeep monitor http --edit http-intranet.example --set user=ann --secret-file password=password",
+    );
+    chat.receives("Website", &messages[..2]).await;
+
+    server.abort();
+    chat.receives("Website", &messages[..3]).await;
+    chat.receives("Port", &["PortClosed 10.0.1.20:445 firing"]).await;
+    site.power_off(&office);
+    monitor_is(&site, website, "unknown: Not checked: the prober does not respond").await;
+    start_server(&runtime);
+    run(&office, &site.programs, "systemctl restart watchkeep-agent");
+    chat.receives("Website", &messages).await;
+    chat.receives(
+        "Port",
+        &["PortClosed 10.0.1.20:445 firing", "PortClosed 10.0.1.20:445 resolved"],
+    )
+    .await;
+    runtime.shutdown_background();
+
+    on_node("watchkeep monitor http --edit http-intranet.example --set hosts=");
+    assert!(on_node("watchkeep get target http-intranet.example").contains("contains: Hello"));
+    assert!(!on_node("watchkeep get exporter").contains("intranet"));
 }

@@ -9482,35 +9482,12 @@ export interface components {
             params?: {
                 [key: string]: string;
             };
-        };
-        /**
-         * @description Spec of a `scrape-job`: Prometheus' `scrape_config` without `job_name` (it is the object's
-         *     name) and without service discovery (targets are objects of their own). Passwords and tokens are
-         *     those of secrets: `basic_auth.password_secret` and `authorization.credentials_secret` name one.
-         */
-        ScrapeJob: {
-            [key: string]: unknown;
-        };
-        /** @description Spec of a `target`: one `file_sd` entry plus its job and project. */
-        Target: {
-            /** @description The name of its monitors, in any script. */
-            title?: string;
-            /** @description Name of a scrape job. */
-            job: string;
-            /** @description Name of a project. */
-            project: string;
-            /** @description `host:port`, at least one. */
-            targets: string[];
-            /** @description Labels put on their series; none of the dimensions a project sets. */
-            labels?: {
-                [key: string]: string;
-            };
             /**
-             * Format: uint16
-             * @description Number of the shard that scrapes them, from 0; none = the one that their addresses give.
+             * @description For `blackbox_exporter`: `blackbox-http` checks websites, and `blackbox-tcp` ports. Watchkeep then writes its
+             *     configuration, and the targets get this as `job`, like those that the nodes check.
              */
-            shard?: number | null;
-            /** @description Options for websites, in a job that probes through the nodes' `blackbox_exporter`. */
+            job?: string | null;
+            /** @description Options for the websites of `blackbox-http`. */
             check?: components["schemas"]["HttpCheck"] | null;
         };
         /** @description How the addresses of a target are requested, and which responses count as up. */
@@ -9566,6 +9543,36 @@ export interface components {
             type?: string | null;
             /** @description Name of the secret that holds the token. */
             credentials_secret: string;
+        };
+        /**
+         * @description Spec of a `scrape-job`: Prometheus' `scrape_config` without `job_name` (it is the object's
+         *     name) and without service discovery (targets are objects of their own). Passwords and tokens are
+         *     those of secrets: `basic_auth.password_secret` and `authorization.credentials_secret` name one.
+         */
+        ScrapeJob: {
+            [key: string]: unknown;
+        };
+        /** @description Spec of a `target`: one `file_sd` entry plus its job and project. */
+        Target: {
+            /** @description The name of its monitors, in any script. */
+            title?: string;
+            /** @description Name of a scrape job. */
+            job: string;
+            /** @description Name of a project. */
+            project: string;
+            /** @description `host:port`, at least one. */
+            targets: string[];
+            /** @description Labels put on their series; none of the dimensions a project sets. */
+            labels?: {
+                [key: string]: string;
+            };
+            /**
+             * Format: uint16
+             * @description Number of the shard that scrapes them, from 0; none = the one that their addresses give.
+             */
+            shard?: number | null;
+            /** @description Options for websites, in a job that probes through the nodes' `blackbox_exporter`. */
+            check?: components["schemas"]["HttpCheck"] | null;
         };
         /** @description Spec of a `job`: something that runs on a schedule and calls an address when it has run. */
         Job: {

@@ -9,6 +9,7 @@ use proptest::prelude::*;
 use watchkeep_model::{NodeId, fixture};
 
 mod ends;
+mod twins;
 
 /// Evaluations every 10 s; the clock is in seconds.
 const INTERVAL: u64 = 10;

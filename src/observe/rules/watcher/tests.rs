@@ -132,7 +132,7 @@ impl Fixture {
 async fn rules_are_read_only_when_an_alert_changed_and_each_change_is_written_once() {
     let mut fixture = fixture().await;
     fixture.declare().await;
-    let since = now_unix_ms() - 3_000;
+    let since = now_unix_ms() - 30_000;
     for state in [None, Some(("pending", since)), Some(("pending", since)), Some(("firing", since))]
     {
         fixture.prometheus.set(state);

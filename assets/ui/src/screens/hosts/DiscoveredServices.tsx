@@ -43,7 +43,7 @@ function Offer({ host, pack, product, version, port, values }: OfferProps) {
   const words = { service: product && version ? `${product} ${version}` : pack.title, host };
   return (
     <li>
-      <span>{t("hosts.found", { ...words, port })}</span>
+      <span>{port === 0 ? t("hosts.found_without_port", words) : t("hosts.found", { ...words, port })}</span>
       {may ? (
         <ButtonLink
           to="/packs/$name"

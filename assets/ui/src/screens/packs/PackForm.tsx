@@ -108,13 +108,14 @@ export function PackForm({ pack, given, stored, close }: PackFormProps) {
     pack.title;
   const isMoved =
     stored !== undefined &&
-    pack.fields.some(({ name, type }) =>
-      type === "project"
-        ? textOf(start, name) !== textOf(draft, name)
-        : name === lead?.name &&
-          ["list", "hosts"].includes(type) &&
-          listOf(start, name).some((it) => !listOf(draft, name).includes(it)),
-    );
+    pack.fields.some(({ name, type }) => {
+      if (type === "project") return textOf(start, name) !== textOf(draft, name);
+      if (type !== "hosts" && (type !== "list" || name !== lead?.name)) return false;
+      const [before, after] = [listOf(start, name), listOf(draft, name)];
+      // Without hosts, the nodes have checked it.
+      return before.length === 0 ? after.length > 0 : before.some((it) => !after.includes(it));
+    });
+  const isTriedByNode = pack.name === "http" && sealed.length === 0 && listOf(draft, "hosts").length === 0;
   const body = stored ? changeOf(pack, start, draft, removed) : filledOf(pack, draft);
   return (
     <form onSubmit={submit} noValidate>
@@ -146,7 +147,7 @@ export function PackForm({ pack, given, stored, close }: PackFormProps) {
             {t("packs.moved")}
           </Alert>
         ) : null}
-        {pack.name === "http" && sealed.length === 0 ? <WebsiteTrial draft={draft} set={set} /> : null}
+        {isTriedByNode ? <WebsiteTrial draft={draft} set={set} /> : null}
         <FormButtons cancel={close} />
       </Stack>
       {saving ? (

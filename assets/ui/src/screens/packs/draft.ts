@@ -27,7 +27,7 @@ export interface Given {
 
 export function draftOf(pack: Pack, { host, fill = [] }: Given = {}): Draft {
   const start = (field: PackField): string | string[] => {
-    if (field.type === "hosts" && host !== undefined) return [host];
+    if (field.type === "hosts" && !field.advanced && host !== undefined) return [host];
     const known = fill.find((pair) => field.type !== "secret" && pair.startsWith(`${field.name}=`));
     const text = known?.slice(field.name.length + 1) ?? field.default;
     return isList(field) ? listOf({ it: text }, "it") : text;

@@ -5,7 +5,8 @@ use crate::rules::round::{Round, Status};
 use serde_json::{Value, json};
 use watchkeep_model::{Kind, cluster::DeclaredState};
 
-const EVALUATION: Evaluation = Evaluation { at: UnixMs(200_000), interval_ms: 10_000 };
+const EVALUATION: Evaluation =
+    Evaluation { at: UnixMs(200_000), interval_ms: 10_000, scrape_ms: 15_000 };
 
 fn labels(changes: Value) -> Labels {
     let mut labels: Labels = serde_json::from_value(json!({"alertname": "DiskCritical",
