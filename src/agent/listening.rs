@@ -14,6 +14,7 @@ use std::{
     fs::File,
     io::{self, BufRead, BufReader},
     net::{IpAddr, Ipv4Addr},
+    path::Path,
 };
 use watchkeep_model::host::{Listening, Package};
 
@@ -22,6 +23,14 @@ const TABLES: [&str; 2] = ["/proc/net/tcp", "/proc/net/tcp6"];
 const FIRST_EPHEMERAL_PORT: u16 = 32_768;
 /// Holds sockets on behalf of the programs that it activates.
 const SOCKET_ACTIVATOR: &str = "systemd";
+
+/// Container engines have no port, and are listed with port 0. Each has one of these files while it runs; Podman has no
+/// daemon, and writes `alive` with its first container after a boot.
+const ENGINES: [(&str, &str); 3] = [
+    ("dockerd", "/run/docker.sock"),
+    ("podman", "/run/podman/podman.sock"),
+    ("podman", "/run/libpod/alive"),
+];
 
 /// Cached socket owners.
 #[derive(Debug, Default)]
@@ -48,8 +57,18 @@ impl Sockets {
         if self.packages.refresh() || is_new {
             self.owners = owners(open.iter().map(|socket| socket.inode), &self.packages);
         }
-        listed(&open, &self.owners)
+        listed(&open, &self.owners).into_iter().chain(engine()).collect()
     }
+}
+
+fn engine() -> Option<Listening> {
+    let (process, _) = ENGINES.into_iter().find(|(_, file)| Path::new(file).exists())?;
+    Some(Listening {
+        port: 0,
+        address: Ipv4Addr::LOCALHOST.into(),
+        process: process.to_owned(),
+        package: None,
+    })
 }
 
 /// The listening entries of the kernel's table. They come first, and the rest may be long.

@@ -86,4 +86,15 @@ mod tests {
         fs::File::open(dir.path().join("b.prom")).unwrap().set_modified(UNIX_EPOCH).unwrap();
         assert_eq!(read(&folder).unwrap().state, State::Critical);
     }
+
+    #[test]
+    fn a_series_in_two_files_is_named() {
+        let dir = tempfile::tempdir().unwrap();
+        for (name, text) in [("a.prom", "backup_ok 1\n"), ("b.prom", "backup_ok 0\n")] {
+            atomic_file::write(&dir.path().join(name), text.as_bytes(), 0o644).unwrap();
+        }
+        let outcome = read(&Folder { path: dir.path().to_owned(), max_age: None }).unwrap();
+        assert_eq!(outcome.state, State::Unknown);
+        assert!(outcome.text.starts_with("b.prom: the series `backup_ok` is there twice"));
+    }
 }

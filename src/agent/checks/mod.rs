@@ -243,8 +243,16 @@ fn read_metrics(metrics: &mut Exposition, text: &str) -> Result<(), String> {
     metrics.read(text, MAX_SERIES).map_err(|error| error.to_string())?;
     let is_ours =
         |name: &str| name == "up" || name.starts_with("watchkeep_") || name.starts_with("ALERTS");
-    match metrics.samples[known..].iter().any(|sample| is_ours(&sample.name)) {
-        true => Err("the names `up`, `ALERTS…` and `watchkeep_…` are reserved".to_owned()),
-        false => Ok(()),
+    if metrics.samples[known..].iter().any(|sample| is_ours(&sample.name)) {
+        return Err("the names `up`, `ALERTS…` and `watchkeep_…` are reserved".to_owned());
+    }
+    // Prometheus would keep the first value without a word.
+    let mut seen = std::collections::HashSet::new();
+    match metrics.samples.iter().find(|sample| !seen.insert((&sample.name, &sample.labels))) {
+        Some(sample) => Err(format!(
+            "the series `{}` is there twice; give each a label of its own",
+            sample.name
+        )),
+        None => Ok(()),
     }
 }

@@ -1,5 +1,5 @@
 //! Containers of a real Docker and a real Podman: each fault is one firing and one resolved message, and nothing else is
-//! notified. The waits of the rules are shortened. A script stands in for systemd.
+//! notified. The waits of the rules are shortened. A script stands in for systemd; `systemd::containers` has the real one.
 
 use super::{
     checks::DECLARED,
@@ -44,6 +44,9 @@ fn story(name: &'static str) {
         let engine = Engine::start(&site, chat.unwrap().unwrap(), name).await;
         engine.monitor().await;
         engine.faults_fire_and_resolve().await;
+        if name == "docker" {
+            engine.a_failed_deployment_fires_and_the_next_resolves().await;
+        }
     });
 }
 
@@ -162,6 +165,27 @@ impl<'s> Engine<'s> {
         assert!(figures.contains("recreated"), "{figures}");
     }
 
+    async fn a_failed_deployment_fires_and_the_next_resolves(&self) {
+        let deploy = |command: &str| {
+            let file = format!(
+                "{{version: '2.4', services: {{api: {{image: bb, network_mode: none, cgroup_parent: /{CGROUP}, \
+                 container_name: api, restart: always, stop_grace_period: 1s, command: [{command}]}}}}}}"
+            );
+            self.try_script(&format!("mkdir -p /tmp/shop; cd /tmp/shop; echo \"{file}\" >docker-compose.yml; docker-compose up -d"))
+        };
+        let n_earlier = self.messages().len();
+        for command in ["sleep, '9998'", "sleep, '9999'"] {
+            let output = deploy(command);
+            assert!(output.status.success(), "{output:?}");
+        }
+        self.script("cd /tmp/shop; docker-compose run -T api false || true");
+        assert!(!deploy("/bin/missing").status.success());
+        self.notified("api", "has stopped (exit code 127)", &["firing"]).await;
+        assert!(deploy("sleep, '9999'").status.success());
+        self.notified("api", "has stopped", &["firing", "resolved"]).await;
+        assert_eq!(self.messages().len(), n_earlier + 1, "{:#?}", self.messages());
+    }
+
     /// Status and summary of each message, by container.
     fn messages(&self) -> BTreeMap<String, Vec<[String; 2]>> {
         let mut by_name: BTreeMap<String, Vec<_>> = BTreeMap::new();
@@ -195,8 +219,12 @@ impl<'s> Engine<'s> {
 
 impl Drop for Engine<'_> {
     fn drop(&mut self) {
+        self.try_script(
+            "pkill -CONT containerd-shim || true; e rm -f $(e ps -aq); pkill conmon || true",
+        );
+        // A control group can be removed only when its last process has ended.
         self.try_script(&format!(
-            "pkill -CONT containerd-shim || true; e rm -f $(e ps -aq)
+            "timeout 30 sh -c 'while pgrep -x conmon; do sleep 0.1; done' || true
              find /sys/fs/cgroup -depth -type d -path '*/{CGROUP}*' -exec rmdir {{}} +"
         ));
         self.daemon.kill();

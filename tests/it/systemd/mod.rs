@@ -1,5 +1,6 @@
 //! Machines with a real systemd and sshd: the installation, the service, and what happens to machines.
 
+mod containers;
 mod hosts;
 mod install;
 mod machines;

@@ -70,7 +70,7 @@ impl History {
         let mut crashes = self.apply_events(reading);
         self.cursor = reading.events.iter().map(|it| it.nanos).max().or(self.cursor).or(Some(*now));
         for container in containers {
-            let has_failed = self.has_failed(container);
+            let has_failed = self.has_failed(container) && !has_replacement(container, containers);
             let record = self.names.entry(container.name().to_owned()).or_default();
             // The engine's own count covers restarts whose events were lost, and those after exit code 0.
             let before = record.restart_count.replace(container.restart_count);
@@ -179,6 +179,13 @@ impl History {
             _ => has_ended && is_service && state.exit_code != 0,
         }
     }
+}
+
+/// Compose 1 renames a container to `ID_NAME` while it replaces it, and leaves it so if the new one cannot start.
+fn has_replacement(container: &Inspection, all: &[&Inspection]) -> bool {
+    container.name().split_once('_').is_some_and(|(prefix, name)| {
+        container.id.get(..12) == Some(prefix) && all.iter().any(|it| it.name() == name)
+    })
 }
 
 #[cfg(test)]
