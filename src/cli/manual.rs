@@ -3,11 +3,13 @@
 
 use super::{
     Common,
+    client::{self, Client},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
 use clap::Args;
-use serde_json::json;
+use reqwest::{Method, RequestBuilder};
+use serde_json::{Value, json};
 use watchkeep_model::language::Language;
 use watchkeep_pack as pack;
 use watchkeep_protocol::codes;
@@ -69,17 +71,30 @@ pub(super) fn run(common: &Common, args: &ManualArgs) -> Outcome {
             Format::Table => output::line(&output::table(&["topic", "title"], &rows))?,
             Format::Json => {
                 let topic = |row: &Vec<String>| json!({ "topic": row[0], "title": row[1] });
-                output::json(&rows.iter().map(topic).collect::<serde_json::Value>())?;
+                output::json(&rows.iter().map(topic).collect::<Value>())?;
             }
         }
         return Ok(Exit::Done);
     };
-    let text = text(topic, language)?;
+    let text = text(topic, language)
+        .or_else(|error| installed_page(common, topic, language).ok_or(error))?;
     match common.output {
         Format::Table => output::line(&text)?,
         Format::Json => output::json(&json!({ "topic": topic, "text": text }))?,
     }
     Ok(Exit::Done)
+}
+
+/// The page of a pack that was installed in the cluster. All other pages need no cluster, so its errors are not shown.
+fn installed_page(common: &Common, topic: &str, language: Language) -> Option<String> {
+    let client = Client::new(common).ok()?;
+    let fill = |request: RequestBuilder| request.header("accept-language", language.as_str());
+    let packs: Value = client::run(async {
+        Ok(client.send(Method::GET, "/api/v1/packs", fill).await?.json().await?)
+    })
+    .ok()?;
+    let pack = packs.as_array()?.iter().find(|pack| pack["name"] == topic)?;
+    Some(pack["manual"].as_str()?.to_owned())
 }
 
 /// The language of the terminal's locale.

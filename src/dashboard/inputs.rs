@@ -29,6 +29,8 @@ pub(super) fn resolve(model: &mut Fields) {
                 panel.insert(field.clone(), value.clone());
             }
         }
+        // Grafana would look for it in a library that it does not have.
+        panel.remove("libraryPanel");
     });
     model.retain(|field, _| !EXPORT_FIELDS.contains(&field.as_str()));
 }

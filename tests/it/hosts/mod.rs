@@ -5,6 +5,7 @@ mod chat;
 mod checks;
 mod down;
 mod engines;
+mod examples;
 mod many;
 mod night;
 mod outbound;

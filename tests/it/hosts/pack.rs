@@ -2,7 +2,10 @@
 //! pack's next version. The exporter is the Redis exporter under another name.
 
 use super::site::{Site, TIMEOUT, run};
-use crate::harness::{component::Component, needs, wait::eventually};
+use crate::{
+    harness::{component::Component, needs, wait::eventually},
+    readme::lines_with,
+};
 use serde_json::Value;
 use std::fs;
 
@@ -92,10 +95,11 @@ async fn a_pack_and_its_exporter_arrive_in_a_bundle_and_the_next_version_keeps_c
     ));
     is_listed(&site, &["shop", "1", "2", "1"]).await;
 
-    let plan = on_node("watchkeep pack update shop --dry-run");
+    let (preview, update) = lines_with("pack update").split_once('\n').unwrap();
+    let plan = on_node(preview);
     assert!(plan.contains("rule-group/shop/rules/ShopDown/for was changed here"), "{plan}");
     assert!(on_node("watchkeep get rule-group shop").contains("does not respond"));
-    on_node("watchkeep pack update shop");
+    on_node(update);
     let rules = on_node("watchkeep get rule-group shop");
     assert!(rules.contains("for: 7m") && rules.contains("is down"), "{rules}");
     let exporter = on_node("watchkeep get exporter shop-db1");
@@ -103,6 +107,12 @@ async fn a_pack_and_its_exporter_arrive_in_a_bundle_and_the_next_version_keeps_c
     is_listed(&site, &["shop", "2", "1"]).await;
     let again = site.node.run(&site.programs, "watchkeep pack update shop");
     assert!(String::from_utf8_lossy(&again.stderr).contains("WK-2015"), "{again:?}");
+
+    edit(&site, "shop/shop.yaml", r#"version: "2""#, r#"version: "3""#);
+    edit(&site, "shop/shop.yaml", "is down", "has failed");
+    on_node(&format!("set -e; {}", lines_with("pack install shop/shop.yaml --dry-run")));
+    assert!(on_node("watchkeep get rule-group shop").contains("has failed"));
+    assert!(on_node("watchkeep manual shop").starts_with("# "));
 
     let refused = site.node.run(&site.programs, "watchkeep delete pack-definition shop");
     assert!(
