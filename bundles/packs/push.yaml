@@ -44,8 +44,8 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "Metrics from {{ $labels.instance }} were refused; its page says why"
-              zh: "{{ $labels.instance }} 发送的指标被拒绝，原因见它的页面"
+              en: "Metrics from {{ $labels.instance }} were refused"
+              zh: "{{ $labels.instance }} 发送的指标被拒绝"
         - alert: SenderNearLimit
           expr: 100 * watchkeep_sender_series / watchkeep_sender_max_series > 90
           for: 5m
@@ -98,6 +98,14 @@ updates:
     replaces:
       - old: '{{ $labels.instance }} uses {{ $value | printf "%.0f" }} % of the series that it may send'
         new: '{{ $labels.instance }} uses {{ $value | printf "%.0f" }}% of its series limit'
+  - edition: 16
+    replaces:
+      - old:
+          en: "Metrics from {{ $labels.instance }} were refused; its page says why"
+          zh: "{{ $labels.instance }} 发送的指标被拒绝，原因见它的页面"
+        new:
+          en: "Metrics from {{ $labels.instance }} were refused"
+          zh: "{{ $labels.instance }} 发送的指标被拒绝"
 
 tests:
   - name: each fault alerts, and the first two outlast a restart of the node
@@ -120,7 +128,7 @@ tests:
         alertname: SenderRefused
         exp_alerts:
           - exp_labels: {severity: warning, job: "watchkeep:senders", instance: k8s}
-            exp_annotations: {summary: Metrics from k8s were refused; its page says why}
+            exp_annotations: {summary: Metrics from k8s were refused}
       - eval_time: 25m
         alertname: SenderNearLimit
         exp_alerts:

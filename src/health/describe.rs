@@ -2,7 +2,9 @@
 
 use crate::{
     alert_text::AlertTexts,
-    monitor::{Catalog, Signals, history::instance_matcher, job_output, with_detail},
+    monitor::{
+        Catalog, ProbeFailure, Signals, history::instance_matcher, job_detail, refusal, with_detail,
+    },
 };
 use futures_util::future::BoxFuture;
 use std::{collections::BTreeSet, sync::OnceLock, time::Duration};
@@ -70,10 +72,16 @@ impl AlertDescriber {
                 continue;
             }
             alert.extras.check = check(&packs, &name, &alert.generator_url, own_language);
-            if name == "JobFailed" {
-                let output = job_output(&self.store, state, monitor);
+            let of_job = |failure| job_detail(&self.store, state, (monitor, failure), own_language);
+            let detail = match name.as_str() {
+                "JobFailed" => of_job(ProbeFailure::JobFailed(1.0)),
+                "JobLate" => of_job(ProbeFailure::JobLate),
+                "SenderRefused" => refusal(&self.store, state, monitor),
+                _ => None,
+            };
+            if detail.is_some() {
                 let summary = alert.annotations.entry("summary".to_owned()).or_default();
-                *summary = with_detail(own_language, summary, output.as_deref());
+                *summary = with_detail(own_language, summary, detail.as_deref());
             } else if name == dependency::ALERT || reports_probe(&packs, &name) {
                 probes.push((alert, monitor, own_language));
             }

@@ -145,6 +145,19 @@ async fn a_job_that_fails_or_never_reports_alerts_and_a_restart_hides_neither() 
     monitor_is(&node, &token, "often", "unknown", lost).await;
     monitor_is(&node, &token, "often", "down", "Has not reported in time").await;
 
+    node.put(&token, "jobs/hung", json!({"project": "shop", "schedule": "1d", "grace": "1s"}))
+        .await;
+    let address = status(&node, "hung").await["address"].as_str().unwrap().to_owned();
+    let start = format!("{}/start", &address[address.find("/ping/").unwrap()..]);
+    crate::harness::http().build().unwrap().post(node.config.url() + &start).send().await.unwrap();
+    let reason = "not reported in time: a run has started, and not ended";
+    monitor_is(&node, &token, "hung", "down", &format!("Has {reason}")).await;
+    eventually("the message about the run that hangs", TIMEOUT, || async {
+        let messages = format!("{:?}", inbox.messages(0));
+        if messages.contains(&format!("Job hung has {reason}")) { Ok(()) } else { Err(messages) }
+    })
+    .await;
+
     for command in ["false", "true"] {
         cli(&node, "run --job silent --", &[command]).await;
     }

@@ -12,9 +12,9 @@ use watchkeep_health::{
     alert::KnownAlert,
     alert_text::AlertTexts,
     monitor::{
-        MetricsError, Observation, ProbeFailure, Reason, Rules, Status, WatchingRule,
+        MetricsError, Observation, Reason, Rules, Status, WatchingRule,
         history::{Day, History},
-        job_output,
+        job_detail,
         load::Usage,
         with_detail,
     },
@@ -193,13 +193,17 @@ pub(super) async fn monitors(
         let reason = status.reason_text(language);
         let quoted =
             status.alerts.iter().position(|it| it.annotations.get("summary") == Some(&reason));
-        let has_failed = matches!(status.reason, Reason::ProbeFailed(ProbeFailure::JobFailed(_)));
-        let output = has_failed.then(|| job_output(&deps.store, &state, own)).flatten();
+        let detail = match status.reason {
+            Reason::ProbeFailed(failure) => {
+                job_detail(&deps.store, &state, (own, failure), language)
+            }
+            _ => None,
+        };
         Monitor {
             reason: with_detail(
                 language,
                 quoted.map_or(&reason, |at| &alerts[at].summary),
-                output.as_deref(),
+                detail.as_deref(),
             ),
             alerts,
             behind: behind

@@ -9,6 +9,7 @@
 
 mod catalog;
 pub mod history;
+mod job_text;
 pub mod load;
 mod outages;
 mod reason_text;
@@ -22,8 +23,10 @@ mod tests;
 pub mod uptime;
 
 pub use catalog::{Catalog, Entry};
+pub use job_text::job_detail;
+pub(crate) use job_text::refusal;
 pub use outages::{Measured, OutageLine, outage_lines};
-pub use reason_text::{job_output, with_detail};
+pub use reason_text::with_detail;
 pub use rules::{Rules, WatchingRule};
 pub use samples::MetricsError;
 pub use signals::Signals;
@@ -108,7 +111,7 @@ impl Observation {
             let reason = state::decide(&Facts {
                 prometheus: self.scrapes.as_of.is_some(),
                 scrape,
-                is_probe: up_metric.is_some_and(signals::is_probe),
+                is_probe: up_metric.is_some_and(signals::is_probe) || self.is_exporter_down(entry),
                 needs_signal: up_metric.is_some() && !pack.is_some_and(has_down_alert),
                 signal,
                 is_recovering: firing.clone().any(|it| is_of_parent(&it)),
@@ -120,6 +123,17 @@ impl Observation {
             Status { entry, pack, up_metric, scrape, alerts: own, reason, maintenance }
         };
         self.catalog.entries.iter().map(status).collect()
+    }
+
+    /// Whether a host's exporter that queries this device cannot be scraped itself.
+    fn is_exporter_down(&self, entry: &Entry) -> bool {
+        let [host, via] = ["host", "via"].map(|name| entry.monitor.label(name));
+        let labels = || [("exporter".to_owned(), via.to_owned())].into();
+        !via.is_empty()
+            && self
+                .scrapes
+                .find(&entry.scrape_job, host, labels)
+                .is_some_and(|it| it.health != "up")
     }
 
     fn scrape(&self, entry: &Entry) -> Option<&ObservedScrape> {

@@ -1,21 +1,13 @@
 //! The reason for a monitor's state, as a sentence.
 
 use super::{Entry, MonitorType, ProbeFailure, Reason, Status};
-use watchkeep_job::JobState;
 use watchkeep_model::{
-    Kind,
-    cluster::DeclaredState,
-    job,
+    Kind, job,
     language::Language,
-    monitor::Monitor,
     spec::{AGENT_PROGRAMS, HttpCheck},
 };
-use watchkeep_store::Store;
 
-/// The most characters of a job's output that are shown.
-const MAX_OUTPUT: usize = 200;
-
-fn pick(language: Language, (en, zh): (&str, &str)) -> String {
+pub(super) fn pick(language: Language, (en, zh): (&str, &str)) -> String {
     if language == Language::Zh { zh } else { en }.to_owned()
 }
 
@@ -24,17 +16,6 @@ fn pick(language: Language, (en, zh): (&str, &str)) -> String {
 pub fn with_detail(language: Language, text: &str, detail: Option<&str>) -> String {
     detail
         .map_or_else(|| text.to_owned(), |it| format!("{text}{}{it}", pick(language, (": ", "："))))
-}
-
-/// The last line that the last run of a job printed, if that run failed.
-#[must_use]
-pub fn job_output(store: &Store, state: &DeclaredState, monitor: &Monitor) -> Option<String> {
-    let job = state
-        .get(Kind::Job, monitor.source.name.as_str())
-        .filter(|_| monitor.source.kind == Kind::Job)?;
-    let run = JobState::read(store, job).ok()??.last.filter(|run| run.exit_code > 0)?;
-    let line = run.output.lines().map(str::trim).rfind(|line| !line.is_empty())?;
-    Some(line.chars().filter(|c| !c.is_control()).take(MAX_OUTPUT).collect())
 }
 
 impl Status<'_> {
@@ -46,6 +27,7 @@ impl Status<'_> {
         let is_check = AGENT_PROGRAMS.contains(&self.entry.monitor.label("job"));
         // Its alert has the check's own text, also while it is pending.
         let summary = self.alerts.first().and_then(|alert| alert.annotations.get("summary"));
+        let host = self.entry.monitor.label("host");
         let texts = match self.reason {
             Reason::NotChecked | Reason::ServerUnreachable if is_check && summary.is_some() => {
                 return summary.cloned().unwrap_or_default();
@@ -79,6 +61,17 @@ impl Status<'_> {
             }
             Reason::NoPrometheus => ("No Prometheus is responding", "没有可用的 Prometheus"),
             Reason::NotChecked => ("Not checked yet", "尚未检查"),
+            Reason::ProberUnreachable
+                if !host.is_empty() && !self.entry.monitor.label("via").is_empty() =>
+            {
+                return pick(
+                    language,
+                    (
+                        &format!("Not checked: {host} or its exporter does not respond"),
+                        &format!("未能检查：{host} 或其采集器没有响应"),
+                    ),
+                );
+            }
             Reason::ProberUnreachable => {
                 ("Not checked: the prober does not respond", "未能检查：探测程序没有响应")
             }

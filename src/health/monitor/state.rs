@@ -87,6 +87,7 @@ pub(super) struct Facts<'o> {
     /// An Alertmanager responds.
     pub(super) alertmanager: bool,
     pub(super) scrape: Option<&'o ObservedScrape>,
+    /// A failed scrape says nothing about the monitor, only about what checks it.
     pub(super) is_probe: bool,
     /// A successful scrape alone does not show that it is up.
     pub(super) needs_signal: bool,

@@ -114,8 +114,8 @@ async fn groups_arrive(site: &Site, app: &Machine) {
     replicas_have(site, &format!("({} > 20) - {}", count("proto"), count("text")), "0").await;
 }
 
-/// The line is taken from the pack's page.
-async fn the_example_for_scripts_works(site: &Site, app: &Machine) {
+/// The line is taken from the pack's page. With a reserved name it is refused, and the message says why.
+async fn the_example_for_scripts_works(site: &Site, chat: &Chat, app: &Machine) {
     let page = include_str!("../../../bundles/packs/push.yaml");
     let example = page.lines().find(|line| line.contains("| curl")).unwrap();
     let add = site.node.run(
@@ -139,6 +139,14 @@ async fn the_example_for_scripts_works(site: &Site, app: &Machine) {
         &format!("echo 10.0.0.1 mon1 >>/etc/hosts; export no_proxy=mon1\n{example}"),
     );
     replicas_have(site, r#"backup_bytes{sender="nightly"}"#, "4200000000").await;
+
+    app.run(
+        &site.programs,
+        &format!("export no_proxy=mon1\n{}", example.replace("backup_bytes", "ALERTS")),
+    );
+    chat.receives("SenderRefused", &["SenderRefused nightly firing"]).await;
+    let summary = chat.alerts().pop().unwrap()["annotations"]["summary"].to_string();
+    assert!(summary.contains("nightly were refused: ") && summary.contains("ALERTS"), "{summary}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -172,6 +180,6 @@ async fn pushed_series_reach_both_replicas_in_their_project_and_silence_is_notif
         value(&site, &site.node, "watchkeep_sender_series > 100")
     })
     .await;
-    the_example_for_scripts_works(&site, &app).await;
+    the_example_for_scripts_works(&site, &chat, &app).await;
     assert!(site.nodes().iter().all(|node| !node.log().contains(&token)));
 }
