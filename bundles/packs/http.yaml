@@ -18,7 +18,7 @@ fields:
   - name: hosts
     type: hosts
     title: {en: Check from hosts, zh: 从这些主机检查}
-    help: {en: "For what the nodes cannot reach, as in an office. Default: the nodes.", zh: 用于节点无法访问的地址，例如办公室内部。默认由节点检查。}
+    help: {en: "For what the nodes cannot reach, as in an office. Default: the nodes, which alone can test it before saving.", zh: 用于节点无法访问的地址，例如办公室内部。默认由节点检查；只有这时才能在保存前测试。}
     optional: true
     advanced: true
   - name: status

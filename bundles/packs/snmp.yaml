@@ -86,7 +86,11 @@ shared:
       title: {en: Network devices, zh: 网络设备}
       rules:
         - alert: DeviceDown
-          expr: up{job="snmp_exporter",via!=""} == 0
+          # Nothing is known of a device while the exporter that polls it is down, which has an alert of its own.
+          expr: &device_down >-
+            up{job="snmp_exporter",via!=""} == 0 unless on (project, host, via)
+            label_replace(label_replace(up{job="snmp_exporter",exporter!=""} == 0,
+            "via", "$1", "exporter", "(.+)"), "host", "$1", "instance", "(.+)")
           for: 5m
           labels: {severity: critical}
           annotations:
@@ -290,14 +294,17 @@ updates:
     replaces:
       - old: 100 * device_memory_used_bytes / (device_memory_used_bytes + device_memory_free_bytes)
         new: *memory_percent
+      - old: up{job="snmp_exporter",via!=""} == 0
+        new: *device_down
 
 tests:
   - name: nothing fires where all is well
     interval: 1m
     input_series:
       - {series: 'up{job="snmp_exporter",instance="10.0.9.1",via="snmp-ops-1"}', values: "1x120"}
-      # The exporter itself has a rule that comes with the product.
+      # The exporter itself has a rule that comes with the product, and says nothing of its devices.
       - {series: 'up{job="snmp_exporter",instance="ops-1",exporter="snmp-ops-1"}', values: "0x120"}
+      - {series: 'up{job="snmp_exporter",instance="10.0.9.2",host="ops-1",via="snmp-ops-1"}', values: "0x120"}
       # Without a cable.
       - {series: 'ifOperStatus{instance="10.0.9.1",ifName="ge-0"}', values: "2x120"}
       - {series: 'ifAdminStatus{instance="10.0.9.1",ifName="ge-0"}', values: "1x120"}

@@ -66,7 +66,8 @@ pub(super) fn run(common: &Common, args: &ManualArgs) -> Outcome {
         let packs =
             pack::built_in::all().iter().map(|it| (it.name.as_str(), it.manual.of(language)));
         let row = |(topic, text): (&str, &str)| vec![topic.to_owned(), title(text)];
-        let rows: Vec<Vec<String>> = pages.chain(packs).map(row).collect();
+        let mut rows: Vec<Vec<String>> = pages.chain(packs).map(row).collect();
+        rows.extend(installed_pages(common, language).iter().map(|(name, page)| row((name, page))));
         match common.output {
             Format::Table => output::line(&output::table(&["topic", "title"], &rows))?,
             Format::Json => {
@@ -76,8 +77,10 @@ pub(super) fn run(common: &Common, args: &ManualArgs) -> Outcome {
         }
         return Ok(Exit::Done);
     };
-    let text = text(topic, language)
-        .or_else(|error| installed_page(common, topic, language).ok_or(error))?;
+    let installed =
+        || installed_pages(common, language).into_iter().find(|(name, _)| name == topic);
+    let text =
+        text(topic, language).or_else(|error| installed().map(|(_, page)| page).ok_or(error))?;
     match common.output {
         Format::Table => output::line(&text)?,
         Format::Json => output::json(&json!({ "topic": topic, "text": text }))?,
@@ -85,16 +88,20 @@ pub(super) fn run(common: &Common, args: &ManualArgs) -> Outcome {
     Ok(Exit::Done)
 }
 
-/// The page of a pack that was installed in the cluster. All other pages need no cluster, so its errors are not shown.
-fn installed_page(common: &Common, topic: &str, language: Language) -> Option<String> {
-    let client = Client::new(common).ok()?;
+/// Name and page of each pack that was installed in the cluster. All other pages need no cluster, so its errors are not
+/// shown.
+fn installed_pages(common: &Common, language: Language) -> Vec<(String, String)> {
     let fill = |request: RequestBuilder| request.header("accept-language", language.as_str());
-    let packs: Value = client::run(async {
-        Ok(client.send(Method::GET, "/api/v1/packs", fill).await?.json().await?)
-    })
-    .ok()?;
-    let pack = packs.as_array()?.iter().find(|pack| pack["name"] == topic)?;
-    Some(pack["manual"].as_str()?.to_owned())
+    let read = |client: Client| {
+        client::run(async {
+            Ok(client.send(Method::GET, "/api/v1/packs", fill).await?.json().await?)
+        })
+        .ok()
+    };
+    let packs: Vec<Value> = Client::new(common).ok().and_then(read).unwrap_or_default();
+    let page =
+        |it: &Value| Some((it["name"].as_str()?.to_owned(), it["manual"].as_str()?.to_owned()));
+    packs.iter().filter_map(page).filter(|(name, _)| pack::built_in::get(name).is_none()).collect()
 }
 
 /// The language of the terminal's locale.

@@ -144,6 +144,9 @@ fn exporters(
             labels.insert("exporter".to_owned(), name.to_owned());
             if exporter.asks.is_none() {
                 labels.extend(timing.clone());
+            } else {
+                // The time is for its devices. That it is down itself must be known sooner.
+                labels.retain(|name, _| !name.starts_with("__scrape_"));
             }
             entries.push(host_entry(host, name, &exporter.program, labels)?);
             for address in exporter.asks.iter().flat_map(|remote| &remote.targets) {

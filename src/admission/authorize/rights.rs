@@ -38,7 +38,7 @@ pub fn may_touch(state: &DeclaredState, key: &Key, identity: &Identity) -> Resul
 }
 
 pub(super) fn may_change_some(kind: Kind, identity: &Identity) -> Result<(), Denial> {
-    Ok(identity.must_change(kind, &format!("changing a {kind}"))?)
+    Ok(identity.must_change(kind, &format!("changing objects of kind {kind}"))?)
 }
 
 /// An object of a project needs the role in that project; a shared one needs it everywhere.

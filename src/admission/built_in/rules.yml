@@ -56,7 +56,7 @@ groups:
 
       - alert: WatchkeepTargetUnreadable
         # The scrape port gives this series instead of a failed scrape, for packs that set their own timeout.
-        expr: watchkeep_target_unreadable > 0
+        expr: watchkeep_target_unreadable
         for: 5m
         labels: {severity: warning}
         annotations:

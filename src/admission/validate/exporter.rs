@@ -1,6 +1,6 @@
 //! Exporters on hosts. A missing program is reported by the hosts, because its bundle may come later.
 
-use super::{Code, Findings, http_check, labels, matcher};
+use super::{Code, Findings, address, http_check, labels, matcher};
 use std::collections::BTreeSet;
 use watchkeep_model::{
     cluster::DeclaredState,
@@ -140,6 +140,16 @@ fn probes(it: &Exporter, remote: &RemoteTargets, findings: &mut Findings) {
         http_check::options("asks/check", check, findings);
     }
     let Some(job) = remote.job.as_deref() else { return };
+    for (position, address) in remote.targets.iter().enumerate() {
+        let outcome = match address.split_once("://") {
+            _ if job == PORT_JOB => address::check(address),
+            Some((scheme, _)) if !["http", "https"].contains(&scheme) => {
+                Err("must begin with http:// or https://".to_owned())
+            }
+            _ => Ok(()),
+        };
+        findings.check(format_args!("asks/targets/{position}"), Code::TargetAddress, outcome);
+    }
     let has_own_config = it.parameters.contains_key(CONFIG_FLAG)
         || it.secrets.iter().any(|secret| secret.parameter.as_deref() == Some(CONFIG_FLAG))
         || remote.params.contains_key("module");
@@ -258,7 +268,8 @@ mod tests {
     #[test]
     fn what_cannot_work_or_would_show_a_password_is_refused() {
         let probe = |mut asks: serde_json::Value| {
-            (asks["path"], asks["targets"]) = (json!("/probe"), json!(["a:1"]));
+            (asks["path"], asks["targets"]) =
+                (json!("/probe"), json!([asks["targets"].as_str().unwrap_or("a:1")]));
             json!({"program": "blackbox_exporter", "asks": asks})
         };
         for (more, path) in [
@@ -296,6 +307,8 @@ mod tests {
                 json!({"asks": {"path": "/snmp", "targets": ["a"]}, "labels": {"via": "x"}}),
                 "spec/labels/via",
             ),
+            (probe(json!({"job": "blackbox-tcp", "targets": "a"})), "spec/asks/targets/0"),
+            (probe(json!({"job": "blackbox-http", "targets": "ftp://a"})), "spec/asks/targets/0"),
             (probe(json!({"job": "node"})), "spec/asks/job"),
             (probe(json!({"job": "blackbox-tcp", "params": {"module": "own"}})), "spec/asks/job"),
             (probe(json!({"job": "blackbox-tcp", "check": {}})), "spec/asks/check"),

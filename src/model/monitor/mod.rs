@@ -107,6 +107,13 @@ pub fn place(labels: &Labels) -> Option<&str> {
     node.or_else(|| label("host").filter(|_| label("via").is_none())).or_else(|| label("instance"))
 }
 
+/// The id that the monitor of a remote target would have if the nodes checked it; `None` for all other monitors.
+#[must_use]
+pub fn id_without_place(id: &str) -> Option<String> {
+    let ["exporter", name, _, address] = id.split(':').collect::<Vec<_>>()[..] else { return None };
+    Some(format!("target:{name}:{address}"))
+}
+
 /// The options of the website check in the spec of a target or an exporter; null if it has none.
 #[must_use]
 pub fn check_of(spec: &serde_json::Value) -> &serde_json::Value {
@@ -232,14 +239,12 @@ fn of_exporter(object: &Resource, exporter: &Exporter, state: &DeclaredState) ->
         monitors.extend(remote.targets.iter().map(|address| {
             let mut labels = with(labels(Labels::new()), [("instance", address), ("via", name)]);
             labels.extend(host_name.map(|host| ("host".to_owned(), host.to_owned())));
+            let own = own_title(object).or_else(|| chosen_name(&object.labels));
+            let own = title(own, (remote.targets.len() > 1).then_some(address), address);
             Monitor {
                 id: format!("{id}:{}", hash(address)),
                 name: address.clone(),
-                title: title(
-                    own_title(object).or_else(|| chosen_name(&object.labels)),
-                    (remote.targets.len() > 1).then_some(address),
-                    address,
-                ),
+                title: title(Some(&own), host_name.filter(|_| places.len() > 1), address),
                 source: object.key(),
                 address: address.clone(),
                 machine: None,

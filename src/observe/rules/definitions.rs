@@ -35,10 +35,14 @@ impl<'s> Definitions<'s> {
         self.monitors().of_alert(labels).next()
     }
 
+    /// The monitor with this id, or the one that checks the same address of its service from elsewhere now.
     pub(super) fn monitor(&self, id: &str) -> Option<&Monitor> {
+        let keys = |id: &str| std::iter::once(id.to_owned()).chain(monitor::id_without_place(id));
+        let entries =
+            |it: &Arc<Monitor>| keys(&it.id).map(|key| (key, it.clone())).collect::<Vec<_>>();
         let index =
-            || self.monitors().shared().iter().map(|it| (it.id.clone(), it.clone())).collect();
-        self.by_id.get_or_init(index).get(id).map(|it| &**it)
+            self.by_id.get_or_init(|| self.monitors().shared().iter().flat_map(entries).collect());
+        keys(id).find_map(|key| index.get(&key)).map(|it| &**it)
     }
 
     pub(super) fn scrape_interval_ms(&self, monitor: Option<&Monitor>) -> u64 {

@@ -9,6 +9,8 @@ use watchkeep_model::promql;
 
 /// The label that identifies a target.
 const TARGET: &str = "instance";
+/// The labels of the exporter that queries a device. All that goes through one host is on one shard.
+const EXPORTER: [&str; 2] = ["host", "via"];
 /// Functions whose result depends on all series: they test for absence, or for exactly one series.
 const GLOBAL_FUNCTIONS: [&str; 3] = ["absent", "absent_over_time", "scalar"];
 
@@ -55,10 +57,12 @@ fn of_binary(BinaryExpr { op, lhs, rhs, modifier }: &BinaryExpr) -> Option<Strin
 }
 
 fn keeps_target(modifier: &LabelModifier) -> bool {
-    let has = |names: &[String]| names.iter().any(|name| name == TARGET);
+    let has = |names: &[String], label: &str| names.iter().any(|name| name == label);
     match modifier {
-        LabelModifier::Include(names) => has(&names.labels),
-        LabelModifier::Exclude(names) => !has(&names.labels),
+        LabelModifier::Include(names) => {
+            has(&names.labels, TARGET) || EXPORTER.iter().all(|label| has(&names.labels, label))
+        }
+        LabelModifier::Exclude(names) => !has(&names.labels, TARGET),
     }
 }
 
@@ -76,6 +80,7 @@ mod tests {
             "a * on (instance) group_left (name) b",
             "up == 0 unless ignoring (reason) paused",
             r#"sum by (job) (increase(failed{job="watchkeep"}[15m])) > 0"#,
+            "a unless on (host, via) b",
             "vector(1)",
             "max_over_time(x[1h:1m]) > time()",
         ] {

@@ -231,7 +231,8 @@ async fn the_websites_and_ports_of_an_office_have_the_usual_alerts() {
     chat.receives("Website", &messages[..3]).await;
     chat.receives("Port", &["PortClosed 10.0.1.20:445 firing"]).await;
     site.power_off(&office);
-    monitor_is(&site, website, "unknown: Not checked: the prober does not respond").await;
+    monitor_is(&site, website, "unknown: Not checked: office or its exporter does not respond")
+        .await;
     start_server(&runtime);
     run(&office, &site.programs, "systemctl restart watchkeep-agent");
     chat.receives("Website", &messages).await;

@@ -108,12 +108,6 @@ async fn a_pack_and_its_exporter_arrive_in_a_bundle_and_the_next_version_keeps_c
     let again = site.node.run(&site.programs, "watchkeep pack update shop");
     assert!(String::from_utf8_lossy(&again.stderr).contains("WK-2015"), "{again:?}");
 
-    edit(&site, "shop/shop.yaml", r#"version: "2""#, r#"version: "3""#);
-    edit(&site, "shop/shop.yaml", "is down", "has failed");
-    on_node(&format!("set -e; {}", lines_with("pack install shop/shop.yaml --dry-run")));
-    assert!(on_node("watchkeep get rule-group shop").contains("has failed"));
-    assert!(on_node("watchkeep manual shop").starts_with("# "));
-
     let refused = site.node.run(&site.programs, "watchkeep delete pack-definition shop");
     assert!(
         String::from_utf8_lossy(&refused.stderr).contains("still monitors shop-db1"),
@@ -122,4 +116,12 @@ async fn a_pack_and_its_exporter_arrive_in_a_bundle_and_the_next_version_keeps_c
     on_node("watchkeep monitor shop --remove shop-db1");
     assert!(!on_node("watchkeep export").contains("shop"));
     is_listed(&site, &["shop", "2", "0"]).await;
+
+    on_node("watchkeep monitor shop --host db1 --secret-file password=none");
+    edit(&site, "shop/shop.yaml", r#"version: "2""#, r#"version: "3""#);
+    edit(&site, "shop/shop.yaml", "is down", "has failed");
+    on_node(&format!("set -e; {}", lines_with("pack install shop/shop.yaml --dry-run")));
+    assert!(on_node("watchkeep get rule-group shop").contains("has failed"));
+    assert!(on_node("watchkeep manual").contains("\nshop "));
+    assert!(on_node("watchkeep manual shop").starts_with("# "));
 }

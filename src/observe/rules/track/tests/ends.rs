@@ -210,6 +210,26 @@ fn a_firing_is_replaced_once_its_successor_fires() {
 }
 
 #[test]
+fn a_check_that_moves_to_a_host_is_replaced() {
+    let mut site = Site::new();
+    site.remove(Kind::Target);
+    let asks = json!({"path": "/probe", "targets": ["db:1"]});
+    let exporter =
+        json!({"program": "disks", "project": "shop", "hosts": ["office"], "asks": asks});
+    fixture::put(
+        &mut site.state,
+        Kind::Host,
+        "office",
+        json!({"agent": "1", "address": "10.0.0.1"}),
+    );
+    fixture::put(&mut site.state, Kind::Exporter, "db", exporter);
+    site.target = None;
+    assert_eq!(site.round(false), "NoData { is_reported: false }");
+    site.active = vec![(labels(json!({"via": "db", "host": "office"})), State::Firing)];
+    assert_eq!(site.round(false), "replaced");
+}
+
+#[test]
 fn another_disk_another_project_and_another_rule_are_no_successors() {
     for other in
         [json!({"mountpoint": "/var"}), json!({"project": "bank"}), json!({"alertname": "Down"})]
