@@ -55,7 +55,7 @@ impl<'s> Views<'s> {
         let state = if monitors.len() == 1 || has_critical_alert { "critical" } else { "warning" };
         assert_eq!(overview["items"][0]["state"], state, "{overview}");
         assert_eq!(overview["items"][0]["targets"]["down"], 1, "{overview}");
-        let line = format!("watchkeep monitor list --project {project}");
+        let line = format!("watchkeep monitor list --wide --project {project}");
         let table = run(&self.site.node, &self.site.programs, &line);
         let row: Vec<&str> = table.lines().nth(1).unwrap().split_whitespace().take(2).collect();
         assert_eq!(row, ["down", monitor["name"].as_str().unwrap()], "{table}");

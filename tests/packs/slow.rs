@@ -28,7 +28,7 @@ impl Watch<'_> {
 
         self.script(&slow.too_slow);
         self.has_messages(UNREADABLE, &["firing"]).await;
-        let table = on_node(&format!("watchkeep monitor list --project {name}"));
+        let table = on_node(&format!("watchkeep monitor list --wide --project {name}"));
         assert!(table.contains("degraded") && table.contains("too slow to read"), "{table}");
         assert!(self.messages(down).is_empty(), "{name}: {:?}", self.chat.alerts());
 

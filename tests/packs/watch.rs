@@ -351,7 +351,7 @@ impl<'s> Watch<'s> {
             println!("{}: {alert} fired", self.pack.name);
         }
         if let Some(reason) = &fault.reason {
-            let line = format!("watchkeep monitor list --project {}", self.pack.name);
+            let line = format!("watchkeep monitor list --wide --project {}", self.pack.name);
             eventually("the reason", TIMEOUT, || async {
                 sleep(LOOK).await;
                 let table = run(&self.site.node, &self.site.programs, &line);

@@ -42,7 +42,7 @@ spec: {type: twilio-sms, url: "http://@PHONE@", account: AC000000000000000000000
 ---
 {kind: exporter, name: cache, spec: {program: redis_exporter, hosts: [web1]}}
 ---
-{kind: exporter, name: proxy, spec: {program: nginx_exporter, hosts: [web1]}}
+{kind: exporter, name: queue, spec: {program: redis_exporter, hosts: [web1]}}
 "#;
 
 /// The exporter reads the mounts of process 1, and these machines have no process ids of their own.
@@ -66,7 +66,7 @@ fn has(chat: &Inbox, n: usize) -> Result<(), String> {
 
 #[test]
 fn the_chat_gets_exactly_the_messages_that_a_person_would_want() {
-    needs::installed("mkfs.ext4");
+    ["mkfs.ext4", "redis-server"].into_iter().for_each(needs::installed);
     let runtime = Runtime::new().unwrap();
     let site = runtime.block_on(Site::with_alertmanager("127-night"));
     let services = runtime_on(&site.node);
@@ -85,6 +85,8 @@ async fn night(site: &Site, chat: &Inbox, phone: &Faulty) {
         |n: usize| eventually(MESSAGES[n - 1], NOTIFY_TIMEOUT, move || async move { has(chat, n) });
     let web1 = site.host("web1", "10.0.0.11");
     run(&web1, &site.programs, &format!("set -e; {}", DISK.replace("@PID@", &web1.pid())));
+    let start_redis = || web1.start(&site.programs, "redis-server --bind 127.0.0.1 --save ''");
+    let redis = start_redis();
     on_node("watchkeep host add --ssh root@web1");
     let declared = DECLARED.replace("@CHAT@", &chat.addr.to_string());
     fs::write(
@@ -126,6 +128,8 @@ async fn night(site: &Site, chat: &Inbox, phone: &Faulty) {
     site.power_off(&web1);
     gets(4).await;
     always("nothing about its exporters", Duration::from_secs(30), || async { has(chat, 4) }).await;
+    drop(redis);
+    let _redis = start_redis();
     run(&web1, &site.programs, "systemctl restart watchkeep-agent");
     gets(5).await;
     always("a quiet morning", Duration::from_secs(60), || async { has(chat, 5) }).await;

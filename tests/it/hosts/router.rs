@@ -151,7 +151,10 @@ async fn outage(site: &Site, chat: &Inbox) {
     let why = site
         .node
         .run(&site.programs, "watchkeep alert why alertname=HostDown instance=10.0.1.15:9100");
-    assert!(String::from_utf8_lossy(&why.stdout).contains("! 10.0.0.254 was down"), "{why:?}");
+    assert!(
+        String::from_utf8_lossy(&why.stdout).contains("! suppressed because 10.0.0.254 was down"),
+        "{why:?}"
+    );
 
     let kill = "for p in /proc/[0-9]*; do \
         [ \"$(readlink $p/ns/net)\" = \"$(readlink /proc/self/ns/net)\" ] || continue; \
