@@ -12,6 +12,9 @@ use watchkeep_observe::rules::{
     snapshot::Coverage,
 };
 
+/// For this long a round vouches for the replicas. One may be cut off after it, and the next round then waits for it.
+const STEADY_MS: u64 = 5_000;
+
 /// The notifier's connection to the table. Cheap to clone.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Firings {
@@ -104,7 +107,8 @@ impl Table {
         }
         let Some(round) = &self.round else { return Verdict::Hold };
         let is_plausible = !has_ended && !arrival.is_doubtful;
-        let is_too_new = round.coverage == Coverage::Steady && alert.starts_at >= round.at;
+        let is_too_new = round.coverage == Coverage::Steady
+            && (round.at.0..round.at.0 + STEADY_MS).contains(&alert.starts_at.0);
         if self.confirmed_since(alert).is_some() || is_plausible && is_too_new {
             return Verdict::Notify;
         }

@@ -100,7 +100,7 @@ impl<'a> RoundQueries<'a> {
         self.orphans.get(&(replica.node, replica.component)).is_some_and(|it| it.owns(labels))
     }
 
-    pub(super) async fn snapshot(&self, replicas: Vec<Replica>, gaps: &mut Gaps) -> Snapshot {
+    pub(super) async fn snapshot(&self, mut replicas: Vec<Replica>, gaps: &mut Gaps) -> Snapshot {
         let (at, request) = (now(), QueryRequest::get("/api/v1/alerts"));
         let read = async |replica: Replica| {
             // A dead machine would hold up every round for the time-out.
@@ -115,6 +115,9 @@ impl<'a> RoundQueries<'a> {
             Some(alerts)
         };
         let responses = join_all(replicas.iter().copied().map(read)).await;
+        // A query to a node that is cut off may be served when it is back, with the alerts that the cut has caused.
+        let current = self.prometheus.replicas();
+        replicas.iter_mut().for_each(|it| it.has_caught_up &= current.contains(it));
         let shards = Shard::all(self.state).filter(|shard| shard.scrapes(self.state));
         let shards: Vec<&str> = shards.map(Shard::prometheus).collect();
         let mut snapshot =

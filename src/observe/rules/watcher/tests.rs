@@ -24,6 +24,8 @@ struct FakePrometheus {
     past: Mutex<Vec<(&'static str, u64, u64)>>,
     paths: Mutex<Vec<String>>,
     is_down: AtomicBool,
+    /// Its nodes lose their quorum during the first query.
+    is_being_cut_off: AtomicBool,
 }
 
 impl FakePrometheus {
@@ -42,7 +44,8 @@ impl Prometheus for FakePrometheus {
             node: NodeId(node),
             component: "prometheus",
             ready_since: Some(UnixMs(1)),
-            has_caught_up: true,
+            has_caught_up: !self.is_being_cut_off.load(Ordering::Relaxed)
+                || self.paths.lock().unwrap().is_empty(),
         };
         [1, 2].map(replica).to_vec()
     }
@@ -153,6 +156,16 @@ async fn rules_are_read_only_when_an_alert_changed_and_each_change_is_written_on
     fixture.prometheus.set(None);
     fixture.round().await;
     assert_eq!(fixture.history(), ["pending", "firing", "resolved"]);
+}
+
+#[tokio::test]
+async fn a_replica_that_is_cut_off_during_a_round_opens_no_firing() {
+    let mut fixture = fixture().await;
+    fixture.declare().await;
+    fixture.prometheus.set(Some(("firing", now_unix_ms() - 30_000)));
+    fixture.prometheus.is_being_cut_off.store(true, Ordering::Relaxed);
+    fixture.round().await;
+    assert_eq!(fixture.history(), [""; 0]);
 }
 
 #[tokio::test]

@@ -51,6 +51,7 @@ fn a_firing_is_notified_at_once_unless_a_replica_may_be_wrong() {
         "notified"
     );
     assert_eq!(new().outcome(), "held", "before the first round");
+    assert_eq!(new().after_round(1, Coverage::Steady, None).outcome(), "held", "the round is old");
     assert_eq!(new().after_round(9, Coverage::Complete, None).outcome(), "held");
     assert_eq!(new().after_round(20, Coverage::Steady, None).outcome(), "held");
     let mut cut_off = Rehearsal { doubt: Some(Doubt::of(NodeId(3))), ..new() };
