@@ -99,6 +99,8 @@ test("five hosts get a weekly maintenance in nine clicks, and a parent; both are
   // The last of the five takes the parent's place.
   const parent = `${hostAt(place, 74)}:9100`;
   await page.getByRole("group", { name: "Behind sample-2" }).getByRole("button", { name: "Edit" }).click();
+  // A dialog takes the focus as it opens, and a trial click waits for that.
+  await dialog.getByRole("combobox", { name: "Parent" }).click({ trial: true });
   await dialog.getByRole("combobox", { name: "Monitors" }).press("Backspace");
   await dialog.getByRole("combobox", { name: "Parent" }).fill(parent);
   await page.getByRole("option", { name: parent }).click();
