@@ -64,11 +64,13 @@ async fn open_ports(name: &str, peer: SocketAddr, ports: Ports) -> Finding {
     )
 }
 
-/// A refusal comes from the machine itself, where nothing listens yet. Firewalls drop, or answer "unreachable".
+/// A refusal comes from the machine itself, where nothing listens yet. So does a reset: its own check listens for a
+/// moment, to see that the port is free. Firewalls drop, or respond with "unreachable".
 async fn is_reachable(address: SocketAddr) -> bool {
+    let is_from_machine =
+        |kind| matches!(kind, ErrorKind::ConnectionRefused | ErrorKind::ConnectionReset);
     let outcome = timeout(TIMEOUT, TcpStream::connect(address)).await;
-    outcome
-        .is_ok_and(|it| it.err().is_none_or(|error| error.kind() == ErrorKind::ConnectionRefused))
+    outcome.is_ok_and(|it| it.err().is_none_or(|error| is_from_machine(error.kind())))
 }
 
 /// For the firewall of this machine: the others are usually set up alike.
@@ -134,6 +136,15 @@ mod tests {
             std::fs::create_dir_all(root.path().join(program)).unwrap();
             assert!(command().contains(expected), "{}", command());
         }
+    }
+
+    #[tokio::test]
+    async fn a_port_that_closes_during_the_check_is_reached() {
+        let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        let mut check = std::pin::pin!(is_reachable(listener.local_addr().unwrap()));
+        assert!(futures_util::FutureExt::now_or_never(&mut check).is_none());
+        drop(listener);
+        assert!(check.await);
     }
 
     #[test]
