@@ -278,7 +278,7 @@ manual:
     start automatically. Add other services to that rule under *Rules*.
 
     The installer is part of bundles from upstream. A cluster that runs `--online` downloads it when it starts, and
-    `watchkeep status` shows the progress. For any other cluster:
+    `watchkeep status` shows the progress. If that fails, the node's log says why. For any other cluster:
 
     ```
     watchkeep bundle build --from upstream --only windows_exporter --key release.key --out windows.wkb
@@ -322,7 +322,7 @@ manual:
 
     exporter 有响应即表示主机正常；重启后 exporter 会延迟启动，因此 `WindowsDown` 等待五分钟才触发。`WindowsServiceStopped` 监控设为自动启动的 SQL Server、IIS、Active Directory、DNS、DHCP、Hyper-V 和 Exchange；其他服务可以在 *规则* 页面添加到这条规则中。
 
-    用官方版本制作的组件包中含有安装包。以 `--online` 运行的集群在启动时自动下载，`watchkeep status` 显示进度。其他集群请运行：
+    用官方版本制作的组件包中含有安装包。以 `--online` 运行的集群在启动时自动下载，`watchkeep status` 显示进度；下载失败时，原因见节点的日志。其他集群请运行：
 
     ```
     watchkeep bundle build --from upstream --only windows_exporter --key release.key --out windows.wkb

@@ -205,7 +205,9 @@ impl Upstream {
         let Some(reason) = reason else { return };
         let message = format!("cannot be downloaded, next attempt in {wait:.0?}: {reason}");
         tracing::warn!("{} {message}", program.0);
-        self.notes.set(&object(program), Some((FAILED, message)));
+        if wanted::is_needed_now(program) {
+            self.notes.set(&object(program), Some((FAILED, message)));
+        }
     }
 
     /// On a thread of its own, since hashing and unpacking block.

@@ -44,6 +44,12 @@ pub(super) fn programs(
     programs
 }
 
+/// The installer for Windows is only kept in stock, so a mirror without it is no fault. The line that needs it says
+/// when it is missing.
+pub(super) fn is_needed_now((name, _): &Program) -> bool {
+    name != WINDOWS_EXPORTER
+}
+
 /// As their agents have reported them.
 pub(super) fn architectures_of_hosts(store: &Store) -> Result<BTreeSet<Arch>, StoreError> {
     #[derive(Deserialize)]
