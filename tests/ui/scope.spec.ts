@@ -102,6 +102,8 @@ test.describe("somebody with a scope", () => {
     await page.keyboard.press("Control+Space");
     await expect(offered.filter({ hasText: host }).first()).toBeVisible();
     await expect(offered.filter({ hasText: OTHERS })).toHaveCount(0);
+    await page.goto("/monitors/add/service/http");
+    await expect(page.getByRole("dialog").getByText("Your role does not allow this")).toBeVisible();
     await page.goto("/projects/payments");
     await expect(page.getByText("Project not found")).toBeVisible();
     await entry(page, "Settings").click();

@@ -13,6 +13,7 @@ import { ApplyDialog } from "../../parts/ApplyDialog";
 import { Empty } from "../../parts/Empty";
 import { Fold } from "../../parts/Fold";
 import { Loading } from "../../parts/Loading";
+import { NeedsRight } from "../../parts/NeedsRight";
 import { Panel } from "../../parts/Panel";
 import panel from "../../parts/Panel.module.css";
 import { Stale } from "../../parts/Stale";
@@ -81,19 +82,19 @@ function Content({ pack, given, formOnly = false, close }: Omit<PackPanelProps, 
           </p>
         </>
       ) : null}
-      <Fold title={t("packs.manual")} open={!may}>
+      <Fold title={t("packs.manual")} open={!may && !formOnly}>
         <Suspense fallback={<Loading rows={4} />}>
           <PackManual text={pack.manual} />
         </Suspense>
       </Fold>
       {pack.name === "windows" ? <WindowsLine /> : null}
-      {may ? (
-        <>
+      {may || formOnly ? (
+        <NeedsRight kind={kindOf(pack)}>
           {formOnly ? null : <h3 className={panel.section}>{t("packs.new")}</h3>}
           <div ref={form} className={style.form}>
             <PackForm pack={pack} given={given} close={close} />
           </div>
-        </>
+        </NeedsRight>
       ) : null}
     </>
   );
