@@ -13,6 +13,9 @@ const UNITS: [(&str, u64); 7] = [
     ("ms", 1),
 ];
 
+/// Prometheus forgets a series five minutes after its last sample, which would resolve its alert.
+pub const LONGEST_SCRAPE_INTERVAL: Duration = Duration::from_mins(4);
+
 /// Go keeps durations as 63 bits of nanoseconds.
 const LONGEST_MS: u64 = 9_223_372_036_854;
 

@@ -13,6 +13,9 @@ use watchkeep_model::{NodeId, UnixMs};
 /// Prometheus's error messages are cut to this many characters.
 const MAX_ERROR_CHARS: usize = 2_000;
 
+/// Without quorum for this long, a node is cut off, and its replicas must catch up again. An election takes less.
+pub const CUT_OFF: Duration = Duration::from_secs(5);
+
 /// One Prometheus of a pair, or one Thanos Rule.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Replica {

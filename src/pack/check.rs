@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{
     Kind,
-    duration::duration_ms,
+    duration::{LONGEST_SCRAPE_INTERVAL, parse_duration},
     label::{is_label_name, is_metric_name},
     monitor::MACHINE_JOBS,
 };
@@ -26,9 +26,6 @@ const KINDS: [Kind; 8] = [
     Kind::Dashboard,
     Kind::Job,
 ];
-
-/// Prometheus forgets a series five minutes after its last sample.
-const LONGEST_INTERVAL_MS: u64 = 240_000;
 
 /// Pairs of a path in the file and a message.
 type Problems = Vec<(String, String)>;
@@ -179,12 +176,14 @@ impl Pack {
             add("program_label", "must be the name of a label");
         }
         if let Some(scrape) = &monitor.scrape {
-            match duration_ms(&scrape.timeout).zip(duration_ms(&scrape.interval)) {
+            match parse_duration(&scrape.timeout).ok().zip(parse_duration(&scrape.interval).ok()) {
                 _ if self.program().is_none() => {
                     add("scrape", "is for exporters; give the scrape job its own `scrape_interval`")
                 }
                 Some((timeout, interval))
-                    if (1..=interval).contains(&timeout) && interval <= LONGEST_INTERVAL_MS => {}
+                    if !timeout.is_zero()
+                        && timeout <= interval
+                        && interval <= LONGEST_SCRAPE_INTERVAL => {}
                 _ => add(
                     "scrape",
                     "needs an `interval` of at most 4m, and a `timeout` that is no longer",

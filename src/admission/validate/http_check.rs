@@ -5,6 +5,7 @@ use std::time::Duration;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
+    duration::LONGEST_SCRAPE_INTERVAL,
     spec::{HttpCheck, Target},
 };
 use watchkeep_render::website_checks::{MODULE_LABEL, MODULE_PREFIX, is_website_job, status_codes};
@@ -12,8 +13,6 @@ use watchkeep_render::website_checks::{MODULE_LABEL, MODULE_PREFIX, is_website_j
 const METHODS: [&str; 7] = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"];
 /// A probe may take this long.
 const SHORTEST_INTERVAL: Duration = Duration::from_secs(5);
-/// Prometheus forgets a series five minutes after its last sample, which would resolve its alert.
-const LONGEST_INTERVAL: Duration = Duration::from_mins(4);
 
 pub(super) fn check(name: &str, target: &Target, state: &DeclaredState, findings: &mut Findings) {
     let module = target.labels.get(MODULE_LABEL);
@@ -37,7 +36,7 @@ pub(super) fn options(at: &str, check: &HttpCheck, findings: &mut Findings) {
     let interval = check.interval.as_deref();
     let interval =
         duration::check(findings, &format!("{at}/interval"), interval, SHORTEST_INTERVAL);
-    if interval.is_some_and(|interval| interval > LONGEST_INTERVAL) {
+    if interval.is_some_and(|interval| interval > LONGEST_SCRAPE_INTERVAL) {
         let message = "must be at most 4m: Prometheus forgets a result after five minutes";
         findings.spec(format_args!("{at}/interval"), Code::Duration, message);
     }

@@ -1,19 +1,22 @@
 //! Checks an alert in a webhook against the table of firings (`observe::rules`). Pure, except for [`Firings`].
 
 use crate::record::episode::Span;
-use std::sync::{
-    Arc,
-    atomic::{AtomicBool, Ordering},
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
 };
 use watchkeep_channel::alert::Alert;
 use watchkeep_model::{UnixMs, cluster::DeclaredState};
-use watchkeep_observe::rules::{
-    round::{Round, Rounds, Status},
-    snapshot::Coverage,
+use watchkeep_observe::{
+    prometheus::CUT_OFF,
+    rules::{
+        round::{Round, Rounds, Status},
+        snapshot::Coverage,
+    },
 };
-
-/// For this long a round vouches for the replicas. One may be cut off after it, and the next round then waits for it.
-const STEADY_MS: u64 = 5_000;
 
 /// The notifier's connection to the table. Cheap to clone.
 #[derive(Debug, Clone, Default)]
@@ -107,8 +110,10 @@ impl Table {
         }
         let Some(round) = &self.round else { return Verdict::Hold };
         let is_plausible = !has_ended && !arrival.is_doubtful;
+        // An older round says nothing of the replicas: one may have been cut off since.
         let is_too_new = round.coverage == Coverage::Steady
-            && (round.at.0..round.at.0 + STEADY_MS).contains(&alert.starts_at.0);
+            && alert.starts_at >= round.at
+            && Duration::from_millis(alert.starts_at.since(round.at)) < CUT_OFF;
         if self.confirmed_since(alert).is_some() || is_plausible && is_too_new {
             return Verdict::Notify;
         }

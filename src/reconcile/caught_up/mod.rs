@@ -33,7 +33,7 @@ use watchkeep_model::{
     observed::{ProcessState, ProcessStatus},
     shard::{self, Shard},
 };
-use watchkeep_observe::http::LocalHttp;
+use watchkeep_observe::{http::LocalHttp, prometheus::CUT_OFF};
 use watchkeep_render::ProgramState;
 use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task};
@@ -42,8 +42,6 @@ use watchkeep_task::{RoundResult, Task};
 const POLL: Duration = Duration::from_secs(1);
 /// A program counts as caught up after this at the latest, or one stuck target would hold up every restart.
 const MAX_WAIT: Duration = Duration::from_mins(5);
-/// Without quorum for this long, a node is cut off. An election takes less.
-const CUT_OFF: Duration = Duration::from_secs(5);
 const CLOCK_JUMP_MS: u64 = 60_000;
 
 /// A process that has caught up.
