@@ -22,17 +22,15 @@ impl Status<'_> {
     /// The result of its checks. It is shown during maintenance too, so that people see when the monitor is back.
     #[must_use]
     pub fn reason_text(&self, language: Language) -> String {
+        let text = self.reporter_text(language).or_else(|| self.check_text(language));
+        text.unwrap_or_else(|| self.general_text(language))
+    }
+
+    /// For jobs and senders, which report by themselves.
+    fn reporter_text(&self, language: Language) -> Option<String> {
         let is_job = self.monitor_type() == MonitorType::Job;
         let is_sender = self.entry.monitor.label("job") == job::SENDER_POOL;
-        let is_check = AGENT_PROGRAMS.contains(&self.entry.monitor.label("job"));
-        // Its alert has the check's own text, also while it is pending.
-        let summary = self.alerts.first().and_then(|alert| alert.annotations.get("summary"));
-        let host = self.entry.monitor.label("host");
         let texts = match self.reason {
-            Reason::NotChecked | Reason::ServerUnreachable if is_check && summary.is_some() => {
-                return summary.cloned().unwrap_or_default();
-            }
-            Reason::ServerUnreachable if is_check => CHECK_FAILS,
             Reason::NotChecked if is_sender => {
                 ("No push has been accepted yet", "尚未收到有效的推送")
             }
@@ -43,22 +41,27 @@ impl Status<'_> {
                 ("Its reports cannot be read", "无法读取它的报告")
             }
             Reason::Responding if is_job => ("The last run succeeded", "上次运行成功"),
-            Reason::ProbeFailed(ProbeFailure::JobLate) => {
-                ("Has not reported in time", "没有按时报告")
+            _ => return None,
+        };
+        Some(pick(language, texts))
+    }
+
+    /// For the checks that an agent runs. Their alert has the check's own text, also while it is pending.
+    fn check_text(&self, language: Language) -> Option<String> {
+        let summary = self.alerts.first().and_then(|alert| alert.annotations.get("summary"));
+        match self.reason {
+            _ if !AGENT_PROGRAMS.contains(&self.entry.monitor.label("job")) => None,
+            Reason::NotChecked => summary.cloned(),
+            Reason::ServerUnreachable => {
+                Some(summary.cloned().unwrap_or_else(|| pick(language, CHECK_FAILS)))
             }
-            Reason::ProbeFailed(ProbeFailure::JobReportLost) => (
-                "Its report may have been lost while the cluster was down",
-                "它的报告可能在集群停机期间丢失",
-            ),
-            Reason::ProbeFailed(ProbeFailure::JobFailed(code)) => {
-                return pick(
-                    language,
-                    (
-                        &format!("Failed with exit code {code}"),
-                        &format!("运行失败，退出码为 {code}"),
-                    ),
-                );
-            }
+            _ => None,
+        }
+    }
+
+    fn general_text(&self, language: Language) -> String {
+        let host = self.entry.monitor.label("host");
+        let texts = match self.reason {
             Reason::NoPrometheus => ("No Prometheus is responding", "没有可用的 Prometheus"),
             Reason::NotChecked => ("Not checked yet", "尚未检查"),
             Reason::ProberUnreachable
@@ -155,6 +158,15 @@ impl Entry {
                 "Runs, but is too slow to read, or its metrics are invalid",
                 "正在运行，但读取太慢或指标无效",
             )),
+            ProbeFailure::JobLate => pick(("Has not reported in time", "没有按时报告")),
+            ProbeFailure::JobReportLost => pick((
+                "Its report may have been lost while the cluster was down",
+                "它的报告可能在集群停机期间丢失",
+            )),
+            ProbeFailure::JobFailed(code) => pick((
+                &format!("Failed with exit code {code}"),
+                &format!("运行失败，退出码为 {code}"),
+            )),
             ProbeFailure::TimedOut => pick(("Timed out", "响应超时")),
             ProbeFailure::Status(code)
                 if (300.0..400.0).contains(&code) && self.check.is_some() =>
@@ -180,7 +192,7 @@ impl Entry {
                     "连接被拒绝，或主机不可达",
                 ))
             }
-            _ => None,
+            ProbeFailure::NoConnection => None,
         }
     }
 }
