@@ -221,8 +221,7 @@ fn describe(
     let (project, names) = (spec.project.as_deref(), &spec.monitors);
     let open = maintenance.schedule.windows(now, UnixMs(now.0 + 1)).last();
     let is_posted = |window: Window| {
-        let covered = maintenance.covered(graph);
-        let wanted = watchkeep_silence::maintenance::of_windows(maintenance, &covered, &[window]);
+        let wanted = watchkeep_silence::maintenance::of_windows(maintenance, graph, &[window]);
         !wanted.is_empty() && wanted.iter().all(|it| silences::missing(it, remote, now).is_empty())
     };
     MaintenanceState {
@@ -297,7 +296,7 @@ async fn preview_maintenance(
     let project = spec.project.as_deref().or_else(|| sole_project(&selected));
     let windows = schedule.windows(now(), UnixMs(u64::MAX)).take(PREVIEW_WINDOWS);
     let graph = Graph::of(&deps.unconfined_state());
-    let Coverage { named, behind } = graph.coverage(project, names);
+    let Coverage { named, behind, .. } = graph.coverage(project, names);
     let [named, behind] = [named, behind].map(|monitors| visible(&deps, monitors).len());
     Ok(axum::Json(MaintenancePreview {
         windows: windows.map(TimeWindow::from).collect(),

@@ -152,10 +152,9 @@ fn series_dimensions(state: &DeclaredState, object: &Resource) -> Vec<Labels> {
     }
     let choice = host::Choice::of(exporter);
     let hosts = state.of(Kind::Host).filter(|it| choice.takes(it));
-    // Series that an exporter collects from other machines do not get the labels of its host.
-    let inherited = hosts.map(|it| match exporter.asks {
-        Some(_) => Labels::new(),
-        None => host::dimensions(it, state),
+    let inherited = hosts.map(|it| match exporter.inherits_project() {
+        true => host::dimensions(it, state),
+        false => Labels::new(),
     });
     let inherited = inherited.chain(exporter.central.then(Labels::new));
     inherited.map(|labels| with(labels, &exporter.labels)).collect()

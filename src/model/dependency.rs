@@ -69,20 +69,24 @@ pub struct Parent<'m> {
     pub monitor: &'m Monitor,
     /// How many monitors are behind it, directly or not.
     pub affected: usize,
-    /// The monitors whose alerts its own alert replaces: itself, what runs on it, and all behind it. Sorted by id.
+    /// The monitors whose alerts its own alert replaces: itself, what runs on it, and all behind it. Sorted by id, and
+    /// with the [pollers](Monitors::pollers).
     pub inhibited: Vec<&'m Monitor>,
 }
 
 /// The monitors that a maintenance covers.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Coverage<'m> {
     /// The monitors that it names, and those that run on its machines.
     pub named: Vec<&'m Monitor>,
     /// The monitors that depend on a parent among them, within the parent's project.
     pub behind: Vec<&'m Monitor>,
+    /// The [pollers](Monitors::pollers) on the machines among them.
+    pub pollers: Vec<&'m Monitor>,
 }
 
 impl<'m> Coverage<'m> {
+    /// Without the pollers.
     #[must_use]
     pub fn all(self) -> Vec<&'m Monitor> {
         [self.named, self.behind].concat()
@@ -151,10 +155,16 @@ impl Graph {
             let reached = self.reach(self.edges_of(*parent), true).into_iter();
             behind.extend(reached.filter(|at| self.all.at(*at).project() == project));
         }
-        Coverage {
-            named: named.iter().map(|at| self.all.at(*at)).collect(),
-            behind: behind.difference(&named).map(|at| self.all.at(*at)).collect(),
+        let mut coverage = Coverage::default();
+        for &at in named.union(&behind) {
+            let list = match (self.all.is_listed(at), named.contains(&at)) {
+                (false, _) => &mut coverage.pollers,
+                (true, true) => &mut coverage.named,
+                (true, false) => &mut coverage.behind,
+            };
+            list.push(self.all.at(at));
         }
+        coverage
     }
 
     /// Whether the dependency of this name puts its parent behind itself.
@@ -179,7 +189,7 @@ impl Graph {
             let mut inhibited: Vec<_> = inhibited.map(|it| self.all.at(*it)).collect();
             inhibited.sort_by_key(|it| &it.id);
             let behind = self.reach(self.edges_of(*at), false);
-            let affected = behind.iter().filter(|other| *other != at).count();
+            let affected = behind.iter().filter(|it| *it != at && self.all.is_listed(**it)).count();
             Parent { monitor: self.all.at(*at), affected, inhibited }
         };
         let mut parents: Vec<_> = reached.iter().map(describe).collect();
@@ -219,7 +229,7 @@ impl Graph {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fixture;
+    use crate::{UnixMs, fixture, maintenance::OpenWindows};
     use serde_json::json;
 
     /// Pings of `core`, `edge`, `a` and `b` in the shop and of `vault` in the bank, with these dependencies.
@@ -270,6 +280,31 @@ mod tests {
         assert_eq!(behind(None, &["core", "edge"]), "a");
         assert_eq!(behind(None, &["a"]), "");
         assert_eq!(behind(Some("bank"), &["core"]), "");
+    }
+
+    #[test]
+    fn a_host_includes_the_exporter_that_checks_from_it_for_another_project() {
+        let mut state = site(&[(None, "core", "office")]);
+        fixture::put(
+            &mut state,
+            Kind::Host,
+            "office",
+            json!({"agent": "1", "address": "10.0.0.1"}),
+        );
+        let asks = json!({"path": "/probe", "targets": ["intranet:80"], "job": "blackbox-tcp"});
+        let check = json!({"program": "blackbox_exporter", "hosts": ["office"], "project": "bank", "asks": asks});
+        fixture::put(&mut state, Kind::Exporter, "ports", check);
+        assert_eq!(summary(&state, "core"), (1, "core office ports".to_owned()));
+
+        let alert = json!({"project": "bank", "job": "blackbox_exporter", "instance": "office", "exporter": "ports"});
+        let alert = serde_json::from_value(alert).unwrap();
+        assert_eq!(monitor::all(&state).of_alert(&alert).count(), 0);
+        for (project, is_covered) in [(None, true), (Some("shop"), false)] {
+            let spec = json!({"project": project, "monitors": ["office"], "starts": "2030-01-01T00:00", "duration": "1h"});
+            fixture::put(&mut state, Kind::Maintenance, "reboot", spec);
+            let open = OpenWindows::at(&state, UnixMs::parse("2030-01-01T00:30:00Z").unwrap());
+            assert_eq!(open.covering(&alert).is_some(), is_covered, "{project:?}");
+        }
     }
 
     #[test]

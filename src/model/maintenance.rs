@@ -162,6 +162,13 @@ impl<'s> DeclaredMaintenance<'s> {
     pub fn covered<'m>(&self, graph: &'m Graph) -> Vec<&'m Monitor> {
         graph.coverage(self.spec.project.as_deref(), &self.spec.monitors).all()
     }
+
+    /// As [`Self::covered`], with the pollers: all whose alerts it silences.
+    #[must_use]
+    pub fn silenced<'m>(&self, graph: &'m Graph) -> Vec<&'m Monitor> {
+        let coverage = graph.coverage(self.spec.project.as_deref(), &self.spec.monitors);
+        [coverage.named, coverage.behind, coverage.pollers].concat()
+    }
 }
 
 /// The maintenances that are open at one instant, resolved once for many alerts.
@@ -177,7 +184,7 @@ impl<'s> OpenWindows<'s> {
     pub fn at(state: &'s DeclaredState, at: UnixMs) -> Self {
         let open = DeclaredMaintenance::all(state).filter_map(|maintenance| {
             let (window, graph) = (maintenance.open(at)?, Graph::of(state));
-            let ids = maintenance.covered(&graph).into_iter().map(|it| it.id.clone()).collect();
+            let ids = maintenance.silenced(&graph).into_iter().map(|it| it.id.clone()).collect();
             Some((maintenance, window, ids))
         });
         Self { state, open: open.collect() }
@@ -188,8 +195,10 @@ impl<'s> OpenWindows<'s> {
     pub fn covering(&self, alert: &Labels) -> Option<(&DeclaredMaintenance<'s>, Window)> {
         self.open.first()?;
         let all = monitor::all(self.state);
-        let covering =
-            self.open.iter().filter(|(.., ids)| all.of_alert(alert).any(|it| ids.contains(&it.id)));
+        let covering = self
+            .open
+            .iter()
+            .filter(|(.., ids)| all.owners(alert).any(|at| ids.contains(&all.at(at).id)));
         covering.map(|(maintenance, window, _)| (maintenance, *window)).max_by_key(|(_, it)| it.end)
     }
 }

@@ -138,9 +138,10 @@ fn exporters(
             exporter.labels.clone().into_iter().chain(dimensions).collect()
         };
         for host in context.state.of(Kind::Host).filter(|host| choice.takes(host)) {
-            // An exporter without a project inherits its host's. The remote machines that it queries do not.
-            let inherited = || host::dimensions(host, context.state);
-            let mut labels = with(of_project.clone().unwrap_or_else(inherited));
+            let inherited =
+                || exporter.inherits_project().then(|| host::dimensions(host, context.state));
+            let dimensions = of_project.clone().or_else(inherited).unwrap_or_default();
+            let mut labels = with(dimensions.clone());
             labels.insert("exporter".to_owned(), name.to_owned());
             if exporter.asks.is_none() {
                 labels.extend(timing.clone());
@@ -150,7 +151,7 @@ fn exporters(
             }
             entries.push(host_entry(host, name, &exporter.program, labels)?);
             for address in exporter.asks.iter().flat_map(|remote| &remote.targets) {
-                let labels = with(of_project.clone().unwrap_or_default());
+                let labels = with(dimensions.clone());
                 let mut entry =
                     host_entry(host, &RemoteTargets::place(name), &exporter.program, labels)?;
                 entry.labels.extend(remote_labels(context, (name, exporter), address));

@@ -157,6 +157,8 @@ fn every_monitor_has_the_labels_of_a_rendered_target() {
         "db-1",
         json!({"agent": "0".repeat(32), "address": "10.0.1.1"}),
     );
+    let host = state.resources.get_mut(&Kind::Host).unwrap().get_mut("db-1").unwrap();
+    std::sync::Arc::make_mut(host).labels.insert("project".to_owned(), "shop".to_owned());
     let redis =
         json!({"program": "redis_exporter", "hosts": ["db-1"], "central": true, "project": "shop"});
     fixture::put(&mut state, Kind::Exporter, "redis", redis);
@@ -172,7 +174,10 @@ fn every_monitor_has_the_labels_of_a_rendered_target() {
     }
     let monitors = watchkeep_model::monitor::all(&state);
     assert_eq!(monitors.iter().count(), 5);
-    for monitor in monitors.iter() {
+    // `DeviceDown` joins the two by their project.
+    let device = monitors.iter().find(|it| it.label("via") == "switches").unwrap();
+    assert_eq!([monitors.pollers()[0].project(), device.project()], ["", ""]);
+    for monitor in monitors.iter().chain(monitors.pollers()) {
         assert!(labels.contains(&json!(monitor.labels)), "{monitor:?} is not among {labels:?}");
     }
 }

@@ -10,7 +10,7 @@ use watchkeep_model::{
     label::Labels,
     maintenance::{DeclaredMaintenance, Window},
     matcher::Matcher,
-    monitor::{Monitor, matcher_sets},
+    monitor::matcher_sets,
     spec::SilenceMatcher,
 };
 
@@ -27,7 +27,7 @@ pub fn silences(state: &DeclaredState, now: UnixMs) -> Vec<DeclaredSilence> {
         // Not `open`: the creation is stamped by another node's clock.
         windows.extend(maintenance.schedule.windows(now, UnixMs(now.0 + 1)).last());
         if !windows.is_empty() {
-            silences.extend(of_windows(&maintenance, &maintenance.covered(&graph), &windows));
+            silences.extend(of_windows(&maintenance, &graph, &windows));
         }
     }
     silences
@@ -38,11 +38,11 @@ pub fn silences(state: &DeclaredState, now: UnixMs) -> Vec<DeclaredSilence> {
 #[must_use]
 pub fn of_windows(
     maintenance: &DeclaredMaintenance<'_>,
-    covered: &[&Monitor],
+    graph: &Graph,
     windows: &[Window],
 ) -> Vec<DeclaredSilence> {
     let mut silences = Vec::new();
-    for set in matcher_sets(covered.iter().copied()) {
+    for set in matcher_sets(maintenance.silenced(graph)) {
         let values: Labels = set.iter().map(|it| (it.name.clone(), it.value.clone())).collect();
         let (name, hash) = (&maintenance.object.name, Fingerprint::of(&values));
         silences.extend(windows.iter().map(|window| DeclaredSilence {

@@ -62,13 +62,18 @@ impl<'s> Views<'s> {
 
         self.next_scrape_is_down(&page).await;
         let from = monitor["last_scrape"].as_str().unwrap();
-        let report = format!("availability?project={project}&from={from}");
-        let report = self.request(Method::GET, &report).await;
+        let report = self.availability(from).await;
         let others = if monitors.len() == 1 { 0.0 } else { 0.5 };
-        assert_eq!(report["items"][0]["availability"], others, "{report}");
+        assert_eq!(report["availability"], others, "{report}");
         let day = self.request(Method::GET, &page).await["availability"].as_f64().unwrap();
         assert!(0.0 < day && day < 1.0, "{project}: {day}");
         println!("{project}: down everywhere: {}", monitor["reason"]);
+    }
+
+    /// The project's row of the report.
+    pub async fn availability(&self, from: &str) -> Value {
+        let path = format!("availability?project={}&from={from}", self.project);
+        self.request(Method::GET, &path).await["items"][0].take()
     }
 
     async fn next_scrape_is_down(&self, page: &str) {

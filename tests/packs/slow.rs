@@ -1,8 +1,9 @@
 //! A server that is slow, too slow and silent, with the pack's own interval and timeout. It takes some minutes.
 
-use crate::{case::Slow, harness::wait::eventually, site::run, watch::Watch};
+use crate::{case::Slow, down::Views, harness::wait::eventually, site::run, watch::Watch};
 use serde_json::json;
 use std::time::Duration;
+use watchkeep_base::clock::now;
 
 /// Three scrapes.
 const TIMEOUT: Duration = Duration::from_mins(4);
@@ -46,6 +47,25 @@ impl Watch<'_> {
             self.has_messages(alert, &["firing", "resolved"]).await;
         }
         println!("{name}: slow is quiet, too slow is a warning, and silent is down");
+    }
+
+    /// For devices, which a host polls.
+    pub async fn a_dead_host_is_no_downtime(&self) {
+        let (name, down) = (self.pack.name.as_str(), self.pack.monitor.alert.as_str());
+        let views = Views::once_up(self.site, self.pack).await;
+        let (from, messages) = (now(), self.messages(down));
+        self.site.plug(name, false);
+        let query = format!(r#"max_over_time(up{{project="{name}",via!=""}}[30s]) == 0"#);
+        eventually("half a minute of failed polls", TIMEOUT, || async {
+            if self.asks(&query).await?.is_empty() { Err(query.clone()) } else { Ok(()) }
+        })
+        .await;
+        self.site.plug(name, true);
+        Views::once_up(self.site, self.pack).await;
+        assert_eq!(self.messages(down), messages, "{name}");
+        let report = views.availability(&from.to_string()).await;
+        assert_eq!(report["down_seconds"], 0, "{name}: {report}");
+        println!("{name}: a dead host is neither an alert nor downtime of its devices");
     }
 
     /// Replaces the pack's own timing, so that the other faults take seconds.

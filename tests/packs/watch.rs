@@ -127,6 +127,9 @@ impl<'s> Watch<'s> {
             Some(alert) => self.outage_is_notified(last, alert, &views).await,
             None => self.fire(last, views.all_say_down()).await,
         }
+        if self.objects("exporter").iter().any(|it| it["spec"]["asks"].is_object()) {
+            self.a_dead_host_is_no_downtime().await;
+        }
         if self.pack.dashboard.is_none() {
             let dashboard = self.object("dashboard");
             let empty = empty_panels(self.site, &dashboard["spec"]);

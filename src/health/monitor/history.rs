@@ -3,7 +3,7 @@
 use super::{
     Catalog, MetricsError, Status,
     samples::{Evaluation, Parts, Samples},
-    signals::is_probe,
+    series::{Selection, Series, metrics},
 };
 use std::{collections::BTreeSet, ops::AddAssign, time::Duration};
 use watchkeep_model::{UnixMs, cluster::DeclaredState, maintenance::Window, matcher::Matcher};
@@ -16,7 +16,6 @@ const BUCKET_MS: u64 = 1_800_000;
 const TIMEOUT: Duration = Duration::from_mins(1);
 /// For more monitors, reading all series costs less than matching a pattern.
 const MAX_NAMED_INSTANCES: usize = 1_000;
-const SCRAPE: &str = "up";
 /// Steps of a subquery in one bucket: one for each scrape at the default interval.
 const SUBQUERY_STEPS: u64 = 120;
 
@@ -122,14 +121,6 @@ pub(crate) fn instance_matcher(instances: &BTreeSet<&str>) -> String {
     Matcher::any_of("instance", &instances.iter().copied().collect::<Vec<_>>()).to_string()
 }
 
-/// The primary metric, which has a sample for every check, and a secondary one that must be 1 as well.
-pub(super) fn metrics<'o>(status: &Status<'o>) -> (&'o str, Option<&'o str>) {
-    match status.up_metric {
-        Some(metric) if is_probe(metric) => (metric, None),
-        metric => (SCRAPE, metric),
-    }
-}
-
 fn check_parts(monitors: &[&Status<'_>], packs: &Packs, range_ms: u64, until: UnixMs) -> Parts {
     let mut queries = BTreeSet::new();
     for (primary, secondary) in monitors.iter().map(|status| metrics(status)) {
@@ -137,27 +128,20 @@ fn check_parts(monitors: &[&Status<'_>], packs: &Packs, range_ms: u64, until: Un
             secondary.into_iter().chain([primary]).flat_map(|it| [("count", it), ("sum", it)]),
         );
     }
-    let matcher = selector(monitors);
+    let selection = Selection::of(monitors, packs);
     let part = |(function, metric)| {
-        let expression =
-            format!("{function}_over_time({})", results(packs, metric, &matcher, range_ms, until));
-        (format!("{function}:{metric}"), expression)
+        let results = results(&selection.series(metric), range_ms, until);
+        (format!("{function}:{metric}"), format!("{function}_over_time({results})"))
     };
     queries.into_iter().map(part).collect()
 }
 
-/// A range vector with 1 for up and 0 for down. A metric that is a count is converted in a subquery.
-fn results(packs: &Packs, metric: &str, matcher: &str, range_ms: u64, until: UnixMs) -> String {
-    let mut monitors = packs.iter().map(|pack| &pack.monitor);
-    let monitor = monitors.find(|it| it.up.as_deref() == Some(metric));
-    let Some(monitor) = monitor.filter(|it| it.counts || it.program_label.is_some()) else {
-        return format!("{metric}{{{matcher}}}[{range_ms}ms]");
-    };
-    let label = monitor.program_label.as_deref().unwrap_or_default();
+/// A range vector with 1 for up and 0 for down.
+fn results(series: &Series, range_ms: u64, until: UnixMs) -> String {
+    let Some(is_up) = &series.computed else { return format!("{}[{range_ms}ms]", series.stored) };
     let step_ms = (range_ms / SUBQUERY_STEPS).clamp(1_000, 60_000);
     // The last bucket ends in the future, where each step would repeat the newest sample for five minutes.
     let is_past = format!("vector(time()) <= {}", (until.0 + step_ms) / 1_000);
-    let is_up = format!("min without ({label}) ({metric}{{{matcher}}} > bool 0)");
     format!("({is_up} and on () {is_past})[{range_ms}ms:{step_ms}ms]")
 }
 
@@ -204,11 +188,13 @@ mod tests {
 
     #[test]
     fn a_count_metric_is_turned_into_up_or_down() {
-        let of = |metric| results(&Packs::default(), metric, "", 120_000, UnixMs(600_000));
+        let of = |metric| {
+            results(&Selection::of(&[], &Packs::default()).series(metric), 120_000, UnixMs(600_000))
+        };
         assert_eq!(
             of("kafka_brokers"),
-            "(min without () (kafka_brokers{} > bool 0) and on () vector(time()) <= 601)[120000ms:1000ms]"
+            r#"((min without () (kafka_brokers{instance=~""} > bool 0)) and on () vector(time()) <= 601)[120000ms:1000ms]"#
         );
-        assert_eq!(of("redis_up"), "redis_up{}[120000ms]");
+        assert_eq!(of("redis_up"), r#"redis_up{instance=~""}[120000ms]"#);
     }
 }

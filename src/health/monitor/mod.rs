@@ -16,6 +16,7 @@ mod reason_text;
 mod removed;
 mod rules;
 mod samples;
+mod series;
 mod signals;
 mod state;
 #[cfg(test)]

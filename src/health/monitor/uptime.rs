@@ -5,8 +5,9 @@
 
 use super::{
     MetricsError, Reason, Signals, Status,
-    history::{History, metrics, own_windows, selector},
+    history::{History, own_windows, selector},
     samples::{Evaluation, Parts, Samples},
+    series::{Selection, Series, metrics},
 };
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use std::{
@@ -136,17 +137,17 @@ impl History<'_> {
         step_ms: u64,
     ) -> Result<Vec<Steps>, MetricsError> {
         let length = chunk.end.since(chunk.start);
-        let (matcher, mut parts) = (selector(monitors), BTreeSet::new());
+        let (selection, mut parts) =
+            (Selection::of(monitors, &self.catalog.packs), BTreeSet::new());
         for (primary, secondary) in monitors.iter().map(|status| metrics(status)) {
+            let series = selection.series(primary);
             let observed =
-                format!("count_over_time({primary}{{{matcher}}}[{length}ms:{step_ms}ms])");
+                format!("count_over_time({}[{length}ms:{step_ms}ms])", series.observed());
             parts.insert((format!("observed:{primary}"), observed));
             // The first step may take its state from a check before it.
             parts.extend(secondary.into_iter().chain([primary]).map(|it| {
-                (
-                    format!("down:{it}"),
-                    format!("min_over_time({it}{{{matcher}}}[{}ms]) == 0", length + 300_000),
-                )
+                let (stored, range_ms) = (selection.series(it).stored, length + 300_000);
+                (format!("down:{it}"), format!("min_over_time({stored}[{range_ms}ms]) == 0"))
             }));
         }
         let totals = self.query(&parts.into_iter().collect(), Evaluation::At(chunk.end)).await?;
@@ -220,21 +221,16 @@ fn points<'s>(
 
 /// For each step in which a monitor was down: the share of it that it was up.
 fn share_parts(monitors: &[&Status<'_>], packs: &Packs, step_ms: u64) -> Parts {
-    let matcher = selector(monitors);
+    let selection = Selection::of(monitors, packs);
     let used = monitors
         .iter()
         .map(|it| metrics(it))
         .flat_map(|(primary, secondary)| secondary.into_iter().chain([primary]));
     let part = |metric: &str| {
-        let is_count = packs.iter().map(|pack| &pack.monitor).any(|it| {
-            it.up.as_deref() == Some(metric) && (it.counts || it.program_label.is_some())
-        });
-        let series = format!("{metric}{{{matcher}}}");
+        let Series { stored, computed } = selection.series(metric);
         // A step without a check has the state of the check before it.
-        let share = match is_count {
-            true => format!("{series} > bool 0"),
-            false => format!("avg_over_time({series}[{step_ms}ms]) or {series}"),
-        };
+        let share =
+            computed.unwrap_or_else(|| format!("avg_over_time({stored}[{step_ms}ms]) or {stored}"));
         (format!("down:{metric}"), format!("({share}) < 1"))
     };
     used.collect::<BTreeSet<_>>().into_iter().map(part).collect()

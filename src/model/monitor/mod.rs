@@ -11,6 +11,7 @@
 //! People see the title, which is the object's or else the name. Thresholds, maintenances and dependencies never select
 //! by it, so it can change at any time. The labels agree with `render::targets`, which a test there checks.
 
+mod exporter;
 mod matchers;
 mod select;
 mod targets;
@@ -24,8 +25,7 @@ use crate::{
     Kind, Resource,
     cluster::DeclaredState,
     fingerprint::Fingerprint,
-    host::{self, Choice},
-    job,
+    host, job,
     label::Labels,
     resource::Key,
     spec::{Exporter, HOST_EXPORTER, Host, Target},
@@ -125,22 +125,31 @@ pub fn check_of(spec: &serde_json::Value) -> &serde_json::Value {
 pub fn all(state: &DeclaredState) -> Arc<Monitors> {
     let compute = |outdated: Option<&Monitors>| {
         let targets = TargetMonitors::of(state, outdated.map(|it| &it.targets));
-        let mut monitors: Monitors = read(state, &targets).into_iter().collect();
+        let mut monitors = read(state, &targets);
         monitors.targets = targets;
         monitors
     };
     state.cached(&SOURCES, compute)
 }
 
-fn read(state: &DeclaredState, targets: &TargetMonitors) -> Vec<Arc<Monitor>> {
+fn read(state: &DeclaredState, targets: &TargetMonitors) -> Monitors {
     let hosts = state.of(Kind::Host).filter_map(|it| of_host(it, state)).map(Arc::new);
-    let mut monitors: Vec<_> = hosts.chain(targets.iter().cloned()).collect();
+    let mut listed: Vec<_> = hosts.chain(targets.iter().cloned()).collect();
+    let mut pollers = Vec::new();
     for object in state.of(Kind::Exporter) {
         let Some(exporter) = object.spec::<Exporter>() else { continue };
-        monitors.extend(of_exporter(object, exporter, state).into_iter().map(Arc::new));
+        let own = exporter::monitors(object, exporter, state);
+        if exporter.asks.is_some() {
+            listed.extend(exporter::remote_monitors(object, exporter, &own).map(Arc::new));
+            pollers.extend(own.into_iter().filter(|it| it.machine.is_some()));
+        } else {
+            listed.extend(own.into_iter().map(Arc::new));
+        }
     }
-    monitors.extend(state.of(Kind::Job).map(|it| Arc::new(of_job(it, state))));
-    distinguish(&mut monitors);
+    listed.extend(state.of(Kind::Job).map(|it| Arc::new(of_job(it, state))));
+    distinguish(&mut listed);
+    let mut monitors: Monitors = listed.into_iter().collect();
+    monitors.pollers = pollers;
     monitors
 }
 
@@ -202,58 +211,6 @@ fn of_target(object: &Resource, target: &Target, address: &str, dimensions: &Lab
         distinct: Vec::new(),
         labels,
     }
-}
-
-fn of_exporter(object: &Resource, exporter: &Exporter, state: &DeclaredState) -> Vec<Monitor> {
-    let (name, choice) = (object.name.as_str(), Choice::of(exporter));
-    // `None` stands for the nodes.
-    let hosts = state.of(Kind::Host).filter(|host| choice.takes(host)).map(Some);
-    let places: Vec<_> = hosts.chain(exporter.central.then_some(None)).collect();
-    let of_project = exporter.project.as_deref().map(|project| state.project_labels(project));
-    let labels = |inherited: Labels| {
-        let mut labels = exporter.labels.clone();
-        labels.extend(of_project.clone().unwrap_or(inherited));
-        with(labels, [("job", exporter.job())])
-    };
-    let mut monitors = Vec::new();
-    for host in &places {
-        let host_name = host.map(|host| host.name.as_str());
-        let id = format!("exporter:{name}:{}", host_name.unwrap_or_default());
-        let Some(remote) = &exporter.asks else {
-            let inherited = host.map(|host| host::dimensions(host, state)).unwrap_or_default();
-            let instance = host_name.unwrap_or(name);
-            let shared = host_name.filter(|_| places.len() > 1);
-            let own_name = shared.map_or_else(|| name.to_owned(), |host| format!("{name}@{host}"));
-            monitors.push(Monitor {
-                id,
-                title: title(own_title(object), shared, &own_name),
-                name: own_name,
-                source: object.key(),
-                address: instance.to_owned(),
-                machine: host_name.map(str::to_owned),
-                distinct: Vec::new(),
-                labels: with(labels(inherited), [("instance", instance), ("exporter", name)]),
-            });
-            continue;
-        };
-        monitors.extend(remote.targets.iter().map(|address| {
-            let mut labels = with(labels(Labels::new()), [("instance", address), ("via", name)]);
-            labels.extend(host_name.map(|host| ("host".to_owned(), host.to_owned())));
-            let own = own_title(object).or_else(|| chosen_name(&object.labels));
-            let own = title(own, (remote.targets.len() > 1).then_some(address), address);
-            Monitor {
-                id: format!("{id}:{}", hash(address)),
-                name: address.clone(),
-                title: title(Some(&own), host_name.filter(|_| places.len() > 1), address),
-                source: object.key(),
-                address: address.clone(),
-                machine: None,
-                distinct: Vec::new(),
-                labels,
-            }
-        }));
-    }
-    monitors
 }
 
 /// The monitor of a `job`.

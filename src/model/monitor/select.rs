@@ -14,6 +14,9 @@ type Index = OnceLock<HashMap<String, Vec<usize>>>;
 #[derive(Debug, Default)]
 pub struct Monitors {
     all: Vec<Arc<Monitor>>,
+    /// The exporters on hosts that query other machines. They are not listed, since people watch those machines, but
+    /// they have an alert of their own, which belongs to their host. Their positions follow those of `all`.
+    pub(super) pollers: Vec<Monitor>,
     by_name: Index,
     by_place: Index,
     by_instance: Index,
@@ -30,6 +33,12 @@ impl FromIterator<Arc<Monitor>> for Monitors {
 impl Monitors {
     pub fn iter(&self) -> impl Iterator<Item = &Monitor> {
         self.all.iter().map(|it| &**it)
+    }
+
+    /// The exporters on hosts that query other machines, which [`Self::iter`] leaves out.
+    #[must_use]
+    pub fn pollers(&self) -> &[Monitor] {
+        &self.pollers
     }
 
     /// The monitors as shared pointers, for callers that keep some of them.
@@ -52,7 +61,8 @@ impl Monitors {
     /// As [`Self::select`], and for each machine among them all that runs on it or probes its address.
     #[must_use]
     pub fn covered(&self, project: Option<&str>, names: &[String]) -> Vec<&Monitor> {
-        self.covered_positions(project, names).into_iter().map(|at| self.at(at)).collect()
+        let positions = self.covered_positions(project, names).into_iter();
+        positions.filter(|at| self.is_listed(*at)).map(|at| self.at(at)).collect()
     }
 
     /// Those of `names` for which [`Self::select`] finds nothing.
@@ -65,20 +75,35 @@ impl Monitors {
 
     /// The monitors that own an alert with these labels.
     pub fn of_alert<'m>(&'m self, alert: &Labels) -> impl Iterator<Item = &'m Monitor> {
+        self.owners(alert).filter(|at| self.is_listed(*at)).map(|at| self.at(at))
+    }
+
+    /// As [`Self::of_alert`], with the pollers.
+    pub(crate) fn owners(&self, alert: &Labels) -> impl Iterator<Item = usize> {
         let index = self.index(&self.by_instance, |it| vec![it.label("instance").to_owned()]);
         let candidates = index.get(alert.get("instance").map_or("", String::as_str));
-        candidates.into_iter().flatten().map(|at| self.at(*at)).filter(|it| it.owns(alert))
+        candidates.into_iter().flatten().copied().filter(|at| self.at(*at).owns(alert))
     }
 
     pub(crate) fn at(&self, position: usize) -> &Monitor {
-        &self.all[position]
+        match position.checked_sub(self.all.len()) {
+            None => &self.all[position],
+            Some(poller) => &self.pollers[poller],
+        }
+    }
+
+    pub(crate) fn is_listed(&self, position: usize) -> bool {
+        position < self.all.len()
     }
 
     pub(crate) fn named(&self, project: Option<&str>, names: &[String]) -> BTreeSet<usize> {
         let keys = |it: &Monitor| vec![it.id.clone(), it.name.clone(), it.address.clone()];
-        self.find(self.index(&self.by_name, keys), names, project)
+        let mut found = self.find(self.index(&self.by_name, keys), names, project);
+        found.retain(|at| self.is_listed(*at));
+        found
     }
 
+    /// As [`Self::covered`], with the pollers.
     pub(crate) fn covered_positions(
         &self,
         project: Option<&str>,
@@ -103,7 +128,7 @@ impl Monitors {
     ) -> &'i HashMap<String, Vec<usize>> {
         index.get_or_init(|| {
             let mut index: HashMap<String, Vec<usize>> = HashMap::new();
-            for (at, monitor) in self.iter().enumerate() {
+            for (at, monitor) in self.iter().chain(&self.pollers).enumerate() {
                 keys(monitor).into_iter().for_each(|key| index.entry(key).or_default().push(at));
             }
             index

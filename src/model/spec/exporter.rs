@@ -99,6 +99,13 @@ impl Exporter {
     pub fn job(&self) -> &str {
         self.asks.as_ref().and_then(|remote| remote.job.as_deref()).unwrap_or(&self.program)
     }
+
+    /// Whether it takes the labels of its host if it has no project. One that queries other machines does not: they
+    /// are not the host's, and whoever watches them must learn that the exporter is down.
+    #[must_use]
+    pub const fn inherits_project(&self) -> bool {
+        self.asks.is_none()
+    }
 }
 
 impl RemoteTargets {

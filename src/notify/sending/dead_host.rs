@@ -25,25 +25,16 @@ impl SharedHosts {
     pub(crate) fn of(state: &DeclaredState) -> Arc<Self> {
         state.cached(&[Kind::Host, Kind::Exporter, Kind::Project], |_| {
             let mut hosts: BTreeMap<String, Vec<Labels>> = BTreeMap::new();
-            for monitor in monitor::all(state).iter() {
+            let all = monitor::all(state);
+            for monitor in all.iter().chain(all.pollers()) {
+                let (alert, host) = match (monitor.source.kind, &monitor.machine) {
+                    (Kind::Host, Some(host)) => (HOST_DOWN, host),
+                    (Kind::Exporter, Some(host)) => (EXPORTER_DOWN, host),
+                    _ => continue,
+                };
                 let mut labels = monitor.labels.clone();
-                let (alert, host) =
-                    match (monitor.source.kind, &monitor.machine, monitor.labels.get("host")) {
-                        (Kind::Host, Some(host), _) => (HOST_DOWN, host),
-                        (Kind::Exporter, Some(host), _) => (EXPORTER_DOWN, host),
-                        // The alert is about the exporter, and not about the devices or websites that it queries.
-                        (Kind::Exporter, None, Some(host)) => {
-                            labels.retain(|name, _| name != "via" && name != "host");
-                            labels.insert("instance".to_owned(), host.clone());
-                            labels.insert("exporter".to_owned(), monitor.source.name.to_string());
-                            (EXPORTER_DOWN, host)
-                        }
-                        _ => continue,
-                    };
                 labels.insert("alertname".to_owned(), alert.to_owned());
-                let alerts = hosts.entry(host.clone()).or_default();
-                alerts.push(labels);
-                alerts.dedup();
+                hosts.entry(host.clone()).or_default().push(labels);
             }
             hosts.retain(|_, alerts| {
                 alerts.iter().map(|it| it.get("project")).collect::<BTreeSet<_>>().len() > 1

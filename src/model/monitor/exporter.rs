@@ -1,0 +1,75 @@
+//! The monitors of an `exporter`: one for each place where it runs, and one for each address that it queries from there.
+
+use super::{Monitor, chosen_name, hash, own_title, title, with};
+use crate::{
+    Kind, Resource,
+    cluster::DeclaredState,
+    host::{self, Choice},
+    spec::Exporter,
+};
+
+/// The exporter itself, on each of its hosts and on the nodes.
+pub(super) fn monitors(
+    object: &Resource,
+    exporter: &Exporter,
+    state: &DeclaredState,
+) -> Vec<Monitor> {
+    let (name, choice) = (object.name.as_str(), Choice::of(exporter));
+    // `None` stands for the nodes.
+    let hosts = state.of(Kind::Host).filter(|host| choice.takes(host)).map(Some);
+    let places: Vec<_> = hosts.chain(exporter.central.then_some(None)).collect();
+    let of_project = exporter.project.as_deref().map(|project| state.project_labels(project));
+    let monitor = |host: &Option<&Resource>| {
+        let host_name = host.map(|host| host.name.as_str());
+        let inherited =
+            || host.filter(|_| exporter.inherits_project()).map(|it| host::dimensions(it, state));
+        let mut labels = exporter.labels.clone();
+        labels.extend(of_project.clone().or_else(inherited).unwrap_or_default());
+        let instance = host_name.unwrap_or(name);
+        let shared = host_name.filter(|_| places.len() > 1);
+        let own_name = shared.map_or_else(|| name.to_owned(), |host| format!("{name}@{host}"));
+        Monitor {
+            id: format!("exporter:{name}:{}", host_name.unwrap_or_default()),
+            title: title(own_title(object), shared, &own_name),
+            name: own_name,
+            source: object.key(),
+            address: instance.to_owned(),
+            machine: host_name.map(str::to_owned),
+            distinct: Vec::new(),
+            labels: with(
+                labels,
+                [("job", &exporter.program), ("instance", instance), ("exporter", name)],
+            ),
+        }
+    };
+    places.iter().map(monitor).collect()
+}
+
+/// What the exporter queries from each of its `places`, which are its [`monitors`].
+pub(super) fn remote_monitors<'a>(
+    object: &'a Resource,
+    exporter: &'a Exporter,
+    places: &'a [Monitor],
+) -> impl Iterator<Item = Monitor> + 'a {
+    let addresses = exporter.asks.as_ref().map_or(&[][..], |remote| &remote.targets);
+    let monitor = move |place: &Monitor, address: &String| {
+        let host = place.machine.as_deref();
+        let own = [("job", exporter.job()), ("instance", address), ("via", object.name.as_str())];
+        let mut labels = with(place.labels.clone(), own);
+        labels.remove("exporter");
+        labels.extend(host.map(|host| ("host".to_owned(), host.to_owned())));
+        let own = own_title(object).or_else(|| chosen_name(&object.labels));
+        let own = title(own, (addresses.len() > 1).then_some(address), address);
+        Monitor {
+            id: format!("{}:{}", place.id, hash(address)),
+            name: address.clone(),
+            title: title(Some(&own), host.filter(|_| places.len() > 1), address),
+            source: object.key(),
+            address: address.clone(),
+            machine: None,
+            distinct: Vec::new(),
+            labels,
+        }
+    };
+    places.iter().flat_map(move |place| addresses.iter().map(move |it| monitor(place, it)))
+}
