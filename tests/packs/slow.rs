@@ -53,6 +53,15 @@ impl Watch<'_> {
     pub async fn a_dead_host_is_no_downtime(&self) {
         let (name, down) = (self.pack.name.as_str(), self.pack.monitor.alert.as_str());
         let views = Views::once_up(self.site, self.pack).await;
+        // The device and its exporter are scraped at different times, which the rule's `for` bridges.
+        for mut group in self.objects("rule-group") {
+            let rules = group["spec"]["rules"].as_array_mut().unwrap().iter_mut();
+            rules.filter(|it| it["alert"] == down).for_each(|it| it["for"] = json!("10s"));
+            let [name, labels, spec] = ["name", "labels", "spec"].map(|it| &group[it]);
+            self.apply(
+                &json!({"kind": "rule-group", "name": name, "labels": labels, "spec": spec}),
+            );
+        }
         let (from, messages) = (now(), self.messages(down));
         self.site.plug(name, false);
         let query = format!(r#"max_over_time(up{{project="{name}",via!=""}}[30s]) == 0"#);
