@@ -125,7 +125,7 @@ test.describe("on a phone", () => {
     });
     await page.goto("/silences");
     const row = page.getByRole("row").filter({ hasText: comment });
-    await expect(row.getByText(/^Ends/)).toBeInViewport();
+    await expect(row.getByText(/Expires/)).toBeInViewport();
     await expect(row.getByText(comment)).toBeInViewport();
     await expectNoSidewaysScroll(page);
     await expectAccessible(page);

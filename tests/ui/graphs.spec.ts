@@ -73,6 +73,7 @@ test("where Grafana runs, a graph opens there with its queries and its time", LO
 test("a machine shows what its exporter measured, in units, as graph, table and file", LONG, async ({ page, api }) => {
   const { name, address, project } = await machine(api);
   await page.goto(`/targets/${name}`);
+  await page.getByRole("button", { name: /^Show \d+ more graphs$/ }).click();
   for (const title of ["CPU usage", "Memory", "Disk space used", "Network"]) {
     await expect(figure(page, title).getByRole("img")).toBeVisible();
     await expect(figure(page, title).getByRole("button", { name: /\d/ }).first()).toBeVisible();

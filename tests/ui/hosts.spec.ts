@@ -138,7 +138,7 @@ async function monitored(page: Page, api: APIRequestContext) {
   };
   await page.getByRole("link", { name: `Monitor Redis and Valkey on ${name}` }).click();
   const form = page.getByRole("dialog", { name: "Redis and Valkey", exact: true });
-  await expect(form.getByRole("textbox", { name: "Address of the server" })).toHaveValue(/^redis:\/\/127\./);
+  await expect(form.getByRole("textbox", { name: "Server address" })).toHaveValue(/^redis:\/\/127\./);
   await expectAccessible(page);
   await picture(page, "pack-found");
   await save(page);

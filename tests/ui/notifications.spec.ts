@@ -140,6 +140,7 @@ test("a channel that cannot deliver says so when it is tried, and the test is on
   await page.goto("/channels/new?type=webhook");
   await page.getByRole("textbox", { name: "Name", exact: true }).fill(name);
   await page.getByLabel("Address").fill(`${place.inbox}/no-such-hook`);
+  await page.getByRole("button", { name: "More options" }).click();
   await page.getByLabel("Timeout (seconds)").fill("1");
   await save(page);
   await expect(page).toHaveURL(new RegExp(`/channels/${name}$`));
@@ -187,7 +188,9 @@ test("a mail channel trusts a private CA, speaks a language, and keeps both", LO
   await expectAccessible(page);
   await review.getByRole("button", { name: "Cancel" }).click();
   await form.getByLabel("Certificates").fill(CA);
-  await save(page);
+  await form.getByRole("button", { name: "Save", exact: true }).click();
+  // The mail server is on loopback, which the nodes may not connect to.
+  await review.getByRole("button", { name: "Save anyway" }).click();
   await expect(page.getByText(`Channel ${name} was saved.`)).toBeVisible();
   const { spec } = await (await api.get(`/api/v1/channels/${name}`)).json();
   expect([spec.language, spec.ca?.trim(), spec.to]).toEqual(["zh", CA, ["li@example.org"]]);

@@ -61,7 +61,7 @@ export default function AlertGraph({ alert, over }: AlertGraphProps) {
       <Fold title={t("graphs.query")}>
         <pre className={style.expr}>{whole}</pre>
       </Fold>
-      <Group gap="md">
+      <Group gap="md" mt={4}>
         {rule ? (
           <TextLink size="sm" to="/rules/$group/$rule" params={{ group: rule.group, rule: rule.rule }}>
             {t("graphs.rule")}

@@ -38,6 +38,7 @@ export function ServiceForm({ kind, existing, along, close }: ServiceFormProps) 
     project: ownerFault(draft, shared),
   }));
   const { draft, set, field } = fields;
+  const isRare = (of: Field) => of.isRare === true || Boolean(of.isRare?.(fields.draft));
   const one = (of: Field) => <ServiceField key={of.name} kind={kind} of={of} fields={fields} />;
   return (
     <Editor
@@ -52,7 +53,7 @@ export function ServiceForm({ kind, existing, along, close }: ServiceFormProps) 
       <p className={style.find}>{t(`channels.find.${kind}`)}</p>
       {services[kind].fields.map((part) =>
         "name" in part ? (
-          part.isRare ? null : (
+          isRare(part) ? null : (
             one(part)
           )
         ) : (
@@ -60,7 +61,7 @@ export function ServiceForm({ kind, existing, along, close }: ServiceFormProps) 
         ),
       )}
       <Fold title={t("form.more")} open={existing !== undefined}>
-        {services[kind].fields.map((part) => ("name" in part && part.isRare ? one(part) : null))}
+        {services[kind].fields.map((part) => ("name" in part && isRare(part) ? one(part) : null))}
         <SendingFields fields={fields} />
       </Fold>
     </Editor>

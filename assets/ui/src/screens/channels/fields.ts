@@ -19,7 +19,7 @@ interface FieldBase {
   /** Collapsed under this title, unless it has a value. */
   fold?: keyof Words["fold"];
   /** Rarely needed, so it is among the advanced options. */
-  isRare?: true;
+  isRare?: true | ((draft: Draft) => boolean);
 }
 
 export type Field = FieldBase &

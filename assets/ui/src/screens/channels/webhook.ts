@@ -48,9 +48,11 @@ export const webhook: Service = {
       example: "secret_headers",
     },
     { ...signature("sign_webhook"), isRare: true },
+    { name: "template", as: "long", label: "body", help: "body", fold: "body", example: push },
     {
       name: "success",
-      isRare: true,
+      // The example for a body sets it, which must not go unseen.
+      isRare: (draft) => !hasTemplate(draft),
       as: "answer",
       label: "success",
       help: "success",
@@ -59,7 +61,6 @@ export const webhook: Service = {
         return first([text.trim() === "" || expectedResponseOf(text) !== undefined, "pairs"]);
       },
     },
-    { name: "template", as: "long", label: "body", help: "body", fold: "body", example: push },
     { name: "content_type", as: "text", label: "content_type", help: "content_type", when: hasTemplate },
     { ...language, when: hasTemplate },
     { ...zone, when: hasTemplate },
