@@ -20,7 +20,7 @@ export interface Fields<Draft> {
   draft: Draft;
   set: (change: Partial<Draft>) => void;
   faults: Faults<Draft>;
-  /** An input's props besides its value; errors show once the field was touched. */
+  /** An input's props besides its value; errors show once the field was changed and left. */
   field: (name: keyof Draft & string, help?: string) => FieldProps;
   /** Shows all errors and returns whether the form is valid. */
   settle: () => boolean;
@@ -33,6 +33,7 @@ export function useFields<Draft extends object>(
   const { t } = useTranslation();
   // Forms can be nested, so field ids must be unique per form.
   const form = useId();
+  const [initial] = useState(start);
   const [draft, setDraft] = useState(start);
   const [left, setLeft] = useState<ReadonlySet<string>>(new Set());
   const faults = check(draft);
@@ -43,7 +44,10 @@ export function useFields<Draft extends object>(
     return {
       id: `${form}-${name}`,
       inputWrapperOrder: ORDER,
-      onBlur: () => setLeft((before) => new Set([...before, name])),
+      // A form opens with the focus in its first field. An error there would move what the user is about to click.
+      onBlur: () => {
+        if (draft[name] !== initial[name]) setLeft((before) => new Set([...before, name]));
+      },
       ...(fault ? { error: t(`form.invalid.${fault}`) } : help ? { description: help } : {}),
     };
   };
