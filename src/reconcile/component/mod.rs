@@ -102,7 +102,9 @@ impl ComponentTask {
     #[must_use]
     pub fn new(parts: Parts, wanted: watch::Receiver<DesiredComponent>) -> Self {
         let component = Arc::clone(&wanted.borrow().component);
-        let known = parts.ledger.get(&component.name);
+        // A program that moved away while this node was down is still in the ledger, but nothing runs it.
+        let known =
+            parts.ledger.get(&component.name).filter(|it| parts.specs.contains(&it.spec.name));
         // After a crash between the swap and the ledger's update the two differ, and the files are applied again.
         let in_place = tree::live_hash(&component.config_dir);
         let live = known.as_ref().map(|entry| entry.version.clone()).filter(|version| {

@@ -34,6 +34,11 @@ impl Specs {
         });
     }
 
+    #[must_use]
+    pub fn contains(&self, name: &str) -> bool {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).contains_key(name)
+    }
+
     /// Adds or replaces one.
     pub fn put(&self, supervisor: &Supervisor, spec: ProcessSpec) {
         self.change(supervisor, |specs| {
