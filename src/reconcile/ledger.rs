@@ -2,7 +2,8 @@
 //!
 //! It records outcomes, not intent: the same state is reached without it. But after a restart the
 //! node could not tell an unchanged program from one that must be updated, and a refused change
-//! would have nothing to roll back to.
+//! would have nothing to roll back to. An entry counts only while the supervisor has its process:
+//! a program that moved away while the node was down leaves one behind.
 
 use super::plan::Version;
 use serde::{Deserialize, Serialize};

@@ -1,4 +1,5 @@
-//! The dimension labels of a host, which say who owns it. Everything that runs there inherits them.
+//! The dimension labels of a host, which say who owns it. An exporter without a project inherits them,
+//! unless it polls other machines.
 
 use crate::{
     Resource,

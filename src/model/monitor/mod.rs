@@ -10,6 +10,9 @@
 //!
 //! People see the title, which is the object's or else the name. Thresholds, maintenances and dependencies never select
 //! by it, so it can change at any time. The labels agree with `render::targets`, which a test there checks.
+//!
+//! An exporter that `asks` is no monitor itself. On a host it is a poller, which that host's maintenances and
+//! dependencies cover.
 
 mod exporter;
 mod matchers;
