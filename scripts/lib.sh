@@ -147,7 +147,7 @@ check_release_size() {
     size -A -d "$RELEASE" | awk '$2 + 0 > 100000 && $1 != "Total" { printf "%12d %s\n", $2, $1 }' | sort -rn
     printf '%12d %s\n' "$(du -sb assets/dist | cut -f1)" "of .rodata: the portal"
   } >&2
-  say "OVER ITS BUDGET: the binary has $size bytes instead of $budget: see 'The release build' in src/app/DESIGN.md"
+  say "OVER ITS BUDGET: the binary has $size bytes instead of $budget: see 'The release build' in src/app/app/DESIGN.md"
 }
 
 # Makes a bundle of real components once.

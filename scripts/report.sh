@@ -6,7 +6,7 @@ export WATCHKEEP_TEST_REPORTS=$TARGET_DIR/reports
 rm -rf "$WATCHKEEP_TEST_REPORTS"
 mkdir -p "$WATCHKEEP_TEST_REPORTS"
 STAGES=() BROKEN=() LEFT_OUT=()
-# A test that lacks a program fails with this message (`skip` in src/base/testing.rs).
+# A test that lacks a program fails with this message (`skip` in src/common/base/testing.rs).
 NEEDS='SKIPPED: needs '
 SKIPPED="(skipped or ((failure or error) and contains(., '$NEEDS')))"
 FAILED="((failure or error) and not($SKIPPED))"

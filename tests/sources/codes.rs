@@ -28,7 +28,7 @@ fn used() -> BTreeSet<String> {
 fn every_code_in_the_sources_has_a_help_page() {
     let pages: BTreeSet<String> = pages().map(|page| page.code.to_owned()).collect();
     let missing: Vec<String> = used().difference(&pages).cloned().collect();
-    assert!(missing.is_empty(), "codes without a page in src/protocol/codes: {missing:?}");
+    assert!(missing.is_empty(), "codes without a page in src/common/protocol/codes: {missing:?}");
 }
 
 #[test]

@@ -17,9 +17,9 @@ fn walk<'v>(value: &'v Value, field: &'v str, visit: &mut dyn FnMut(&'v str, &'v
 #[test]
 fn expressions_of_built_in_dashboards_parse_and_use_metrics_that_we_export() {
     let ours = [
-        include_str!("../../src/app/metrics.rs"),
-        include_str!("../../src/app/metrics/machine.rs"),
-        include_str!("../../src/telemetry/metrics.rs"),
+        include_str!("../../src/app/app/metrics.rs"),
+        include_str!("../../src/app/app/metrics/machine.rs"),
+        include_str!("../../src/common/telemetry/metrics.rs"),
     ]
     .concat();
     let mut n_expressions = 0;

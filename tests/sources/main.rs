@@ -4,5 +4,6 @@
 mod codes;
 mod dashboards;
 mod http_clients;
+mod layers;
 mod levels;
 mod stages;

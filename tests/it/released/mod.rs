@@ -75,8 +75,9 @@ fn json(config: &NodeConfig, words: &[&str]) -> Result<Value, String> {
 
 /// The newest release may have the same built-in rules as this binary, so a change cannot be waited for.
 fn has_current_rules(config: &NodeConfig) -> Result<(), String> {
-    let shipped =
-        include_str!("../../../src/admission/built_in/rules.yml").matches("- alert: ").count();
+    let shipped = include_str!("../../../src/config/admission/built_in/rules.yml")
+        .matches("- alert: ")
+        .count();
     let stored = json(config, &["get", "rule-group", GROUP])?;
     let RuleGroup { rules, .. } = serde_json::from_value(stored["spec"].clone()).unwrap();
     let current =

@@ -263,7 +263,7 @@ fn start_time(record: &str) -> String {
 struct Foreign(std::process::Child);
 
 impl Foreign {
-    #[expect(clippy::disallowed_methods, reason = "it must not come from src/supervise")]
+    #[expect(clippy::disallowed_methods, reason = "it must not come from src/programs/supervise")]
     fn start() -> Self {
         Self(std::process::Command::new("/bin/sleep").arg("1000").spawn().unwrap())
     }

@@ -1,6 +1,6 @@
 /**
  * The settings of a panel that the portal does not apply, according to `supported.json`. The import reads the
- * same file: `src/dashboard/ignored.rs` describes its format, and both must pass `ignored.examples.json`.
+ * same file: `src/programs/dashboard/ignored.rs` describes its format, and both must pass `ignored.examples.json`.
  */
 import { type Fields, fields, items, text } from "./json";
 import supported from "./supported.json";

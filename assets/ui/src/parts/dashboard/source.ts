@@ -1,6 +1,6 @@
 /**
  * Decides which panels can be drawn: those of a type in `supported.json` that query Prometheus. The server applies the
- * same rule on import (`src/dashboard/report.rs`).
+ * same rule on import (`src/programs/dashboard/report.rs`).
  */
 import { type Fields, fields, items, text } from "./json";
 

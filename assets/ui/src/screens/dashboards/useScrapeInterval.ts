@@ -4,7 +4,7 @@ import { valuesAt } from "../../api/values";
 import { boot } from "../../app/boot";
 import type { TimeSearch } from "../../app/timeRange";
 
-/** Slower targets would flatten every graph. Grafana has the same limit, in `src/render/grafana/provisioning.rs`. */
+/** Slower targets would flatten every graph. Grafana has the same limit, in `src/programs/render/grafana/provisioning.rs`. */
 const LONGEST_S = 120;
 
 /**
