@@ -8,10 +8,11 @@
 //! | 3 | what came after it: graphs, Grafana, Thanos, chat channels, hosts |
 //! | 4 | sources, topologies, regions |
 //! | 5 | daily limits of channels, rule groups that read all projects, thresholds, maintenance, dependencies, website checks, flexible on-call shifts, scheduled reports and backups, downloads, rules across targets with shards, replacement of the keys, packs from files, jobs, outbound hosts, pushed metrics, the order in which members joined; release 0.3.0 |
-//! | 6 | what came after 0.3.0: titles of targets, the sentences of packs' checks, timeouts of probes |
+//! | 6 | titles of targets, the sentences of packs' checks, timeouts of probes; release 0.4.0 |
+//! | 7 | what came after 0.4.0 |
 //!
 //! Invariant: whatever came after a release names its level. Kinds and key spaces cannot be declared
-//! without one; fields and values of specs are listed in [`LATER`], and `store/tests/released.rs`
+//! without one; fields and values of specs are listed in [`LATER`], and `tests/sources/levels.rs`
 //! fails when one is not. `store/check.rs` refuses what the cluster's level is too low for.
 
 use super::Kind;
@@ -19,7 +20,7 @@ use serde_json::Value;
 use std::fmt;
 
 /// The highest level that this binary can apply. Unreleased features use it.
-pub const FEATURE_LEVEL: u32 = 6;
+pub const FEATURE_LEVEL: u32 = 7;
 /// The level of the first release. There is no older release to roll back to.
 pub const FIRST_RELEASE: u32 = 2;
 /// From this level on changes are audited.
