@@ -72,7 +72,7 @@ pub(super) async fn find(
 }
 
 async fn verify(marker: &str, mut record: Record) -> Option<Leftover> {
-    // Open the pidfd before reading `/proc`. If the start time then matches, the pidfd refers to
+    // Open the process before reading `/proc`. If the start time then matches, the handle refers to
     // the recorded process, because no two processes share both id and start time.
     let process = Process::open(record.pid).ok()?;
     let deadline = Instant::now() + LAUNCH_TIMEOUT;

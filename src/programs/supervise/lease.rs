@@ -10,12 +10,11 @@
 //! Expiry is measured in time since boot, which is unaffected by setting the clock and keeps
 //! running while the machine is suspended.
 
+use super::handle::ProcessHandle;
 use super::identity;
 use super::launch::{MARKER, command};
-use super::process::to_pid;
 use procfs::Current as _;
-use rustix::event::{PollFd, PollFlags, Timespec, poll};
-use rustix::process::{PidfdFlags, Signal, pidfd_open, pidfd_send_signal};
+use rustix::process::Signal;
 use std::collections::BTreeMap;
 use std::env;
 use std::ffi::OsString;
@@ -27,7 +26,7 @@ use std::time::Duration;
 
 /// The hidden subcommand.
 const SUBCOMMAND: &str = "lease-watch";
-const POLL_INTERVAL: Timespec = Timespec { tv_sec: 1, tv_nsec: 0 };
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Lets the program with this lease run for `time` from now on. Blocking.
 ///
@@ -106,18 +105,16 @@ impl WatchdogArguments {
 
     /// Waits until the program exits, or kills it when the lease expires.
     fn run(&self) -> io::Result<()> {
-        let Ok(process) = pidfd_open(to_pid(self.pid)?, PidfdFlags::empty()) else { return Ok(()) };
-        if identity::start_time(self.pid).ok() != Some(self.start_time) {
+        let Some(process) = ProcessHandle::started_at(self.pid, self.start_time)? else {
             return Ok(());
-        }
+        };
         while is_valid(&self.lease) {
-            let mut ended = [PollFd::new(&process, PollFlags::IN)];
-            if poll(&mut ended, Some(&POLL_INTERVAL)).is_ok_and(|n| n > 0) {
+            if process.exits_within(POLL_INTERVAL) {
                 return Ok(());
             }
         }
         let _ = writeln!(io::stderr(), "killed: this node could not keep its lease");
-        Ok(pidfd_send_signal(&process, Signal::KILL)?)
+        process.signal(Signal::KILL)
     }
 }
 

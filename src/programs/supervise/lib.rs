@@ -4,7 +4,7 @@
 //! - a child outlives us: own session, log files instead of pipes, no parent-death signal;
 //! - no process runs that is not in `children.json`: the launcher gets its request only after the
 //!   record is durable, so that a `kill -9` at any line leaves nothing unknown behind;
-//! - a signal goes to the process that was meant (pidfd), never to a reused process id;
+//! - a signal goes to the process that was meant, never to a reused process id;
 //! - a program that needs a lease is killed when it expires, even if we are dead ([`lease`]).
 //!
 //! `DESIGN.md` beside this file has the flow and what was rejected. Used by reconcile, bundle,
@@ -18,6 +18,7 @@ mod config;
 mod converge;
 mod error;
 mod follow;
+mod handle;
 mod health;
 mod identity;
 pub mod inherited_sockets;

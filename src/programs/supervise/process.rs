@@ -1,13 +1,8 @@
-//! One live process, held by a pidfd: signals and waits cannot reach a later owner of its id.
+//! One live process, whose exit a task can wait for.
 
-use rustix::event::{PollFd, PollFlags, Timespec, poll};
-use rustix::io::Errno;
-use rustix::process::{
-    Pid, PidfdFlags, Signal, WaitId, WaitIdOptions, pidfd_open, pidfd_send_signal, waitid,
-};
-use std::fmt;
-use std::io;
-use std::os::fd::{AsFd, OwnedFd};
+use super::handle::{POLL_INTERVAL, ProcessHandle};
+use rustix::{io::Errno, process::Signal};
+use std::{fmt, io, os::fd::OwnedFd, time::Duration};
 use tokio::io::{Interest, unix::AsyncFd};
 
 /// How a process ended.
@@ -55,16 +50,17 @@ impl fmt::Display for Exit {
 #[derive(Debug)]
 pub(super) struct Process {
     pid: u32,
-    fd: AsyncFd<OwnedFd>,
+    handle: ProcessHandle,
+    /// Becomes readable at the exit. `None` on a kernel without pidfds.
+    pidfd: Option<AsyncFd<OwnedFd>>,
 }
 
 impl Process {
-    /// Opens a pidfd for `pid`. The caller must ensure that it is the right process, by being its
-    /// parent or by checking its identity after this call.
-    /// Needs a tokio runtime.
+    /// The caller must be its parent, or check its identity after this call. Needs a tokio runtime.
     pub(super) fn open(pid: u32) -> io::Result<Self> {
-        let fd = pidfd_open(to_pid(pid)?, PidfdFlags::NONBLOCK)?;
-        Ok(Self { pid, fd: watchable(fd)? })
+        let handle = ProcessHandle::open(pid)?.ok_or(Errno::SRCH)?;
+        let pidfd = handle.pidfd().map(|fd| watchable(fd.try_clone()?)).transpose()?;
+        Ok(Self { pid, handle, pidfd })
     }
 
     pub(super) fn pid(&self) -> u32 {
@@ -73,36 +69,36 @@ impl Process {
 
     /// Sends `signal`; a process that has ended is no error.
     pub(super) fn signal(&self, signal: Signal) -> io::Result<()> {
-        send(self.fd.get_ref(), signal)
+        self.handle.signal(signal)
     }
 
     /// Waits for the process to exit, and reaps it if it is our child. Cancel safe. Only the first call that returns has
     /// a child's exit status; later ones return `Unknown`.
     pub(super) async fn exited(&self) -> Exit {
-        // An error of the reactor (it is shutting down) must not look like an exit.
-        let Ok(mut guard) = self.fd.readable().await else {
-            return std::future::pending().await;
-        };
-        guard.retain_ready();
-        reap(self.fd.get_ref())
+        if let Some(pidfd) = &self.pidfd {
+            // An error of the reactor (it is shutting down) must not look like an exit.
+            let Ok(mut guard) = pidfd.readable().await else {
+                return std::future::pending().await;
+            };
+            guard.retain_ready();
+        } else {
+            while !self.handle.has_exited() {
+                tokio::time::sleep(POLL_INTERVAL).await;
+            }
+        }
+        let Some(status) = self.handle.reap() else { return Exit::Unknown };
+        let signal = || status.terminating_signal().map(Exit::Signal);
+        status.exit_status().map(Exit::Code).or_else(signal).unwrap_or(Exit::Unknown)
     }
 }
 
-/// Opens a pidfd for `pid`, and kills the process if `is_target` then confirms its identity.
+/// Opens the process `pid`, and kills it if `is_target` then confirms its identity.
 pub(super) fn kill_if(pid: u32, is_target: impl FnOnce() -> bool) -> io::Result<bool> {
-    let fd = match pidfd_open(to_pid(pid)?, PidfdFlags::empty()) {
-        Err(Errno::SRCH) => return Ok(false),
-        other => other?,
-    };
-    if !is_target() {
-        return Ok(false);
-    }
-    send(&fd, Signal::KILL)?;
+    let Some(process) = ProcessHandle::open(pid)?.filter(|_| is_target()) else { return Ok(false) };
+    process.signal(Signal::KILL)?;
     // Wait for it to exit, because the caller needs its ports and files. The wait is bounded,
     // because it may be stuck in the kernel.
-    let deadline = Timespec { tv_sec: 2, tv_nsec: 0 };
-    let mut ended = [PollFd::new(&fd, PollFlags::IN)];
-    poll(&mut ended, Some(&deadline))?;
+    process.exits_within(Duration::from_secs(2));
     Ok(true)
 }
 
@@ -112,29 +108,4 @@ pub(super) fn kill_if(pid: u32, is_target: impl FnOnce() -> bool) -> io::Result<
 )]
 fn watchable(fd: OwnedFd) -> io::Result<AsyncFd<OwnedFd>> {
     AsyncFd::with_interest(fd, Interest::READABLE)
-}
-
-fn send(fd: impl AsFd, signal: Signal) -> io::Result<()> {
-    match pidfd_send_signal(fd, signal) {
-        Err(Errno::SRCH) => Ok(()),
-        other => Ok(other?),
-    }
-}
-
-fn reap(fd: &OwnedFd) -> Exit {
-    match waitid(WaitId::PidFd(fd.as_fd()), WaitIdOptions::EXITED | WaitIdOptions::NOHANG) {
-        Ok(Some(status)) => status
-            .exit_status()
-            .map(Exit::Code)
-            .or_else(|| status.terminating_signal().map(Exit::Signal))
-            .unwrap_or(Exit::Unknown),
-        Ok(None) | Err(_) => Exit::Unknown,
-    }
-}
-
-pub(super) fn to_pid(pid: u32) -> io::Result<Pid> {
-    i32::try_from(pid)
-        .ok()
-        .and_then(Pid::from_raw)
-        .ok_or_else(|| io::Error::new(io::ErrorKind::InvalidInput, "not a process id"))
 }

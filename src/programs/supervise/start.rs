@@ -33,7 +33,7 @@ pub(super) async fn start(
     let (on_thread, with) = (Arc::clone(shared), Arc::clone(spec));
     let spawned = tokio::task::spawn_blocking(move || spawn(&on_thread, &with));
     let spawned = spawned.await.map_err(|error| lost(io::Error::other(error)))??;
-    let process = open_pidfd(spawned.child).map_err(lost)?;
+    let process = into_process(spawned.child).map_err(lost)?;
     let record = Record {
         pid: process.pid(),
         start_time: identity::start_time(process.pid()).map_err(lost)?,
@@ -117,8 +117,7 @@ fn prepare_cgroup(shared: &Shared, spec: &ProcessSpec) -> Option<PathBuf> {
         .ok()
 }
 
-/// Converts std's child handle to a pidfd.
-fn open_pidfd(mut child: std::process::Child) -> io::Result<Process> {
+fn into_process(mut child: std::process::Child) -> io::Result<Process> {
     // Only we can reap it, so its id has not been reused.
     Process::open(child.id()).inspect_err(|_| {
         let _ = child.kill();

@@ -12,19 +12,18 @@
 //! however broken the successor is. A service manager (systemd, a test) restarts a dead program
 //! itself, which the watchdog sees from the lock. It starts the program only if nothing else does.
 
-use super::{identity, inherited_sockets::PersistentListeners, process::to_pid};
+use super::{handle::ProcessHandle, identity, inherited_sockets::PersistentListeners};
 use rustix::{
-    event::{PollFd, PollFlags, Timespec, poll},
     fs::{FlockOperation, flock},
     io::Errno,
-    process::{PidfdFlags, Signal, pidfd_open, pidfd_send_signal},
+    process::Signal,
 };
 use std::{
     env,
     ffi::OsString,
     fs::{self, File},
     io::{self, Write},
-    os::{fd::OwnedFd, unix::process::CommandExt},
+    os::unix::process::CommandExt,
     path::{Path, PathBuf},
     process::{Command, ExitCode, Stdio},
     time::{Duration, Instant},
@@ -37,7 +36,7 @@ const SUBCOMMAND: &str = "successor-watch";
 /// The watchdog's first line of output: it has opened the process and is running.
 const WATCHING: &str = "watching\n";
 /// How often the mark is checked.
-const POLL_INTERVAL: Timespec = Timespec { tv_sec: 0, tv_nsec: 200_000_000 };
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 const LOCK_POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// How long a killed process may take to exit.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -200,24 +199,22 @@ impl WatchdogArguments {
         // Write the verdict first, because a service manager may restart the program at once.
         let _ = atomic_file::write(&verdict_path(&self.mark), text.as_bytes(), 0o600);
         if let (Verdict::Late, Some(process)) = (verdict, &process) {
-            let _ = pidfd_send_signal(process, Signal::KILL);
-            let end = Instant::now() + EXIT_TIMEOUT;
-            while !has_ended(process) && Instant::now() < end {}
+            let _ = process.signal(Signal::KILL);
+            process.exits_within(EXIT_TIMEOUT);
         }
         self.roll_back()
     }
 
-    /// A pidfd for the watched process; `None` if it has exited.
-    fn open_process(&self) -> Option<OwnedFd> {
-        let process = pidfd_open(to_pid(self.pid).ok()?, PidfdFlags::empty()).ok()?;
-        (identity::start_time(self.pid).ok() == Some(self.start_time)).then_some(process)
+    /// `None` if the watched process has exited.
+    fn open_process(&self) -> Option<ProcessHandle> {
+        ProcessHandle::started_at(self.pid, self.start_time).ok()?
     }
 
     /// Waits for the outcome; `None` if the mark was removed.
-    fn outcome(&self, process: Option<&OwnedFd>) -> Option<Verdict> {
+    fn outcome(&self, process: Option<&ProcessHandle>) -> Option<Verdict> {
         let end = Instant::now() + self.timeout;
         loop {
-            let ended = process.is_none_or(has_ended);
+            let ended = process.is_none_or(|it| it.exits_within(POLL_INTERVAL));
             if !self.mark.exists() {
                 return None;
             }
@@ -253,12 +250,6 @@ fn announce_start() -> io::Result<()> {
     out.write_all(WATCHING.as_bytes())?;
     out.flush()?;
     Ok(rustix::stdio::dup2_stdout(io::stderr())?)
-}
-
-/// Whether the process has exited, waiting for up to one poll interval.
-fn has_ended(process: &OwnedFd) -> bool {
-    let mut ended = [PollFd::new(process, PollFlags::IN)];
-    poll(&mut ended, Some(&POLL_INTERVAL)).is_ok_and(|n| n > 0)
 }
 
 /// Whether some process holds the lock.
