@@ -7,7 +7,11 @@ use http::{
     header::{ACCEPT_ENCODING, CONTENT_ENCODING},
 };
 use serde::Deserialize;
-use std::{collections::HashMap, io::BufReader, time::Duration};
+use std::{
+    collections::HashMap,
+    io::{BufReader, Read as _},
+    time::Duration,
+};
 use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, NodeId, UnixMs, cluster::DeclaredState, label::Labels};
 use watchkeep_render::{OWN_JOB, job_of_pool};
@@ -112,7 +116,12 @@ fn active(response: &Response<Bytes>) -> serde_json::Result<Vec<Active>> {
     let is_gzip =
         response.headers().get(CONTENT_ENCODING).is_some_and(|encoding| encoding == "gzip");
     let response: TargetsResponse = if is_gzip {
-        serde_json::from_reader(BufReader::new(GzDecoder::new(body)))?
+        // A large site's list is streamed. It is held in memory only if an error quotes bytes that are not UTF-8.
+        serde_json::from_reader(BufReader::new(GzDecoder::new(body))).or_else(|error| {
+            let mut text = Vec::new();
+            GzDecoder::new(body).read_to_end(&mut text).map_err(serde_json::Error::io)?;
+            serde_json::from_str(&watchkeep_base::utf8::repair(&text).ok_or(error)?)
+        })?
     } else {
         serde_json::from_slice(body)?
     };

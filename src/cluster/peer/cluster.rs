@@ -34,6 +34,7 @@ pub trait Cluster: Send + Sync + 'static {
 
     /// Sends a request to `component` on `node` through the forwarder, subject to its allowlist. The URI is the
     /// component's own path and query, such as `/api/v1/query?query=up`. A response body has at most 64 MiB.
+    /// JSON that is not compressed is valid UTF-8.
     fn forward(
         &self,
         node: NodeId,

@@ -30,3 +30,4 @@ pub mod text_file;
 pub mod time;
 pub mod timings;
 pub mod unguessable;
+pub mod utf8;

@@ -4,11 +4,14 @@ use super::logs;
 use axum::body::Body;
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt, future::BoxFuture, stream::BoxStream};
-use http::{Request, Response, StatusCode};
+use http::{
+    Request, Response, StatusCode,
+    header::{CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE},
+};
 use http_body_util::{BodyExt as _, Limited};
 use std::{io, path::PathBuf};
 use tokio::sync::watch;
-use watchkeep_base::http_client::RequestError;
+use watchkeep_base::{http_client::RequestError, utf8};
 use watchkeep_membership::status::board::Board;
 use watchkeep_model::{NodeId, observed::ProcessState};
 use watchkeep_peer::{
@@ -76,7 +79,7 @@ impl Cluster for ClusterView {
                     _ => ReachError::Unreachable(why),
                 });
             }
-            Ok(Response::from_parts(parts, body))
+            Ok(with_valid_json(Response::from_parts(parts, body)))
         })
     }
 
@@ -111,6 +114,21 @@ impl Cluster for ClusterView {
                 .boxed())
         })
     }
+}
+
+/// One invalid byte would make the whole response unreadable, with the alerts and series of all other projects.
+fn with_valid_json(mut response: Response<Bytes>) -> Response<Bytes> {
+    let headers = response.headers();
+    let is_json =
+        headers.get(CONTENT_TYPE).is_some_and(|it| it.as_bytes().starts_with(b"application/json"));
+    if is_json
+        && !headers.contains_key(CONTENT_ENCODING)
+        && let Some(text) = utf8::repair(response.body())
+    {
+        response.headers_mut().remove(CONTENT_LENGTH);
+        *response.body_mut() = text.into();
+    }
+    response
 }
 
 impl Alertmanagers for ClusterView {
