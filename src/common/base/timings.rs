@@ -29,6 +29,8 @@ pub struct Timings {
     pub lease_lapse: Duration,
     /// By then a new Alertmanager has every alert: Prometheus resends each minute, at its next evaluation.
     pub alerts_resent: Duration,
+    /// Prometheus sends a firing alert again at its first evaluation after this.
+    pub resend_delay: Duration,
     /// The Prometheus of a node that is silent for this long moves to another node.
     pub replica_moves: Duration,
     /// By then every host that runs has fetched the CAs that the nodes trust.
@@ -54,6 +56,7 @@ impl Timings {
         level_steady: Duration::from_secs(60),
         lease_lapse: Duration::from_secs(20),
         alerts_resent: Duration::from_secs(90),
+        resend_delay: Duration::from_secs(29),
         replica_moves: Duration::from_mins(15),
         hosts_renew: Duration::from_secs(90),
     };
@@ -84,6 +87,7 @@ impl Timings {
                 "level_steady" => &mut timings.level_steady,
                 "lease_lapse" => &mut timings.lease_lapse,
                 "alerts_resent" => &mut timings.alerts_resent,
+                "resend_delay" => &mut timings.resend_delay,
                 "replica_moves" => &mut timings.replica_moves,
                 "hosts_renew" => &mut timings.hosts_renew,
                 _ => return Err(OverrideError::UnknownTimer(name.to_owned())),

@@ -13,9 +13,9 @@ use watchkeep_render::Reload;
 /// How long the metrics may lag behind the response to the reload request.
 const METRICS_LAG: Duration = Duration::from_secs(10);
 
-/// Timeout of the reload request. When an unreachable remote storage is changed or removed, Prometheus first
-/// spends a minute trying to flush its queue.
-const RELOAD_TIMEOUT: Duration = Duration::from_secs(90);
+/// Timeout of the reload request. A Prometheus that 0.4.0 or earlier has started may need two minutes to drop an
+/// unreachable remote storage. A rollback would bring that storage back.
+const RELOAD_TIMEOUT: Duration = Duration::from_secs(150);
 
 /// Why the changed configuration is not active.
 #[derive(Debug, Clone, PartialEq, Eq)]

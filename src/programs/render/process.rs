@@ -69,6 +69,7 @@ impl<'a> Frame<'a> {
             version: self.build.version.clone(),
             config_dir: self.home.join("config"),
             live_dir: None,
+            required_start_args: Vec::new(),
             data_dir: self.data_dir(),
             files: BTreeMap::new(),
             live_files: BTreeMap::new(),

@@ -21,6 +21,7 @@ use super::{
     region_rules, rules, secrets, targets, thanos, web_config,
 };
 use std::time::Duration;
+use watchkeep_base::timings::Timings;
 use watchkeep_model::{
     Kind,
     shard::{self, Shard},
@@ -128,9 +129,10 @@ fn component(
     // only after a minute. This is just under two evaluations. It also shortens the time after which an Alertmanager
     // resolves an alert by itself, which matters only where the site's own one notifies.
     if !context.is_off(&super::ALERTMANAGER) {
-        component.process.start_args.push("--rules.alert.resend-delay=29s".to_owned());
+        let seconds = Timings::get().resend_delay.as_secs();
+        component.process.start_args.push(format!("--rules.alert.resend-delay={seconds}s"));
     }
-    component.process.start_args.extend(remote::flush_deadline(context));
+    remote::limit_flush(context, &mut component);
     Ok(component)
 }
 
@@ -158,6 +160,13 @@ pub(super) fn check(frame: &Frame<'_>) -> Check {
     Check { independent_dir: Some(rules::DIR), ..check }
 }
 
+/// Prometheus 3.15 deprecates `--log.level`. The versions that may already run with it keep it, since any other
+/// arguments would restart them at an upgrade of Watchkeep.
+fn log_flags(frame: &Frame<'_>) -> impl Iterator<Item = String> + use<> {
+    let level = (frame.build.minor_version() <= (3, 16)).then_some("--log.level=info");
+    ["--log.format=json"].into_iter().chain(level).map(str::to_owned)
+}
+
 /// Watchkeep's proxy takes the path of the external URL away again, hence the route prefix.
 fn arguments(context: &Context<'_>, frame: &Frame<'_>, shard: Shard, listen: &str) -> Vec<String> {
     let mut arguments = vec![
@@ -167,9 +176,8 @@ fn arguments(context: &Context<'_>, frame: &Frame<'_>, shard: Shard, listen: &st
         format!("--web.external-url={}/prometheus/", context.member.url.trim_end_matches('/')),
         "--web.route-prefix=/".to_owned(),
         "--web.enable-lifecycle".to_owned(),
-        "--log.format=json".to_owned(),
-        "--log.level=info".to_owned(),
     ];
+    arguments.extend(log_flags(frame));
     if !retention::is_in_file(frame.build.minor_version()) {
         let time = retention::time(context, shard);
         let size = retention::size(context);

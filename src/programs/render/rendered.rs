@@ -42,6 +42,9 @@ pub struct Component {
     /// Absolute; holds exactly [`Self::live_files`]. Never replaced as a folder: the program
     /// watches it. `None` = there are none.
     pub live_dir: Option<PathBuf>,
+    /// Those of the process's `start_args` that these files are not safe without. A process that an earlier release
+    /// started without one of them is restarted before it gets the files.
+    pub required_start_args: Vec<&'static str>,
     /// Absolute; belongs to the program. It is created if it is missing, and otherwise never touched.
     pub data_dir: PathBuf,
     /// Relative path → content. A change needs [`Self::checks`], then a reload.

@@ -9713,12 +9713,12 @@ export interface components {
             capacity?: number | null;
             /**
              * Format: uint32
-             * @description Maximum number of concurrent connections. Default: 20.
+             * @description Number of concurrent connections. Default: 20.
              */
             max_shards?: number | null;
             /**
              * Format: uint32
-             * @description Minimum number of concurrent connections.
+             * @description Has no effect: Prometheus would lose samples while it changes the number of connections.
              */
             min_shards?: number | null;
             /**

@@ -89,10 +89,10 @@ pub struct RemoteQueue {
     /// Samples queued per connection. Default: 10000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub capacity: Option<u32>,
-    /// Maximum number of concurrent connections. Default: 20.
+    /// Number of concurrent connections. Default: 20.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_shards: Option<u32>,
-    /// Minimum number of concurrent connections.
+    /// Has no effect: Prometheus would lose samples while it changes the number of connections.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub min_shards: Option<u32>,
     /// Samples per request. Default: 2000.

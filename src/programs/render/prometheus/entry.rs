@@ -76,14 +76,15 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
     let listen = socket(context.member.loopback, context.member.ports.prometheus_query);
     let mut component = frame.component(Process {
         program: "prometheus",
-        args: vec![
+        args: [
             frame.config_flag("--config.file", FILE),
             frame.data_flag("--storage.tsdb.path"),
             format!("--web.listen-address={listen}"),
             "--web.enable-lifecycle".to_owned(),
-            "--log.format=json".to_owned(),
-            "--log.level=info".to_owned(),
-        ],
+        ]
+        .into_iter()
+        .chain(super::log_flags(frame))
+        .collect(),
         memory_limit_bytes: (context.facts.memory_bytes / 8).max(512 * MIB),
         ready_url: format!("http://{listen}/-/ready"),
         start_timeout: Duration::from_mins(1),

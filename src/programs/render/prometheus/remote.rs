@@ -1,7 +1,7 @@
 //! `remote_write` and `remote_read` in Prometheus' configuration. Both replicas send the same series. The labels
 //! `cluster` and `replica` identify the sender, so that the storage can deduplicate.
 
-use crate::{Context, RenderError, secrets, spec, thanos, yaml};
+use crate::{Component, Context, RenderError, secrets, spec, thanos, yaml};
 use serde_json::{Map, Value, json};
 use watchkeep_model::{
     Kind,
@@ -28,10 +28,14 @@ pub(super) fn remote(context: &Context<'_>) -> Result<Remote, RenderError> {
     Ok(remote)
 }
 
-/// Limits how long unsent samples for an unreachable storage delay Prometheus' shutdown, or that storage's removal.
-pub(super) fn flush_deadline(context: &Context<'_>) -> Option<String> {
-    context.state.of(Kind::RemoteStorage).next()?;
-    Some("--storage.remote.flush-deadline=5s".to_owned())
+/// When a storage is changed or removed, Prometheus evaluates no rule and serves no query until it has flushed that
+/// storage's samples and then its metadata. By default each of the two takes a minute if the storage is unreachable.
+pub(super) fn limit_flush(context: &Context<'_>, component: &mut Component) {
+    let deadline = "--storage.remote.flush-deadline=5s";
+    component.process.start_args.push(deadline.to_owned());
+    if context.state.of(Kind::RemoteStorage).next().is_some() {
+        component.required_start_args.push(deadline);
+    }
 }
 
 fn write(context: &Context<'_>, name: &str, it: &RemoteStorage) -> Value {
@@ -110,10 +114,13 @@ fn relabel_rule(text: &str) -> Value {
     json!({"source_labels": [name], "regex": pattern, "action": action})
 }
 
-/// By default, Prometheus drops samples that a storage refuses with 429.
+/// By default, Prometheus drops samples that a storage refuses with 429. It also drops what it cannot send within the
+/// flush deadline whenever it changes the number of shards, as it does when a storage is slow. So that number is fixed.
 fn queue(declared: RemoteQueue) -> Value {
+    let shards = declared.max_shards.or(Some(RemoteQueue::MAX_SHARDS));
     json!(RemoteQueue {
-        max_shards: declared.max_shards.or(Some(RemoteQueue::MAX_SHARDS)),
+        max_shards: shards,
+        min_shards: shards,
         retry_on_http_429: declared.retry_on_http_429.or(Some(true)),
         ..declared
     })
@@ -163,9 +170,14 @@ mod tests {
     fn throttled_samples_are_retried_by_default() {
         let limits =
             |more| rendered_config(more, &facts())["remote_write"][0]["queue_config"].clone();
-        assert_eq!(limits(json!({})), json!({"max_shards": 20, "retry_on_http_429": true}));
-        let given = json!({"capacity": 500, "retry_on_http_429": false});
-        let expected = json!({"capacity": 500, "max_shards": 20, "retry_on_http_429": false});
+        assert_eq!(
+            limits(json!({})),
+            json!({"max_shards": 20, "min_shards": 20, "retry_on_http_429": true})
+        );
+        let given =
+            json!({"capacity": 500, "max_shards": 4, "min_shards": 1, "retry_on_http_429": false});
+        let expected =
+            json!({"capacity": 500, "max_shards": 4, "min_shards": 4, "retry_on_http_429": false});
         assert_eq!(limits(json!({"queue_config": given})), expected);
     }
 

@@ -44,6 +44,7 @@ remote_write:
     regex: pod
   queue_config:
     max_shards: 20
+    min_shards: 20
     retry_on_http_429: true
 - name: partner
   url: https://prometheus.example/api/v1/write
@@ -54,6 +55,7 @@ remote_write:
   queue_config:
     capacity: 5000
     max_shards: 20
+    min_shards: 20
     retry_on_http_429: true
 remote_read:
 - name: mimir
