@@ -50,13 +50,10 @@ impl<'p> Selection<'p> {
         let Self { instances, pollers, .. } = self;
         if metric == POLLED {
             let stored = format!(r#"{SCRAPE}{{{instances},via!=""}}"#);
-            // Before and after, since the two are scraped at different times.
-            let was_down = format!("min_over_time({SCRAPE}{{{pollers}}}[2m] offset -30s) == 0");
-            let was_down = format!(r#"label_replace({was_down}, "via", "$1", "exporter", "(.+)")"#);
-            let was_down =
-                format!(r#"label_replace({was_down}, "host", "$1", "instance", "(.+)")"#);
+            // A device's failed scrape does not count while the exporter that polls it is down.
+            let poller_down = poller_down(pollers);
             let computed =
-                format!("({stored} == 1 or {stored} unless on (project, host, via) {was_down})");
+                format!("({stored} == 1 or {stored} unless on (project, host, via) {poller_down})");
             return Series { stored, computed: Some(computed) };
         }
         let stored = format!("{metric}{{{instances}}}");
@@ -68,6 +65,17 @@ impl<'p> Selection<'p> {
         });
         Series { stored, computed }
     }
+}
+
+/// A series for each of these exporters that is down, with the labels `via` and `host` of the devices that it polls.
+///
+/// An exporter and its devices are scraped at different times, so the window reaches from 90 s before to 30 s after.
+fn poller_down(pollers: &Matcher) -> String {
+    let copy_label = |series: &str, from: &str, to: &str| {
+        format!(r#"label_replace({series}, "{to}", "$1", "{from}", "(.+)")"#)
+    };
+    let down = format!("min_over_time({SCRAPE}{{{pollers}}}[2m] offset -30s) == 0");
+    copy_label(&copy_label(&down, "exporter", "via"), "instance", "host")
 }
 
 impl Series {

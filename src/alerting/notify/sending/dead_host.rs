@@ -43,7 +43,8 @@ impl SharedHosts {
         })
     }
 
-    /// Whether a message about a group with these labels may have to wait. It takes no read of its alerts.
+    /// Whether a message about a group with these labels may have to wait. This is cheap, since it does not load
+    /// the group's alerts.
     pub(crate) fn may_concern(&self, group: &Labels) -> bool {
         !self.0.is_empty() && group.get("alertname").is_none_or(|name| is_about_death(name))
     }

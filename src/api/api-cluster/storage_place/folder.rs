@@ -2,9 +2,8 @@
 //! judged from the folder's owner and mode.
 
 use super::{
-    StepLog, StorageStep,
-    StorageTried::{Delete, List, Read, Write},
-    TEXT, ensure, name,
+    Operation::{Delete, List, Read, Write},
+    StepLog, StorageStep, TEXT, ensure, name,
 };
 use std::{
     fs::{self, Metadata},
@@ -24,7 +23,7 @@ pub(super) fn attempt(folder: &Path, user: Option<RunAs>) -> Vec<StorageStep> {
     let began = Instant::now();
     let written = prepare(folder, user)
         .and_then(|()| atomic_file::write(&file, TEXT.as_bytes(), 0o600).map_err(why));
-    if !log.note(Write, began, written) {
+    if !log.record(Write, began, written) {
         return log.0;
     }
     let began = Instant::now();
@@ -32,16 +31,16 @@ pub(super) fn attempt(folder: &Path, user: Option<RunAs>) -> Vec<StorageStep> {
     let read = read.and_then(|it| {
         ensure(it == TEXT.as_bytes(), "the test file was read back with different content")
     });
-    if log.note(Read, began, read) {
+    if log.record(Read, began, read) {
         let began = Instant::now();
         let listed = fs::read_dir(folder).map_err(why).and_then(|entries| {
             let is_there = entries.flatten().any(|entry| entry.file_name() == name.as_str());
             ensure(is_there, "the test file is missing from the listing")
         });
-        log.note(List, began, listed);
+        log.record(List, began, listed);
     }
     let began = Instant::now();
-    log.note(Delete, began, fs::remove_file(&file).map_err(why));
+    log.record(Delete, began, fs::remove_file(&file).map_err(why));
     log.0
 }
 
@@ -76,7 +75,7 @@ fn may_write(folder: &Metadata, user: RunAs) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::{super::StorageWent, *};
+    use super::{super::Verdict, *};
     use std::os::unix::fs::PermissionsExt as _;
 
     #[test]
@@ -85,7 +84,7 @@ mod tests {
         let folder = dir.path().join("a/blocks");
         let steps = attempt(&folder, None);
         assert_eq!(steps.iter().map(|it| it.step).collect::<Vec<_>>(), [Write, Read, List, Delete]);
-        assert!(steps.iter().all(|it| it.went == StorageWent::Good), "{steps:?}");
+        assert!(steps.iter().all(|it| it.verdict == Verdict::Good), "{steps:?}");
         assert_eq!(fs::read_dir(&folder).unwrap().count(), 0);
     }
 
@@ -95,7 +94,7 @@ mod tests {
         let file = dir.path().join("file");
         atomic_file::write(&file, b"", 0o600).unwrap();
         let steps = attempt(&file.join("blocks"), None);
-        assert_eq!((steps.len(), steps[0].went), (1, StorageWent::Bad));
+        assert_eq!((steps.len(), steps[0].verdict), (1, Verdict::Bad));
 
         fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
         let own = fs::metadata(dir.path()).unwrap();

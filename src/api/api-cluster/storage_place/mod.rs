@@ -22,7 +22,8 @@ const SLOW: Duration = Duration::from_secs(2);
 /// A step of the test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum StorageTried {
+#[schema(as = StorageTried)]
+pub(crate) enum Operation {
     /// Whether the secret key has a value.
     Secret,
     /// Writing a small object.
@@ -38,7 +39,8 @@ pub(crate) enum StorageTried {
 /// The result of a step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum StorageWent {
+#[schema(as = StorageWent)]
+pub(crate) enum Verdict {
     /// It passed.
     Good,
     /// It passed, but took so long that graphs will be slow.
@@ -50,8 +52,9 @@ pub(crate) enum StorageWent {
 /// One step.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct StorageStep {
-    step: StorageTried,
-    went: StorageWent,
+    step: Operation,
+    #[serde(rename = "went")]
+    verdict: Verdict,
     /// Milliseconds that it took.
     took_ms: u64,
     /// Why it failed or was slow; holds no secret.
@@ -64,23 +67,23 @@ struct StepLog(Vec<StorageStep>);
 
 impl StepLog {
     /// Records a step, and returns whether it passed.
-    fn note(
+    fn record(
         &mut self,
-        step: StorageTried,
+        step: Operation,
         began: Instant,
         outcome: Result<(), impl ToString>,
     ) -> bool {
         let took = began.elapsed();
-        let (went, why) = match outcome {
-            Err(error) => (StorageWent::Bad, error.to_string()),
+        let (verdict, why) = match outcome {
+            Err(error) => (Verdict::Bad, error.to_string()),
             Ok(()) if took >= SLOW => {
-                (StorageWent::Slow, "graphs of long ago will take their time".to_owned())
+                (Verdict::Slow, "graphs of old data will load slowly".to_owned())
             }
-            Ok(()) => (StorageWent::Good, String::new()),
+            Ok(()) => (Verdict::Good, String::new()),
         };
         let took_ms = u64::try_from(took.as_millis()).unwrap_or(u64::MAX);
-        self.0.push(StorageStep { step, went, took_ms, why });
-        went != StorageWent::Bad
+        self.0.push(StorageStep { step, verdict, took_ms, why });
+        verdict != Verdict::Bad
     }
 }
 
@@ -90,8 +93,8 @@ pub(crate) async fn attempt(deps: &Deps, place: &StoragePlace) -> Vec<StorageSte
         StoragePlace::S3(place) => s3::attempt(deps, place).await,
         StoragePlace::Directory(place) => {
             let (folder, user) = (place.directory.clone(), deps.admission.programs_run_as());
-            let tried = move || folder::attempt(folder.as_ref(), user);
-            tokio::task::spawn_blocking(tried).await.unwrap_or_default()
+            let test = move || folder::attempt(folder.as_ref(), user);
+            tokio::task::spawn_blocking(test).await.unwrap_or_default()
         }
         StoragePlace::Site(_) => site::attempt(deps).await,
     }

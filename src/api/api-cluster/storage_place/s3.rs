@@ -1,9 +1,8 @@
 //! Checks that an S3 bucket is usable: writes, reads, lists and deletes a test file, and reports each step.
 
 use super::{
-    StepLog, StorageStep,
-    StorageTried::{Delete, List, Read, Secret, Write},
-    TEXT, ensure, name,
+    Operation::{Delete, List, Read, Secret, Write},
+    StepLog, StorageStep, TEXT, ensure, name,
 };
 use std::time::Instant;
 use watchkeep_egress::outgoing::Guard;
@@ -19,7 +18,7 @@ pub(super) fn access(deps: &Deps, place: &S3Place) -> Result<Access, ReadSecretE
 pub(super) async fn attempt(deps: &Deps, place: &S3Place) -> Vec<StorageStep> {
     let (mut log, started) = (StepLog::default(), Instant::now());
     let access = access(deps, place);
-    log.note(Secret, started, access.as_ref().map(drop));
+    log.record(Secret, started, access.as_ref().map(drop));
     match access {
         Ok(access) => attempt_with(deps, access, log).await,
         Err(_) => log.0,
@@ -36,13 +35,13 @@ pub(super) async fn attempt_with(
     let bucket = match Bucket::new(access, &deps.lookup) {
         Ok(bucket) => bucket,
         Err(error) => {
-            log.note(Write, started, Err(error));
+            log.record(Write, started, Err(error));
             return log.0;
         }
     };
     let file_name = name();
     let written = bucket.put_text(&file_name, TEXT).await;
-    if !log.note(Write, started, written) {
+    if !log.record(Write, started, written) {
         return log.0;
     }
     let started = Instant::now();
@@ -50,16 +49,16 @@ pub(super) async fn attempt_with(
     let read = read.and_then(|body| {
         ensure(body == TEXT, "the test file was read back with different content")
     });
-    if log.note(Read, started, read) {
+    if log.record(Read, started, read) {
         let started = Instant::now();
         let listed = bucket.is_listed(&file_name).await.map_err(|error| error.to_string());
-        log.note(
+        log.record(
             List,
             started,
             listed.and_then(|listed| ensure(listed, "the test file is missing from the listing")),
         );
     }
     let started = Instant::now();
-    log.note(Delete, started, bucket.delete(&file_name).await);
+    log.record(Delete, started, bucket.delete(&file_name).await);
     log.0
 }

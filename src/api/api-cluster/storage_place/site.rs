@@ -1,6 +1,6 @@
 //! The site's own S3 as a place for blocks: this node's Garage, with the key that Thanos uses.
 
-use super::{OpenError, StepLog, StorageStep, StorageTried::Secret, s3};
+use super::{OpenError, Operation::Secret, StepLog, StorageStep, s3};
 use std::time::Instant;
 use watchkeep_egress::outgoing::Guard;
 use watchkeep_garage::keys::{AccessKey, access_key};
@@ -14,7 +14,7 @@ pub(super) async fn attempt(deps: &Deps) -> Vec<StorageStep> {
     match access(deps) {
         Ok(access) => s3::attempt_with(deps, access, log).await,
         Err(why) => {
-            log.note(Secret, Instant::now(), Err(why));
+            log.record(Secret, Instant::now(), Err(why));
             log.0
         }
     }

@@ -1,6 +1,6 @@
 //! Tests a bucket of a fake service that checks signatures as S3 does.
 
-use super::{StorageWent::Good, *};
+use super::{Verdict::Good, *};
 use axum::{
     Router,
     extract::State,
@@ -50,7 +50,7 @@ impl Service {
     }
 
     /// The result of each step, and all reasons concatenated.
-    async fn check(&self, site: &Site, more: Value) -> (Vec<(StorageTried, StorageWent)>, String) {
+    async fn check(&self, site: &Site, more: Value) -> (Vec<(Operation, Verdict)>, String) {
         let mut place = place(json!({
             "endpoint": self.address.to_string(), "insecure": true, "secret_key": "oidc",
         }));
@@ -60,7 +60,7 @@ impl Service {
         place.prefix = more["prefix"].as_str().unwrap_or_default().to_owned();
         let steps = attempt(site.state.deps().unwrap(), &StoragePlace::S3(place)).await;
         let why: Vec<&str> = steps.iter().map(|it| it.why.as_str()).collect();
-        (steps.iter().map(|it| (it.step, it.went)).collect(), why.concat())
+        (steps.iter().map(|it| (it.step, it.verdict)).collect(), why.concat())
     }
 }
 
@@ -138,13 +138,8 @@ async fn a_bucket_is_written_read_listed_and_left_empty() {
     let service = Service::start(SECRET, "").await;
     let site = allowing(&service).await;
     let (steps, why) = service.check(&site, json!({"prefix": "site-a"})).await;
-    let all = [
-        StorageTried::Secret,
-        StorageTried::Write,
-        StorageTried::Read,
-        StorageTried::List,
-        StorageTried::Delete,
-    ];
+    let all =
+        [Operation::Secret, Operation::Write, Operation::Read, Operation::List, Operation::Delete];
     assert_eq!(steps, all.map(|step| (step, Good)), "{why}");
     assert!(service.objects.lock().unwrap().is_empty());
     assert!(service.written.lock().unwrap()[0].starts_with("site-a/watchkeep-test-"));
@@ -162,7 +157,7 @@ async fn a_failure_is_explained() {
     let (_, why) = service.check(&site, json!({"bucket": "others"})).await;
     assert!(why.contains("there is no bucket `others`"), "{why}");
     let (steps, why) = service.check(&site, json!({})).await;
-    assert_eq!(steps.last(), Some(&(StorageTried::Delete, StorageWent::Bad)));
+    assert_eq!(steps.last(), Some(&(Operation::Delete, Verdict::Bad)));
     assert!(why.contains("s3:DeleteObject"), "{why}");
 }
 
@@ -170,7 +165,7 @@ async fn a_failure_is_explained() {
 async fn an_internal_address_is_not_requested_unless_it_is_allowed() {
     let service = Service::start(SECRET, "").await;
     let (steps, why) = service.check(&bare_site().await, json!({})).await;
-    assert_eq!(steps.last(), Some(&(StorageTried::Write, StorageWent::Bad)));
+    assert_eq!(steps.last(), Some(&(Operation::Write, Verdict::Bad)));
     assert!(why.contains("outgoing.allow"), "{why}");
     assert!(service.written.lock().unwrap().is_empty());
 }
@@ -179,6 +174,6 @@ async fn an_internal_address_is_not_requested_unless_it_is_allowed() {
 fn a_slow_step_passes_and_is_reported_as_slow() {
     let mut log = StepLog::default();
     let began = Instant::now().checked_sub(SLOW).unwrap();
-    assert!(log.note(StorageTried::Read, began, Ok::<_, String>(())));
-    assert_eq!(log.0[0].went, StorageWent::Slow);
+    assert!(log.record(Operation::Read, began, Ok::<_, String>(())));
+    assert_eq!(log.0[0].verdict, Verdict::Slow);
 }

@@ -24,7 +24,7 @@ it("labels that two people change at once keep both changes", () => {
   expect(result.current.different).toEqual([]);
 });
 
-it("what somebody else was the first to save is not overwritten unseen", () => {
+it("a concurrent save by another user is not silently overwritten", () => {
   const written = { kind: "settings", name: "default", spec: { daily_summary: { receiver: "web" } } };
   const other = { revision: "1", spec: { daily_summary: { receiver: "db" }, time_zone: "UTC" } };
   const { result, rerender } = renderHook(({ existing }) => useNewerVersion(existing, written), {

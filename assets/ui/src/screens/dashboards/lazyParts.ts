@@ -1,16 +1,16 @@
-/** Parts of a dashboard that are loaded apart, and at once. */
+/** Code-split modules of a dashboard. Their download starts with the page, not when a panel first needs them. */
 import { useSyncExternalStore } from "react";
 
-/** One did not arrive: no mistake of a panel, and only a reload of the page brings it. */
+/** A module failed to download. The panel is not at fault, and only a reload of the page retries it. */
 export class PartLoadError extends Error {}
 
-interface Arriving<Module> {
+interface LazyModule<Module> {
   subscribe: (listener: () => void) => () => void;
   outcome: () => Module | PartLoadError | undefined;
 }
 
 /** Begins to load a module. */
-export function lazyPart<Module>(load: () => Promise<Module>): Arriving<Module> {
+export function lazyPart<Module>(load: () => Promise<Module>): LazyModule<Module> {
   let outcome: Module | PartLoadError | undefined;
   const settled = load().then(
     (module) => {
@@ -28,7 +28,7 @@ export function lazyPart<Module>(load: () => Promise<Module>): Arriving<Module> 
 }
 
 /** The module once it is there. `lazy` would suspend even then, and React keeps a fallback for 300 ms. */
-export function useLazyPart<Module>({ subscribe, outcome }: Arriving<Module>): Module | undefined {
+export function useLazyPart<Module>({ subscribe, outcome }: LazyModule<Module>): Module | undefined {
   const now = useSyncExternalStore(subscribe, outcome);
   if (now instanceof PartLoadError) throw now;
   return now;
