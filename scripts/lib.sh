@@ -6,8 +6,7 @@ ROOT=$PWD
 CACHE=${WATCHKEEP_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/watchkeep}
 TARGET_DIR=${CARGO_TARGET_DIR:-$ROOT/target}
 TRIPLE=$(uname -m)-unknown-linux-gnu
-# The binary for the demo and the tests, and the released one. Only the second gets link-time optimisation,
-# which takes longer than all the rest.
+# The binary for the demo and the tests, and the optimised one.
 BINARY=$TARGET_DIR/$TRIPLE/debug/watchkeep
 RELEASE=$TARGET_DIR/$TRIPLE/release/watchkeep
 BUNDLE=$CACHE/components-$(uname -m).wkb
@@ -73,6 +72,33 @@ need_bundle_tools() {
   apt_install "taking Prometheus and Alertmanager from Debian's packages" gpgv dpkg
 }
 
+# unpack_packages NAME PACKAGE...: unpacks Debian's packages into the cache, once, with the dependencies that this machine
+# lacks, and prints the folder. Installing them would start their services, and could replace the machine's own.
+unpack_packages() (
+  set -e
+  home=$CACHE/$1-$(printf '%s' "${*:2}" | sha256sum | cut -c1-12)
+  shift
+  if [ ! -d "$home" ]; then
+    command -v apt-get >/dev/null || die "needed: Debian's packages $*"
+    say "unpacking, not installing: $*"
+    mkdir -p "$CACHE"
+    work=$(mktemp -d "$home.XXXXXX")
+    trap 'rm -rf "$work"' EXIT
+    mkdir -p "$work/root/usr"
+    cd "$work"
+    if [ "$(id -u)" -eq 0 ]; then apt-get update -qq >&2; fi
+    apt-get -s install --reinstall --no-install-recommends "$@" | awk '$1 == "Inst" { print $2 }' |
+      xargs apt-get download -qq -o APT::Sandbox::User="$(id -un)" >&2
+    for package in *.deb; do dpkg-deb -x "$package" root; done
+    # Debian 12 still has packages with files outside of /usr.
+    for folder in bin sbin lib lib64; do
+      if [ -d "root/$folder" ]; then cp -a "root/$folder" root/usr/ && rm -r "root/${folder:?}"; fi
+    done
+    mv root "$home"
+  fi
+  printf '%s\n' "$home"
+)
+
 # sources_hash PATH...: one hash over the content of the files below.
 sources_hash() {
   find "$@" -type f -not -path '*/node_modules/*' -print0 | sort -z | xargs -0 sha256sum | sha256sum | cut -c1-64
@@ -106,10 +132,12 @@ links_with() {
   return $answer
 }
 
-# Builds the static binary of the demo and the tests; cargo does nothing when nothing changed.
+# Builds the static binary of the demo and the tests; arguments name further targets. The examples switch on the
+# features of the tests: without them, all our crates and many libraries would be compiled a second time.
+# shellcheck disable=SC2120
 build_binary() {
   say "building the binary"
-  cargo build --locked --bin watchkeep >&2
+  cargo build --locked --bin watchkeep --examples "$@" >&2
   must_be_static "$BINARY"
 }
 
@@ -120,9 +148,10 @@ must_be_static() {
   case $found in *"not a dynamic executable"* | *"statically linked"*) ;; *) die "$1 is not static: ${found:0:300}" ;; esac
 }
 
-# Builds the static binary that is released; with KEEP_SYMBOLS set, it is not stripped.
+# build_release PROFILE: builds an optimised static binary, and sets RELEASE. With KEEP_SYMBOLS set, it is not stripped.
 build_release() {
-  say "building the release"
+  say "building the optimised binary"
+  RELEASE=$TARGET_DIR/$TRIPLE/$1/watchkeep
   local flags_var flags="" libc final=()
   flags_var=CARGO_TARGET_$(printf '%s' "$TRIPLE" | tr 'a-z-' 'A-Z_')_RUSTFLAGS
   # Packed relocations make the file nearly a megabyte smaller. The C library must know them: an
@@ -133,21 +162,7 @@ build_release() {
   # as one of the flags above it would rebuild all dependencies.
   links_with -Wl,--icf=all && final=(-C "link-arg=-Wl,--icf=all")
   env "$flags_var=$flags" \
-    cargo rustc --release --locked --bin watchkeep -- "${final[@]}" ${KEEP_SYMBOLS:+-C strip=none} >&2
-}
-
-# Reports when the release, with the portal, is over its size budget, and what it contains. The binary still works,
-# so whoever builds it gets it.
-check_release_size() {
-  local size budget=60000000
-  size=$(stat -c %s "$RELEASE")
-  [ "$size" -le "$budget" ] && return 0
-  {
-    echo "bytes in $RELEASE:"
-    size -A -d "$RELEASE" | awk '$2 + 0 > 100000 && $1 != "Total" { printf "%12d %s\n", $2, $1 }' | sort -rn
-    printf '%12d %s\n' "$(du -sb assets/dist | cut -f1)" "of .rodata: the portal"
-  } >&2
-  say "OVER ITS BUDGET: the binary has $size bytes instead of $budget: see 'The release build' in src/app/app/DESIGN.md"
+    cargo rustc --profile "$1" --locked -p watchkeep --bin watchkeep -- "${final[@]}" ${KEEP_SYMBOLS:+-C strip=none} >&2
 }
 
 # Makes a bundle of real components once.

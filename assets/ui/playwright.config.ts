@@ -5,6 +5,10 @@ import { defineConfig, type ReporterDescription } from "@playwright/test";
 const { WATCHKEEP_CHROMIUM, WATCHKEEP_TEST_LONG, WATCHKEEP_TEST_REPORTS } = process.env;
 /** Chromium without its window, tabs and toolbar, which the full browser builds anew for every test. */
 const SHELL = "/usr/bin/chromium-headless-shell";
+/** Specs that start their own node. They mostly wait, so they run beside the others. */
+const OWN_CLUSTER = /\/(counts|empty|oidc|prefix|tls)\.spec\.ts$/;
+/** A measurement of dashboards that are not in this tree. */
+const unavailable = process.env.WATCHKEEP_DASHBOARDS ? [] : ["published.spec.ts"];
 const junit: ReporterDescription[] = WATCHKEEP_TEST_REPORTS
   ? [["junit", { outputFile: join(WATCHKEEP_TEST_REPORTS, "browser.xml") }]]
   : [];
@@ -13,12 +17,14 @@ const junit: ReporterDescription[] = WATCHKEEP_TEST_REPORTS
 export default defineConfig({
   testDir: "../../tests/ui",
   outputDir: "../../tests/ui/results/runs",
-  // Specs of one worker share a cluster and take turns; scripts/ui-test starts one for each worker.
-  workers: Number(process.env.WATCHKEEP_UI_WORKERS ?? 1),
+  workers: 2,
+  projects: [
+    { name: "own", testMatch: OWN_CLUSTER, workers: 1 },
+    // These share the demo, and run one after the other.
+    { name: "demo", testIgnore: [OWN_CLUSTER, ...unavailable], workers: 1 },
+  ],
   fullyParallel: false,
   retries: 0,
-  // A measurement of dashboards that are not in this tree.
-  testIgnore: process.env.WATCHKEEP_DASHBOARDS ? [] : "published.spec.ts",
   grepInvert: WATCHKEEP_TEST_LONG ? [] : /@long/,
   forbidOnly: process.env.CI !== undefined,
   timeout: 300_000,

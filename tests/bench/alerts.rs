@@ -6,6 +6,7 @@ use super::{
     notify::{AlertPath, declare, sink},
     print,
 };
+use crate::harness::network::NET;
 use serde_json::json;
 use std::{
     fs,
@@ -15,7 +16,6 @@ use std::{
     time::Duration,
 };
 
-const NET: &str = "127.0.1";
 const CLIENTS: usize = 64;
 const STORM: usize = 5_000;
 /// How many alerts are queued in all, and how many come in one webhook.
@@ -25,7 +25,7 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 
 pub async fn alerts() {
     for n_nodes in [3, 1] {
-        let nodes = Nodes::start(n_nodes, NET);
+        let nodes = Nodes::start(n_nodes);
         let token = nodes.first_write().await;
         let (address, arrived) = sink().await;
         declare(&nodes, &token, address).await;

@@ -30,7 +30,7 @@ pub async fn beside() {
     let (mut ours, mut theirs) = (BTreeMap::new(), BTreeMap::new());
     let mut fsync = (0.0, 0.0);
     for round in 0..ROUNDS {
-        let nodes = Nodes::start(3, "127.0.1");
+        let nodes = Nodes::start(3);
         let api = writes::Api::new(&nodes, &nodes.first_write().await);
         fsync = fsync_latency(nodes.dir());
         all("watchkeep", round, &api, fsync, &mut ours).await;

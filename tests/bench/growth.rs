@@ -25,7 +25,7 @@ pub async fn growth() {
     let minutes = std::env::var("WATCHKEEP_BENCH_MINUTES").ok().and_then(|n| n.parse().ok());
     let minutes: u32 = minutes.unwrap_or(MINUTES);
     let a_minute = demo_rate().await;
-    let nodes = Nodes::start(3, "127.0.1");
+    let nodes = Nodes::start(3);
     let token = nodes.first_write().await;
     let (address, mut arrived) = notify::sink().await;
     notify::declare(&nodes, &token, address).await;

@@ -5,6 +5,7 @@ use super::{
     harness::{nodes::Nodes, wait::eventually},
     ms, print,
 };
+use crate::harness::network::NET;
 use axum::body::{Body, to_bytes};
 use futures_util::{StreamExt as _, stream};
 use http::{Method, Request, StatusCode, header};
@@ -26,7 +27,6 @@ use watchkeep_peer::{
 
 /// `WATCHKEEP_BENCH_HOSTS` overrides it.
 const HOSTS: usize = 5_000;
-const NET: &str = "127.0.1";
 /// A node accepts eight concurrent handshakes from one address.
 const AT_ONCE: usize = 6;
 /// So many machines enrol with one token.
@@ -43,7 +43,7 @@ pub async fn hosts() {
     open_files::allow_many();
     let n_hosts = std::env::var("WATCHKEEP_BENCH_HOSTS").ok().and_then(|n| n.parse().ok());
     let n_hosts: usize = n_hosts.unwrap_or(HOSTS);
-    let nodes = Nodes::start(1, NET);
+    let nodes = Nodes::start(1);
     let token = nodes.first_write().await;
     let mut site = Site { nodes, token, n_hosts };
     site.line("before", Duration::ZERO, Duration::ZERO);

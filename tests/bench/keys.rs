@@ -10,6 +10,7 @@ use super::{
     ms, print,
     writes::VALUE,
 };
+use crate::harness::network::NET;
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
 use std::{
@@ -23,7 +24,6 @@ use tempfile::TempDir;
 
 const BATCH: usize = 1_000;
 const IDLE: Duration = Duration::from_secs(45);
-const NET: &str = "127.0.3";
 /// `WATCHKEEP_BENCH_KEYS` overrides it.
 const KEYS: usize = 100_000;
 
@@ -40,7 +40,7 @@ pub async fn keys() {
     let open = fs::Permissions::from_mode(0o755);
     fs::set_permissions(dir.path(), open).unwrap();
     let nodes: Vec<Node> =
-        NodeConfig::three(dir.path(), NET).into_iter().map(NodeConfig::start).collect();
+        NodeConfig::three(dir.path()).into_iter().map(NodeConfig::start).collect();
     let token = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
     let mut store = Store { dir, nodes, token, n_keys: n_keys.unwrap_or(KEYS) };
     store.fill().await;

@@ -21,7 +21,7 @@ const SECONDS: u32 = 45;
 
 pub async fn push() {
     let dir = home();
-    let nodes = NodeConfig::three(dir.path(), "127.0.1").map(|mut config| {
+    let nodes = NodeConfig::three(dir.path()).map(|mut config| {
         config.add_unpacked_programs();
         config.start()
     });

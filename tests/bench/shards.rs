@@ -31,7 +31,6 @@ use tokio::net::TcpListener;
 use watchkeep_base::open_files;
 use watchkeep_model::shard::PROMETHEUS;
 
-const NET: &str = "127.0.4";
 /// The port of all targets, each of which has its own address.
 const PORT: u16 = 9_999;
 const SERIES_A_TARGET: usize = 1_000;
@@ -58,7 +57,7 @@ pub async fn shards() {
     open_files::allow_many();
     let (dir, began) = (tempfile::tempdir().unwrap(), Instant::now());
     fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
-    let nodes = NodeConfig::three(dir.path(), NET).map(|mut config| {
+    let nodes = NodeConfig::three(dir.path()).map(|mut config| {
         config.add_programs();
         fs::create_dir_all(config.data()).unwrap();
         symlink(&thanos, config.data().join("thanos.wkb")).unwrap();

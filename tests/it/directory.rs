@@ -1,11 +1,6 @@
 //! Sign-in through LDAP, against Debian's real `slapd`, over TLS and StartTLS.
 
-use crate::harness::node::TIMEOUT;
-use crate::harness::{
-    needs,
-    node::{Node, NodeConfig, admin_token},
-    wait::eventually,
-};
+use crate::harness::{needs, network::SERVER, node::TIMEOUT, site::Site, wait::eventually};
 use serde_json::{Value, json};
 use std::{
     fs,
@@ -15,13 +10,11 @@ use std::{
     time::Duration,
 };
 
-/// The address of slapd, which no other test uses.
-const ADDRESS: &str = "127.0.42.9";
 /// The ports for TLS and for StartTLS.
 const PORTS: [u16; 2] = [6360, 3890];
 /// The addresses that sign-ins come from. The second is used once the first is rate limited.
 const CLIENT_ADDRESSES: [Ipv4Addr; 2] =
-    [Ipv4Addr::new(127, 0, 42, 11), Ipv4Addr::new(127, 0, 42, 12)];
+    [Ipv4Addr::new(127, 0, 10, 11), Ipv4Addr::new(127, 0, 10, 12)];
 
 /// A directory with `ann` (shop), `bob` (no mapped group) and two people called `twin`.
 const PEOPLE: &str = "\
@@ -94,20 +87,20 @@ struct Directory {
 /// The address without TLS, and with it.
 fn urls() -> [String; 2] {
     let [tls, plain] = PORTS;
-    [format!("ldap://{ADDRESS}:{plain}"), format!("ldaps://{ADDRESS}:{tls}")]
+    [format!("ldap://{SERVER}:{plain}"), format!("ldaps://{SERVER}:{tls}")]
 }
 
 impl Directory {
     fn start(dir: &Path) -> Self {
-        needs::installed("/usr/sbin/slapd");
+        needs::installed("slapd");
         needs::installed("ldapadd");
         let ca = certificate(dir);
         fs::create_dir_all(dir.join("db")).unwrap();
-        let folder = dir.display();
+        let (folder, daemons) = (dir.display(), needs::daemons().display().to_string());
         let conf = format!(
-            "include /etc/ldap/schema/core.schema\ninclude /etc/ldap/schema/cosine.schema\n\
-             include /etc/ldap/schema/inetorgperson.schema\n\
-             modulepath /usr/lib/ldap\nmoduleload back_mdb\nmoduleload memberof\n\
+            "include {daemons}/etc/ldap/schema/core.schema\ninclude {daemons}/etc/ldap/schema/cosine.schema\n\
+             include {daemons}/etc/ldap/schema/inetorgperson.schema\n\
+             modulepath {daemons}/usr/lib/ldap\nmoduleload back_mdb\nmoduleload memberof\n\
              pidfile {folder}/slapd.pid\n\
              TLSCACertificateFile {folder}/cert.pem\nTLSCertificateFile {folder}/cert.pem\n\
              TLSCertificateKeyFile {folder}/key.pem\n\
@@ -119,7 +112,7 @@ impl Directory {
         );
         fs::write(dir.join("slapd.conf"), conf).unwrap();
         let listen = urls().map(|url| format!("{url}/")).join(" ");
-        let child = Command::new("/usr/sbin/slapd")
+        let child = Command::new("slapd")
             .arg("-f")
             .arg(dir.join("slapd.conf"))
             .args(["-d", "none", "-h", &listen])
@@ -157,8 +150,8 @@ impl Directory {
                         "scope": ["project=\"shop\""]}],
         });
         ldap.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-        let allow = PORTS.map(|port| format!("{ADDRESS}:{port}"));
-        json!({"spec": {"outgoing": {"allow": allow}, "sign_in": {"ldap": ldap}}})
+        let allow = PORTS.map(|port| format!("{SERVER}:{port}"));
+        json!({"outgoing": {"allow": allow}, "sign_in": {"ldap": ldap}})
     }
 }
 
@@ -172,7 +165,7 @@ impl Drop for Directory {
 /// Writes the directory's key and certificate, self-signed as by `openssl req -x509`. Returns the certificate as PEM.
 fn certificate(dir: &Path) -> String {
     let key = rcgen::KeyPair::generate().unwrap();
-    let mut params = rcgen::CertificateParams::new(vec![ADDRESS.to_owned()]).unwrap();
+    let mut params = rcgen::CertificateParams::new(vec![SERVER.to_owned()]).unwrap();
     params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
     let certificate = params.self_signed(&key).unwrap().pem();
     fs::write(dir.join("cert.pem"), &certificate).unwrap();
@@ -180,91 +173,71 @@ fn certificate(dir: &Path) -> String {
     certificate
 }
 
-struct Site {
-    node: Node,
-    token: String,
-    /// An index into [`CLIENT_ADDRESSES`].
-    client_address: usize,
+/// Checks these settings, and returns each step with its result.
+async fn check(site: &Site, sign_in: &Value) -> Vec<String> {
+    let path = "/api/v1/sign-in/check";
+    let (status, response) = site.call("POST", path, sign_in.clone()).await.unwrap();
+    assert_eq!(status, 200, "{response}");
+    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+    let steps = response["steps"].as_array().unwrap().iter();
+    steps.map(|it| [&it["step"], &it["went"]].map(text).join(" ")).collect()
 }
 
-impl Site {
-    async fn put(&self, path: &str, body: Value) {
-        let (status, response) = self.node.call(&self.token, "PUT", path, body).await.unwrap();
-        assert!((200..300).contains(&status), "{path}: {status} {response}");
-    }
-
-    /// Checks these settings, and returns each step with its result.
-    async fn check(&self, sign_in: &Value) -> Vec<String> {
-        let path = "/api/v1/sign-in/check";
-        let (status, response) =
-            self.node.call(&self.token, "POST", path, sign_in.clone()).await.unwrap();
-        assert_eq!(status, 200, "{response}");
-        let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-        let steps = response["steps"].as_array().unwrap().iter();
-        steps.map(|it| [&it["step"], &it["went"]].map(text).join(" ")).collect()
-    }
-
-    /// Returns status, body and session cookie.
-    async fn sign_in(&self, user: &str, password: &str) -> (u16, Value, Option<String>) {
-        let client = crate::harness::http().timeout(TIMEOUT);
-        let client = client
-            .local_address(IpAddr::V4(CLIENT_ADDRESSES[self.client_address]))
-            .build()
-            .unwrap();
-        let url = format!("{}/api/v1/session", self.node.config.url());
-        let body = json!({"user": user, "password": password});
-        let response = client.post(url).json(&body).send().await.unwrap();
-        let status = response.status().as_u16();
-        let cookie =
-            response.headers().get("set-cookie").map(|set| set.to_str().unwrap().to_owned());
-        (status, response.json().await.unwrap(), cookie)
-    }
+/// Returns status, body and session cookie.
+async fn sign_in(
+    site: &Site,
+    from: Ipv4Addr,
+    user: &str,
+    password: &str,
+) -> (u16, Value, Option<String>) {
+    let client = crate::harness::http().timeout(TIMEOUT);
+    let client = client.local_address(IpAddr::V4(from)).build().unwrap();
+    let url = format!("{}/api/v1/session", site.nodes[0].config.url());
+    let body = json!({"user": user, "password": password});
+    let response = client.post(url).json(&body).send().await.unwrap();
+    let status = response.status().as_u16();
+    let cookie = response.headers().get("set-cookie").map(|set| set.to_str().unwrap().to_owned());
+    (status, response.json().await.unwrap(), cookie)
 }
 
 /// Settings that are not yet declared are checked only as far as is possible without the password of `bind_dn`.
 async fn undeclared_settings_are_sent_no_password(site: &Site, directory: &Directory, url: &str) {
-    let draft = |more| directory.settings(url, more)["spec"]["sign_in"].clone();
+    let draft = |more| directory.settings(url, more)["sign_in"].clone();
     let later = ["connect good", "bind later", "search later"];
     // The declared settings still have the other address.
-    assert_eq!(site.check(&draft(json!({}))).await, later);
-    site.put("/api/v1/settings/default", directory.settings(url, json!({}))).await;
+    assert_eq!(check(site, &draft(json!({}))).await, later);
+    site.put("settings/default", directory.settings(url, json!({}))).await;
     let nobody = draft(json!({"base": "ou=nobody,dc=example"}));
-    assert_eq!(site.check(&nobody).await, ["connect good", "bind good", "search bad"]);
+    assert_eq!(check(site, &nobody).await, ["connect good", "bind good", "search bad"]);
     let other = draft(json!({"bind_dn": "cn=root,dc=example"}));
-    assert_eq!(site.check(&other).await, later);
+    assert_eq!(check(site, &other).await, later);
     let unset = draft(json!({"bind_password": "never-made"}));
-    assert_eq!(site.check(&unset).await, ["secret bad"]);
+    assert_eq!(check(site, &unset).await, ["secret bad"]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn people_of_a_directory_sign_in_with_the_roles_of_their_groups() {
-    let _ = rustls::crypto::ring::default_provider().install_default();
     let dir = tempfile::tempdir().unwrap();
     let mut directory = Directory::start(dir.path());
     Directory::fill(dir.path()).await;
-    let node = NodeConfig::new(&dir.path().join("n1"), "127.0.42.1").start();
-    let token = admin_token(&[&node]).await;
-    let mut site = Site { node, token, client_address: 0 };
-    site.put("/api/v1/projects/shop", json!({"spec": {}})).await;
-    site.put("/api/v1/projects/bank", json!({"spec": {}})).await;
-    site.put("/api/v1/secrets/ldap-reader", json!({"spec": {}})).await;
-    let value = json!({"value": "the password of reader"});
-    let path = "/api/v1/secrets/ldap-reader/value";
-    let (status, response) = site.node.call(&site.token, "POST", path, value).await.unwrap();
-    assert_eq!(status, 204, "{response}");
+    let site = Site::builder().start().await;
+    let [first, second] = CLIENT_ADDRESSES;
+    site.put("projects/shop", json!({})).await;
+    site.put("projects/bank", json!({})).await;
+    site.put_secret("ldap-reader", "the password of reader").await;
 
     let [start_tls, ldaps] = urls();
     let searched = json!({"group_base": "ou=groups,dc=example"});
     for (url, more) in [(&ldaps, json!({})), (&start_tls, searched)] {
-        site.put("/api/v1/settings/default", directory.settings(url, more)).await;
-        let (status, me, cookie) = site.sign_in("Ann", "the password of ann").await;
+        site.put("settings/default", directory.settings(url, more)).await;
+        let (status, me, cookie) = sign_in(&site, first, "Ann", "the password of ann").await;
         assert_eq!(status, 201, "{url}: {me}");
         assert_eq!((&me["user"], &me["title"]), (&json!("ldap/ann"), &json!("Ann")));
         assert_eq!((&me["role"], &me["projects"]), (&json!("developer"), &json!(["shop"])));
         assert!(cookie.unwrap().contains("HttpOnly"));
-        let declared = directory.settings(url, json!({}))["spec"]["sign_in"].clone();
+        let declared = directory.settings(url, json!({}))["sign_in"].clone();
         let good = ["connect good", "bind good", "search good"];
-        assert_eq!(site.check(&declared).await, good, "{url}");
+        assert_eq!(check(&site, &declared).await, good, "{url}");
     }
     undeclared_settings_are_sent_no_password(&site, &directory, &ldaps).await;
 
@@ -277,7 +250,7 @@ async fn people_of_a_directory_sign_in_with_the_roles_of_their_groups() {
         ("a name that two people have", "twin", "the password of twin", 401),
         ("nobody of a mapped group", "bob", "the password of bob", 403),
     ] {
-        let (status, response, cookie) = site.sign_in(user, password).await;
+        let (status, response, cookie) = sign_in(&site, first, user, password).await;
         assert_eq!((status, cookie), (wanted, None), "{why}: {response}");
     }
     // Those attempts count towards the rate limit, which this address soon reaches.
@@ -286,45 +259,44 @@ async fn people_of_a_directory_sign_in_with_the_roles_of_their_groups() {
         n_guesses += 1;
         let name = format!("guess-{n_guesses}");
         async move {
-            let (status, response, _) = shared.sign_in(&name, "the password of ann").await;
+            let (status, response, _) = sign_in(shared, first, &name, "the password of ann").await;
             if status == 429 { Ok(()) } else { Err(format!("{status} {response}")) }
         }
     })
     .await;
-    site.client_address = 1;
 
     // Another certificate than the one that is trusted.
     let other = tempfile::tempdir().unwrap();
     let wrong_ca = json!({"ca": certificate(other.path())});
-    site.put("/api/v1/settings/default", directory.settings(&ldaps, wrong_ca)).await;
-    let (status, response, _) = site.sign_in("ann", "the password of ann").await;
+    site.put("settings/default", directory.settings(&ldaps, wrong_ca)).await;
+    let (status, response, _) = sign_in(&site, second, "ann", "the password of ann").await;
     assert_eq!((status, &response["code"]), (503, &json!("WK-2028")), "{response}");
     let wrong = json!({"ca": certificate(other.path())});
-    let wrong = directory.settings(&ldaps, wrong)["spec"]["sign_in"].clone();
-    assert_eq!(site.check(&wrong).await, ["connect bad"]);
-    site.put("/api/v1/settings/default", directory.settings(&ldaps, json!({}))).await;
-    let user = json!({"spec": {"role": "viewer"}});
-    site.put("/api/v1/users/carl", user).await;
+    let wrong = directory.settings(&ldaps, wrong)["sign_in"].clone();
+    assert_eq!(check(&site, &wrong).await, ["connect bad"]);
+    site.put("settings/default", directory.settings(&ldaps, json!({}))).await;
+    let user = json!({"role": "viewer"});
+    site.put("users/carl", user).await;
     let set = json!({"password": "the password of carl"});
     let path = "/api/v1/users/carl/password";
-    let (status, response) = site.node.call(&site.token, "POST", path, set).await.unwrap();
+    let (status, response) = site.call("POST", path, set).await.unwrap();
     assert_eq!(status, 204, "{response}");
     // The time that a refusal takes does not reveal which names are local accounts.
     let began = std::time::Instant::now();
-    assert_eq!(site.sign_in("carl", "not the password").await.0, 401);
+    assert_eq!(sign_in(&site, second, "carl", "not the password").await.0, 401);
     assert!(began.elapsed() >= Duration::from_secs(1));
 
     directory.child.kill().unwrap();
     directory.child.wait().unwrap();
-    let (status, response, _) = site.sign_in("ann", "the password of ann").await;
+    let (status, response, _) = sign_in(&site, second, "ann", "the password of ann").await;
     assert_eq!((status, &response["code"]), (503, &json!("WK-2028")), "{response}");
-    assert!(site.node.config.log().contains("the directory could not be reached"));
+    assert!(site.nodes[0].config.log().contains("the directory could not be reached"));
     // A local account does not need the directory, and a wrong password does not reveal that it is local.
-    let (status, same, _) = site.sign_in("carl", "not the password").await;
+    let (status, same, _) = sign_in(&site, second, "carl", "not the password").await;
     let code_and_detail = |it: &Value| (it["code"].clone(), it["detail"].clone());
     assert_eq!((status, code_and_detail(&same)), (503, code_and_detail(&response)));
-    assert_eq!(site.sign_in("carl", "the password of carl").await.0, 201);
-    let log = site.node.config.log();
+    assert_eq!(sign_in(&site, second, "carl", "the password of carl").await.0, 201);
+    let log = site.nodes[0].config.log();
     for secret in ["the password of ann", "the password of reader"] {
         assert!(!log.contains(secret), "a password is in the log");
     }

@@ -41,7 +41,7 @@ assert len(client.catalog.datacenters()) == 1
 assert len(client.catalog.nodes()[1]) == len(targets)
 assert client.agent.checks()["service:Python 0"]["Status"] == "passing"
 
-assert client.agent.service.register("python", service_id="extra/1", address="127.0.45.29", port=1)
+assert client.agent.service.register("python", service_id="extra/1", address="127.0.10.29", port=1)
 assert client.agent.service.deregister("extra/1")
 assert len(client.catalog.service("python")[1]) == len(targets)
 try:

@@ -5,9 +5,10 @@
 mod other_prometheus;
 
 use crate::harness::{
-    home, needs,
-    node::{Node, NodeConfig, TIMEOUT, admin_token},
-    program_get,
+    needs,
+    network::FIRST_NODE,
+    node::TIMEOUT,
+    site::{Site, program::Program::Prometheus},
     wait::eventually,
 };
 use axum::{Router, routing::get};
@@ -21,54 +22,42 @@ use std::{
     process::{Child, Command, Stdio},
     sync::{Arc, Mutex},
 };
-use tempfile::TempDir;
 
-/// The tests of this file share their addresses: `.config/nextest.toml` runs them one at a time.
-const ADDRESS: &str = "127.0.45.1";
-const CMDB: &str = "127.0.45.9:8000";
-const CONSUL: &str = "127.0.45.8:8500";
+const CMDB: &str = "127.0.10.9:8000";
+const CONSUL: &str = "127.0.10.8:8500";
 /// Nothing listens there: only discovery is tested, not scraping.
-const TARGETS: [&str; 3] = ["127.0.45.21:9100", "127.0.45.22:9100", "127.0.45.23:9100"];
+const TARGETS: [&str; 3] = ["127.0.10.21:9100", "127.0.10.22:9100", "127.0.10.23:9100"];
 /// The target that the client registers and deregisters again.
-const EXTRA: &str = "127.0.45.29:1";
+const EXTRA: &str = "127.0.10.29:1";
 /// The client version that this test is known to work with.
 const CLIENT: &str = "py-consul==1.8.0";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_source_finds_the_same_targets_and_nonsense_removes_none() {
-    let site = Site::start().await;
-    site.has_the_same_targets(&["declared", "sd", "catalogue", "table"]).await;
-    let other = OtherPrometheus::start(site.dir.path(), &site.node, &site.admin, None);
+    let (site, cmdb) = start().await;
+    has_the_same_targets(&site, &["declared", "sd", "catalogue", "table"]).await;
+    let other = OtherPrometheus::start(site.dir(), &site.nodes[0], &site.token, None);
     other.finds(&site.http, &TARGETS).await;
     drop(other);
-    site.loses_nothing_to_nonsense().await;
+    loses_nothing_to_nonsense(&site, &cmdb).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn public_clients_of_consul_register_and_find_targets() {
     let prometheus = needs::path("WATCHKEEP_TEST_PROMETHEUS", "a Prometheus that knows Consul");
-    let site = Site::start().await;
-    site.registers_with_python(site.dir.path()).await;
-    site.has_the_same_targets(&["declared", "python"]).await;
-    let other = OtherPrometheus::start(site.dir.path(), &site.node, &site.admin, Some(&prometheus));
+    let (site, _cmdb) = start().await;
+    registers_with_python(&site, site.dir()).await;
+    has_the_same_targets(&site, &["declared", "python"]).await;
+    let other = OtherPrometheus::start(site.dir(), &site.nodes[0], &site.token, Some(&prometheus));
     other.finds(&site.http, &TARGETS).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn targets_are_read_from_a_real_consul() {
     let program = needs::path("WATCHKEEP_TEST_CONSUL", "the binary of Consul");
-    let site = Site::start().await;
-    let _consul = site.start_real_consul(&program).await;
-    site.has_the_same_targets(&["real"]).await;
-}
-
-struct Site {
-    node: Node,
-    admin: String,
-    http: reqwest::Client,
-    cmdb: Cmdb,
-    /// Removed after the node has ended.
-    dir: TempDir,
+    let (site, _cmdb) = start().await;
+    let _consul = start_real_consul(&site, &program).await;
+    has_the_same_targets(&site, &["real"]).await;
 }
 
 /// A fake CMDB that serves whatever text the test sets.
@@ -94,186 +83,162 @@ fn table(targets: &[&str]) -> String {
     targets.iter().map(|it| it.replace(':', ";")).collect::<Vec<_>>().join("\r\n")
 }
 
-impl Site {
-    async fn start() -> Self {
-        let dir = home();
-        let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
-        config.add_unpacked_programs();
-        let node = config.start();
-        let admin = admin_token(&[&node]).await;
-        let http = crate::harness::http().build().unwrap();
-        let site = Self { node, admin, http, cmdb: Cmdb::start().await, dir };
-        site.declares().await;
-        site
-    }
+async fn start() -> (Site, Cmdb) {
+    let site = Site::builder().programs(&[Prometheus]).start().await;
+    let cmdb = Cmdb::start().await;
+    declares(&site).await;
+    (site, cmdb)
+}
 
-    async fn call(&self, method: &str, path: &str, body: Value) -> Result<Value, String> {
-        let (status, response) = self.node.call(&self.admin, method, path, body).await?;
-        if status < 300 { Ok(response) } else { Err(format!("{path}: {status} {response}")) }
-    }
+/// Three targets, and sources that read them from this very node, or from a CMDB.
+async fn declares(site: &Site) {
+    let own = format!("{FIRST_NODE}:8420");
+    let allow: Vec<&str> = TARGETS.into_iter().chain([CMDB, CONSUL, EXTRA, &own]).collect();
+    site.change_settings(json!({"outgoing": {"allow": allow}})).await;
+    site.put("projects/shop", json!({})).await;
+    site.put("scrape-jobs/declared", json!({})).await;
+    let spec = json!({"job": "declared", "project": "shop", "targets": TARGETS});
+    site.put("targets/three", spec).await;
+    site.put_secret("own", &site.token).await;
+    let url = format!("http://{own}");
+    let sd = json!({"type": "http-sd", "url": format!("{url}/api/v1/sd/declared"), "job": "sd",
+        "token_secret": "own", "project": "shop", "interval": "5s"});
+    site.put("sources/sd", sd).await;
+    let consul = json!({"type": "consul", "url": url, "services": ["declared"], "job": "catalogue",
+        "token_secret": "own", "project": "shop", "interval": "5s"});
+    site.put("sources/catalogue", consul).await;
+    let cmdb = json!({"type": "csv", "url": format!("http://{CMDB}/hosts.csv"), "job": "table",
+        "project": "shop", "interval": "5s"});
+    site.put("sources/cmdb", cmdb).await;
+}
 
-    async fn put(&self, path: &str, spec: Value) {
-        self.call("PUT", &format!("/api/v1/{path}"), json!({ "spec": spec })).await.unwrap();
+/// Registers the targets with an unmodified public Consul client.
+async fn registers_with_python(site: &Site, dir: &Path) {
+    let home = dir.join("python");
+    let run = |program: &Path, args: &[&str]| {
+        let done = Command::new(program).args(args).output();
+        done.is_ok_and(|done| done.status.success())
+    };
+    let has_venv = run(Path::new("python3"), &["-m", "venv", home.to_str().unwrap()]);
+    let python = home.join("bin/python");
+    let install = ["-m", "pip", "install", "--quiet", "--disable-pip-version-check", CLIENT];
+    if !has_venv || !run(&python, &install) {
+        needs::skip(&format!("python3 with venv, and {CLIENT} from PyPI"));
     }
+    // The token is limited to one project, which has no target of that job yet.
+    let token = site.project_token("shop", "operator").await;
+    let script = dir.join("register.py");
+    fs::write(&script, include_str!("discovery.py")).unwrap();
+    let script = Command::new(python)
+        .arg(script)
+        .args([FIRST_NODE, "8420"])
+        .args(TARGETS)
+        .env("TOKEN", token)
+        .output();
+    let done = script.unwrap();
+    assert!(done.status.success(), "{done:?}");
+}
 
-    /// Three targets, and sources that read them from this very node, or from a CMDB.
-    async fn declares(&self) {
-        let own = format!("{ADDRESS}:8420");
-        let allow: Vec<&str> = TARGETS.into_iter().chain([CMDB, CONSUL, EXTRA, &own]).collect();
-        let scrape = json!({"scrape_interval": "1s", "scrape_timeout": "1s"});
-        let settings = json!({"prometheus": scrape, "outgoing": {"allow": allow}});
-        self.put("settings/default", settings).await;
-        self.put("projects/shop", json!({})).await;
-        self.put("scrape-jobs/declared", json!({})).await;
-        let spec = json!({"job": "declared", "project": "shop", "targets": TARGETS});
-        self.put("targets/three", spec).await;
-        self.put("secrets/own", json!({})).await;
-        let value = json!({"value": self.admin});
-        self.call("POST", "/api/v1/secrets/own/value", value).await.unwrap();
-        let url = format!("http://{own}");
-        let sd = json!({"type": "http-sd", "url": format!("{url}/api/v1/sd/declared"), "job": "sd",
-            "token_secret": "own", "project": "shop", "interval": "5s"});
-        self.put("sources/sd", sd).await;
-        let consul = json!({"type": "consul", "url": url, "services": ["declared"], "job": "catalogue",
-            "token_secret": "own", "project": "shop", "interval": "5s"});
-        self.put("sources/catalogue", consul).await;
-        let cmdb = json!({"type": "csv", "url": format!("http://{CMDB}/hosts.csv"), "job": "table",
-            "project": "shop", "interval": "5s"});
-        self.put("sources/cmdb", cmdb).await;
-    }
-
-    /// Registers the targets with an unmodified public Consul client.
-    async fn registers_with_python(&self, dir: &Path) {
-        let home = dir.join("python");
-        let run = |program: &Path, args: &[&str]| {
-            let done = Command::new(program).args(args).output();
-            done.is_ok_and(|done| done.status.success())
-        };
-        let has_venv = run(Path::new("python3"), &["-m", "venv", home.to_str().unwrap()]);
-        let python = home.join("bin/python");
-        let install = ["-m", "pip", "install", "--quiet", "--disable-pip-version-check", CLIENT];
-        if !has_venv || !run(&python, &install) {
-            needs::skip(&format!("python3 with venv, and {CLIENT} from PyPI"));
-        }
-        // The token is limited to one project, which has no target of that job yet.
-        let token = json!({"name": "ci", "role": "operator", "scope": ["project=\"shop\""]});
-        let token = self.call("POST", "/api/v1/tokens", token).await.unwrap();
-        let script = dir.join("register.py");
-        fs::write(&script, include_str!("discovery.py")).unwrap();
-        let script = Command::new(python)
-            .arg(script)
-            .args([ADDRESS, "8420"])
-            .args(TARGETS)
-            .env("TOKEN", token["token"].as_str().unwrap())
-            .output();
-        let done = script.unwrap();
-        assert!(done.status.success(), "{done:?}");
-    }
-
-    async fn start_real_consul(&self, program: &Path) -> Consul {
-        let (host, port) = CONSUL.split_once(':').unwrap();
-        let child = Command::new(program)
-            .args(["agent", "-dev", "-bind", host, "-client", host, "-http-port", port])
-            .args(["-dns-port=-1", "-grpc-port=-1"])
-            // It would contact its vendor otherwise.
-            .args(["-hcl", "disable_update_check = true"])
-            .current_dir(self.dir.path())
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .spawn();
-        let consul = Consul(child.unwrap());
-        for (n, target) in TARGETS.iter().enumerate() {
-            let (host, port) = target.split_once(':').unwrap();
-            let port: u16 = port.parse().unwrap();
-            let body =
-                json!({"ID": format!("real-{n}"), "Name": "real", "Address": host, "Port": port});
-            let url = format!("http://{CONSUL}/v1/agent/service/register");
-            eventually("Consul to take a service", TIMEOUT, || async {
-                let sent = self.http.put(&url).json(&body).send().await;
-                let sent = sent.and_then(reqwest::Response::error_for_status);
-                sent.map(drop).map_err(|error| error.to_string())
-            })
-            .await;
-        }
-        let spec = json!({"type": "consul", "url": format!("http://{CONSUL}"), "project": "shop",
-            "interval": "5s"});
-        self.put("sources/real", spec).await;
-        consul
-    }
-
-    /// The addresses that the real Prometheus has for this job.
-    async fn scraped(&self, job: &str) -> Result<BTreeSet<String>, String> {
-        let url = format!("http://{ADDRESS}:9090/api/v1/targets?state=active");
-        let response = program_get(&self.http, &self.node.config.data(), &url).send().await;
-        let response: Value =
-            response.map_err(|error| error.to_string())?.json().await.map_err(|e| e.to_string())?;
-        let active = response["data"]["activeTargets"].as_array().ok_or("no targets")?;
-        let of_job = active.iter().filter(|it| it["labels"]["job"] == job);
-        Ok(of_job.filter_map(|it| Some(it["labels"]["instance"].as_str()?.to_owned())).collect())
-    }
-
-    async fn has_the_same_targets(&self, jobs: &[&str]) {
-        let wanted: BTreeSet<String> = TARGETS.map(str::to_owned).into();
-        for job in jobs {
-            eventually(&format!("the targets of {job}"), TIMEOUT, || async {
-                let found = self.scraped(job).await?;
-                if found == wanted {
-                    return Ok(());
-                }
-                let sources = self.call("GET", "/api/v1/observed/sources", Value::Null).await?;
-                Err(format!("{found:?}; {sources}"))
-            })
-            .await;
-        }
-        println!("the same targets by {}", jobs.join(", "));
-    }
-
-    async fn wait_for_cmdb_state(&self, state: &str) -> Value {
-        eventually(&format!("the CMDB to be {state}"), TIMEOUT, || async {
-            let sources = self.call("GET", "/api/v1/observed/sources", Value::Null).await?;
-            let all = sources.as_array().ok_or_else(|| sources.to_string())?;
-            let cmdb = all.iter().find(|it| it["name"] == "cmdb" && it["state"] == state);
-            cmdb.cloned().ok_or_else(|| sources.to_string())
-        })
-        .await
-    }
-
-    async fn loses_nothing_to_nonsense(&self) {
-        let all = self.scraped("table").await.unwrap();
-        for (text, state, code) in [
-            ("<html><body>Sign in</body></html>", "failed", "WK-3042"),
-            ("IP;port\r\n127.0.45.21;9100\r\n", "held", "WK-3033"),
-        ] {
-            self.cmdb.set(text);
-            self.wait_for_cmdb_state(state).await;
-            eventually("the fault of the source", TIMEOUT, || async {
-                let faults = self.node.faults(&self.admin, code).await?;
-                let has_fault = faults.iter().any(|it| it["object"] == "source/cmdb");
-                if has_fault { Ok(()) } else { Err(format!("{code}: {faults:?}")) }
-            })
-            .await;
-            assert_eq!(self.scraped("table").await.unwrap(), all, "{state}");
-        }
-        let pass = "/api/v1/sources/cmdb/pull?let_pass=true";
-        self.call("POST", pass, Value::Null).await.unwrap();
-        // The counts are reported only after the change has been applied.
-        eventually("the CMDB to say what is gone", TIMEOUT, || async {
-            let cmdb = self.wait_for_cmdb_state("current").await;
-            let is_reported = cmdb["removed"] == 2 && cmdb["found"] == 1;
-            if is_reported { Ok(()) } else { Err(cmdb.to_string()) }
-        })
-        .await;
-        eventually("the fault to be over", TIMEOUT, || async {
-            let faults = self.node.faults(&self.admin, "WK-3033").await?;
-            if faults.is_empty() { Ok(()) } else { Err(format!("{faults:?}")) }
-        })
-        .await;
-        eventually("two targets to go", TIMEOUT, || async {
-            let left = self.scraped("table").await?;
-            if left.len() == 1 { Ok(()) } else { Err(format!("{left:?}")) }
+async fn start_real_consul(site: &Site, program: &Path) -> Consul {
+    let (host, port) = CONSUL.split_once(':').unwrap();
+    let child = Command::new(program)
+        .args(["agent", "-dev", "-bind", host, "-client", host, "-http-port", port])
+        .args(["-dns-port=-1", "-grpc-port=-1"])
+        // It would contact its vendor otherwise.
+        .args(["-hcl", "disable_update_check = true"])
+        .current_dir(site.dir())
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .spawn();
+    let consul = Consul(child.unwrap());
+    for (n, target) in TARGETS.iter().enumerate() {
+        let (host, port) = target.split_once(':').unwrap();
+        let port: u16 = port.parse().unwrap();
+        let body =
+            json!({"ID": format!("real-{n}"), "Name": "real", "Address": host, "Port": port});
+        let url = format!("http://{CONSUL}/v1/agent/service/register");
+        eventually("Consul to take a service", TIMEOUT, || async {
+            let sent = site.http.put(&url).json(&body).send().await;
+            let sent = sent.and_then(reqwest::Response::error_for_status);
+            sent.map(drop).map_err(|error| error.to_string())
         })
         .await;
     }
+    let spec = json!({"type": "consul", "url": format!("http://{CONSUL}"), "project": "shop",
+        "interval": "5s"});
+    site.put("sources/real", spec).await;
+    consul
+}
+
+/// The addresses that the real Prometheus has for this job.
+async fn scraped(site: &Site, job: &str) -> Result<BTreeSet<String>, String> {
+    let response = site.nodes[0].config.program_json(9090, "/api/v1/targets?state=active").await?;
+    let active = response["data"]["activeTargets"].as_array().ok_or("no targets")?;
+    let of_job = active.iter().filter(|it| it["labels"]["job"] == job);
+    Ok(of_job.filter_map(|it| Some(it["labels"]["instance"].as_str()?.to_owned())).collect())
+}
+
+async fn has_the_same_targets(site: &Site, jobs: &[&str]) {
+    let wanted: BTreeSet<String> = TARGETS.map(str::to_owned).into();
+    for job in jobs {
+        eventually(&format!("the targets of {job}"), TIMEOUT, || async {
+            let found = scraped(site, job).await?;
+            if found == wanted {
+                return Ok(());
+            }
+            let sources = site.get("/api/v1/observed/sources").await?;
+            Err(format!("{found:?}; {sources}"))
+        })
+        .await;
+    }
+    println!("the same targets by {}", jobs.join(", "));
+}
+
+async fn wait_for_cmdb_state(site: &Site, state: &str) -> Value {
+    eventually(&format!("the CMDB to be {state}"), TIMEOUT, || async {
+        let sources = site.get("/api/v1/observed/sources").await?;
+        let all = sources.as_array().ok_or_else(|| sources.to_string())?;
+        let cmdb = all.iter().find(|it| it["name"] == "cmdb" && it["state"] == state);
+        cmdb.cloned().ok_or_else(|| sources.to_string())
+    })
+    .await
+}
+
+async fn loses_nothing_to_nonsense(site: &Site, cmdb: &Cmdb) {
+    let all = scraped(site, "table").await.unwrap();
+    for (text, state, code) in [
+        ("<html><body>Sign in</body></html>", "failed", "WK-3042"),
+        ("IP;port\r\n127.0.10.21;9100\r\n", "held", "WK-3033"),
+    ] {
+        cmdb.set(text);
+        wait_for_cmdb_state(site, state).await;
+        eventually("the fault of the source", TIMEOUT, || async {
+            let faults = site.faults(code).await?;
+            let has_fault = faults.iter().any(|it| it["object"] == "source/cmdb");
+            if has_fault { Ok(()) } else { Err(format!("{code}: {faults:?}")) }
+        })
+        .await;
+        assert_eq!(scraped(site, "table").await.unwrap(), all, "{state}");
+    }
+    let pass = "/api/v1/sources/cmdb/pull?let_pass=true";
+    site.request("POST", pass, Value::Null).await.unwrap();
+    // The counts are reported only after the change has been applied.
+    eventually("the CMDB to say what is gone", TIMEOUT, || async {
+        let cmdb = wait_for_cmdb_state(site, "current").await;
+        let is_reported = cmdb["removed"] == 2 && cmdb["found"] == 1;
+        if is_reported { Ok(()) } else { Err(cmdb.to_string()) }
+    })
+    .await;
+    eventually("the fault to be over", TIMEOUT, || async {
+        let faults = site.faults("WK-3033").await?;
+        if faults.is_empty() { Ok(()) } else { Err(format!("{faults:?}")) }
+    })
+    .await;
+    eventually("two targets to go", TIMEOUT, || async {
+        let left = scraped(site, "table").await?;
+        if left.len() == 1 { Ok(()) } else { Err(format!("{left:?}")) }
+    })
+    .await;
 }
 
 /// A real Consul, stopped on drop.

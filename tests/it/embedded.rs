@@ -1,7 +1,8 @@
 //! A program that embeds a node through the library's documented API: its components run, and it shuts down cleanly.
 
 use crate::harness::{
-    bundle, home, needs, node::TIMEOUT, processes::pids, service, unpacked, wait::eventually,
+    bundle, home, needs, network::FIRST_NODE, node::TIMEOUT, processes::pids, service, unpacked,
+    wait::eventually,
 };
 use serde_json::Value;
 use std::{
@@ -17,7 +18,7 @@ async fn a_program_with_a_node_inside_runs_its_components_and_ends_in_order() {
     let dir = home();
     let [data, key, conf] = ["data", "secret.key", "conf"].map(|name| dir.path().join(name));
     let text = format!(
-        "data_dir = {data:?}\nkey_file = {key:?}\nlisten = \"127.0.73.1\"\n[public]\ntls = \"off\"\n\
+        "data_dir = {data:?}\nkey_file = {key:?}\nlisten = \"{FIRST_NODE}\"\n[public]\ntls = \"off\"\n\
          [components]\noff = [\"alertmanager\"]\n[bundle]\nfile = {:?}\nallow_unsigned = true\n",
         bundle()
     );
@@ -27,7 +28,7 @@ async fn a_program_with_a_node_inside_runs_its_components_and_ends_in_order() {
         service(example).arg(&conf).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
     let mut portal = String::new();
     BufReader::new(child.stdout.take().unwrap()).read_line(&mut portal).unwrap();
-    assert_eq!(portal.trim(), "http://127.0.73.1:8420");
+    assert_eq!(portal.trim(), format!("http://{FIRST_NODE}:8420"));
 
     let password = fs::read_to_string(data.join("initial-admin-password")).unwrap();
     let api = Api::new(portal.trim()).unwrap();

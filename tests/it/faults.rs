@@ -6,8 +6,10 @@ use crate::harness::{
     component::broken_exporter,
     disk::SmallDisk,
     home, needs,
+    network::FIRST_NODE,
     node::{Node, NodeConfig, TIMEOUT, admin_token, formation_token},
     program,
+    site::{Site, program::ALL_PROGRAMS},
     wait::{always, eventually},
 };
 use serde_json::{Value, json};
@@ -31,28 +33,13 @@ async fn is_ready(node: &Node) -> Result<(), String> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_full_disk_stops_one_node_with_a_clear_message_and_it_catches_up_once_there_is_room() {
     let dir = home();
-    let [one, two, mut three] = NodeConfig::three(dir.path(), "127.0.20");
+    let [one, two, mut three] = NodeConfig::three(dir.path());
     let Some(disk) = SmallDisk::mount(&three.data(), 24) else {
         needs::skip("permission to mount a tmpfs in a namespace");
     };
     three.command = disk.command(program());
-    let first_password = disk.path("initial-admin-password");
     let (one, two, three) = (one.start(), two.start(), three.start());
-    let token = {
-        let at_three = three.config.data().join("initial-admin-password");
-        // The node that proposed the cluster writes it.
-        eventually("the first password", TIMEOUT, || async {
-            let others = [&one, &two].map(|it| it.config.data().join("initial-admin-password"));
-            let is_written = others.iter().chain([&first_password]).any(|it| it.exists());
-            if is_written { Ok(()) } else { Err("none".to_owned()) }
-        })
-        .await;
-        if first_password.exists() {
-            // Copy it to where `admin_token` looks: this process is outside the small disk's namespace.
-            fs::copy(&first_password, at_three).unwrap();
-        }
-        admin_token(&[&one, &two, &three]).await
-    };
+    let token = admin_token(&[&one, &two, &three]).await;
     let mut written = BTreeSet::new();
     write(&one, &token, &mut written, 5).await;
 
@@ -182,7 +169,7 @@ async fn has_all(node: &Node, token: &str, written: &BTreeSet<String>) -> Result
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn with_a_wrong_token_on_one_machine_no_smaller_cluster_forms_and_every_node_reports_it() {
     let dir = home();
-    let [one, two, mut three] = NodeConfig::three(dir.path(), "127.0.21");
+    let [one, two, mut three] = NodeConfig::three(dir.path());
     let right = three.conf.clone();
     let wrong = formation_token(dir.path(), "wrong");
     three.conf = right.replace(dir.path().join("token").to_str().unwrap(), wrong.to_str().unwrap());
@@ -193,14 +180,14 @@ async fn with_a_wrong_token_on_one_machine_no_smaller_cluster_forms_and_every_no
             if text.contains("wrong token") { Ok(text) } else { Err(text) }
         })
         .await;
-        assert!(text.contains("127.0.21.3") && !text.contains("127.0.21.1:8421: wrong"), "{text}");
+        assert!(text.contains("127.0.10.3") && !text.contains("127.0.10.1:8421: wrong"), "{text}");
     }
     let text = eventually("the one who has it to be told", TIMEOUT, || async {
         let text = not_ready_reason(&three).await?;
         if text.matches("wrong token").count() == 2 { Ok(text) } else { Err(text) }
     })
     .await;
-    assert!(text.contains("127.0.21.1") && text.contains("127.0.21.2"), "{text}");
+    assert!(text.contains(FIRST_NODE) && text.contains("127.0.10.2"), "{text}");
     always("no smaller cluster", Duration::from_secs(3), || async {
         for node in [&one, &two, &three] {
             not_ready_reason(node).await?;
@@ -219,7 +206,7 @@ async fn with_a_wrong_token_on_one_machine_no_smaller_cluster_forms_and_every_no
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_data_directory_of_another_cluster_is_named_and_never_mixed_in() {
     let dir = home();
-    let [one, two, three] = NodeConfig::three(dir.path(), "127.0.22");
+    let [one, two, three] = NodeConfig::three(dir.path());
     let mut alone = three.clone();
     alone.conf = "cluster_name = \"elsewhere\"\n".into();
     let alone = alone.start();
@@ -233,7 +220,7 @@ async fn a_data_directory_of_another_cluster_is_named_and_never_mixed_in() {
             if text.contains("elsewhere") && text.contains("move") { Ok(text) } else { Err(text) }
         })
         .await;
-        for part in ["127.0.22.3", "move", "data directory"] {
+        for part in ["127.0.10.3", "move", "data directory"] {
             assert!(text.contains(part), "`{part}` is not said: {text}");
         }
     }
@@ -263,15 +250,14 @@ async fn a_data_directory_of_another_cluster_is_named_and_never_mixed_in() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_component_that_exits_at_start_is_shown_with_its_last_output_and_the_rest_runs() {
     let dir = home();
-    let mut config = NodeConfig::new(&dir.path().join("n1"), "127.0.35.1");
-    fs::create_dir_all(config.data()).unwrap();
-    fs::rename(broken_exporter(dir.path(), "blackbox_exporter"), config.data().join("newer.wkb"))
-        .unwrap();
-    config.add_unpacked_programs();
-    let node = config.start();
-    let token = admin_token(&[&node]).await;
+    let broken = broken_exporter(dir.path(), "blackbox_exporter");
+    let site = Site::builder()
+        .programs(ALL_PROGRAMS)
+        .real_timers()
+        .start_with(|_, config| fs::rename(&broken, config.data().join("newer.wkb")).unwrap())
+        .await;
     let fault = eventually("the fault with its reason", TIMEOUT, || async {
-        let faults = node.faults(&token, "WK-3016").await?;
+        let faults = site.faults("WK-3016").await?;
         let is_crash_loop = |fault: &&Value| {
             let message = fault["message"].to_string();
             message.contains("times in a row") && message.contains("next try in")
@@ -285,7 +271,7 @@ async fn a_component_that_exits_at_start_is_shown_with_its_last_output_and_the_r
         assert!(message.contains(part), "`{part}` is not said: {message}");
     }
     let components = eventually("the rest to run", TIMEOUT, || async {
-        let (_, status) = node.call(&token, "GET", "/api/v1/status", Value::Null).await?;
+        let (_, status) = site.call("GET", "/api/v1/status", Value::Null).await?;
         let components = status["components"].as_array().ok_or("no components")?.clone();
         let ready =
             |name: &str| components.iter().any(|c| c["name"] == name && c["state"] == "ready");
@@ -300,7 +286,7 @@ async fn a_component_that_exits_at_start_is_shown_with_its_last_output_and_the_r
     let broken = components.iter().find(|c| c["name"] == "blackbox_exporter").unwrap();
     assert_eq!(broken["version"], "99.0.0");
     eventually("the pauses to grow", TIMEOUT, || async {
-        let faults = node.faults(&token, "WK-3016").await?;
+        let faults = site.faults("WK-3016").await?;
         let messages = faults.iter().filter_map(|fault| fault["message"].as_str());
         let pause = messages.filter_map(pause_seconds).fold(0.0, f64::max);
         if pause >= 4.0 { Ok(()) } else { Err(format!("{faults:?}")) }

@@ -2,6 +2,7 @@
 //! reach them through that product's web server, below a path and under another brand.
 
 use crate::harness::{
+    network::SERVER,
     node::{Node, NodeConfig, TIMEOUT},
     program,
     wait::eventually,
@@ -24,7 +25,6 @@ use std::{
 };
 use tokio::net::TcpListener;
 
-const NET: &str = "127.0.72";
 const PASSWORD: &str = "seven green bottles";
 const LOGO: &str = "<svg xmlns=\"http://www.w3.org/2000/svg\"/>";
 
@@ -66,7 +66,7 @@ fn configs(dir: &Path, name: &str) -> [NodeConfig; 3] {
          password_hash = {:?}\nresources = {resources:?}\n",
         hash()
     );
-    NodeConfig::three(dir, NET).map(|config| NodeConfig { public: public.clone(), ..config })
+    NodeConfig::three(dir).map(|config| NodeConfig { public: public.clone(), ..config })
 }
 
 /// Hashes the password with the command that the author of the file would use.
@@ -93,7 +93,7 @@ impl Proxy {
     async fn in_front_of(node: &Node) -> Self {
         let http = crate::harness::http().timeout(Duration::from_secs(60));
         let http = http.build().unwrap();
-        let listener = TcpListener::bind((format!("{NET}.9"), 0)).await.unwrap();
+        let listener = TcpListener::bind((SERVER, 0)).await.unwrap();
         let address = listener.local_addr().unwrap();
         let (upstream, client) = (node.config.url(), http.clone());
         let router = Router::new().fallback(move |request: Request| {

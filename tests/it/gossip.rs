@@ -1,7 +1,8 @@
 //! Alertmanagers keep gossiping with a renewed certificate, without a restart.
 
-use crate::harness::node::TIMEOUT;
-use crate::harness::{component::Component, wait::eventually};
+use crate::harness::{
+    component::Component, network::FIRST_NODE, node::TIMEOUT, shared_http, wait::eventually,
+};
 use serde_json::{Value, json};
 use std::{
     fs,
@@ -20,8 +21,8 @@ const CLUSTER: &str = "it";
 /// for a busy machine.
 const LIFETIMES: [Duration; 2] = [Duration::from_secs(20), Duration::from_secs(180)];
 
-/// The two Alertmanagers' addresses, which no other test uses.
-const ADDRESSES: [&str; 2] = ["127.0.34.1", "127.0.34.2"];
+/// The two Alertmanagers' addresses.
+const ADDRESSES: [&str; 2] = [FIRST_NODE, "127.0.10.2"];
 
 /// One Alertmanager, with the folder from which it reads its certificate.
 struct Alertmanager {
@@ -46,7 +47,7 @@ impl Alertmanager {
         });
         fs::write(dir.join("tls.yml"), tls.to_string()).unwrap();
         let _ = rustls::crypto::ring::default_provider().install_default();
-        let http = crate::harness::http().build().unwrap();
+        let http = shared_http();
         Self { dir, address, running: None, http }
     }
 

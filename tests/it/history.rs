@@ -4,15 +4,14 @@
 use crate::{
     harness::{
         bundle,
-        demo::kill,
-        home, http,
+        client::query_path,
         node::{Node, TIMEOUT},
-        processes::pids,
-        program, program_get, unpacked,
+        program,
+        site::{Site, program::Program::Prometheus},
+        unpacked,
         wait::eventually,
     },
     storage::seconds_ago,
-    thanos::Site,
 };
 use serde_json::{Value, json};
 use std::{
@@ -23,26 +22,30 @@ use std::{
     process::Command,
 };
 
-const NET: &str = "127.0.93";
 /// Nothing listens there: `up` is recorded all the same.
-const TARGET: &str = "127.0.93.9:9";
+const TARGET: &str = "127.0.10.9:9";
 const DAY_S: u64 = 24 * 60 * 60;
 const STEP_S: u64 = 600;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
-    let dir = home();
-    let site = Site::start(dir.path(), NET, None).await;
+    let site = Site::builder().nodes(3).programs(&[Prometheus]).start().await;
     for (project, job) in [("shop", "web"), ("bank", "db")] {
-        site.put("projects", project, json!({"environment": "live"})).await;
-        site.put("scrape-jobs", job, json!({"scrape_interval": "1s", "scrape_timeout": "1s"}))
-            .await;
-        site.put("targets", job, json!({"job": job, "project": project, "targets": [TARGET]}))
-            .await;
+        site.put(&format!("projects/{project}"), json!({"environment": "live"})).await;
+        site.put(
+            &format!("scrape-jobs/{job}"),
+            json!({"scrape_interval": "1s", "scrape_timeout": "1s"}),
+        )
+        .await;
+        site.put(
+            &format!("targets/{job}"),
+            json!({"job": job, "project": project, "targets": [TARGET]}),
+        )
+        .await;
     }
     let replicas = scraping_replicas(&site).await;
     let (start, end) = (seconds_ago(7 * DAY_S), seconds_ago(DAY_S));
-    let old = dir.path().join("old");
+    let old = site.dir().join("old");
     backfill(&old, (start..end).step_by(usize::try_from(STEP_S).unwrap()));
     backfill(&old, [seconds_ago(40 * DAY_S)].into_iter());
     let source = contents(&old);
@@ -69,7 +72,7 @@ async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
         .collect();
     for n in replicas {
         // Prometheus looks for blocks once a minute, and when it starts.
-        pids(&site.nodes[n].config.home, "prometheus").into_iter().for_each(kill);
+        site.kill_program(n, "prometheus");
         eventually("the old samples, and new ones in the same series", TIMEOUT, || async {
             let series = query_replica(&site, n, r#"orders_total{project="shop"}[8d]"#).await?;
             let labels = json!({"__name__": "orders_total", "job": "web", "instance": TARGET,
@@ -87,13 +90,9 @@ async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
         .await;
     }
 
-    let token = json!({"name": "bank", "role": "viewer", "scope": ["project=\"bank\""]});
-    let (_, token) = node.call(&site.admin, "POST", "/api/v1/tokens", token).await.unwrap();
+    let bank = site.with_token(&site.project_token("bank", "viewer").await);
     let path = format!("/prometheus/api/v1/query?query=orders_total&time={start}");
-    let response = eventually("the bank's query", TIMEOUT, || {
-        site.get(0, token["token"].as_str().unwrap(), &path)
-    })
-    .await;
+    let response = eventually("the bank's query", TIMEOUT, || bank.get(&path)).await;
     let jobs: Vec<&Value> = response["data"]["result"]
         .as_array()
         .unwrap()
@@ -102,7 +101,7 @@ async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
         .collect();
     assert_eq!(jobs, ["db"], "{response}");
 
-    let storage = site.get(0, &site.admin, "/api/v1/storage").await.unwrap();
+    let storage = site.get("/api/v1/storage").await.unwrap();
     let local = storage["local_only"].as_array().unwrap();
     assert!(local.len() == 2 && local.iter().all(|it| it["size"].as_u64() > Some(0)), "{storage}");
 }
@@ -153,11 +152,7 @@ fn contents(path: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
 }
 
 async fn query_replica(site: &Site, n: usize, query: &str) -> Result<Value, String> {
-    let url = format!("http://{NET}.{}:9090/api/v1/query", n + 1);
-    let request = program_get(&http().build().unwrap(), &site.nodes[n].config.data(), &url)
-        .query(&[("query", query)]);
-    let response = request.send().await.map_err(|error| error.to_string())?;
-    let mut body: Value = response.json().await.map_err(|error| error.to_string())?;
+    let mut body = site.nodes[n].config.program_json(9090, &query_path(query)).await?;
     Ok(body["data"]["result"].take())
 }
 
@@ -166,7 +161,7 @@ async fn scraping_replicas(site: &Site) -> Vec<usize> {
     eventually("both replicas to scrape both targets", TIMEOUT, || async {
         let mut replicas = Vec::new();
         for n in 0..3 {
-            let has_prometheus = !pids(&site.nodes[n].config.home, "prometheus").is_empty();
+            let has_prometheus = !site.pids(n, "prometheus").is_empty();
             let query = r#"count(up{job=~"web|db"})"#;
             if has_prometheus && query_replica(site, n, query).await?[0]["value"][1] == "2" {
                 replicas.push(n);

@@ -1,13 +1,9 @@
 //! Large webhooks at the loopback port of a real node.
 
-use crate::harness::{
-    home,
-    node::{NodeConfig, TIMEOUT, admin_token},
-    wait::eventually,
-};
+use crate::harness::{network::FIRST_NODE, node::TIMEOUT, site::Site, wait::eventually};
 use flate2::{Compression, write::GzEncoder};
 use serde_json::{Value, json};
-use std::{fs, io::Write as _, time::Duration};
+use std::{fs, io::Write as _};
 
 /// An Alertmanager webhook with `n_alerts` alerts of about a kilobyte each.
 fn webhook(n_alerts: usize) -> Vec<u8> {
@@ -32,15 +28,13 @@ fn webhook(n_alerts: usize) -> Vec<u8> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn twenty_megabytes_are_accepted_and_a_webhook_over_the_limit_is_reported() {
-    let dir = home();
-    let node = NodeConfig::new(&dir.path().join("n1"), "127.0.24.1").start();
-    let token = admin_token(&[&node]).await;
-    let secret = fs::read_to_string(node.config.data().join("components/local.token")).unwrap();
-    let client = crate::harness::http().timeout(Duration::from_secs(60));
-    let client = client.build().unwrap();
+    let site = Site::builder().start().await;
+    let secret =
+        fs::read_to_string(site.nodes[0].config.data().join("components/local.token")).unwrap();
     let post = |encoding: &'static str, body: Vec<u8>| {
-        let request = client
-            .post("http://127.0.24.1:8423/notify/ops")
+        let request = site
+            .http
+            .post(format!("http://{FIRST_NODE}:8423/notify/ops"))
             .bearer_auth(secret.trim())
             .header("User-Agent", "Alertmanager/0.33")
             .header("Content-Encoding", encoding)
@@ -57,14 +51,14 @@ async fn twenty_megabytes_are_accepted_and_a_webhook_over_the_limit_is_reported(
     let too_large = vec![b' '; (64 << 20) + 1];
     assert_eq!(post("identity", too_large).await, 413);
     let fault = eventually("the loss to be shown", TIMEOUT, || async {
-        let faults = node.faults(&token, "WK-3019").await?;
+        let faults = site.faults("WK-3019").await?;
         faults.first().cloned().ok_or_else(|| "no fault".to_owned())
     })
     .await;
     assert_eq!(fault["object"], "receiver/ops");
     assert!(fault["message"].as_str().unwrap().contains("Alertmanager/0.33"), "{fault}");
-    let (_, metrics) = node.call(&token, "GET", "/metrics", Value::Null).await.unwrap();
+    let (_, metrics) = site.call("GET", "/metrics", Value::Null).await.unwrap();
     let line = "watchkeep_notify_webhooks_total{answer=\"too_large\"} 1";
     assert!(metrics.as_str().unwrap().contains(line), "{metrics}");
-    assert!(node.config.log().contains("webhook not accepted"));
+    assert!(site.nodes[0].config.log().contains("webhook not accepted"));
 }

@@ -37,6 +37,7 @@ mod history;
 mod hosts;
 mod inside;
 mod intake;
+mod invalid_text;
 mod jobs;
 mod join;
 mod keys;
@@ -46,6 +47,7 @@ mod move_in;
 #[path = "move.rs"]
 mod moving;
 mod node_exporter;
+mod old_kernels;
 mod package;
 mod past;
 mod power_cut;

@@ -3,8 +3,12 @@
 
 use crate::harness::{
     home, needs,
-    node::{Node, NodeConfig, TIMEOUT, admin_token},
-    program,
+    network::SERVER,
+    node::TIMEOUT,
+    site::{
+        Site,
+        program::{ALERTING, Program::BlackboxExporter},
+    },
     wait::eventually,
 };
 use axum::{Router, http::StatusCode, routing::get};
@@ -17,44 +21,40 @@ use tokio::{net::TcpListener, process::Command, sync::oneshot};
 use watchkeep_base::clock::now;
 use watchkeep_model::UnixMs;
 
-const ADDRESS: &str = "127.0.76.1";
-const SERVERS: &str = "127.0.76.2";
 /// The website fails these of its first 24 requests.
 const FAILING: std::ops::Range<usize> = 6..12;
-
-struct Site {
-    node: Node,
-    token: String,
-}
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_stopped_website_and_a_stopped_redis_are_down_everywhere() {
     needs::installed("redis-server");
     let dir = home();
     let mut redis = Command::new("redis-server");
-    redis.args(["--bind", SERVERS, "--protected-mode", "no", "--save", ""]);
+    redis.args(["--bind", SERVER, "--protected-mode", "no", "--save", ""]);
     let mut redis =
         redis.current_dir(dir.path()).stdout(Stdio::null()).kill_on_drop(true).spawn().unwrap();
     let (url, requests, stop_website) = website().await;
-    let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
-    config.add_unpacked_programs();
-    let node = config.start();
-    let site = Site { token: admin_token(&[&node]).await, node };
-    site.declare(&url).await;
+    // The prober takes half a second off the time-out, and a late probe would count as an outage.
+    let site = Site::builder()
+        .programs(ALERTING)
+        .programs(&[BlackboxExporter])
+        .intervals(2, 15)
+        .start()
+        .await;
+    declare(&site, &url).await;
 
-    assert_eq!(site.wait_for(&url, "down").await["reason"], "HTTP 503");
-    assert_eq!(site.wait_for("cache", "up").await["type"], "database");
+    assert_eq!(wait_for(&site, &url, "down").await["reason"], "HTTP 503");
+    assert_eq!(wait_for(&site, "cache", "up").await["type"], "database");
     let last = eventually("24 checks and one more", TIMEOUT, || async {
         let requests = requests.lock().unwrap();
         requests.get(24).map(|_| requests[23]).ok_or_else(|| format!("{}", requests.len()))
     })
     .await;
-    let report = site.get(&format!("/api/v1/availability?project=shop&to={last}")).await;
+    let report = site.get(&format!("/api/v1/availability?project=shop&to={last}")).await.unwrap();
     // Six of 24 checks failed. Downtime is exact to a check of 2 s, and the time observed to a step of 5 s.
     let [down, observed] =
         ["down_seconds", "observed_seconds"].map(|it| report["items"][0][it].as_u64().unwrap());
     assert!(down.abs_diff(12) <= 2 && observed.abs_diff(48) <= 5, "{report}");
-    let website = site.wait_for(&url, "up").await;
+    let website = wait_for(&site, &url, "up").await;
     assert!((0.75..1.0).contains(&website["availability"].as_f64().unwrap()), "{website}");
 
     drop(stop_website);
@@ -63,30 +63,26 @@ async fn a_stopped_website_and_a_stopped_redis_are_down_everywhere() {
         (&*url, "The connection is refused, or the host is unreachable"),
         ("cache", "The exporter cannot connect or log in to the server"),
     ] {
-        let id = site.monitor(name).await["id"].as_str().unwrap().to_owned();
+        let id = find_monitor(&site, name).await["id"].as_str().unwrap().to_owned();
         let path = format!("/api/v1/monitors/{id}");
         // It returns after one scrape.
-        let (_, check) = site
-            .node
-            .call(&site.token, "POST", &format!("{path}/check"), Value::Null)
-            .await
-            .unwrap();
+        let (_, check) = site.call("POST", &format!("{path}/check"), Value::Null).await.unwrap();
         assert_eq!((&check["up"], &check["fresh"]), (&json!(false), &json!(true)), "{check}");
-        for monitor in [site.get(&path).await, site.monitor(name).await] {
+        for monitor in [site.get(&path).await.unwrap(), find_monitor(&site, name).await] {
             assert_eq!((&monitor["state"], &monitor["reason"]), (&json!("down"), &json!(reason)));
         }
-        let list = site.cli(&["monitor", "list", "--state", "down", "--wide"]).await;
+        let list = site.cli(&["monitor", "list", "--state", "down", "--wide"]).unwrap();
         assert!(list.lines().any(|it| it.contains(name) && it.contains(reason)), "{list}");
     }
-    let overview = site.get("/api/v1/overview").await;
+    let overview = site.get("/api/v1/overview").await.unwrap();
     for project in overview["items"].as_array().unwrap() {
         assert_eq!(
             (&project["state"], &project["targets"]["down"]),
             (&json!("critical"), &json!(1))
         );
     }
-    assert_eq!(site.get("/api/v1/observed/targets").await["items"][0]["state"], "down");
-    site.maintenance_is_counted_apart(&url).await;
+    assert_eq!(site.get("/api/v1/observed/targets").await.unwrap()["items"][0]["state"], "down");
+    maintenance_is_counted_apart(&site, &url).await;
 }
 
 /// Starts the website. Returns its URL, the times of its requests, and a handle that stops it when dropped.
@@ -99,7 +95,7 @@ async fn website() -> (String, Arc<Mutex<Vec<UnixMs>>>, oneshot::Sender<()>) {
         log.push(now());
         if fails { StatusCode::SERVICE_UNAVAILABLE } else { StatusCode::OK }
     };
-    let listener = TcpListener::bind((SERVERS, 0)).await.unwrap();
+    let listener = TcpListener::bind((SERVER, 0)).await.unwrap();
     let url = format!("http://{}/", listener.local_addr().unwrap());
     let (stop, stopped) = oneshot::channel();
     let server = axum::serve(listener, Router::new().route("/", get(page)));
@@ -109,74 +105,46 @@ async fn website() -> (String, Arc<Mutex<Vec<UnixMs>>>, oneshot::Sender<()>) {
     (url, requests, stop)
 }
 
-impl Site {
-    async fn declare(&self, url: &str) {
-        let redis = json!({"program": "redis_exporter", "central": true, "project": "till",
-            "environment": {"REDIS_ADDR": format!("redis://{SERVERS}:6379")}});
-        for (name, spec) in [
-            // The prober takes half a second off the time-out, and a late probe would count as an outage.
-            (
-                "settings/default",
-                json!({"prometheus": {"scrape_interval": "2s", "scrape_timeout": "2s"}}),
-            ),
-            ("projects/shop", json!({})),
-            ("projects/till", json!({})),
-            ("exporters/cache", redis),
-        ] {
-            self.node.put(&self.token, name, spec).await;
-        }
-        self.cli(&["monitor", "http", url, "--project", "shop"]).await;
+async fn declare(site: &Site, url: &str) {
+    let redis = json!({"program": "redis_exporter", "central": true, "project": "till",
+        "environment": {"REDIS_ADDR": format!("redis://{SERVER}:6379")}});
+    for (name, spec) in
+        [("projects/shop", json!({})), ("projects/till", json!({})), ("exporters/cache", redis)]
+    {
+        site.put(name, spec).await;
     }
+    site.cli(&["monitor", "http", url, "--project", "shop"]).unwrap();
+}
 
-    async fn maintenance_is_counted_apart(&self, url: &str) {
-        let starts = UnixMs(now().0 - 3_600_000).to_string();
-        let spec =
-            json!({"project": "shop", "monitors": [url], "starts": starts[..16], "duration": "2h"});
-        self.node.put(&self.token, "maintenances/repair", spec).await;
-        let before = self.wait_for(url, "maintenance").await;
-        let path = format!("/api/v1/monitors/{}/check", before["id"].as_str().unwrap());
-        self.node.call(&self.token, "POST", &path, Value::Null).await.unwrap();
-        let during = self.monitor(url).await["availability"].clone();
-        self.node.call(&self.token, "POST", &path, Value::Null).await.unwrap();
-        assert_eq!(self.monitor(url).await["availability"], during, "it is still down");
-        // The outage before the maintenance was declared stays.
-        assert!(during.as_f64().unwrap() < 0.8, "{during}");
-        let report = self.get("/api/v1/availability?project=shop").await;
-        assert!(
-            (1..600).contains(&report["items"][0]["maintenance_seconds"].as_u64().unwrap()),
-            "{report}"
-        );
-    }
+async fn maintenance_is_counted_apart(site: &Site, url: &str) {
+    let starts = UnixMs(now().0 - 3_600_000).to_string();
+    let spec =
+        json!({"project": "shop", "monitors": [url], "starts": starts[..16], "duration": "2h"});
+    site.put("maintenances/repair", spec).await;
+    let before = wait_for(site, url, "maintenance").await;
+    let path = format!("/api/v1/monitors/{}/check", before["id"].as_str().unwrap());
+    site.call("POST", &path, Value::Null).await.unwrap();
+    let during = find_monitor(site, url).await["availability"].clone();
+    site.call("POST", &path, Value::Null).await.unwrap();
+    assert_eq!(find_monitor(site, url).await["availability"], during, "it is still down");
+    // The outage before the maintenance was declared stays.
+    assert!(during.as_f64().unwrap() < 0.8, "{during}");
+    let report = site.get("/api/v1/availability?project=shop").await.unwrap();
+    assert!(
+        (1..600).contains(&report["items"][0]["maintenance_seconds"].as_u64().unwrap()),
+        "{report}"
+    );
+}
 
-    async fn get(&self, path: &str) -> Value {
-        let (status, body) = self.node.call(&self.token, "GET", path, Value::Null).await.unwrap();
-        assert_eq!(status, 200, "{path}: {body}");
-        body
-    }
+async fn find_monitor(site: &Site, name: &str) -> Value {
+    let list = site.get("/api/v1/monitors").await.unwrap();
+    list["items"].as_array().unwrap().iter().find(|it| it["name"] == name).unwrap().clone()
+}
 
-    async fn monitor(&self, name: &str) -> Value {
-        let list = self.get("/api/v1/monitors").await;
-        list["items"].as_array().unwrap().iter().find(|it| it["name"] == name).unwrap().clone()
-    }
-
-    async fn wait_for(&self, name: &str, state: &str) -> Value {
-        eventually(&format!("{name} to be {state}"), TIMEOUT, || async {
-            let monitor = self.monitor(name).await;
-            if monitor["state"] == state { Ok(monitor) } else { Err(monitor.to_string()) }
-        })
-        .await
-    }
-
-    async fn cli(&self, args: &[&str]) -> String {
-        let mut command = Command::new(program());
-        let output = command
-            .args(args)
-            .arg("--data-dir")
-            .arg(self.node.config.data())
-            .output()
-            .await
-            .unwrap();
-        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-        String::from_utf8(output.stdout).unwrap()
-    }
+async fn wait_for(site: &Site, name: &str, state: &str) -> Value {
+    eventually(&format!("{name} to be {state}"), TIMEOUT, || async {
+        let monitor = find_monitor(site, name).await;
+        if monitor["state"] == state { Ok(monitor) } else { Err(monitor.to_string()) }
+    })
+    .await
 }

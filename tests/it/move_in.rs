@@ -3,8 +3,11 @@
 
 use crate::harness::{
     bundle, home,
-    node::{NodeConfig, TIMEOUT, admin_token},
-    program, unpacked,
+    network::SERVER,
+    node::TIMEOUT,
+    program,
+    site::{Site, program::Program::Prometheus},
+    unpacked,
     wait::eventually,
 };
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair};
@@ -12,15 +15,13 @@ use serde_json::{Value, json};
 use std::{fs, path::Path, process::Stdio};
 use tokio::process::Command;
 
-const ADDRESS: &str = "127.0.94.1";
-const OLD_HOST: &str = "127.0.94.2";
 const CONFIG: &str = "
 scrape_configs:
   - job_name: machines
     scheme: https
     scrape_interval: 1s
     tls_config: {ca_file: /etc/prometheus/ca.pem, cert_file: client.pem, key_file: client.key}
-    static_configs: [{targets: ['127.0.94.2:9100'], labels: {job: orders}}]
+    static_configs: [{targets: ['127.0.10.9:9100'], labels: {job: orders}}]
 ";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -30,30 +31,25 @@ async fn an_imported_job_is_compared_and_scrapes_with_its_client_certificate() {
     write_files(&old, &exporter);
     let _exporter =
         Command::new(&unpacked::component(&bundle(), "node_exporter").programs["node_exporter"])
-            .args([
-                "--collector.disable-defaults",
-                &format!("--web.listen-address={OLD_HOST}:9100"),
-            ])
+            .args(["--collector.disable-defaults", &format!("--web.listen-address={SERVER}:9100")])
             .arg(format!("--web.config.file={}", exporter.join("web.yml").display()))
             .stderr(Stdio::null())
             .kill_on_drop(true)
             .spawn()
             .unwrap();
-    let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
-    config.add_unpacked_programs();
-    let node = config.start();
-    let token = admin_token(&[&node]).await;
-    node.put(&token, "projects/shop", json!({})).await;
+    // No settings are declared, as in a new installation.
+    let site = Site::builder().programs(&[Prometheus]).real_timers().start().await;
+    site.put("projects/shop", json!({})).await;
     let query = async |query: &str| {
         let path = format!("/prometheus/api/v1/query?query={query}");
-        let (_, response) = node.call(&token, "GET", &path, Value::Null).await?;
+        let response = site.get(&path).await?;
         response.pointer("/data/result/0/metric").cloned().ok_or_else(|| response.to_string())
     };
     eventually("Prometheus to run", TIMEOUT, || query("vector(1)")).await;
 
     let mut import = Command::new(program());
-    import.arg("import").arg(&old).args(["--project", "shop", "--old-host", OLD_HOST]);
-    let output = import.arg("--data-dir").arg(node.config.data()).output().await.unwrap();
+    import.arg("import").arg(&old).args(["--project", "shop", "--old-host", SERVER]);
+    let output = import.arg("--data-dir").arg(site.nodes[0].config.data()).output().await.unwrap();
     let report = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
     assert!(
         output.status.success() && report.contains("\n1 of 1 targets are the same"),
@@ -63,8 +59,7 @@ async fn an_imported_job_is_compared_and_scrapes_with_its_client_certificate() {
     let scraped = "node_exporter_build_info%7Bproject=%22shop%22%7D";
     let labels = eventually("a scrape with the certificate", TIMEOUT, || query(scraped)).await;
     assert_eq!(labels["job"], "orders");
-    let (_, job) =
-        node.call(&token, "GET", "/api/v1/scrape-jobs/machines", Value::Null).await.unwrap();
+    let (_, job) = site.call("GET", "/api/v1/scrape-jobs/machines", Value::Null).await.unwrap();
     assert!(job["spec"]["tls_config"]["key_secret"].is_string(), "{job}");
     assert!(!format!("{job}{report}").contains("PRIVATE KEY"));
 }
@@ -76,7 +71,7 @@ fn write_files(old: &Path, exporter: &Path) {
     let authority = CertifiedIssuer::self_signed(params, KeyPair::generate().unwrap()).unwrap();
     for (dir, name) in [(old, "client"), (exporter, "server")] {
         let key = KeyPair::generate().unwrap();
-        let params = CertificateParams::new([OLD_HOST.to_owned()]).unwrap();
+        let params = CertificateParams::new([SERVER.to_owned()]).unwrap();
         fs::create_dir(dir).unwrap();
         fs::write(dir.join("ca.pem"), authority.pem()).unwrap();
         fs::write(

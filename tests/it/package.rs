@@ -1,10 +1,8 @@
 //! The packages and files that `watchkeep install` makes, checked with the tools that consume them: dpkg, rpm, bash.
 
 use crate::harness::{
-    needs,
-    node::{NodeConfig, TIMEOUT, admin_token},
-    program,
-    wait::eventually,
+    needs, program,
+    site::{Site, program::ALL_PROGRAMS},
 };
 use serde_json::Value;
 use std::{fs, os::unix::fs::PermissionsExt as _, path::Path, process::Command};
@@ -46,21 +44,14 @@ async fn dpkg_unpacks_the_package_and_its_program_does_its_work() {
 }
 
 async fn runs_prometheus_and_has_the_portal(dir: &Path, installed: &Path) {
-    let _ = rustls::crypto::ring::default_provider().install_default();
     fs::set_permissions(dir, fs::Permissions::from_mode(0o755)).unwrap();
-    let mut config = NodeConfig::new(&dir.join("node"), "127.0.70.1");
-    config.command = vec![installed.into()];
-    config.add_unpacked_programs();
-    let node = config.start();
-    let admin = admin_token(&[&node]).await;
-    eventually("Prometheus to run", TIMEOUT, || async {
-        let (_, status) = node.call(&admin, "GET", "/api/v1/status", Value::Null).await?;
-        let mut all = status["components"].as_array().into_iter().flatten();
-        let is_ready = all.any(|it| it["name"] == "prometheus" && it["state"] == "ready");
-        if is_ready { Ok(()) } else { Err(status.to_string()) }
-    })
-    .await;
-    let (status, page) = node.call(&admin, "GET", "/", Value::Null).await.unwrap();
+    let site = Site::builder()
+        .programs(ALL_PROGRAMS)
+        .real_timers()
+        .start_with(|_, config| config.command = vec![installed.into()])
+        .await;
+    site.wait_until_ready(&[("prometheus", 1)]).await;
+    let (status, page) = site.call("GET", "/", Value::Null).await.unwrap();
     let has_portal = page.as_str().is_some_and(|page| page.contains("<script type=\"module\""));
     assert!(status == 200 && has_portal, "no portal in it: {page}");
 }

@@ -7,15 +7,19 @@ use crate::{
     harness::{
         demo::kill,
         needs,
+        network::{NET, SERVER},
         node::{Node, TIMEOUT},
         processes::{pids, pids_of_part},
-        program_get,
+        program_get, shared_http,
+        site::{
+            Site,
+            program::{ALL_PROGRAMS, Program::Thanos},
+        },
         wait::{always, eventually},
     },
     storage::{BLOCKS, SECRET, Service, give_to_prometheus, make_blocks, seconds_ago},
-    thanos::Site,
 };
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::{
     fmt::Write as _,
     fs,
@@ -23,7 +27,6 @@ use std::{
     time::Duration,
 };
 
-const NET: &str = "127.0.68";
 const DAY_S: u64 = 24 * 60 * 60;
 /// The span of the largest blocks that Compact makes, aligned to 1970. Only those are downsampled to one hour.
 const LARGEST_S: u64 = 14 * DAY_S;
@@ -40,15 +43,21 @@ const AN_HOUR_MS: u64 = 60 * 60 * 1000;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn fifteen_days_are_compacted_and_served_while_nodes_die() {
-    let (thanos, s3) = (needs::thanos(), needs::s3_server());
-    let dir = tempfile::tempdir().unwrap();
-    let root = dir.path().join("s3");
-    let service = Service::start(&s3, &root, "127.0.68.9");
-    let site = Site::start(dir.path(), NET, Some(&thanos)).await;
+    let s3 = needs::s3_server();
+    let site = Site::builder()
+        .nodes(3)
+        .programs(ALL_PROGRAMS)
+        .programs(&[Thanos])
+        .real_timers()
+        .start()
+        .await;
+    let dir = site.dir().to_owned();
+    let root = dir.join("s3");
+    let service = Service::start(&s3, &root, SERVER);
     let mut past = Past { site, blocks: root.join(BLOCKS), begin: begin() };
     tokio::select! {
-        () = past.is_kept(&service, dir.path()) => {}
-        () = never_two_compacts(dir.path()) => panic!("it took more than two hours"),
+        () = past.is_kept(&service, &dir) => {}
+        () = never_two_compacts(&dir) => panic!("it took more than two hours"),
     }
 }
 
@@ -79,9 +88,9 @@ impl Past {
         self.merges_nothing_itself().await;
         self.uploads(dir).await;
         for lost in 0..3 {
-            self.kill_node(lost);
+            self.site.power_off(lost);
             self.serves_all_samples((lost + 1) % 3).await;
-            self.site.restart_node(lost);
+            self.site.restart(lost);
         }
         self.merges().await;
         self.is_downsampled().await;
@@ -93,14 +102,11 @@ impl Past {
     }
 
     async fn has_all_programs(&self, service: &Service) {
-        let (site, path) = (&self.site, "/api/v1/secrets/store-key/value");
-        site.put("secrets", "store-key", json!({})).await;
-        let value = json!({"value": SECRET});
-        let given = site.nodes[0].call(&site.admin, "POST", path, value).await.unwrap();
-        assert!(given.0 < 300, "{given:?}");
-        site.put("settings", "default", service.settings()).await;
+        let site = &self.site;
+        site.put_secret("store-key", SECRET).await;
+        site.put("settings/default", service.settings()).await;
         eventually("all programs of long-term storage", TIMEOUT * 2, || async {
-            let state = site.get(0, &site.admin, "/api/v1/storage").await?;
+            let state = site.get("/api/v1/storage").await?;
             let good = |part: &str| {
                 let all = state[part].as_array().into_iter().flatten();
                 all.filter(|one| one["error"] == "").count()
@@ -114,7 +120,7 @@ impl Past {
     /// Waits until each Prometheus has restarted with local compaction off. Before that it would merge the blocks
     /// that it is given, and merged blocks are never uploaded.
     async fn merges_nothing_itself(&self) {
-        let http = crate::harness::http().build().unwrap();
+        let http = shared_http();
         for (n, node) in self.site.nodes.iter().enumerate().filter(|(_, node)| data(node).is_dir())
         {
             let url = format!("http://{NET}.{}:9090/api/v1/status/flags", n + 1);
@@ -143,8 +149,8 @@ impl Past {
         let given: Vec<PathBuf> =
             blocks.iter().map(|block| give_to_prometheus(node, block)).collect();
         self.has_uploaded(1).await;
-        self.kill_node(n);
-        self.site.restart_node(n);
+        self.site.power_off(n);
+        self.site.restart(n);
         self.has_uploaded(N_BLOCKS).await;
 
         given.iter().for_each(|block| fs::remove_dir_all(block).unwrap());
@@ -171,12 +177,6 @@ impl Past {
         texts.filter_map(|text| serde_json::from_slice(&text).ok()).collect()
     }
 
-    /// `kill -9` of everything on a node. The control plane goes first, or it would restart the programs.
-    fn kill_node(&self, n: usize) {
-        self.site.kill_node(n);
-        pids(&self.site.nodes[n].config.home, "").into_iter().for_each(kill);
-    }
-
     /// Waits until a query through node `n` sees every sample exactly once.
     async fn serves_all_samples(&self, n: usize) {
         let path = format!(
@@ -186,7 +186,7 @@ impl Past {
         let n_samples = SPAN_S / STEP_S;
         let sum = (n_samples * (n_samples - 1) / 2).to_string();
         eventually("the sum of all samples", TIMEOUT * 10, || async {
-            let response = self.site.get(n, &self.site.admin, &path).await?;
+            let response = self.site.on(n).get(&path).await?;
             let is_match = response["data"]["result"][0]["value"][1] == sum.as_str();
             if is_match { Ok(()) } else { Err(response.to_string()) }
         })
@@ -211,8 +211,8 @@ impl Past {
             !pids_of_part(home, "thanos", "compact").is_empty()
         };
         let n = (0..3).find(compacts).expect("a Compact");
-        self.kill_node(n);
-        self.site.restart_node(n);
+        self.site.power_off(n);
+        self.site.restart(n);
     }
 
     /// Waits for a block that is downsampled to one sample an hour, as those of two weeks are.
@@ -236,7 +236,7 @@ impl Past {
             "/prometheus/api/v1/query_range?query=past&start={begin}&end={end}&step={step}"
         );
         eventually("a graph without a hole", TIMEOUT * 10, || async {
-            let response = self.site.get(n, &self.site.admin, &path).await?;
+            let response = self.site.on(n).get(&path).await?;
             let points = response["data"]["result"][0]["values"].as_array().map_or(0, Vec::len);
             if points >= n_points { Ok(()) } else { Err(response.to_string()) }
         })

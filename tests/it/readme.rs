@@ -273,10 +273,8 @@ async fn a_host_is_watched(wire: &Wire, dir: &Path, programs: &Path, nodes: &[Ma
     let mut agent = host.start(programs, line);
     let up = r#"up{instance="db1",job="node_exporter"}"#;
     eventually("both Prometheus to scrape the host", TIMEOUT, || async {
-        let n_up = nodes
-            .iter()
-            .filter(|node| node.prometheus_query(programs, up).ends_with("\"1\"]}]}}"))
-            .count();
+        let n_up =
+            nodes.iter().filter(|node| node.prometheus_query(up).ends_with("\"1\"]}]}}")).count();
         match n_up {
             2 => Ok(()),
             _ => Err(format!("{n_up} see it up; the agent says: {}", host.log())),
@@ -293,8 +291,7 @@ async fn a_host_is_watched(wire: &Wire, dir: &Path, programs: &Path, nodes: &[Ma
     fs::remove_file(host.home.join("host.token")).unwrap();
     let _agent = host.start(programs, line.split(" --token-file").next().unwrap());
     eventually("the host to be scraped again", TIMEOUT, || async {
-        let responses =
-            nodes.iter().map(|node| node.prometheus_query(programs, up)).collect::<String>();
+        let responses = nodes.iter().map(|node| node.prometheus_query(up)).collect::<String>();
         if responses.matches("\"1\"]}]}}").count() == 2 {
             Ok(())
         } else {

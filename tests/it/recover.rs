@@ -1,21 +1,19 @@
 //! Two machines of three are lost for good, and `watchkeep recover` turns the last one into a new cluster.
 
 use crate::harness::{
-    home,
-    node::{Node, NodeConfig, TIMEOUT, admin_token},
+    node::{FAST_ELECTIONS, Node, NodeConfig, TIMEOUT},
     program,
+    site::Site,
     wait::eventually,
+    write_private,
 };
 use rustix::process::{Signal, kill_process};
 use serde_json::{Value, json};
 use std::{
     fs,
-    os::unix::fs::PermissionsExt as _,
     process::{Command, Output},
     time::Instant,
 };
-
-const FAST: &str = "profile = \"fast\"\n";
 
 fn recover(config: &NodeConfig, more: &[&str]) -> Output {
     Command::new(program())
@@ -52,13 +50,9 @@ async fn voters(node: &Node, admin: &str) -> Result<usize, String> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_last_node_recovers_as_a_new_cluster_with_every_acknowledged_write() {
-    let dir = home();
-    let configs = NodeConfig::three(dir.path(), "127.0.57").map(|mut config| {
-        config.conf.push_str(FAST);
-        config
-    });
-    let [one, two, three] = configs.map(NodeConfig::start);
-    let admin = admin_token(&[&one, &two, &three]).await;
+    let mut site = Site::builder().nodes(3).fast_elections().start().await;
+    let [one, two, three] = site.take_nodes();
+    let admin = site.token.clone();
     // It is queried with this token when it wakes up without a quorum.
     eventually("the second node to know the token", TIMEOUT, || names(&two, &admin)).await;
     for n in 0..20 {
@@ -110,24 +104,18 @@ async fn the_last_node_recovers_as_a_new_cluster_with_every_acknowledged_write()
     let woken = two.start();
     eventually("it to serve what it has", TIMEOUT, || names(&woken, &admin)).await;
     let (path, never) = ("/api/v1/departments/never", json!({"spec": {"title": "never"}}));
-    let written = woken.call_once(&admin, "PUT", path, &never).await;
+    let written = woken.client(&admin).call_once("PUT", path, &never).await;
     assert!(!written.as_ref().is_ok_and(|(status, _)| *status < 300), "{written:?}");
     assert_eq!(voters(&again, &admin).await, Ok(1));
     let two = woken.stop();
 
     // With an empty data directory, it can join.
     fs::remove_dir_all(two.data()).unwrap();
-    let token = dir.path().join("node.token");
-    let output = Command::new(program())
-        .args(["token", "new", "--role", "node", "--data-dir"])
-        .arg(again.config.data())
-        .output()
-        .unwrap();
-    fs::write(&token, output.stdout).unwrap();
-    fs::set_permissions(&token, fs::Permissions::from_mode(0o600)).unwrap();
+    let token = again.config.cli(&["token", "new", "--role", "node"]).unwrap();
+    let token = write_private(&site.dir().join("node.token"), token);
     let mut joiner = NodeConfig::new(&two.home, &two.address);
     joiner.conf = format!(
-        "{FAST}cluster = [\"{}\", \"{}\"]\ntoken_file = {token:?}\n",
+        "{FAST_ELECTIONS}cluster = [\"{}\", \"{}\"]\ntoken_file = {token:?}\n",
         again.config.address, two.address
     );
     let joined = joiner.start();

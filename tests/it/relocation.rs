@@ -1,8 +1,8 @@
 //! A node loses its data disk: it refuses to start, its Prometheus moves, and both return.
 
 use crate::harness::{
-    home,
-    node::{Node, NodeConfig, TIMEOUT, admin_token},
+    node::{Node, NodeConfig, TIMEOUT},
+    site::Site,
     wait::eventually,
 };
 use serde_json::Value;
@@ -35,10 +35,8 @@ async fn has_fault(node: &Node, token: &str, text: &str) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_member_without_its_disk_forms_no_cluster_and_its_prometheus_moves_until_it_is_back() {
-    let dir = home();
-    let start = |config: NodeConfig| NodeConfig { timings: "replica_moves=18", ..config }.start();
-    let mut nodes = Vec::from(NodeConfig::three(dir.path(), "127.0.77").map(start));
-    let token = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
+    let mut site = Site::builder().nodes(3).timers("replica_moves=18").start().await;
+    let (mut nodes, token) = (Vec::from(site.take_nodes::<3>()), site.token.clone());
     let at_home = eventually("a pair", TIMEOUT, || with_prometheus(&nodes[0], &token)).await;
     let lost = nodes.iter().position(|node| node.config.address == at_home[0]).unwrap();
     // As the service starts it: without the list and the token.

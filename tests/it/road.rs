@@ -4,22 +4,19 @@
 //! `join`, `shards`, `regions` and `storage` are the short forms of its steps.
 
 use crate::harness::{
-    home, needs,
-    node::{Node, NodeConfig, TIMEOUT, admin_token},
-    program,
+    network::NET,
+    node::{Node, NodeConfig, TIMEOUT},
+    site::{
+        Site,
+        program::{ALL_PROGRAMS, Program::Thanos},
+    },
     steady::{COUNTER, Steady, check_response_for_gaps, now},
     wait::eventually,
+    write_private,
 };
 use serde_json::{Value, json};
-use std::{
-    fs,
-    os::unix::fs::{PermissionsExt as _, symlink},
-    path::{Path, PathBuf},
-    process::Command,
-    time::Duration,
-};
+use std::time::Duration;
 
-const NET: &str = "127.0.69";
 /// The timeout of one step. Programs restart one at a time, each getting its state back before the next one goes.
 const STEP_TIMEOUT: Duration = Duration::from_mins(5);
 /// Thanos Query leaves out up to five seconds where it switches from one Prometheus to another.
@@ -27,11 +24,12 @@ const MAX_GAP: f64 = 6.5;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_sample_is_lost_through_every_topology_and_back() {
-    let thanos = needs::thanos();
-    let dir = home();
-    let mut road = Road::begin(dir.path(), &thanos).await;
+    let began = now();
+    let site =
+        Site::builder().programs(ALL_PROGRAMS).programs(&[Thanos]).real_timers().start().await;
+    let mut road = Road { site, steady: Steady::serve().await, began, from: began };
     road.is_at("single").await;
-    road.steady.declare(&road.nodes[0], &road.admin).await;
+    road.steady.declare(&road.site).await;
     road.from = now();
     road.reaches("alerting").await;
 
@@ -39,33 +37,31 @@ async fn no_sample_is_lost_through_every_topology_and_back() {
     road.reaches("ha").await;
 
     road.change_settings(|settings| settings["prometheus"]["shard_overlap"] = "30s".into()).await;
-    road.run(&["topology", "go", "sharded"]).unwrap();
+    road.site.cli(&["topology", "go", "sharded"]).unwrap();
     road.has_shards(2).await;
     road.reaches("sharded").await;
 
     let _region = road.adds_a_region().await;
     road.reaches("federated").await;
 
-    let place = json!({"type": "directory", "directory": dir.path().join("store")});
+    let place = json!({"type": "directory", "directory": road.site.dir().join("store")});
     road.change_settings(|settings| settings["storage"] = json!({ "place": place })).await;
     road.runs_long_term_storage().await;
     road.reaches("distributed").await;
 
-    road.run(&["region", "remove", "eu"]).unwrap();
-    road.run(&["topology", "go", "ha"]).unwrap();
+    road.site.cli(&["region", "remove", "eu"]).unwrap();
+    road.site.cli(&["topology", "go", "ha"]).unwrap();
     road.has_shards(1).await;
     road.reaches("distributed").await;
 
-    road.run(&["storage", "remove"]).unwrap_err();
+    road.site.cli(&["storage", "remove"]).unwrap_err();
     road.is_at("distributed").await;
-    road.run(&["storage", "remove", "--yes"]).unwrap();
+    road.site.cli(&["storage", "remove", "--yes"]).unwrap();
     road.reaches("ha").await;
 }
 
 struct Road {
-    dir: PathBuf,
-    nodes: Vec<Node>,
-    admin: String,
+    site: Site,
     steady: Steady,
     began: f64,
     /// From this time on, no sample may be missing.
@@ -73,34 +69,9 @@ struct Road {
 }
 
 impl Road {
-    /// One machine, which has Thanos for later.
-    async fn begin(dir: &Path, thanos: &Path) -> Self {
-        let (mut config, began) = (NodeConfig::new(&dir.join("n1"), &format!("{NET}.1")), now());
-        config.add_unpacked_programs();
-        fs::create_dir_all(config.data()).unwrap();
-        symlink(thanos, config.data().join("thanos.wkb")).unwrap();
-        let node = config.start();
-        let admin = admin_token(&[&node]).await;
-        let steady = Steady::serve(format!("{NET}.9").parse().unwrap()).await;
-        let (dir, nodes) = (dir.to_owned(), vec![node]);
-        Self { dir, nodes, admin, steady, began, from: now() }
-    }
-
-    /// `watchkeep ARGS` on the first machine.
-    fn run(&self, args: &[&str]) -> Result<String, String> {
-        watchkeep(&self.nodes[0], args)
-    }
-
-    async fn get(&self, n: usize, path: &str) -> Result<Value, String> {
-        match self.nodes[n].call(&self.admin, "GET", path, Value::Null).await? {
-            (200, response) => Ok(response),
-            (status, response) => Err(format!("{path}: {status} {response}")),
-        }
-    }
-
     async fn is_at(&self, topology: &str) {
         eventually(&format!("the cluster to be {topology}"), TIMEOUT, || async {
-            let current = self.get(0, "/api/v1/topology").await?["here"].clone();
+            let current = self.site.get("/api/v1/topology").await?["here"].clone();
             if current == topology { Ok(()) } else { Err(current.to_string()) }
         })
         .await;
@@ -111,13 +82,18 @@ impl Road {
         println!("{topology} after {:.0} s", now() - self.began);
         self.is_at(topology).await;
         self.has_all_programs().await;
-        for n in 0..self.nodes.len() {
+        for n in 0..self.site.nodes.len() {
             eventually(&format!("the whole past, {topology}"), TIMEOUT * 2, || async {
                 // What was scraped five seconds ago is visible everywhere by now.
                 let until = now() - 5.0;
                 let query = format!("{COUNTER}[{:.0}s]", (until - self.from).ceil());
                 let path = format!("/prometheus/api/v1/query?query={query}&time={until}");
-                check_response_for_gaps(&self.get(n, &path).await?, self.from, until, MAX_GAP)
+                check_response_for_gaps(
+                    &self.site.on(n).get(&path).await?,
+                    self.from,
+                    until,
+                    MAX_GAP,
+                )
             })
             .await;
         }
@@ -127,9 +103,9 @@ impl Road {
     /// Waits until every program runs with the current settings, so that no restart is still pending.
     async fn has_all_programs(&self) {
         eventually("all programs to run as the settings say", STEP_TIMEOUT, || async {
-            let settings = self.get(0, "/api/v1/settings/default").await?;
+            let settings = self.site.get("/api/v1/settings/default").await?;
             let changed = settings["revision"].as_str().and_then(|it| it.parse::<u64>().ok());
-            let status = self.get(0, "/api/v1/status").await?;
+            let status = self.site.get("/api/v1/status").await?;
             let of = |part: &str| status[part].as_array().cloned().unwrap_or_default();
             let (mut programs, mut configs) = (of("components"), of("configs"));
             programs.retain(|it| it["state"] != "ready");
@@ -143,18 +119,10 @@ impl Road {
     }
 
     async fn two_machines_join(&mut self) {
-        let token = self.run(&["token", "new", "--role", "node", "--uses", "2"]).unwrap();
-        let file = write_private(&self.dir.join("node.token"), &token);
-        for n in 2..=3 {
-            let mut config =
-                NodeConfig::new(&self.dir.join(format!("n{n}")), &format!("{NET}.{n}"));
-            config.conf =
-                format!("cluster = [\"{NET}.1\", \"{NET}.{n}\"]\ntoken_file = {file:?}\n");
-            config.args = vec!["--allow-unsigned".into()];
-            self.nodes.push(config.start());
-        }
+        self.site.add_node();
+        self.site.add_node();
         eventually("a second Prometheus", STEP_TIMEOUT, || async {
-            let status = self.get(0, "/api/v1/status").await?;
+            let status = self.site.get("/api/v1/status").await?;
             let all = status["components"].as_array().into_iter().flatten();
             let n_ready = all.filter(|it| it["name"] == "prometheus" && it["state"] == "ready");
             if n_ready.count() == 2 { Ok(()) } else { Err(status.to_string()) }
@@ -166,10 +134,10 @@ impl Road {
     async fn change_settings(&self, change: impl Fn(&mut Value)) {
         let path = "/api/v1/settings/default";
         eventually("settings to be taken", TIMEOUT, || async {
-            let mut spec = self.get(0, path).await?["spec"].clone();
+            let mut spec = self.site.get(path).await?["spec"].clone();
             change(&mut spec);
             let body = json!({ "spec": spec });
-            match self.nodes[0].call(&self.admin, "PUT", path, body).await? {
+            match self.site.call("PUT", path, body).await? {
                 (200..=299, _) => Ok(()),
                 (status, response) => Err(format!("{status} {response}")),
             }
@@ -182,7 +150,7 @@ impl Road {
         // Each replica runs for ten scrapes of 15 s after its restart; only then does the overlap begin.
         let restarts = Duration::from_secs(2 * 150);
         eventually("the number of shards to count", restarts + STEP_TIMEOUT, || async {
-            let shards = self.get(0, "/api/v1/shards").await?;
+            let shards = self.site.get("/api/v1/shards").await?;
             let is_settled = shards["before"].is_null() && shards["wanted"] == wanted;
             if is_settled { Ok(()) } else { Err(shards.to_string()) }
         })
@@ -190,12 +158,13 @@ impl Road {
     }
 
     async fn adds_a_region(&self) -> Node {
-        let region = NodeConfig::new(&self.dir.join("eu"), &format!("{NET}.4")).start();
+        let region = NodeConfig::new(&self.site.dir().join("eu"), &format!("{NET}.4")).start();
         let new = ["token", "new", "--name", "centre", "--role", "viewer"];
         let token =
-            eventually("a token of the other site", TIMEOUT, || async { watchkeep(&region, &new) })
+            eventually("a token of the other site", TIMEOUT, || async { region.config.cli(&new) })
                 .await;
-        let (file, url) = (write_private(&self.dir.join("eu.token"), &token), region.config.url());
+        let (file, url) =
+            (write_private(&self.site.dir().join("eu.token"), &token), region.config.url());
         self.change_settings(|settings| {
             let allowed = settings["outgoing"]["allow"].as_array_mut().unwrap();
             let address = json!(url.trim_start_matches("http://"));
@@ -204,13 +173,15 @@ impl Road {
             }
         })
         .await;
-        self.run(&["region", "add", "eu", &url, "--token-file", file.to_str().unwrap()]).unwrap();
+        self.site
+            .cli(&["region", "add", "eu", &url, "--token-file", file.to_str().unwrap()])
+            .unwrap();
         region
     }
 
     async fn runs_long_term_storage(&self) {
         eventually("Stores on all nodes, a Compact and all uploads", STEP_TIMEOUT, || async {
-            let state = self.get(0, "/api/v1/storage").await?;
+            let state = self.site.get("/api/v1/storage").await?;
             let n_good = |part: &str| {
                 let all = state[part].as_array().into_iter().flatten();
                 all.filter(|it| it["error"] == "").count()
@@ -221,21 +192,4 @@ impl Road {
         })
         .await;
     }
-}
-
-fn watchkeep(node: &Node, args: &[&str]) -> Result<String, String> {
-    let mut command = Command::new(program());
-    let done = command.args(args).arg("--data-dir").arg(node.config.data()).output().unwrap();
-    let text = |bytes| String::from_utf8_lossy(bytes).into_owned();
-    match done.status.success() {
-        true => Ok(text(&done.stdout)),
-        false => Err(text(&done.stdout) + &text(&done.stderr)),
-    }
-}
-
-/// Writes a file that only its owner may read.
-fn write_private(file: &Path, text: &str) -> PathBuf {
-    fs::write(file, text).unwrap();
-    fs::set_permissions(file, fs::Permissions::from_mode(0o600)).unwrap();
-    file.to_owned()
 }

@@ -3,6 +3,7 @@
 
 use crate::harness::{
     home, needs,
+    network::FIRST_NODE,
     node::{Node, NodeConfig, TIMEOUT, admin_token},
     processes::pids,
     program, program_get,
@@ -22,7 +23,6 @@ use std::{
 };
 
 const UNIT: &str = include_str!("../../conf/watchkeep.service");
-const ADDRESS: &str = "127.0.61.1";
 const NO_PIDS: [u32; 0] = [];
 const PROGRAMS: [&str; 4] = ["prometheus", "alertmanager", "node_exporter", "blackbox_exporter"];
 
@@ -102,7 +102,7 @@ fn assert_systemd_accepts(name: &str, unit: &str) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restart_keeps_the_programs_and_a_stop_ends_them() {
     let dir = home();
-    let mut config = NodeConfig::new(&dir.path().join("n1"), ADDRESS);
+    let mut config = NodeConfig::new(&dir.path().join("n1"), FIRST_NODE);
     config.add_unpacked_programs();
     let good = config.args.clone();
     let home = config.home.clone();
@@ -161,7 +161,7 @@ async fn all_ready(node: &Node, token: &str) {
 /// Polls until `stop_flag` is set, and counts how often Prometheus was not ready.
 async fn unready(data: std::path::PathBuf, stop_flag: Arc<AtomicBool>) -> usize {
     let http = crate::harness::http().timeout(TIMEOUT);
-    let (http, url) = (http.build().unwrap(), format!("http://{ADDRESS}:9090/-/ready"));
+    let (http, url) = (http.build().unwrap(), format!("http://{FIRST_NODE}:9090/-/ready"));
     let mut failed = 0;
     while !stop_flag.load(Ordering::SeqCst) {
         let response = program_get(&http, &data, &url).send().await;

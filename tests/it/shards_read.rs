@@ -2,29 +2,35 @@
 //! even with one node down.
 
 use crate::{
-    harness::{node::TIMEOUT, wait::eventually},
-    shards::{Pairs, Site, declared, seconds, with_both},
+    harness::{
+        node::TIMEOUT,
+        site::{Site, program::ALL_PROGRAMS},
+        wait::eventually,
+    },
+    shards::{
+        Pairs, applies, check_for_gaps, declared, gives_a_centre_its_totals, lists_all,
+        restart_after_a_gap, scrapes_again, scrapes_each_target_twice, seconds, sees_all,
+        sees_all_without_one_of_each, with_both,
+    },
 };
 use watchkeep_model::shard::Shard;
 
-const NET: &str = "127.0.82";
 /// How often something is scraped in ten seconds, at most.
 const SCRAPES: u32 = 6;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn two_shards_are_seen_as_one_without_thanos() {
-    let dir = tempfile::tempdir().unwrap();
-    let mut site = Site::start(dir.path(), NET).await;
-    let two = declared(dir.path(), 2);
-    eventually("two shards to be taken", TIMEOUT, || async { site.applies(&two) }).await;
-    let pairs = site.scrapes_each_target_twice().await;
-    site.runs_everywhere("prometheus_query").await;
+    let mut site = Site::builder().nodes(3).programs(ALL_PROGRAMS).real_timers().start().await;
+    let two = declared(site.dir(), 2);
+    eventually("two shards to be taken", TIMEOUT, || async { applies(&site, &two) }).await;
+    let pairs = scrapes_each_target_twice(&site).await;
+    site.wait_until_ready(&[("prometheus_query", 3)]).await;
     for n in 0..3 {
-        site.sees_all(n, 0.0).await;
-        site.lists_all(n).await;
+        sees_all(&site, n, 0.0).await;
+        lists_all(&site, n).await;
     }
     has_each_scrape_once(&site).await;
-    site.gives_a_centre_its_totals().await;
+    gives_a_centre_its_totals(&site).await;
     has_no_gap_while_one_replica_is_up(&mut site, &pairs).await;
 }
 
@@ -33,15 +39,15 @@ async fn has_no_gap_while_one_replica_is_up(site: &mut Site, pairs: &Pairs) {
     let since = seconds();
     let partner = with_both(pairs);
     let one = *pairs[&Shard::FIRST].iter().find(|n| **n != partner).unwrap();
-    site.kill_node(one);
-    site.restart_after_a_gap(one).await;
-    site.scrapes_again(one).await;
+    site.power_off(one);
+    restart_after_a_gap(site, one).await;
+    scrapes_again(site, one).await;
 
-    site.sees_all_without_one_of_each(pairs).await;
-    site.restart_after_a_gap(partner).await;
-    site.scrapes_again(partner).await;
+    sees_all_without_one_of_each(site, pairs).await;
+    restart_after_a_gap(site, partner).await;
+    scrapes_again(site, partner).await;
     let (site, until) = (&*site, seconds());
-    eventually("both to tell of their time", TIMEOUT, || site.check_for_gaps(one, since, until))
+    eventually("both to tell of their time", TIMEOUT, || check_for_gaps(site, one, since, until))
         .await;
 }
 
@@ -52,7 +58,7 @@ async fn has_each_scrape_once(site: &Site) {
             "/prometheus/api/v1/query?query=max(count_over_time(up%7Bjob%3D%22{job}%22%7D%5B10s%5D))"
         );
         async move {
-            let response = site.get(0, &path).await?;
+            let response = site.get(&path).await?;
             let count = response["data"]["result"][0]["value"][1].as_str().unwrap_or_default();
             count.parse::<u32>().map_err(|_| response.to_string())
         }

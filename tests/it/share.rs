@@ -1,11 +1,7 @@
 //! A bundle on one machine is enough for the cluster, and bundles that disagree do no harm.
 
 use crate::harness::{
-    home,
-    node::{Node, NodeConfig, TIMEOUT, admin_token},
-    nodes::Nodes,
-    program, program_get,
-    wait::eventually,
+    client::Client, home, node::TIMEOUT, program, program_get, site::Site, wait::eventually,
 };
 use futures_util::future::join_all;
 use serde_json::{Value, json};
@@ -13,14 +9,19 @@ use std::{fs, os::unix::fs::PermissionsExt as _, path::Path, process::Command, t
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_bundle_on_one_node_serves_all() {
-    let _ = rustls::crypto::ring::default_provider().install_default();
-    let nodes = Nodes::start_with_bundle_on_the_first(3, "127.0.9");
-    nodes.first_write().await;
-    for n in 1..=3 {
-        let url = format!("http://127.0.9.{n}:9093/-/ready");
-        let data = nodes.dir().join(format!("n{n}/data"));
+    let site = Site::builder()
+        .nodes(3)
+        .real_timers()
+        .start_with(|n, config| match n {
+            0 => config.add_programs(),
+            _ => config.args = vec!["--allow-unsigned".into()],
+        })
+        .await;
+    for node in &site.nodes {
+        let url = format!("http://{}:9093/-/ready", node.config.address);
+        let data = node.config.data();
         eventually("Alertmanager on every node", TIMEOUT, || async {
-            let response = program_get(&nodes.http, &data, &url)
+            let response = program_get(&site.http, &data, &url)
                 .send()
                 .await
                 .map_err(|error| error.to_string())?;
@@ -51,8 +52,8 @@ fn build_two_bundles(dir: &Path) -> String {
     key
 }
 
-async fn n_announced(node: &Node, admin: &str) -> Result<u64, String> {
-    let (_, page) = node.call(admin, "GET", "/api/v1/audit?verb=bundle-add", Value::Null).await?;
+async fn n_announced(client: &Client) -> Result<u64, String> {
+    let page = client.get("/api/v1/audit?verb=bundle-add").await?;
     let newest = page["items"].as_array().ok_or_else(|| page.to_string())?;
     Ok(newest.first().and_then(|record| record["seq"].as_u64()).unwrap_or_default())
 }
@@ -61,44 +62,43 @@ async fn n_announced(node: &Node, admin: &str) -> Result<u64, String> {
 async fn the_same_program_from_two_bundles_is_not_announced_endlessly() {
     let dir = home();
     let key = build_two_bundles(dir.path());
-    let configs = NodeConfig::three(dir.path(), "127.0.58");
     let bundles = [Some("signed.wkb"), Some("unsigned.wkb"), None];
-    let mut nodes = Vec::new();
-    for (mut config, file) in configs.into_iter().zip(bundles) {
-        config.args = vec!["--trust".into(), (&key).into(), "--allow-unsigned".into()];
-        if let Some(file) = file {
-            config.args.extend(["--bundle".into(), dir.path().join(file).into()]);
-        }
-        nodes.push(config.start());
-    }
-    let admin = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
+    let site = Site::builder()
+        .nodes(3)
+        .start_with(|n, config| {
+            config.args = vec!["--trust".into(), (&key).into(), "--allow-unsigned".into()];
+            if let Some(file) = bundles[n] {
+                config.args.extend(["--bundle".into(), dir.path().join(file).into()]);
+            }
+        })
+        .await;
     eventually("the program on every node", TIMEOUT, || async {
-        let (_, status) = nodes[0].call(&admin, "GET", "/api/v1/status", Value::Null).await?;
+        let (_, status) = site.call("GET", "/api/v1/status", Value::Null).await?;
         let components = status["components"].as_array().ok_or_else(|| status.to_string())?;
         let n = components.iter().filter(|it| it["name"] == "node_exporter").count();
         if n == 3 { Ok(()) } else { Err(status.to_string()) }
     })
     .await;
     eventually("silence for five seconds", TIMEOUT, || async {
-        let before = n_announced(&nodes[0], &admin).await?;
+        let before = n_announced(&site).await?;
         tokio::time::sleep(Duration::from_secs(5)).await;
-        match n_announced(&nodes[0], &admin).await? {
+        match n_announced(&site).await? {
             now if now == before && before > 0 => Ok(()),
             now => Err(format!("record {now} after {before}")),
         }
     })
     .await;
 
-    repeated_writes_are_reported(&nodes[1], &admin).await;
+    repeated_writes_are_reported(site.on(1)).await;
 }
 
 /// Rewrites one object, as competing scripts would, until that is reported. On a busy machine it takes several
 /// rounds.
-async fn repeated_writes_are_reported(node: &Node, admin: &str) {
+async fn repeated_writes_are_reported(client: &Client) {
     let write = |n: u32| async move {
         let spec = json!({"spec": {"title": n.to_string()}});
         let (status, response) =
-            node.call(admin, "PUT", "/api/v1/departments/fought-over", spec).await.unwrap();
+            client.call("PUT", "/api/v1/departments/fought-over", spec).await.unwrap();
         assert!(status < 300, "{response}");
     };
     let mut n_written = 0;
@@ -107,7 +107,7 @@ async fn repeated_writes_are_reported(node: &Node, admin: &str) {
         n_written += 30;
         async move {
             written.await;
-            let faults = node.faults(admin, "WK-3031").await?;
+            let faults = client.faults("WK-3031").await?;
             let named =
                 |it: &Value| it["message"].as_str().is_some_and(|m| m.contains("fought-over"));
             if faults.iter().any(named) { Ok(()) } else { Err(format!("{faults:?}")) }

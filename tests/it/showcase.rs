@@ -5,8 +5,8 @@ use serde_json::json;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_demo_opens_on_named_monitors_with_a_day_of_history() {
-    let demo = Demo::with_flags(&["--nodes", "1", "--network", "127.0.88.0"]).await;
-    let website = "http://127.0.88.21:8080/shop";
+    let demo = Demo::with_flags(&["--nodes", "1", "--network", "127.0.10.0"]).await;
+    let website = "http://127.0.10.21:8080/shop";
     // The website's first outage and the alerts about this very machine may have begun.
     let list = eventually("all monitors to be checked", TIMEOUT, || async {
         let list = demo.get(0, "/api/v1/monitors?sort=name").await?;

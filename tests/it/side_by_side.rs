@@ -192,7 +192,7 @@ impl Pair {
 
     async fn returns(&self, query: &str) {
         eventually(query, TIMEOUT, || async {
-            let response = self.node.prometheus_query(&self.programs, query);
+            let response = self.node.prometheus_query(query);
             if response.contains(r#""metric""#) { Ok(()) } else { Err(response) }
         })
         .await;

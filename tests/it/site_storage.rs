@@ -5,39 +5,34 @@
 use crate::{
     harness::{
         demo::kill,
-        is_long, needs,
+        is_long,
+        network::NET,
         node::TIMEOUT,
         processes::{pids, pids_of_part},
+        site::{
+            Site,
+            program::Program::{Garage, Prometheus, Thanos},
+        },
         wait::{always, eventually},
     },
     history,
     storage::{AGE_S, give_to_prometheus, make_block, seconds_ago},
-    thanos::Site,
+    thanos::kill_with_prometheus,
 };
 use serde_json::{Value, json};
 use std::{fs, path::Path, time::Duration};
 
-const NET: &str = "127.0.67";
-
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_nodes_store_blocks_themselves_and_one_of_them_may_be_lost() {
-    let (thanos, garage) = (needs::thanos(), needs::garage());
-    let dir = tempfile::tempdir().unwrap();
-    let mut site = Site::start_with(dir.path(), NET, &[&thanos, &garage]).await;
-    // Prometheus gets other flags for it. The second one is restarted when the first one has its state back, which
-    // takes three evaluations.
-    let quick =
-        json!({"scrape_interval": "2s", "scrape_timeout": "2s", "evaluation_interval": "2s"});
-    site.put("settings", "default", json!({"prometheus": quick})).await;
-    let place = json!({"type": "site", "size_gib": 1});
-    site.put("settings", "default", json!({"prometheus": quick, "storage": {"place": place}}))
-        .await;
+    let mut site = Site::builder().nodes(3).programs(&[Prometheus, Thanos, Garage]).start().await;
+    let dir = site.dir().to_owned();
+    site.change_settings(json!({"storage": {"place": {"type": "site", "size_gib": 1}}})).await;
     has_ready_nodes(&site, 0, 3).await;
 
     let at = seconds_ago(AGE_S);
     // Before Prometheus is killed: the import asks it for the targets.
-    imports(&site, &make_block(dir.path(), at - AGE_S)).await;
-    uploads(&site, &make_block(dir.path(), at)).await;
+    imports(&site, &make_block(&dir, at - AGE_S)).await;
+    uploads(&site, &make_block(&dir, at)).await;
     for node in &site.nodes {
         // Store looks for new blocks every five minutes, and at its start.
         pids(&node.config.home, "thanos").into_iter().for_each(kill);
@@ -45,7 +40,7 @@ async fn the_nodes_store_blocks_themselves_and_one_of_them_may_be_lost() {
     all_replicas_respond(&site).await;
     tokio::select! {
         () = loses_nodes(&mut site, at) => {}
-        () = never_two_compacts(dir.path()) => unreachable!(),
+        () = never_two_compacts(&dir) => unreachable!(),
     }
 }
 
@@ -53,15 +48,15 @@ async fn loses_nodes(site: &mut Site, at: u64) {
     let first = compacts_elsewhere(site, None).await;
     for lost in (first..).map(|n| n % 3).take(if is_long() { 3 } else { 1 }) {
         // The control plane alone at first: its Compact has to end by itself, before another node starts one.
-        site.kill_node(lost);
+        kill_with_prometheus(site, lost);
         compacts_elsewhere(site, Some(lost)).await;
-        pids(&site.nodes[lost].config.home, "").into_iter().for_each(kill);
+        site.kill_program(lost, "");
         let other = (lost + 1) % 3;
         has_ready_nodes(site, other, 2).await;
         passes_the_check(site, other).await;
         serves_old_sample(site, other, at).await;
         serves_old_sample(site, other, at - AGE_S).await;
-        site.restart_node(lost);
+        site.restart(lost);
         has_ready_nodes(site, other, 3).await;
     }
 }
@@ -71,7 +66,7 @@ async fn loses_nodes(site: &mut Site, at: u64) {
 async fn all_replicas_respond(site: &Site) {
     for n in 0..3 {
         eventually("both sidecars to respond", TIMEOUT, || async {
-            let response = site.get(n, &site.admin, "/prometheus/api/v1/query?query=up").await?;
+            let response = site.on(n).get("/prometheus/api/v1/query?query=up").await?;
             if response["warnings"].is_null() {
                 Ok(())
             } else {
@@ -104,7 +99,7 @@ async fn never_two_compacts(dir: &Path) {
 /// Waits until node `n` reports `n_keeping` storage nodes as ready.
 async fn has_ready_nodes(site: &Site, n: usize, n_keeping: usize) {
     eventually(&format!("{n_keeping} nodes to keep their part"), TIMEOUT, || async {
-        let state = site.get(n, &site.admin, "/api/v1/storage").await?;
+        let state = site.on(n).get("/api/v1/storage").await?;
         let nodes = state["nodes"].as_array().into_iter().flatten();
         let n_ready = nodes.filter(|node| node["state"] == "ready").count();
         if n_ready == n_keeping { Ok(()) } else { Err(state.to_string()) }
@@ -116,7 +111,7 @@ async fn has_ready_nodes(site: &Site, n: usize, n_keeping: usize) {
 async fn imports(site: &Site, block: &Path) {
     eventually("the cluster to be ready for an import", TIMEOUT, || async {
         let request = json!({"blocks": {}});
-        match site.nodes[0].call(&site.admin, "POST", "/api/v1/storage/import", request).await? {
+        match site.call("POST", "/api/v1/storage/import", request).await? {
             (200, _) => Ok(()),
             (_, problem) => Err(problem.to_string()),
         }
@@ -137,21 +132,21 @@ async fn uploads(site: &Site, block: &Path) {
     let block = give_to_prometheus(&site.nodes[n], block);
     let name = format!("{NET}.{}", n + 1);
     eventually("the block to be uploaded", TIMEOUT, || async {
-        let state = site.get(n, &site.admin, "/api/v1/storage").await?;
+        let state = site.on(n).get("/api/v1/storage").await?;
         let mut uploads = state["uploads"].as_array().into_iter().flatten();
         let is_uploaded = uploads.any(|it| it["node"] == *name && it["blocks"].as_u64() > Some(0));
         if is_uploaded { Ok(()) } else { Err(state.to_string()) }
     })
     .await;
     fs::remove_dir_all(&block).unwrap();
-    pids(&site.nodes[n].config.home, "prometheus").into_iter().for_each(kill);
+    site.kill_program(n, "prometheus");
 }
 
 /// Writes, reads, lists and deletes through the Garage of node `n`.
 async fn passes_the_check(site: &Site, n: usize) {
     eventually("a small object to be kept", TIMEOUT, || async {
         let path = "/api/v1/storage/check";
-        let (_, check) = site.nodes[n].call(&site.admin, "POST", path, json!({})).await?;
+        let (_, check) = site.on(n).call("POST", path, json!({})).await?;
         let steps = check["steps"].as_array().ok_or_else(|| check.to_string())?;
         let is_good = steps.len() == 4 && steps.iter().all(|step| step["went"] != "bad");
         if is_good { Ok(()) } else { Err(check.to_string()) }
@@ -162,7 +157,7 @@ async fn passes_the_check(site: &Site, n: usize) {
 async fn serves_old_sample(site: &Site, n: usize, at: u64) {
     let path = format!("/prometheus/api/v1/query?query=long_ago&time={}", at + 60);
     eventually("an answer from the nodes' own store", TIMEOUT, || async {
-        let response: Value = site.get(n, &site.admin, &path).await?;
+        let response: Value = site.on(n).get(&path).await?;
         let is_match = response["data"]["result"][0]["value"][1] == "42";
         if is_match { Ok(()) } else { Err(response.to_string()) }
     })

@@ -2,9 +2,10 @@
 
 use crate::harness::{
     bundle, home,
-    machine::{Wire, programs},
+    machine::{Wire, initial_data_dir, programs},
+    network::FIRST_NODE,
     node::{Node, NodeConfig, TIMEOUT, admin_token},
-    program,
+    program, unpacked,
     wait::eventually,
 };
 use serde_json::{Value, json};
@@ -36,15 +37,8 @@ fn signed(dir: &Path) -> (PathBuf, String) {
 }
 
 async fn all_components_run(node: &Node, token: &str) {
-    eventually("all components to run", TIMEOUT, || async {
-        let (_, status) = node.call(token, "GET", "/api/v1/status", Value::Null).await?;
-        let components = status["components"].as_array().ok_or("no components")?;
-        let ready =
-            |name: &&str| components.iter().any(|c| c["name"] == **name && c["state"] == "ready");
-        let names = ["prometheus", "alertmanager", "node_exporter", "blackbox_exporter"];
-        if names.iter().all(ready) { Ok(()) } else { Err(status.to_string()) }
-    })
-    .await;
+    let names = ["prometheus", "alertmanager", "node_exporter", "blackbox_exporter"];
+    node.client(token).wait_until_ready(&names.map(|name| (name, 1))).await;
 }
 
 /// The library is this machine's with an older version in its banner, so that shells go on working.
@@ -52,6 +46,7 @@ async fn all_components_run(node: &Node, token: &str) {
 async fn a_node_and_a_host_with_an_older_c_library_name_it_before_anything_starts() {
     let (wire, dir) = (Wire::lay(), home());
     let programs = programs(dir.path());
+    unpacked::provide(&bundle(), &initial_data_dir(dir.path(), "mon1"));
     let [node, host] = [("mon1", "10.0.0.1"), ("db1", "10.0.0.9")].map(|(name, address)| {
         let machine = wire.machine(dir.path(), name, address);
         let older = r#"libc=$(readlink -f /lib/*-linux-gnu/libc.so.6)
@@ -85,7 +80,7 @@ async fn a_node_and_a_host_with_an_older_c_library_name_it_before_anything_start
 async fn a_bundle_waits_for_its_key_and_is_taken_at_once_when_the_cluster_trusts_it() {
     let dir = home();
     let (signed, key) = signed(dir.path());
-    let mut config = NodeConfig::new(&dir.path().join("n1"), "127.0.26.1");
+    let mut config = NodeConfig::new(&dir.path().join("n1"), FIRST_NODE);
     config.args = vec!["--bundle".into(), signed.into()];
     let node = config.start();
     let token = admin_token(&[&node]).await;
@@ -146,7 +141,8 @@ async fn a_bundle_waits_for_its_key_and_is_taken_at_once_when_the_cluster_trusts
 async fn a_node_that_starts_again_with_nothing_but_up_runs_the_same_programs() {
     let dir = home();
     let (signed, key) = signed(dir.path());
-    let mut config = NodeConfig::new(&dir.path().join("n1"), "127.0.26.2");
+    let mut config = NodeConfig::new(&dir.path().join("n1"), FIRST_NODE);
+    unpacked::provide(&bundle(), &config.data());
     config.args = vec!["--bundle".into(), signed.clone().into(), "--trust".into(), key.into()];
     let node = config.start();
     let token = admin_token(&[&node]).await;

@@ -2,6 +2,7 @@
 
 use crate::harness::{
     bundle,
+    network::FIRST_NODE,
     node::{NodeConfig, TIMEOUT, admin_token},
     program,
 };
@@ -62,7 +63,7 @@ fn a_wrong_type_in_the_conf_is_named_with_its_line() {
 #[test]
 fn a_cluster_without_a_token_says_how_to_make_one() {
     let dir = tempfile::tempdir().unwrap();
-    let output = up(&dir, "", &["--cluster", "127.0.3.1,127.0.3.2,127.0.3.3"]);
+    let output = up(&dir, "", &["--cluster", "127.0.10.1,127.0.10.2,127.0.10.3"]);
     assert_eq!(output.status.code(), Some(2));
     assert!(refusal(&output).contains("watchkeep token new --formation"));
 }
@@ -70,10 +71,10 @@ fn a_cluster_without_a_token_says_how_to_make_one() {
 #[test]
 fn a_port_in_use_names_the_port_and_who_holds_it() {
     let dir = tempfile::tempdir().unwrap();
-    let held = std::net::TcpListener::bind("127.0.3.1:0").unwrap();
+    let held = std::net::TcpListener::bind("127.0.10.1:0").unwrap();
     let port = held.local_addr().unwrap().port();
     let conf =
-        format!("listen = \"127.0.3.1\"\n[public]\ntls = \"off\"\n[ports]\npublic = {port}\n");
+        format!("listen = \"127.0.10.1\"\n[public]\ntls = \"off\"\n[ports]\npublic = {port}\n");
     let text = refusal(&up(&dir, &conf, &[]));
     let pid = std::process::id().to_string();
     assert!(text.contains(&port.to_string()) && text.contains(&pid), "{text}");
@@ -87,7 +88,8 @@ fn a_tampered_bundle_is_refused_before_anything_is_unpacked() {
     bytes[middle] ^= 1;
     let file = dir.path().join("tampered.wkb");
     fs::write(&file, bytes).unwrap();
-    let conf = "listen = \"127.0.3.4\"\n[public]\ntls = \"off\"\n[bundle]\nallow_unsigned = true\n";
+    let conf =
+        "listen = \"127.0.10.1\"\n[public]\ntls = \"off\"\n[bundle]\nallow_unsigned = true\n";
     let text = refusal(&up(&dir, conf, &["--bundle", file.to_str().unwrap()]));
     assert!(
         text.contains("tampered.wkb") || text.contains("sha256") || text.contains("damaged"),
@@ -99,7 +101,7 @@ fn a_tampered_bundle_is_refused_before_anything_is_unpacked() {
 #[test]
 fn an_unsigned_bundle_must_be_allowed_explicitly() {
     let dir = tempfile::tempdir().unwrap();
-    let conf = "listen = \"127.0.3.5\"\n[public]\ntls = \"off\"\n";
+    let conf = "listen = \"127.0.10.1\"\n[public]\ntls = \"off\"\n";
     let bundle = bundle();
     let text = refusal(&up(&dir, conf, &["--bundle", bundle.to_str().unwrap()]));
     assert!(text.contains("sign"), "{text}");
@@ -110,7 +112,7 @@ fn an_unsigned_bundle_must_be_allowed_explicitly() {
 async fn a_machine_without_certificate_authorities_runs_a_node_all_the_same() {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let dir = tempfile::tempdir().unwrap();
-    let mut config = NodeConfig::new(&dir.path().join("n1"), "127.0.3.6");
+    let mut config = NodeConfig::new(&dir.path().join("n1"), FIRST_NODE);
     // Point the certificate search paths at nothing, as on a system without the package.
     let none = ["SSL_CERT_FILE", "SSL_CERT_DIR"].map(|name| format!("{name}=/nowhere").into());
     config.command =

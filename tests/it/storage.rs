@@ -4,13 +4,21 @@
 mod faults;
 
 use crate::harness::{
-    bundle,
-    demo::kill,
-    grafana, home, needs,
-    node::{Node, NodeConfig, TIMEOUT, admin_token},
-    processes::pids,
-    program_get, unpacked,
+    bundle, grafana, needs,
+    network::SERVER,
+    node::{Node, NodeConfig, TIMEOUT},
+    program_get, shared_http,
+    site::{
+        Site,
+        program::{ALL_PROGRAMS, Program::Thanos},
+    },
+    unpacked,
     wait::eventually,
+};
+use faults::{
+    ignores_foreign_blocks, names_a_port_that_is_taken, remove_alert_delays,
+    reports_that_compact_has_halted, reports_that_the_bucket_is_gone,
+    reports_that_the_key_is_refused,
 };
 use serde_json::{Value, json};
 use std::{
@@ -21,7 +29,6 @@ use std::{
     process::{Child, Command, Stdio},
     time::{SystemTime, UNIX_EPOCH},
 };
-use tempfile::TempDir;
 
 /// Twice as long as Prometheus keeps anything.
 pub const AGE_S: u64 = 30 * 24 * 60 * 60;
@@ -30,41 +37,41 @@ const RATES: &str = r#"rate(process_cpu_seconds_total{job="watchkeep"}[10s])"#;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn old_blocks_are_served_from_a_folder() {
-    let site = Site::start("127.0.49.1").await;
-    let folder = site.dir.path().join("store");
+    let site = start().await;
+    let folder = site.dir().join("store");
     let place = json!({"type": "directory", "directory": folder});
     let settings = json!({"storage": {"place": place}, "prometheus": timing()});
-    site.names_a_port_that_is_taken(&settings).await;
-    site.stores_and_serves(settings, &folder).await;
-    site.gives_the_same_numbers_everywhere().await;
-    site.ignores_foreign_blocks(&folder).await;
-    site.remove_alert_delays().await;
-    site.reports_that_compact_has_halted(&folder).await;
+    names_a_port_that_is_taken(&site, &settings).await;
+    stores_and_serves(&site, settings, &folder).await;
+    gives_the_same_numbers_everywhere(&site).await;
+    ignores_foreign_blocks(&site, &folder).await;
+    remove_alert_delays(&site).await;
+    reports_that_compact_has_halted(&site, &folder).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn old_blocks_are_served_from_a_bucket() {
     let program = needs::s3_server();
-    let site = Site::start("127.0.49.2").await;
-    let root = site.dir.path().join("s3");
-    let (host, blocks) = ("127.0.49.9", root.join(BLOCKS));
+    let site = start().await;
+    let root = site.dir().join("s3");
+    let (host, blocks) = (SERVER, root.join(BLOCKS));
     let service = Service::start(&program, &root, host);
     let (path, value) = ("/api/v1/secrets/store-key", json!({"value": SECRET}));
-    site.call("PUT", path, json!({"spec": {}})).await.unwrap();
-    site.call("POST", &format!("{path}/value"), value).await.unwrap();
+    site.request("PUT", path, json!({"spec": {}})).await.unwrap();
+    site.request("POST", &format!("{path}/value"), value).await.unwrap();
     let mut settings = service.settings();
     settings["prometheus"] = timing();
-    site.stores_and_serves(settings, &blocks).await;
+    stores_and_serves(&site, settings, &blocks).await;
     service.has_whole_blocks();
 
-    site.remove_alert_delays().await;
+    remove_alert_delays(&site).await;
     drop(service);
-    let waiting = site.reports_that_the_bucket_is_gone(host).await;
+    let waiting = reports_that_the_bucket_is_gone(&site, host).await;
     // The bucket is back, but the key has expired meanwhile.
     let _service = Service::with_key(&program, &root, host, NEXT_SECRET);
-    site.reports_that_the_key_is_refused(host).await;
+    reports_that_the_key_is_refused(&site, host).await;
     let value = json!({"value": NEXT_SECRET});
-    site.call("POST", &format!("{path}/value"), value).await.unwrap();
+    site.request("POST", &format!("{path}/value"), value).await.unwrap();
     eventually("what has waited to be uploaded", TIMEOUT, || async {
         let is_uploaded = blocks.join(&waiting).join("meta.json").exists();
         if is_uploaded { Ok(()) } else { Err(format!("no {}", waiting.display())) }
@@ -74,24 +81,20 @@ async fn old_blocks_are_served_from_a_bucket() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn backups_go_to_a_bucket_and_only_the_newest_stay() {
-    let (program, dir) = (needs::s3_server(), home());
-    let node = NodeConfig::new(&dir.path().join("n1"), "127.0.49.3").start();
-    let admin = admin_token(&[&node]).await;
-    let site = Site { node, admin, dir };
-    let root = site.dir.path().join("s3");
-    let service = Service::start(&program, &root, "127.0.49.8");
+    let program = needs::s3_server();
+    let site = Site::builder().start().await;
+    let root = site.dir().join("s3");
+    let service = Service::start(&program, &root, SERVER);
     for (name, value) in [("store-key", SECRET), ("passphrase", "correct horse battery")] {
-        let path = format!("/api/v1/secrets/{name}");
-        site.call("PUT", &path, json!({"spec": {}})).await.unwrap();
-        site.call("POST", &format!("{path}/value"), json!({"value": value})).await.unwrap();
+        site.put_secret(name, value).await;
     }
     let of_storage = service.settings();
     let mut s3 = of_storage["storage"]["place"].clone();
     s3.as_object_mut().unwrap().remove("type");
     let backups = json!({"passphrase_secret": "passphrase", "keep": 2, "s3": s3});
     let settings = json!({"spec": {"backups": backups, "outgoing": of_storage["outgoing"]}});
-    site.call("PUT", "/api/v1/settings/default", settings).await.unwrap();
-    let back_up = async || site.call("POST", "/api/v1/backups", Value::Null).await;
+    site.request("PUT", "/api/v1/settings/default", settings).await.unwrap();
+    let back_up = async || site.request("POST", "/api/v1/backups", Value::Null).await;
     eventually("the service to listen", TIMEOUT, back_up).await;
     back_up().await.unwrap();
     let list = back_up().await.unwrap();
@@ -105,7 +108,7 @@ async fn backups_go_to_a_bucket_and_only_the_newest_stay() {
 
     drop(service);
     let refusal = back_up().await.unwrap_err();
-    assert!(refusal.contains("127.0.49.8:9000") && !refusal.contains(SECRET), "{refusal}");
+    assert!(refusal.contains("127.0.10.9:9000") && !refusal.contains(SECRET), "{refusal}");
 }
 
 /// Short intervals, so that no wait for a scrape or an alert is long.
@@ -229,162 +232,146 @@ pub fn give_to_prometheus(node: &Node, block: &Path) -> PathBuf {
     destination
 }
 
-struct Site {
-    node: Node,
-    admin: String,
-    dir: TempDir,
+/// One node with real Thanos, and the stand-in for Grafana.
+async fn start() -> Site {
+    let with_grafana = |_: usize, config: &mut NodeConfig| {
+        let packed = grafana::packed(&config.home, &needs::grafana());
+        symlink(packed, config.data().join("grafana.wkb")).unwrap();
+    };
+    Site::builder()
+        .programs(ALL_PROGRAMS)
+        .programs(&[Thanos])
+        .real_timers()
+        .start_with(with_grafana)
+        .await
 }
 
-impl Site {
-    /// One node with real Thanos, and the stand-in for Grafana.
-    async fn start(address: &str) -> Self {
-        let (thanos, grafana) = (needs::thanos(), needs::grafana());
-        let dir = home();
-        let mut config = NodeConfig::new(&dir.path().join("n1"), address);
-        config.add_unpacked_programs();
-        config.add_unpacked(&thanos);
-        let packed = grafana::packed(dir.path(), &grafana);
-        symlink(packed, config.data().join("grafana.wkb")).unwrap();
-        let node = config.start();
-        let admin = admin_token(&[&node]).await;
-        Self { node, admin, dir }
+/// Applies the settings, and checks that a block is uploaded to `folder` and served from there.
+async fn stores_and_serves(site: &Site, settings: Value, folder: &Path) {
+    site.request("PUT", "/api/v1/settings/default", json!({"spec": settings})).await.unwrap();
+    runs_all(site).await;
+    passes_the_check(site).await;
+    let at = seconds_ago(AGE_S);
+    let block = give_to_prometheus(&site.nodes[0], &make_block(site.dir(), at));
+    uploads(site, &folder.join(block.file_name().unwrap())).await;
+
+    fs::remove_dir_all(&block).unwrap();
+    for program in ["prometheus", "thanos"] {
+        site.kill_program(0, program);
     }
+    serves_from_the_store_only(site, at).await;
 
-    /// Applies the settings, and checks that a block is uploaded to `folder` and served from there.
-    async fn stores_and_serves(&self, settings: Value, folder: &Path) {
-        self.call("PUT", "/api/v1/settings/default", json!({"spec": settings})).await.unwrap();
-        self.runs_all().await;
-        self.passes_the_check().await;
-        let at = seconds_ago(AGE_S);
-        let block = give_to_prometheus(&self.node, &make_block(self.dir.path(), at));
-        self.uploads(&folder.join(block.file_name().unwrap())).await;
+    // A query with a limit goes to Prometheus, as all do while Query or the sidecars are not ready.
+    let path = format!("/prometheus/api/v1/query?query=long_ago&time={at}&limit=5");
+    let local = eventually("Prometheus", TIMEOUT, || site.get(&path)).await;
+    assert!(local["warnings"].to_string().contains("storage was not queried"), "{local}");
+}
 
-        fs::remove_dir_all(&block).unwrap();
-        for program in ["prometheus", "thanos"] {
-            pids(&self.node.config.home, program).into_iter().for_each(kill);
-        }
-        self.serves_from_the_store_only(at).await;
-
-        // A query with a limit goes to Prometheus, as all do while Query or the sidecars are not ready.
-        let path = format!("/prometheus/api/v1/query?query=long_ago&time={at}&limit=5");
-        let local =
-            eventually("Prometheus", TIMEOUT, || self.call("GET", &path, Value::Null)).await;
-        assert!(local["warnings"].to_string().contains("storage was not queried"), "{local}");
-    }
-
-    /// One query gives the same result through every endpoint. There is only one Prometheus, so no second replica can
-    /// have different values.
-    async fn gives_the_same_numbers_everywhere(&self) {
-        let origin = format!("http://{}", self.node.config.address);
-        let prometheus = format!("{origin}:9090");
-        let (at, numbers) = eventually("some scrapes in a row", TIMEOUT, || async {
-            // What was scraped ten seconds ago has been written by now.
-            let at = seconds_ago(10);
-            let numbers = self.rates(&prometheus, None, at).await?;
-            let is_enough = numbers.values().any(|values| values.as_array().unwrap().len() > 5);
-            if is_enough { Ok((at, numbers)) } else { Err(format!("{numbers:?}")) }
+/// One query gives the same result through every endpoint. There is only one Prometheus, so no second replica can
+/// have different values.
+async fn gives_the_same_numbers_everywhere(site: &Site) {
+    let origin = format!("http://{}", site.nodes[0].config.address);
+    let prometheus = format!("{origin}:9090");
+    let (at, numbers) = eventually("some scrapes in a row", TIMEOUT, || async {
+        // What was scraped ten seconds ago has been written by now.
+        let at = seconds_ago(10);
+        let numbers = rates(site, &prometheus, None, at).await?;
+        let is_enough = numbers.values().any(|values| values.as_array().unwrap().len() > 5);
+        if is_enough { Ok((at, numbers)) } else { Err(format!("{numbers:?}")) }
+    })
+    .await;
+    let token = Some(site.token.as_str());
+    let endpoints = [
+        (format!("{origin}:10904"), None),
+        (format!("{origin}:8420/prometheus"), token),
+        (format!("{origin}:8430/api/datasources/proxy/uid/prometheus"), token),
+    ];
+    for (endpoint, token) in endpoints {
+        eventually(&format!("the same numbers from {endpoint}"), TIMEOUT, || async {
+            let found = rates(site, &endpoint, token, at).await?;
+            // Thanos has another version of Prometheus' engine, which may round differently.
+            let is_same = crate::scope::compare::same(&json!(found), &json!(numbers));
+            if is_same { Ok(()) } else { Err(format!("{found:?} are not {numbers:?}")) }
         })
         .await;
-        let token = Some(self.admin.as_str());
-        let endpoints = [
-            (format!("{origin}:10904"), None),
-            (format!("{origin}:8420/prometheus"), token),
-            (format!("{origin}:8430/api/datasources/proxy/uid/prometheus"), token),
-        ];
-        for (endpoint, token) in endpoints {
-            eventually(&format!("the same numbers from {endpoint}"), TIMEOUT, || async {
-                let found = self.rates(&endpoint, token, at).await?;
-                // Thanos has another version of Prometheus' engine, which may round differently.
-                let is_same = crate::scope::compare::same(&json!(found), &json!(numbers));
-                if is_same { Ok(()) } else { Err(format!("{found:?} are not {numbers:?}")) }
-            })
-            .await;
-        }
     }
+}
 
-    /// Values of [`RATES`] in the 20 s before `at`, by the labels of each series. Without a token, the request goes
-    /// straight to a program, with its password.
-    async fn rates(
-        &self,
-        url: &str,
-        token: Option<&str>,
-        at: u64,
-    ) -> Result<BTreeMap<String, Value>, String> {
-        let http = crate::harness::http().build().unwrap();
-        let url = format!("{url}/api/v1/query_range");
-        let request = match token {
-            Some(token) => http.get(&url).bearer_auth(token),
-            None => program_get(&http, &self.node.config.data(), &url),
+/// Values of [`RATES`] in the 20 s before `at`, by the labels of each series. Without a token, the request goes
+/// straight to a program, with its password.
+async fn rates(
+    site: &Site,
+    url: &str,
+    token: Option<&str>,
+    at: u64,
+) -> Result<BTreeMap<String, Value>, String> {
+    let http = shared_http();
+    let url = format!("{url}/api/v1/query_range");
+    let request = match token {
+        Some(token) => http.get(&url).bearer_auth(token),
+        None => program_get(&http, &site.nodes[0].config.data(), &url),
+    };
+    let (start, end) = ((at - 20).to_string(), at.to_string());
+    let params = [("query", RATES), ("start", &start), ("end", &end), ("step", "2")];
+    let response = request.query(&params).send().await.map_err(|error| error.to_string())?;
+    let text = response.text().await.map_err(|error| error.to_string())?;
+    let response: Value =
+        serde_json::from_str(&text).map_err(|error| format!("{error}: {text}"))?;
+    let series = response["data"]["result"].as_array().ok_or(text)?;
+    Ok(series.iter().map(|one| (one["metric"].to_string(), one["values"].clone())).collect())
+}
+
+async fn runs_all(site: &Site) {
+    eventually("all programs of long-term storage", TIMEOUT * 2, || async {
+        let status = site.get("/api/v1/status").await?;
+        let ready = |name: &str| {
+            let mut all = status["components"].as_array().into_iter().flatten();
+            all.any(|it| it["name"] == name && it["state"] == "ready")
         };
-        let (start, end) = ((at - 20).to_string(), at.to_string());
-        let params = [("query", RATES), ("start", &start), ("end", &end), ("step", "2")];
-        let response = request.query(&params).send().await.map_err(|error| error.to_string())?;
-        let text = response.text().await.map_err(|error| error.to_string())?;
-        let response: Value =
-            serde_json::from_str(&text).map_err(|error| format!("{error}: {text}"))?;
-        let series = response["data"]["result"].as_array().ok_or(text)?;
-        Ok(series.iter().map(|one| (one["metric"].to_string(), one["values"].clone())).collect())
-    }
+        let programs = ["thanos_sidecar", "thanos_store", "thanos_compact", "thanos_query"];
+        let missing: Vec<_> = programs.into_iter().filter(|name| !ready(name)).collect();
+        if missing.is_empty() { Ok(()) } else { Err(format!("{missing:?}: {status}")) }
+    })
+    .await;
+}
 
-    async fn call(&self, method: &str, path: &str, body: Value) -> Result<Value, String> {
-        match self.node.call(&self.admin, method, path, body).await? {
-            (200..300, response) => Ok(response),
-            (status, response) => Err(format!("{path}: {status} {response}")),
-        }
-    }
+async fn passes_the_check(site: &Site) {
+    let check = site.request("POST", "/api/v1/storage/check", json!({})).await.unwrap();
+    let steps = check["steps"].as_array().unwrap();
+    assert!(steps.len() >= 4 && steps.iter().all(|step| step["went"] != "bad"), "{check}");
+}
 
-    async fn runs_all(&self) {
-        eventually("all programs of long-term storage", TIMEOUT * 2, || async {
-            let status = self.call("GET", "/api/v1/status", Value::Null).await?;
-            let ready = |name: &str| {
-                let mut all = status["components"].as_array().into_iter().flatten();
-                all.any(|it| it["name"] == name && it["state"] == "ready")
-            };
-            let programs = ["thanos_sidecar", "thanos_store", "thanos_compact", "thanos_query"];
-            let missing: Vec<_> = programs.into_iter().filter(|name| !ready(name)).collect();
-            if missing.is_empty() { Ok(()) } else { Err(format!("{missing:?}: {status}")) }
-        })
-        .await;
-    }
+async fn uploads(site: &Site, block: &Path) {
+    eventually("the block to be uploaded", TIMEOUT, || async {
+        let state = site.get("/api/v1/storage").await?;
+        let is_uploaded = state["uploads"][0]["blocks"].as_u64() > Some(0);
+        if is_uploaded { Ok(()) } else { Err(state.to_string()) }
+    })
+    .await;
+    let meta = fs::read_to_string(block.join("meta.json")).unwrap();
+    assert!(meta.contains("watchkeep_origin"), "{meta}");
+}
 
-    async fn passes_the_check(&self) {
-        let check = self.call("POST", "/api/v1/storage/check", json!({})).await.unwrap();
-        let steps = check["steps"].as_array().unwrap();
-        assert!(steps.len() >= 4 && steps.iter().all(|step| step["went"] != "bad"), "{check}");
-    }
+async fn serves_from_the_store_only(site: &Site, at: u64) {
+    let query = format!("/api/v1/query?query=long_ago&time={}", at + 60);
+    let path = format!("/prometheus{query}");
+    let response = eventually("an answer from the store", TIMEOUT * 2, || async {
+        let response = site.get(&path).await?;
+        let is_match = response["data"]["result"][0]["value"][1] == "42";
+        if is_match { Ok(response) } else { Err(response.to_string()) }
+    })
+    .await;
+    assert_eq!(response["data"]["result"][0]["metric"], json!({"__name__": "long_ago"}));
 
-    async fn uploads(&self, block: &Path) {
-        eventually("the block to be uploaded", TIMEOUT, || async {
-            let state = self.call("GET", "/api/v1/storage", Value::Null).await?;
-            let is_uploaded = state["uploads"][0]["blocks"].as_u64() > Some(0);
-            if is_uploaded { Ok(()) } else { Err(state.to_string()) }
-        })
-        .await;
-        let meta = fs::read_to_string(block.join("meta.json")).unwrap();
-        assert!(meta.contains("watchkeep_origin"), "{meta}");
-    }
-
-    async fn serves_from_the_store_only(&self, at: u64) {
-        let query = format!("/api/v1/query?query=long_ago&time={}", at + 60);
-        let path = format!("/prometheus{query}");
-        let response = eventually("an answer from the store", TIMEOUT * 2, || async {
-            let response = self.call("GET", &path, Value::Null).await?;
-            let is_match = response["data"]["result"][0]["value"][1] == "42";
-            if is_match { Ok(response) } else { Err(response.to_string()) }
-        })
-        .await;
-        assert_eq!(response["data"]["result"][0]["metric"], json!({"__name__": "long_ago"}));
-
-        let http = crate::harness::http().build().unwrap();
-        let url = format!("http://{}:9090{query}", self.node.config.address);
-        eventually("Prometheus to have nothing of it", TIMEOUT, || async {
-            let sent = program_get(&http, &self.node.config.data(), &url).send().await;
-            let response = sent.map_err(|error| error.to_string())?.json::<Value>().await;
-            let response = response.map_err(|error| error.to_string())?;
-            if response["data"]["result"] == json!([]) { Ok(()) } else { Err(response.to_string()) }
-        })
-        .await;
-        let state = self.call("GET", "/api/v1/storage", Value::Null).await.unwrap();
-        assert_eq!(state["compact"]["halted"], false, "{state}");
-    }
+    let http = shared_http();
+    let url = format!("http://{}:9090{query}", site.nodes[0].config.address);
+    eventually("Prometheus to have nothing of it", TIMEOUT, || async {
+        let sent = program_get(&http, &site.nodes[0].config.data(), &url).send().await;
+        let response = sent.map_err(|error| error.to_string())?.json::<Value>().await;
+        let response = response.map_err(|error| error.to_string())?;
+        if response["data"]["result"] == json!([]) { Ok(()) } else { Err(response.to_string()) }
+    })
+    .await;
+    let state = site.get("/api/v1/storage").await.unwrap();
+    assert_eq!(state["compact"]["halted"], false, "{state}");
 }

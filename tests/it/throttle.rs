@@ -1,19 +1,18 @@
 //! Ten thousand password guesses, spread over three nodes and many addresses, share one rate limit.
 
-use crate::harness::nodes::Nodes;
-use serde_json::json;
+use crate::harness::site::Site;
+use serde_json::{Value, json};
 use std::{
     collections::BTreeMap,
     net::{IpAddr, Ipv4Addr},
     time::{Duration, Instant},
 };
 
-const NET: &str = "127.0.41";
 const PER_MINUTE: usize = 10;
 
 /// Sends `n` guesses from one address, to all nodes in turn. Returns how often each status came.
 async fn guess(
-    nodes: &Nodes,
+    site: &Site,
     from: Ipv4Addr,
     n: usize,
     user: impl Fn(usize) -> String,
@@ -23,7 +22,7 @@ async fn guess(
     let mut counts = BTreeMap::new();
     for try_n in 0..n {
         let url =
-            format!("{}/api/v1/session", nodes.url((try_n + usize::from(from.octets()[3])) % 3));
+            format!("{}/api/v1/session", site.on((try_n + usize::from(from.octets()[3])) % 3).url);
         let body = json!({"user": user(try_n), "password": format!("guess number {try_n}")});
         let response = client.post(url).json(&body).send().await.unwrap();
         let status = response.status().as_u16();
@@ -42,16 +41,14 @@ fn windows(since: Instant) -> usize {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn ten_thousand_guesses_over_three_nodes_are_throttled_as_one() {
-    let _ = rustls::crypto::ring::default_provider().install_default();
-    let nodes = Nodes::start(3, NET);
-    nodes.first_write().await;
+    let site = Site::builder().nodes(3).start().await;
     for n in 0..3 {
-        nodes.healthy(n).await;
+        site.on(n).request_until_accepted("GET", "/-/healthy", Value::Null).await;
     }
     // One account, from fifty different addresses.
     let began = Instant::now();
     let sources = (1..=50).map(|n| Ipv4Addr::new(127, 7, 0, n));
-    let all = sources.map(|from| guess(&nodes, from, 200, |_| "admin".to_owned()));
+    let all = sources.map(|from| guess(&site, from, 200, |_| "admin".to_owned()));
     let all = futures_util::future::join_all(all).await;
     let sum = |status| all.iter().filter_map(|counts| counts.get(&status)).sum::<usize>();
     // A busy node may have no leader for a moment. A guess that gets 503 was not checked either.
@@ -66,7 +63,7 @@ async fn ten_thousand_guesses_over_three_nodes_are_throttled_as_one() {
     // One address, a new account each time.
     let began = Instant::now();
     let from = Ipv4Addr::new(127, 7, 1, 1);
-    let counts = guess(&nodes, from, 600, |try_n| format!("user-{try_n}")).await;
+    let counts = guess(&site, from, 600, |try_n| format!("user-{try_n}")).await;
     let checked = counts.get(&401).copied().unwrap_or_default();
     println!("one address: 600 guesses in {:?}: {counts:?}", began.elapsed());
     assert!(checked >= 1 && checked <= PER_MINUTE * windows(began), "{counts:?}");

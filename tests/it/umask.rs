@@ -1,6 +1,8 @@
 //! A hardened machine, on which root's umask is 077.
 
 use crate::harness::{
+    home,
+    network::FIRST_NODE,
     node::{Node, NodeConfig, TIMEOUT, admin_token},
     program,
     wait::eventually,
@@ -36,10 +38,8 @@ async fn programs_run(node: &Node, token: &str) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn programs_start_under_a_strict_umask_and_a_damaged_directory_is_repaired() {
-    let _ = rustls::crypto::ring::default_provider().install_default();
-    let dir = tempfile::tempdir().unwrap();
-    fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
-    let mut config = NodeConfig::new(&dir.path().join("n1"), "127.0.96.1");
+    let dir = home();
+    let mut config = NodeConfig::new(&dir.path().join("n1"), FIRST_NODE);
     config.add_unpacked_programs();
     config.command = vec!["sh".into(), "-c".into(), STRICT.into(), program().into()];
     let data = config.data();

@@ -1,13 +1,12 @@
 //! One virtual IP address for users and hosts. The leader holds it, and another node takes it over when the leader is
 //! killed. The three machines have no route out, and only one binary with all programs embedded.
 
-use crate::harness::node::TIMEOUT;
 use crate::harness::{
-    bundle, grafana,
-    machine::{Machine, Running, Wire},
+    bundle, grafana, home,
+    machine::{Machine, Running, Wire, initial_data_dir},
     needs,
-    node::formation_token,
-    program,
+    node::{TIMEOUT, formation_token},
+    program, unpacked,
     wait::eventually,
 };
 use std::{
@@ -22,7 +21,7 @@ const ADDRESS: &str = "10.0.0.100";
 /// The longest that a lease lasts.
 const LEASE: Duration = Duration::from_secs(10);
 
-struct Site {
+struct Machines {
     programs: PathBuf,
     /// A bundle with the program that takes Grafana's place.
     grafana: PathBuf,
@@ -34,33 +33,32 @@ struct Site {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_virtual_address_follows_the_leader() {
     let wire = Wire::lay();
-    let dir = tempfile::tempdir().unwrap();
-    fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
-    let site = Site::on(&wire, dir.path());
+    let dir = home();
+    let machines = Machines::on(&wire, dir.path());
     let token = formation_token(dir.path(), "token");
-    let mut running: Vec<Running> = (0..3).map(|n| site.start(n, &token)).collect();
+    let mut running: Vec<Running> = (0..3).map(|n| machines.start(n, &token)).collect();
 
     let settings =
         format!("kind: settings\nname: default\nspec: {{virtual_ip: {{address: {ADDRESS}/24}}}}\n");
-    fs::write(site.nodes[0].home.join("settings.yaml"), settings).unwrap();
+    fs::write(machines.nodes[0].home.join("settings.yaml"), settings).unwrap();
     eventually("the address to be declared", TIMEOUT, || async {
-        let done = site.nodes[0].run(&site.programs, "watchkeep apply -f settings.yaml");
+        let done = machines.nodes[0].run(&machines.programs, "watchkeep apply -f settings.yaml");
         if done.status.success() { Ok(()) } else { Err(format!("{done:?}")) }
     })
     .await;
     let first = eventually("the portal at its one address", TIMEOUT, || async {
-        let holder = site.holder_that_leads()?;
-        site.is_reachable()?;
+        let holder = machines.holder_that_leads()?;
+        machines.is_reachable()?;
         Ok(holder)
     })
     .await;
-    let _agent = site.adds_a_host(first).await;
+    let _agent = machines.adds_a_host(first).await;
 
     running[first].kill();
     let (mut both_since, mut longest) = (None, Duration::ZERO);
     eventually("the portal there again", TIMEOUT, || {
         let poll_start = Instant::now();
-        let holders = site.holders();
+        let holders = machines.holders();
         if holders.len() > 1 {
             // Measured from the end of the first poll to the start of the last, to leave out the polls' own duration.
             let since = *both_since.get_or_insert_with(Instant::now);
@@ -69,7 +67,7 @@ async fn the_virtual_address_follows_the_leader() {
             both_since = None;
         }
         let found = match holders[..] {
-            [holder] if holder != first => site.is_reachable(),
+            [holder] if holder != first => machines.is_reachable(),
             _ => Err(format!("{holders:?} have it")),
         };
         std::future::ready(found)
@@ -78,18 +76,18 @@ async fn the_virtual_address_follows_the_leader() {
     assert!(longest < LEASE, "two nodes had it for {longest:?}");
 
     // The killed node comes back, and leaves the address to the leader.
-    running[first] = site.start(first, &token);
+    running[first] = machines.start(first, &token);
     eventually("the killed node to be back", TIMEOUT, || async {
-        let done = site.nodes[first].run(&site.programs, "watchkeep members");
-        if done.status.success() { Ok(()) } else { Err(site.nodes[first].log()) }
+        let done = machines.nodes[first].run(&machines.programs, "watchkeep members");
+        if done.status.success() { Ok(()) } else { Err(machines.nodes[first].log()) }
     })
     .await;
     eventually("the address to be the leader's", TIMEOUT, || async {
-        site.holder_that_leads().map(drop)
+        machines.holder_that_leads().map(drop)
     })
     .await;
     eventually("every program on every node", TIMEOUT, || async {
-        let status = site.status(first).ok_or("no status")?;
+        let status = machines.status(first).ok_or("no status")?;
         let all = status["components"].as_array().into_iter().flatten();
         let ready = all.filter(|it| it["state"] == "ready" && it["name"] != "grafana");
         // Two Prometheus, and three of each other program.
@@ -98,7 +96,7 @@ async fn the_virtual_address_follows_the_leader() {
     .await;
 }
 
-impl Site {
+impl Machines {
     fn on(wire: &Wire, dir: &Path) -> Self {
         let programs = dir.join("bin");
         fs::create_dir(&programs).unwrap();
@@ -106,6 +104,10 @@ impl Site {
         embed.args(["bundle", "embed"]).arg(bundle()).arg("--out").arg(programs.join("watchkeep"));
         let embedded = embed.output().unwrap();
         assert!(embedded.status.success(), "{embedded:?}");
+        // The first node shows that the embedded programs can be unpacked.
+        for name in ["mon2", "mon3"] {
+            unpacked::provide(&bundle(), &initial_data_dir(dir, name));
+        }
         let node = |n: usize| wire.machine(dir, &format!("mon{n}"), &format!("10.0.0.{n}"));
         let nodes: Vec<Machine> = (1..=3).map(node).collect();
         let desk = wire.machine(dir, "desk", "10.0.0.50");

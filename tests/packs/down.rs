@@ -1,22 +1,19 @@
 //! A stopped server is down in the list, on its page, in its project, in the report and on the command line.
 
-use crate::{
-    harness::{http, wait::eventually},
-    site::{Site, TIMEOUT, run},
-};
+use crate::harness::{http, node::TIMEOUT, site::machines::MachineSite, wait::eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 use watchkeep_pack::Pack;
 
 /// All views of the monitors of one pack, which has a project of its own name.
 pub struct Views<'s> {
-    site: &'s Site,
+    site: &'s MachineSite,
     project: &'static str,
     client: reqwest::Client,
 }
 
 impl<'s> Views<'s> {
-    pub async fn once_up(site: &'s Site, pack: &'static Pack) -> Self {
+    pub async fn once_up(site: &'s MachineSite, pack: &'static Pack) -> Self {
         let socket = format!("/proc/{}/root/var/lib/watchkeep/api.sock", site.node.pid());
         let client = http().unix_socket(socket).build().unwrap();
         let views = Self { site, project: pack.name.as_str(), client };
@@ -56,7 +53,7 @@ impl<'s> Views<'s> {
         assert_eq!(overview["items"][0]["state"], state, "{overview}");
         assert_eq!(overview["items"][0]["targets"]["down"], 1, "{overview}");
         let line = format!("watchkeep monitor list --wide --project {project}");
-        let table = run(&self.site.node, &self.site.programs, &line);
+        let table = self.site.on_node(&line);
         let row: Vec<&str> = table.lines().nth(1).unwrap().split_whitespace().take(2).collect();
         assert_eq!(row, ["down", monitor["name"].as_str().unwrap()], "{table}");
 

@@ -22,16 +22,14 @@ mod chat;
 mod down;
 #[path = "../it/harness/mod.rs"]
 mod harness;
-#[path = "../it/hosts/site.rs"]
-mod site;
 mod slow;
 mod watch;
 
+use crate::harness::site::{Site, machines::MachineSite, program::ALL_PROGRAMS};
 use case::Case;
 use chat::Chat;
 use clap::Parser;
 use harness::nodes::log_tail;
-use site::{Site, run};
 use std::{
     collections::BTreeSet,
     fs,
@@ -75,7 +73,12 @@ async fn main() -> ExitCode {
     let rounds: (Vec<_>, Vec<_>) = wanted.iter().partition(|it| !HEAVY.contains(&it.name.as_str()));
     let mut code = ExitCode::SUCCESS;
     for packs in [rounds.0, rounds.1].iter().filter(|packs| !packs.is_empty()) {
-        let site = Site::for_many_with_alertmanager("127-packs").await;
+        let site = Site::builder()
+            .programs(ALL_PROGRAMS)
+            .real_timers()
+            .intervals(2, 2)
+            .start_on_machines()
+            .await;
         let chat = Chat::open(&site).await;
         declare(&site).await;
         if !all(&site, &chat, packs) {
@@ -87,17 +90,17 @@ async fn main() -> ExitCode {
 }
 
 /// What all of them need.
-async fn declare(site: &Site) {
+async fn declare(site: &MachineSite) {
     // Targets are to fall here, whatever was changed before.
-    run(&site.node, &site.programs, "watchkeep settings set safety.undo=false");
+    site.on_node("watchkeep settings set safety.undo=false");
     // One for each pack, so that its state and its availability are about that pack alone.
     let project = |pack: &Pack| format!("---\nkind: project\nname: {}\nspec: {{}}\n", pack.name);
     let projects: String = pack::built_in::all().iter().map(|pack| project(pack)).collect();
-    chat::apply(site, &projects).await;
+    site.apply(&projects).await;
 }
 
 /// Tries them together. Says whether all went well; one that does not keeps no other from being tried.
-fn all(site: &Site, chat: &Chat, packs: &[&'static Pack]) -> bool {
+fn all(site: &MachineSite, chat: &Chat, packs: &[&'static Pack]) -> bool {
     let mut watches = Vec::new();
     for (n, &pack) in packs.iter().enumerate() {
         let start = || Watch::start(site, chat, pack, Case::read(&pack.name), n + 10);
@@ -146,7 +149,7 @@ fn attend(watch: &Watch<'_>, runtime: &Handle) {
 }
 
 /// Looks at those that some packs have together. Says whether there is data in all of their panels.
-fn dashboards(site: &Site, packs: &[&'static Pack]) -> bool {
+fn dashboards(site: &MachineSite, packs: &[&'static Pack]) -> bool {
     let tried = |pack: &Pack| packs.iter().any(|it| it.name == pack.name);
     let shared: BTreeSet<&str> = packs.iter().filter_map(|it| it.dashboard.as_deref()).collect();
     let mut are_full = true;

@@ -1,6 +1,6 @@
 //! A server that is slow, too slow and silent, with the pack's own interval and timeout. It takes some minutes.
 
-use crate::{case::Slow, down::Views, harness::wait::eventually, site::run, watch::Watch};
+use crate::{case::Slow, down::Views, harness::wait::eventually, watch::Watch};
 use serde_json::json;
 use std::time::Duration;
 use watchkeep_base::clock::now;
@@ -12,7 +12,7 @@ const UNREADABLE: &str = "WatchkeepTargetUnreadable";
 impl Watch<'_> {
     pub async fn slow_is_not_down(&self, slow: &Slow) {
         let (name, down) = (&self.pack.name, self.pack.monitor.alert.as_str());
-        let on_node = |script: &str| run(&self.site.node, &self.site.programs, script);
+        let on_node = |script: &str| self.site.on_node(script);
         self.script(&slow.busy);
         let [up, duration, unreadable] =
             ["up", "scrape_duration_seconds", "watchkeep_target_unreadable"]

@@ -4,8 +4,10 @@ use crate::{
     case::{Case, Fault},
     chat::Chat,
     down::Views,
-    harness::{machine::Machine, nodes::log_tail, wait::eventually},
-    site::{Site, TIMEOUT, run},
+    harness::{
+        machine::Machine, node::TIMEOUT, nodes::log_tail, site::machines::MachineSite,
+        wait::eventually,
+    },
 };
 use serde_json::{Value, json};
 use std::{
@@ -32,7 +34,7 @@ const PRELUDE: &str = r#"run() { setsid "$@" >>out 2>&1 </dev/null & }
 stop() { kill "$@" && while readlink "/proc/${!#}/exe"; do sleep 0.1; done; }"#;
 
 pub struct Watch<'s> {
-    pub site: &'s Site,
+    pub site: &'s MachineSite,
     pub chat: &'s Chat,
     machine: Machine,
     address: String,
@@ -43,7 +45,7 @@ pub struct Watch<'s> {
 impl<'s> Watch<'s> {
     /// A machine with the server on it.
     pub fn start(
-        site: &'s Site,
+        site: &'s MachineSite,
         chat: &'s Chat,
         pack: &'static Pack,
         case: Case,
@@ -57,12 +59,12 @@ impl<'s> Watch<'s> {
         let there = format!(
             "mount -t overlay overlay -o 'lowerdir={servers}/usr:/usr' /usr && mount -t tmpfs none /usr/local"
         );
-        run(&machine, &site.programs, &there);
+        site.run(&machine, &there);
         let watch = Self { site, chat, machine, address, pack, case };
         watch.script(&format!("set -e\n{}", watch.case.start));
         if let Some(script) = &watch.case.node {
             let home = watch.machine.home.display();
-            run(&site.node, &site.programs, &format!("HOST_HOME='{home}'\n{script}"));
+            site.on_node(&format!("HOST_HOME='{home}'\n{script}"));
         }
         if let Some(script) = &watch.case.busy {
             fs::write(watch.machine.home.join("busy.sh"), script).unwrap();
@@ -247,7 +249,7 @@ impl<'s> Watch<'s> {
                 called.unwrap_or_default(),
                 set.concat()
             );
-            run(&self.site.node, &self.site.programs, &line);
+            self.site.on_node(&line);
         }
     }
 
@@ -262,7 +264,7 @@ impl<'s> Watch<'s> {
     pub fn apply(&self, document: &Value) {
         let file = format!("{}.yaml", self.pack.name);
         fs::write(self.site.node.home.join(&file), document.to_string()).unwrap();
-        run(&self.site.node, &self.site.programs, &format!("watchkeep apply -f {file}"));
+        self.site.on_node(&format!("watchkeep apply -f {file}"));
     }
 
     /// Waits until what is monitored is scraped.
@@ -296,7 +298,7 @@ impl<'s> Watch<'s> {
     /// Objects of a kind that the pack has declared.
     pub fn objects(&self, kind: &str) -> Vec<Value> {
         let line = format!("watchkeep get {kind} --label pack={} --output json", self.pack.name);
-        let list = run(&self.site.node, &self.site.programs, &line);
+        let list = self.site.on_node(&line);
         let list: Value = serde_json::from_str(&list).unwrap();
         list["items"].as_array().unwrap().clone()
     }
@@ -357,7 +359,7 @@ impl<'s> Watch<'s> {
             let line = format!("watchkeep monitor list --wide --project {}", self.pack.name);
             eventually("the reason", TIMEOUT, || async {
                 sleep(LOOK).await;
-                let table = run(&self.site.node, &self.site.programs, &line);
+                let table = self.site.on_node(&line);
                 if table.contains(reason) { Ok(()) } else { Err(table) }
             })
             .await;
@@ -383,8 +385,8 @@ impl<'s> Watch<'s> {
 }
 
 /// The values that the node's Prometheus answers with.
-fn asked(site: &Site, query: &str) -> Result<Vec<Value>, String> {
-    let answer = site.node.prometheus_query(&site.programs, query);
+fn asked(site: &MachineSite, query: &str) -> Result<Vec<Value>, String> {
+    let answer = site.node.prometheus_query(query);
     let (_, body) = answer.split_once("\r\n\r\n").ok_or_else(|| format!("no answer: {answer}"))?;
     let body: Value = serde_json::from_str(body).map_err(|error| format!("{error}: {body}"))?;
     let result = body["data"]["result"].as_array();
@@ -398,7 +400,7 @@ pub fn built_in(name: &str) -> Value {
 }
 
 /// Titles of the panels in which one of the lines had no value in all of the run.
-pub fn empty_panels(site: &Site, dashboard: &Value) -> Vec<String> {
+pub fn empty_panels(site: &MachineSite, dashboard: &Value) -> Vec<String> {
     let has_data = |target: &Value| {
         let expr = target["expr"].as_str().unwrap();
         let expr = ["$project", "$instance"]

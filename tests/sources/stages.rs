@@ -57,7 +57,7 @@ fn first_segments(rest: &str) -> Vec<String> {
 fn no_stage_of_the_notifier_imports_an_earlier_one() {
     let (mut n_imports, mut wrong) = (0, Vec::new());
     for (position, stage) in STAGES.iter().enumerate() {
-        let folder = Path::new("src/alerting/notify").join(stage);
+        let folder = watchkeep_base::testing::repository_path("src/alerting/notify").join(stage);
         let imports = [imports(&folder), imports(&folder.with_extension("rs"))].concat();
         n_imports += imports.len();
         let earlier = imports.into_iter().filter(|it| STAGES[..position].contains(&it.as_str()));

@@ -3,8 +3,6 @@ import { readFileSync } from "node:fs";
 import { hurryRules, inbox, put, test } from "./emptyCluster";
 import { entry, expect, expectAccessible, picture } from "./portal";
 
-test.use({ network: "127.0.39" });
-
 const INTERVAL_S = 2;
 
 test("counts agree everywhere, and the report has the minutes that the websites were down", async ({ page, cluster }) => {

@@ -1,10 +1,12 @@
 /** A cluster of one node as a newcomer has it: the real programs, and nothing declared. */
-import { execFile } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { type APIRequestContext, test as base, expect } from "@playwright/test";
-import { withNode } from "./ownNode";
 import { watch } from "./portal";
 
 type Handler = (request: IncomingMessage, response: ServerResponse) => void;
@@ -20,65 +22,60 @@ export interface Cluster {
   hostAt: (last: number) => string;
 }
 
-const { WATCHKEEP_TEST_BIN: program = "", WATCHKEEP_TEST_BUNDLE: bundle = "" } = process.env;
+const { WATCHKEEP_TEST_BIN: program = "", WATCHKEEP_TEST_SITE: builder = "" } = process.env;
 
 /** The page is signed in through the form, and shows the overview. */
-export const test = base.extend<{ network: string; cluster: Cluster }>({
-  network: ["127.0.38", { option: true }],
-  baseURL: ({ network }, use) => use(`http://${network}.1:8420`),
-  cluster: ({ page, playwright, network }, use) =>
-    withNode(
-      `${network}.1`,
-      '[public]\ntls = "off"\n',
-      async ({ password, dataDir }) => {
-        const [problems, servers]: [string[], Server[]] = [[], []];
-        const origin = `http://${network}.1:8420`;
-        watch(page, origin, (problem) => problems.push(problem));
-        const cli = (...args: string[]) => promisify(execFile)(program, ["--data-dir", dataDir, ...args]).then(({ stdout }) => stdout);
-        await expect.poll(() => Promise.all([cli("alert", "list"), cli("status")]).then(String, String)).toMatch(/healthy.*\d ready\n$/s);
-        await page.goto("/");
-        await page.getByLabel("Username").fill("admin");
-        await page.getByLabel("Password", { exact: true }).fill(password);
-        await page.keyboard.press("Enter");
-        await expect(page.getByRole("heading", { name: "Overview", level: 1 })).toBeVisible();
-        const api = await playwright.request.newContext({
-          baseURL: origin,
-          storageState: await page.context().storageState(),
-          extraHTTPHeaders: { "X-WK-Request": "1", Origin: origin },
-        });
-        await hurry(api);
-        const serve = async (handler: Handler) => {
-          const server = createServer(handler);
-          servers.push(server);
-          await new Promise<void>((listening) => server.listen(0, `${network}.60`, listening));
-          return `http://${network}.60:${(server.address() as AddressInfo).port}/`;
-        };
-        try {
-          await use({ api, cli, serve, hostAt: (last) => `${network}.${last}` });
-        } finally {
-          await page.close();
-          await api.dispose();
-          for (const server of servers) server.close().closeAllConnections();
-        }
-        expect(problems, "console errors, exceptions, policy violations, foreign requests").toEqual([]);
-      },
-      ["--bundle", bundle, "--allow-unsigned"],
-    ),
+export const test = base.extend<{ site: { network: string; dataDir: string }; cluster: Cluster }>({
+  site: async ({}, use, { parallelIndex }) => {
+    const number = 10 + parallelIndex;
+    // The node would write its own address over that of the demo.
+    const env = { ...process.env, WATCHKEEP_READY_FILE: undefined };
+    const site = spawn(builder, [String(number)], { env, stdio: ["pipe", "pipe", "inherit"] });
+    const exited = once(site, "exit");
+    const [dataDir] = await Promise.race([once(createInterface(site.stdout), "line"), exited]);
+    if (typeof dataDir !== "string") throw new Error("the site did not start");
+    await use({ network: `127.0.${number}`, dataDir });
+    site.stdin.end();
+    await exited;
+  },
+  baseURL: ({ site }, use) => use(`http://${site.network}.1:8420`),
+  cluster: async ({ page, playwright, site: { network, dataDir } }, use) => {
+    const password = readFileSync(`${dataDir}/initial-admin-password`, "utf8").trim();
+    const [problems, servers]: [string[], Server[]] = [[], []];
+    const origin = `http://${network}.1:8420`;
+    watch(page, origin, (problem) => problems.push(problem));
+    const cli = (...args: string[]) => promisify(execFile)(program, ["--data-dir", dataDir, ...args]).then(({ stdout }) => stdout);
+    await expect.poll(() => Promise.all([cli("alert", "list"), cli("status")]).then(String, String)).toMatch(/healthy.*\d ready\n$/s);
+    await page.goto("/");
+    await page.getByLabel("Username").fill("admin");
+    await page.getByLabel("Password", { exact: true }).fill(password);
+    await page.keyboard.press("Enter");
+    await expect(page.getByRole("heading", { name: "Overview", level: 1 })).toBeVisible();
+    const api = await playwright.request.newContext({
+      baseURL: origin,
+      storageState: await page.context().storageState(),
+      extraHTTPHeaders: { "X-WK-Request": "1", Origin: origin },
+    });
+    const serve = async (handler: Handler) => {
+      const server = createServer(handler);
+      servers.push(server);
+      await new Promise<void>((listening) => server.listen(0, `${network}.60`, listening));
+      return `http://${network}.60:${(server.address() as AddressInfo).port}/`;
+    };
+    try {
+      await use({ api, cli, serve, hostAt: (last) => `${network}.${last}` });
+    } finally {
+      await page.close();
+      await api.dispose();
+      for (const server of servers) server.close().closeAllConnections();
+    }
+    expect(problems, "console errors, exceptions, policy violations, foreign requests").toEqual([]);
+  },
 });
 
 export async function put(api: APIRequestContext, path: string, spec: object, labels: object = {}) {
   const response = await api.put(`/api/v1/${path}`, { data: { spec, labels } });
   expect(response.ok(), await response.text()).toBe(true);
-}
-
-/** Shortens the intervals, so that the test waits less. */
-async function hurry(api: APIRequestContext) {
-  const { items } = await (await api.get("/api/v1/settings")).json();
-  await put(api, "settings/default", {
-    ...items[0]?.spec,
-    prometheus: { scrape_interval: "2s", scrape_timeout: "2s", evaluation_interval: "2s" },
-    alertmanager: { group_wait: "1s", group_interval: "7s" },
-  });
 }
 
 /** Lets the alerts of a pack fire after a few seconds, instead of minutes. */

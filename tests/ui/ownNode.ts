@@ -1,4 +1,4 @@
-/** A node of its own beside the portal under test, without other nodes, and without programs unless it gets a bundle. */
+/** A node of its own beside the portal under test, without programs, for specs about its conf file. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +13,7 @@ export interface OwnNode {
 }
 
 /** Runs at `address`, with `conf` as its conf file, until `use` is done with it. */
-export async function withNode(address: string, conf: string, use: (node: OwnNode) => Promise<void>, more: string[] = []) {
+export async function withNode(address: string, conf: string, use: (node: OwnNode) => Promise<void>) {
   const program = process.env.WATCHKEEP_TEST_BIN;
   if (!program) throw new Error("WATCHKEEP_TEST_BIN names no program: run scripts/ui-test");
   const home = mkdtempSync(join(tmpdir(), "watchkeep-own-"));
@@ -23,7 +23,7 @@ export async function withNode(address: string, conf: string, use: (node: OwnNod
   const flags = ["--conf", file, "--data-dir", join(home, "data"), "--key-file", join(home, "secret.key")];
   // It would write its own address over that of the portal under test.
   const env = { ...process.env, WATCHKEEP_READY_FILE: undefined };
-  const child = spawn(program, ["up", ...flags, "--listen", address, "--advertise", address, ...more], { env });
+  const child = spawn(program, ["up", ...flags, "--listen", address, "--advertise", address], { env });
   child.stderr.on("data", (text) => (log += text));
   child.stdout.on("data", (text) => (log += text));
   try {

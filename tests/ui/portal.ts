@@ -1,7 +1,6 @@
 /**
  * The portal under test: a running demo (`WATCHKEEP_READY_FILE`, as `watchkeep demo --ready-file`
- * writes it) or any node (`WATCHKEEP_URL`, `WATCHKEEP_USER`, `WATCHKEEP_PASSWORD`). Workers beside each
- * other have a demo each: then there is a file for each of them, with a colon between.
+ * writes it) or any node (`WATCHKEEP_URL`, `WATCHKEEP_USER`, `WATCHKEEP_PASSWORD`).
  *
  * Every page watches itself: a console error, an uncaught exception, a violated content security
  * policy or a request to another origin fails the test that caused it.
@@ -23,12 +22,11 @@ export interface Place {
   inbox?: string;
 }
 
-/** Of this worker's demo. */
 export function readyFile(): string | undefined {
-  return process.env.WATCHKEEP_READY_FILE?.split(":")[Number(process.env.TEST_PARALLEL_INDEX ?? 0)];
+  return process.env.WATCHKEEP_READY_FILE;
 }
 
-/** An address of this worker's demo, by its last number: 11 and 12 are the sample hosts. */
+/** An address of the demo, by its last number: 11 and 12 are the sample hosts. */
 export function hostAt({ url }: Place, last: number): string {
   return new URL(url).hostname.replace(/\d+$/, String(last));
 }

@@ -36,6 +36,7 @@ const BUTTON_PAYLOAD: &str = "payload=%7B%22type%22%3A%22block_actions%22%7D";
 const CALLBACK_URL: &str = "https://watchkeep.example/callback/phone?x=1";
 
 #[tokio::test]
+#[ignore = "needs Python and its package registry: run scripts/test"]
 async fn public_clients_sign_as_we_do() {
     let dir = tempfile::tempdir().unwrap();
     let Some(python) = with_clients(dir.path()) else {

@@ -18,7 +18,7 @@ use watchkeep_store::{
     Store,
     command::{Change, Command, Space},
 };
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// Row of [`Space::Cluster`]. Binaries that do not know it leave it alone.
 const ROW: &str = "failing_rule_groups";
@@ -131,6 +131,7 @@ pub struct LastRound {
     failed: BTreeSet<String>,
 }
 
+#[async_trait]
 impl Task for RuleHealthCheck {
     type State = LastRound;
 

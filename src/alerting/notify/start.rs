@@ -26,6 +26,7 @@ use crate::{
         test_send::TestSender,
     },
 };
+use futures_util::future::BoxFuture;
 use std::{path::Path, sync::Arc};
 use watchkeep_channel::Channels;
 use watchkeep_egress::outgoing::{Lookup, Outside, SecretValue};
@@ -56,16 +57,18 @@ impl Notify {
     ///
     /// # Errors
     /// The spool cannot be opened.
-    pub async fn start(
+    pub fn start<'a>(
         cluster: Arc<dyn Cluster>,
-        outside: impl Into<Outside>,
+        outside: Outside,
         seal: Arc<dyn Seal>,
-        data_dir: &Path,
+        data_dir: &'a Path,
         tuning: Tuning,
-        runner: &Runner,
-    ) -> Result<Self, StoreError> {
-        let prometheus = Arc::new(Replicas::new(cluster.clone(), data_dir));
-        Self::start_with(cluster, prometheus, outside, seal, data_dir, tuning, runner).await
+        runner: &'a Runner,
+    ) -> BoxFuture<'a, Result<Self, StoreError>> {
+        Box::pin(async move {
+            let prometheus = Arc::new(Replicas::new(cluster.clone(), data_dir));
+            Self::start_with(cluster, prometheus, outside, seal, data_dir, tuning, runner).await
+        })
     }
 
     /// Like [`Self::start`], but with the given access to the replicas of Prometheus.

@@ -25,7 +25,7 @@ use watchkeep_model::{
 use watchkeep_notify::sending::push::{Push, PushError, Pushes};
 use watchkeep_replica::Replicas;
 use watchkeep_store::Store;
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// How often the task checks whether a message is due.
 const INTERVAL: Duration = Duration::from_secs(20);
@@ -51,6 +51,7 @@ pub struct ScheduledMessages {
     pub sender: Arc<str>,
 }
 
+#[async_trait]
 impl Task for ScheduledMessages {
     type State = BTreeSet<String>;
 

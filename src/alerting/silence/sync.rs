@@ -14,7 +14,7 @@ use std::{sync::Arc, time::Duration};
 use watchkeep_base::{clock::now_unix_ms, http_client::RequestError};
 use watchkeep_model::{Kind, NodeId, UnixMs, cluster::DeclaredState};
 use watchkeep_store::Store;
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const INTERVAL: Duration = Duration::from_secs(5);
 /// An Alertmanager that takes longer is skipped.
@@ -47,6 +47,7 @@ pub struct LastRound {
     missing: MissingSilences,
 }
 
+#[async_trait]
 impl Task for Syncer {
     type State = LastRound;
     const STARTS_AT_ONCE: bool = true;

@@ -42,6 +42,7 @@ use watchkeep_web::{
     routes,
     single_flight::{SingleFlight, Staleness},
 };
+use watchkeep_web_alerts::notifier;
 
 /// The most receipts that are returned with a single alert.
 const MAX_RECEIPTS: usize = 50;
@@ -247,7 +248,7 @@ async fn alert(
     let AlertSources { alert, episodes, states } = find(&state, &deps, wanted).await?;
     let monitors = Monitors::current(&deps, &headers).await?;
     let filter = Filter { fingerprint: Some(wanted), ..Filter::default() };
-    let receipts = deps.notify.receipts(&filter, None, MAX_RECEIPTS)?.receipts;
+    let receipts = notifier::of(&deps).receipts(&filter, None, MAX_RECEIPTS)?.receipts;
     let silences = DeclaredSilence::all(&deps.state());
     let (acknowledged, actions) = handling::of(&deps, wanted, &alert)?;
     let sources = timeline::TimelineSources {
@@ -305,7 +306,7 @@ pub(super) async fn find(
     wanted: Fingerprint,
 ) -> Result<AlertSources, Problem> {
     let gathered = all_alerts(state, deps, false).await;
-    let episodes = deps.notify.episodes(wanted)?;
+    let episodes = notifier::of(deps).episodes(wanted)?;
     let log = AlertLog::new(deps.store.clone());
     let states = tokio::task::spawn_blocking(move || past_alert::states(&log, wanted)).await;
     let states = states.map_err(|error| Problem::internal(error.to_string()))??;

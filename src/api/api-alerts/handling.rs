@@ -18,13 +18,13 @@ use watchkeep_notify::record::handling::{
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_web::{
     AppState,
-    alert_action::{contact, person, put, started},
     deps::Deps,
     error::Problem,
     extract::{Json, Path, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::alert_action::{contact, person, put, started};
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     let may_silence = Policy::Write(Kind::Silence);

@@ -24,6 +24,7 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::notifier;
 
 /// In characters.
 const TITLE_MAX: usize = 200;
@@ -122,7 +123,7 @@ async fn push_message(
         sender: identity.actor,
         key,
     };
-    let pushed = deps.notify.push(push).await.map_err(refused)?;
+    let pushed = notifier::of(&deps).push(push).await.map_err(refused)?;
     let response = PushedMessage { id: pushed.id.to_string(), repeated: pushed.repeated };
     Ok((StatusCode::ACCEPTED, axum::Json(response)))
 }

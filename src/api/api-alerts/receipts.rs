@@ -28,6 +28,7 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::notifier;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router
@@ -297,7 +298,7 @@ async fn receipts(
     let (_, limit) = list::window(query.limit.as_deref(), None)?;
     let (mut filter, before) = query.read()?;
     filter.projects = deps.visible.names();
-    let page = deps.notify.receipts(&filter, before, limit)?;
+    let page = notifier::of(&deps).receipts(&filter, before, limit)?;
     let items = page.receipts.iter().map(|it| Receipt::confined(it, &deps.visible)).collect();
     Ok(axum::Json(Receipts { items, next: page.next.map(|id| id.to_string()) }))
 }
@@ -322,7 +323,7 @@ async fn accept(
         encoding: encoding.map(|text| String::from_utf8_lossy(text.as_bytes()).into_owned()),
         body: body.into_data_stream().map_err(Into::into).boxed(),
     };
-    let response = deps.notify.accept(inbound).await;
+    let response = notifier::of(&deps).accept(inbound).await;
     match StatusCode::from_u16(response.status) {
         Ok(status) if status.is_success() => Ok((status, response.text).into_response()),
         Ok(StatusCode::BAD_REQUEST) => {

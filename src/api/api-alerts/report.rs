@@ -21,6 +21,7 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::notifier;
 
 const DAY_MS: u64 = 86_400_000;
 
@@ -56,7 +57,7 @@ async fn test_report(
         .map_err(|error| Problem::no_replica(ErrorChain(&error).to_string()))?;
     let sender = state.settings().brand.name.to_string();
     let push = Push { sender, ..push };
-    let pushed = deps.notify.push(push).await.map_err(refused)?;
+    let pushed = notifier::of(&deps).push(push).await.map_err(refused)?;
     let response = PushedMessage { id: pushed.id.to_string(), repeated: pushed.repeated };
     Ok((StatusCode::ACCEPTED, axum::Json(response)))
 }

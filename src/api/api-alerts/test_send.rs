@@ -14,6 +14,7 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::notifier;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router
@@ -112,7 +113,7 @@ async fn send_test(
     }
     may_touch(&deps.unconfined_state(), &key, identity)?;
     let results =
-        deps.notify.test(attempt, &identity.actor).await.map_err(|error| match error {
+        notifier::of(deps).test(attempt, &identity.actor).await.map_err(|error| match error {
             TestError::Missing(what) => Problem::missing(what),
             other => {
                 Problem::new(StatusCode::SERVICE_UNAVAILABLE, "WK-2030", other.to_string()).retry(2)

@@ -21,6 +21,7 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::notifier;
 
 /// The most state changes that are read; older ones count as unknown.
 const MAX_TRANSITIONS: usize = 5_000;
@@ -138,12 +139,12 @@ fn explain(
         .unwrap_or_else(|| as_prometheus_sends(&state, requested));
     let fingerprint = fingerprint.unwrap_or_else(|| Fingerprint::of(&labels));
     let filter = receipt::Filter { fingerprint: Some(fingerprint), ..receipt::Filter::default() };
-    let episodes = deps.notify.episodes(fingerprint)?;
+    let episodes = notifier::of(deps).episodes(fingerprint)?;
     let of_episodes =
         || episodes.iter().filter_map(|it| it.span.ends_at).filter(|end| *end >= at).min();
     let ended = next_end(&log, fingerprint, at)?.or_else(|| of_episodes().filter(|_| !is_known));
     let before = ended.map(|end| DeliveryId::new(UnixMs(end.0.saturating_add(SKEW_MS)), u128::MAX));
-    let receipts = deps.notify.receipts(&filter, before, MAX_RECEIPTS);
+    let receipts = notifier::of(deps).receipts(&filter, before, MAX_RECEIPTS);
     let receipts = receipts?.receipts;
     let actions = handling::read(&deps.store, fingerprint)?.map(|(_, handling)| handling.done);
     let evidence = Evidence {
@@ -197,10 +198,10 @@ fn next_end(log: &AlertLog, alert: Fingerprint, at: UnixMs) -> Result<Option<Uni
 fn last_notified(deps: &Deps, labels: &Labels) -> Result<Option<Episode>, Problem> {
     let (labels, projects) = (labels.clone(), deps.visible.names());
     let filter = receipt::Filter { labels, projects, ..receipt::Filter::default() };
-    let receipts = deps.notify.receipts(&filter, None, 1)?.receipts;
+    let receipts = notifier::of(deps).receipts(&filter, None, 1)?.receipts;
     let mut alerts = receipts.iter().flat_map(|receipt| &receipt.alerts);
     let Some(alert) = alerts.find(|alert| filter.matches_alert(alert)) else { return Ok(None) };
-    Ok(deps.notify.episodes(alert.fingerprint)?.into_iter().next())
+    Ok(notifier::of(deps).episodes(alert.fingerprint)?.into_iter().next())
 }
 
 /// Changes of alert states until `at`, newest first, and from when on they are complete.

@@ -28,7 +28,6 @@ use watchkeep_model::{
 };
 use watchkeep_protocol::import_limits::MAX_OBJECTS;
 use watchkeep_web::{
-    apply::{self, ChangeRequest},
     change::action_text,
     context::INDEX,
     deps::Deps,
@@ -37,6 +36,7 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::apply::{self, ChangeRequest};
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add_large(Policy::WriteSome, limits::BODY_BYTES, routes!(import))

@@ -10,8 +10,8 @@ use watchkeep_web::{
     list::{self, ListQuery, Page, Selector},
     route::by_hand,
     router::GuardedRouter,
-    silenced,
 };
+use watchkeep_web_alerts::silenced;
 
 use axum::{
     extract::{FromRequest as _, Request, State},

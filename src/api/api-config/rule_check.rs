@@ -13,12 +13,13 @@ use watchkeep_model::{
 };
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_web::{
-    apply, change,
+    change,
     error::Problem,
     extract::{Json, Raw, ScopedDeps, media_type},
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::apply;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     let viewer = Policy::Within(RoleName::Viewer);

@@ -14,13 +14,13 @@ use watchkeep_model::{
     spec::{RoleName, RuleTest},
 };
 use watchkeep_web::{
-    apply::{self, Applied, ChangeRequest},
     context::INDEX,
     error::Problem,
     extract::{Query, ScopedDeps, flag, unsupported},
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::apply::{self, Applied, ChangeRequest};
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router

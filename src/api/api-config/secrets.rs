@@ -17,6 +17,7 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::notifier;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Write(Kind::Secret), routes!(set_secret))
@@ -53,15 +54,16 @@ pub(super) async fn set(
 ) -> Result<(), Problem> {
     let (key, revision) = may_set(deps, identity, name)?;
     let unchanged = Precondition::Revision(key, revision);
-    let (exists, put) =
-        deps.notify.put_secret(name, value, &identity.actor).map_err(|error| match error {
+    let (exists, put) = notifier::of(deps).put_secret(name, value, &identity.actor).map_err(
+        |error| match error {
             SecretError::Missing(name) => Problem::missing(format!("secret {name}")),
             SecretError::Length => {
                 let path = format!("secret/{name}/value");
                 Problem::invalid(vec![ProblemItem::new(path, "WK-1005", error.to_string())])
             }
             other => Problem::internal(other.to_string()),
-        })?;
+        },
+    )?;
     let note = identity.note(Verb::SecretSet).about(format!("secret/{name}"));
     let changes = vec![put, (&note).into()];
     let written = deps.write(&identity.actor, "secret set", vec![exists, unchanged], changes).await;

@@ -9,7 +9,6 @@ use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::{Expect, Put, Request, packs::OfferedPacks};
 use watchkeep_model::resource::Declared;
 use watchkeep_web::{
-    apply::{self, Applied},
     change::{self, Author},
     context::INDEX,
     deps::WRITE_DEADLINE,
@@ -19,6 +18,7 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::apply::{self, Applied};
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::WriteSome, routes!(add_pack_alerts))

@@ -10,7 +10,6 @@ use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::{Put, Request, packs::OfferedPacks};
 use watchkeep_model::{Kind, resource::Declared};
 use watchkeep_web::{
-    apply::{self, Applied},
     change::{self, Author},
     context::INDEX,
     error::Problem,
@@ -18,6 +17,7 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::apply::{self, Applied};
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Write(Kind::PackDefinition), routes!(update_pack))

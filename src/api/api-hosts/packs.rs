@@ -37,7 +37,6 @@ use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_store::command::Change;
 use watchkeep_web::{
     AppState,
-    apply::{self, Applied},
     change::{self, Author},
     context::INDEX,
     deps::{Deps, WRITE_DEADLINE},
@@ -47,6 +46,8 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::apply::{self, Applied};
+use watchkeep_web_alerts::notifier;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::WriteSome, routes!(monitor)).add(Policy::WriteSome, routes!(stop_monitoring))
@@ -283,7 +284,7 @@ pub(super) fn secret_rows(
         let Some(secret) = own.iter().find(is_same) else { continue };
         let created =
             deps.unconfined_state().get(Kind::Secret, name.as_str()).map_or(at, |it| it.created);
-        let row = deps.notify.first_secret(secret, created, value, &identity.actor);
+        let row = notifier::of(deps).first_secret(secret, created, value, &identity.actor);
         rows.push(row.map_err(|error| match error {
             SecretError::Length => {
                 let path = format!("secret/{name}/value");

@@ -32,7 +32,6 @@ use watchkeep_scope::Projects;
 use watchkeep_store::command::Change;
 use watchkeep_web::{
     AppState,
-    apply::{self, Applied, BATCH_LIMIT_BYTES},
     change::{self, Author},
     deps::{Deps, WRITE_DEADLINE, off_runtime},
     error::Problem,
@@ -40,6 +39,7 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::apply::{self, Applied, BATCH_LIMIT_BYTES};
 
 /// The key prefix for the records of a confined client's list, since an unconfined list may have the same name. No
 /// name can start with it.

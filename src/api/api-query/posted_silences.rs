@@ -35,8 +35,8 @@ use watchkeep_web::{
     extract::{Json, Path, ScopedDeps},
     route::by_hand,
     router::GuardedRouter,
-    silenced,
 };
+use watchkeep_web_alerts::silenced;
 
 /// How long to wait for a declared silence to reach an Alertmanager.
 const ARRIVAL_TIMEOUT: Duration = Duration::from_secs(3);

@@ -20,10 +20,7 @@ const MIN_NODE_VERSION: u32 = 20;
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed=build.rs");
     DOCUMENTS.into_iter().try_for_each(pack)?;
-    // A debug build reads the portal's files when it runs.
-    if env::var("PROFILE")? == "release" {
-        println!("cargo::rerun-if-changed={PORTAL_DONE}");
-    }
+    println!("cargo::rerun-if-changed={PORTAL_DONE}");
     if !Path::new(PORTAL_DONE).exists()
         && let Err(error) = build_portal()
     {

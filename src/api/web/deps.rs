@@ -3,35 +3,19 @@
 
 use super::error::Problem;
 use futures_util::future::BoxFuture;
-use std::sync::Arc;
+use std::{any::Any, sync::Arc};
 use watchkeep_access::{self as access, Identity, Visibility};
 use watchkeep_admission::{Admission, authorize::Authorizer};
 use watchkeep_backup::{copies::Copies, job::BackupDeps};
-use watchkeep_base::redact::Secret;
-use watchkeep_channel::alert::Fingerprint;
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
-use watchkeep_model::{NodeId, UnixMs, audit, cluster::DeclaredState, resource::Declared};
-use watchkeep_notify::{
-    Inbound,
-    receipt::{
-        Filter,
-        tally::Tally,
-        {self},
-    },
-    record::{delivery::DeliveryId, episode::Episode},
-    secret::SecretError,
-    sending::{
-        push::{Push, PushError, Pushed},
-        test_send::{TestAttempt, TestError, TestResult},
-    },
-};
+use watchkeep_model::{NodeId, audit, cluster::DeclaredState};
 use watchkeep_observe::metadata::Metadata;
 use watchkeep_peer::data_key::DataKey;
 use watchkeep_region::Regions;
 use watchkeep_replica::Replicas;
 use watchkeep_scope::{Projects, ScopeCache};
 use watchkeep_store::{
-    Store, StoreError, WriteError,
+    Store, WriteError,
     command::{Change, Precondition, Written},
 };
 use watchkeep_task::TaskHealth;
@@ -40,70 +24,6 @@ use watchkeep_upgrade::Intake;
 
 pub use watchkeep_access::WRITE_DEADLINE;
 pub use watchkeep_peer::cluster::{Cluster, ObservedNode, ReachError};
-
-/// The response of the alert intake.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct IntakeResponse {
-    /// 200 once durable, 400 for a body that is not a webhook, 413 and 415 for its size or encoding,
-    /// 503 when it could not be stored anywhere.
-    pub status: u16,
-    /// For the sender's log.
-    pub text: String,
-}
-
-/// The notifier, as the routes use it.
-pub trait Notify: Send + Sync + 'static {
-    /// Accepts a webhook of Alertmanager, reading the body only up to its limit.
-    fn accept(&self, inbound: Inbound) -> BoxFuture<'_, IntakeResponse>;
-
-    /// Reads receipts older than `before`, newest first.
-    fn receipts(
-        &self,
-        filter: &Filter,
-        before: Option<DeliveryId>,
-        limit: usize,
-    ) -> Result<receipt::Page, StoreError>;
-
-    /// One receipt, also of a message that is still queued.
-    fn receipt(&self, id: DeliveryId) -> Result<Option<receipt::Receipt>, StoreError>;
-
-    /// Counts the outcomes of the notifications queued at `since` or later. Blocking.
-    fn tally(&self, since: UnixMs) -> Result<Tally, StoreError>;
-
-    /// The latest episodes of an alert, latest first.
-    fn episodes(&self, fingerprint: Fingerprint) -> Result<Vec<Episode>, StoreError>;
-
-    /// Queues a program's message durably.
-    fn push(&self, push: Push) -> BoxFuture<'_, Result<Pushed, PushError>>;
-
-    /// Sends a test message and waits for the results.
-    fn test(
-        &self,
-        attempt: TestAttempt,
-        by: &str,
-    ) -> BoxFuture<'_, Result<Vec<TestResult>, TestError>>;
-
-    /// Builds the write that sets a secret's value, and records the user `by` as its author.
-    ///
-    /// # Errors
-    /// There is no such secret, or the value cannot be stored.
-    fn put_secret(
-        &self,
-        name: &str,
-        value: &Secret<String>,
-        by: &str,
-    ) -> Result<(Precondition, Change), SecretError>;
-
-    /// Builds the change that gives a new secret its first value, and records the user `by` as its author. It must be
-    /// part of the write that declares the secret at the time `at`.
-    fn first_secret(
-        &self,
-        secret: &Declared,
-        at: UnixMs,
-        value: &Secret<String>,
-        by: &str,
-    ) -> Result<Change, SecretError>;
-}
 
 /// A program that a machine downloads from a node.
 pub struct Program {
@@ -143,7 +63,8 @@ pub struct Deps {
     pub admission: Admission,
     /// The other nodes.
     pub cluster: Arc<dyn Cluster>,
-    pub notify: Arc<dyn Notify>,
+    /// Opaque here, so that this crate does not depend on the channels; `web-alerts` makes and reads it.
+    pub notifier: Arc<dyn Any + Send + Sync>,
     /// Metadata of the scraped metrics.
     pub metadata: Metadata,
     /// Our own metrics as Prometheus text.

@@ -12,7 +12,6 @@ use axum::{
 use watchkeep_access::AccessError;
 use watchkeep_admission::authorize::Denial;
 use watchkeep_base::error_chain::ErrorChain;
-use watchkeep_health::monitor::MetricsError;
 use watchkeep_model::{Revision, language::Language};
 use watchkeep_protocol::{
     codes,
@@ -212,12 +211,6 @@ impl From<QueryError> for Problem {
             QueryError::Unavailable(why) => Self::no_replica(why),
             QueryError::InvalidResponse(why) => Self::internal(why),
         }
-    }
-}
-
-impl From<MetricsError> for Problem {
-    fn from(error: MetricsError) -> Self {
-        Self::no_replica(ErrorChain(&error).to_string())
     }
 }
 

@@ -13,10 +13,7 @@
 //! The routes are in the `api-*` crates. `app` builds an [`AppState`], serves the router of `watchkeep-api` with
 //! [`listener`], and calls [`AppState::open`] once the store is there.
 
-pub mod alert_action;
-pub mod apply;
 pub mod auth;
-mod blocked;
 pub mod brand;
 pub mod cache;
 pub mod change;
@@ -34,20 +31,16 @@ pub mod latency;
 pub mod list;
 pub mod listener;
 mod narrowing;
-pub mod notified;
-pub mod observation;
 pub mod origin;
 pub mod own_url;
 pub mod preferences;
 pub mod proxies;
 pub mod route;
 pub mod router;
-pub mod silenced;
 pub mod single_flight;
 pub mod socket;
 #[cfg(any(test, feature = "test-util"))]
 pub mod testing;
-pub mod unrouted;
 
 use deps::Deps;
 use error::Problem;

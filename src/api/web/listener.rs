@@ -21,6 +21,7 @@ use axum::{
     response::Response,
 };
 use body::{AnonymousBodyTimeout, with_chunk_timeout};
+use futures_util::future::BoxFuture;
 use hyper_util::{
     rt::{TokioExecutor, TokioIo, TokioTimer},
     server::conn::auto,
@@ -98,45 +99,47 @@ pub struct ListenerLimits {
 }
 
 /// Serves the API on a bound port until shutdown; then open requests have [`DRAIN`] to end.
-pub async fn serve(
+pub fn serve(
     listener: TcpListener,
     tls: PublicTls,
     router: Router,
     config: ListenerLimits,
     shutdown: Shutdown,
-) {
-    let tasks = tokio_util::task::TaskTracker::new();
-    let slots = Slots::new(config.limits, config.proxies);
-    let mut last_warning: Option<Instant> = None;
-    loop {
-        let (stream, from) = tokio::select! {
-            () = shutdown.cancelled() => break,
-            accepted = listener.accept() => match accepted {
-                Ok(accepted) => accepted,
-                Err(error) => { after_accept_error(&error).await; continue }
-            },
-        };
-        let Some(slot) = slots.take(from.ip()) else {
-            if last_warning
-                .is_none_or(|last_warning| last_warning.elapsed() > FULL_WARNING_INTERVAL)
-            {
-                last_warning = Some(Instant::now());
-                tracing::warn!(%from, "too many connections to the public port, some are dropped");
-            }
-            continue;
-        };
-        let (tls, router, shutdown) = (tls.clone(), router.clone(), shutdown.clone());
-        tasks.spawn(async move {
-            if let Err(error) =
-                connection(stream, from, tls, router, config.timeouts, shutdown).await
-            {
-                tracing::debug!(%from, %error, "connection ended");
-            }
-            drop(slot);
-        });
-    }
-    tasks.close();
-    let _ = timeout(DRAIN, tasks.wait()).await;
+) -> BoxFuture<'static, ()> {
+    Box::pin(async move {
+        let tasks = tokio_util::task::TaskTracker::new();
+        let slots = Slots::new(config.limits, config.proxies);
+        let mut last_warning: Option<Instant> = None;
+        loop {
+            let (stream, from) = tokio::select! {
+                () = shutdown.cancelled() => break,
+                accepted = listener.accept() => match accepted {
+                    Ok(accepted) => accepted,
+                    Err(error) => { after_accept_error(&error).await; continue }
+                },
+            };
+            let Some(slot) = slots.take(from.ip()) else {
+                if last_warning
+                    .is_none_or(|last_warning| last_warning.elapsed() > FULL_WARNING_INTERVAL)
+                {
+                    last_warning = Some(Instant::now());
+                    tracing::warn!(%from, "too many connections to the public port, some are dropped");
+                }
+                continue;
+            };
+            let (tls, router, shutdown) = (tls.clone(), router.clone(), shutdown.clone());
+            tasks.spawn(async move {
+                if let Err(error) =
+                    connection(stream, from, tls, router, config.timeouts, shutdown).await
+                {
+                    tracing::debug!(%from, %error, "connection ended");
+                }
+                drop(slot);
+            });
+        }
+        tasks.close();
+        let _ = timeout(DRAIN, tasks.wait()).await;
+    })
 }
 
 /// Pauses after an error such as running out of file descriptors, so that the loop does not spin.

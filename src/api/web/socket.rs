@@ -2,6 +2,7 @@
 
 use super::{auth::SocketPeer, listener};
 use axum::{Router, http::Extensions};
+use futures_util::future::BoxFuture;
 use std::{
     fs, io,
     os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _},
@@ -52,33 +53,35 @@ fn is_run_folder(folder: &Path, own_uid: u32) -> bool {
 }
 
 /// Serves the API on the socket until shutdown.
-pub async fn serve(listener: UnixListener, router: Router, shutdown: Shutdown) {
-    let tasks = tokio_util::task::TaskTracker::new();
-    loop {
-        let stream = tokio::select! {
-            () = shutdown.cancelled() => break,
-            accepted = listener.accept() => match accepted {
-                Ok((stream, _)) => stream,
-                Err(error) => { listener::after_accept_error(&error).await; continue }
-            },
-        };
-        match stream.peer_cred() {
-            Ok(peer) => {
-                let peer = SocketPeer { uid: peer.uid() };
-                let router = router.clone();
-                let mark = move |extensions: &mut Extensions| {
-                    extensions.insert(peer);
-                };
-                let timeouts = listener::Timeouts::default();
-                let serving =
-                    listener::serve_stream(stream, router, mark, timeouts, shutdown.clone());
-                tasks.spawn(serving);
+pub fn serve(listener: UnixListener, router: Router, shutdown: Shutdown) -> BoxFuture<'static, ()> {
+    Box::pin(async move {
+        let tasks = tokio_util::task::TaskTracker::new();
+        loop {
+            let stream = tokio::select! {
+                () = shutdown.cancelled() => break,
+                accepted = listener.accept() => match accepted {
+                    Ok((stream, _)) => stream,
+                    Err(error) => { listener::after_accept_error(&error).await; continue }
+                },
+            };
+            match stream.peer_cred() {
+                Ok(peer) => {
+                    let peer = SocketPeer { uid: peer.uid() };
+                    let router = router.clone();
+                    let mark = move |extensions: &mut Extensions| {
+                        extensions.insert(peer);
+                    };
+                    let timeouts = listener::Timeouts::default();
+                    let serving =
+                        listener::serve_stream(stream, router, mark, timeouts, shutdown.clone());
+                    tasks.spawn(serving);
+                }
+                Err(error) => tracing::warn!(%error, "socket peer without credentials"),
             }
-            Err(error) => tracing::warn!(%error, "socket peer without credentials"),
         }
-    }
-    tasks.close();
-    let _ = tokio::time::timeout(listener::DRAIN, tasks.wait()).await;
+        tasks.close();
+        let _ = tokio::time::timeout(listener::DRAIN, tasks.wait()).await;
+    })
 }
 
 #[cfg(test)]

@@ -27,7 +27,7 @@ use watchkeep_store::{
     Store, WriteError,
     command::{Change, Command, Precondition, Space},
 };
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// Holds the first account's password, until that is changed.
 pub const PASSWORD_FILE: &str = "initial-admin-password";
@@ -191,6 +191,7 @@ pub struct FirstPassword {
     pub data_dir: PathBuf,
 }
 
+#[async_trait]
 impl Task for FirstPassword {
     /// Whether the password was never the admin's, once that is known.
     type State = Option<bool>;

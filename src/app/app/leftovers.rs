@@ -5,18 +5,23 @@ use super::machine::DataDir;
 use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_model::NodeId;
 use watchkeep_supervise::{Config, SuperviseError, Supervisor};
+use watchkeep_task::TaskHealth;
 
 /// Adopts the running programs, without starting or stopping any.
 ///
 /// # Errors
 /// As [`Supervisor::open`].
-pub(super) async fn adopt(data: &DataDir, node: NodeId) -> Result<Supervisor, SuperviseError> {
-    Supervisor::open(Config::new(format!("node-{node}"), &data.path)).await
+pub(super) async fn adopt(
+    data: &DataDir,
+    node: NodeId,
+    tasks: TaskHealth,
+) -> Result<Supervisor, SuperviseError> {
+    Supervisor::open(Config { tasks, ..Config::new(format!("node-{node}"), &data.path) }).await
 }
 
 /// Stops the programs that an earlier start left running.
 pub(super) async fn end(data: &DataDir, node: NodeId) {
-    let ended = match adopt(data, node).await {
+    let ended = match adopt(data, node, TaskHealth::default()).await {
         Ok(supervisor) => supervisor.stop_all().await,
         Err(error) => Err(error),
     };

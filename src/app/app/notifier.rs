@@ -38,7 +38,7 @@ use watchkeep_store::{
     command::{Change, Precondition},
 };
 use watchkeep_supervise::{Runner, SuperviseError};
-use watchkeep_web::deps;
+use watchkeep_web_alerts::notifier as routes;
 
 /// A program of a channel that takes too long is asked to end, and killed after this.
 const GRACE: Duration = Duration::from_secs(5);
@@ -127,11 +127,11 @@ impl NotifyHandler for SharedNotifier {
     }
 }
 
-impl deps::Notify for SharedNotifier {
-    fn accept(&self, inbound: Inbound) -> BoxFuture<'_, deps::IntakeResponse> {
+impl routes::Notify for SharedNotifier {
+    fn accept(&self, inbound: Inbound) -> BoxFuture<'_, routes::IntakeResponse> {
         Box::pin(async move {
             let response = self.0.intake.receive(inbound).await;
-            deps::IntakeResponse { status: response.status, text: response.text }
+            routes::IntakeResponse { status: response.status, text: response.text }
         })
     }
 

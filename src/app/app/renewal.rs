@@ -11,7 +11,7 @@ use watchkeep_peer::{
     renewal::{CertificateUsers, renew},
 };
 use watchkeep_render::{CertificatePaths, NodeFacts};
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// Frequent enough: renewal is due thirty days before a certificate expires.
 const CHECK_INTERVAL: Duration = Duration::from_secs(3600);
@@ -30,6 +30,7 @@ pub(super) struct Renewal {
     pub(super) users: Arc<CertificateUsers>,
 }
 
+#[async_trait]
 impl Task for Renewal {
     type State = ();
 

@@ -131,14 +131,15 @@ impl Node {
         let (trust, binaries) =
             (components::trust(&options.bundle)?, Files::new(&data.path, me.id));
         let transport: Arc<dyn Transport> = Arc::new(client.clone());
-        let supervisor = Arc::new(leftovers::adopt(&data, me.id).await?);
+        let tasks = public_side.runner.health().clone();
+        let supervisor = Arc::new(leftovers::adopt(&data, me.id, tasks.clone()).await?);
         for protection in supervisor.protections() {
             tracing::info!(protection, "protection of supervised programs");
         }
         let over_store = OverStore::new(store.clone(), Arc::clone(&transport), me.id);
         let (outside, seal) =
             (notifier::outside(&options.notify, &options.brand), notifier::seal(&formed));
-        let base = Runner::new(public_side.runner.health().clone(), shutdown.clone());
+        let base = Runner::new(tasks, shutdown.clone());
         let [runner, reconciler_runner] =
             [(); 2].map(|()| base.group(over_store.leadership(), |it| it.is_leader));
         let tuning = Tuning::default();
@@ -318,7 +319,9 @@ impl Node {
             store: self.store.clone(),
             admission,
             cluster: Arc::new(self.view()),
-            notify: Arc::new(notifier::SharedNotifier(Arc::clone(&self.notify))),
+            notifier: watchkeep_web_alerts::notifier::handle(Arc::new(notifier::SharedNotifier(
+                Arc::clone(&self.notify),
+            ))),
             metadata,
             metrics,
             ca_hash: Arc::new(move || {

@@ -6,7 +6,7 @@ use std::time::Duration;
 use tokio::time::{sleep, timeout};
 use watchkeep_base::{http_client, shutdown::Shutdown};
 use watchkeep_cli::up::UpArgs;
-use watchkeep_task::{RoundResult, Runner, Task, TaskHealth, TaskSpec};
+use watchkeep_task::{RoundResult, Runner, Task, TaskHealth, TaskSpec, async_trait};
 
 enum BrokenTask {
     Fails,
@@ -14,6 +14,7 @@ enum BrokenTask {
     Panics,
 }
 
+#[async_trait]
 impl Task for BrokenTask {
     type State = ();
 

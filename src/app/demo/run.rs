@@ -10,6 +10,7 @@ use super::{
     plan::{self, DemoNode},
     processes, shop,
 };
+use futures_util::future::BoxFuture;
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
 use std::{
@@ -61,16 +62,18 @@ pub(super) struct Demo {
 ///
 /// # Errors
 /// [`DemoError`]; everything is cleaned up then too.
-pub async fn run(options: Options, shutdown: Shutdown) -> Result<(), DemoError> {
-    // Bind first: the port acts as a lock on the folder, in case another demo is running.
-    let address = options.inbox;
-    let started = Inbox::start(address).await;
-    let inbox = started.map_err(|source| DemoError::Listen { address, source })?;
-    let nodes = plan::nodes(options.nodes, &options.dir, options.network);
-    let footprint = Footprint::begin(&options.dir, &nodes, options.ready_file.as_deref())?;
-    let outcome = start_and_wait(options, nodes, inbox, shutdown).await;
-    footprint.remove();
-    outcome
+pub fn run(options: Options, shutdown: Shutdown) -> BoxFuture<'static, Result<(), DemoError>> {
+    Box::pin(async move {
+        // Bind first: the port acts as a lock on the folder, in case another demo is running.
+        let address = options.inbox;
+        let started = Inbox::start(address).await;
+        let inbox = started.map_err(|source| DemoError::Listen { address, source })?;
+        let nodes = plan::nodes(options.nodes, &options.dir, options.network);
+        let footprint = Footprint::begin(&options.dir, &nodes, options.ready_file.as_deref())?;
+        let outcome = start_and_wait(options, nodes, inbox, shutdown).await;
+        footprint.remove();
+        outcome
+    })
 }
 
 async fn start_and_wait(

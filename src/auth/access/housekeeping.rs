@@ -10,13 +10,14 @@ use watchkeep_store::{
     Store, StoreError,
     command::{Change, Precondition, Space},
 };
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const INTERVAL: Duration = Duration::from_secs(10 * 60);
 const BATCH_SIZE: usize = 500;
 
 pub struct Housekeeping(pub Store);
 
+#[async_trait]
 impl Task for Housekeeping {
     type State = ();
 

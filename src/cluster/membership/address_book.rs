@@ -3,7 +3,7 @@
 use tokio::sync::watch;
 use watchkeep_peer::client::PeerClient;
 use watchkeep_store::Store;
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 use watchkeep_telemetry::names;
 
 pub struct AddressBook {
@@ -19,6 +19,7 @@ impl AddressBook {
     }
 }
 
+#[async_trait]
 impl Task for AddressBook {
     type State = ();
     const STARTS_AT_ONCE: bool = true;

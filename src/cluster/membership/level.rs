@@ -26,7 +26,7 @@ use watchkeep_store::{
     Store, StoreError,
     command::{Change, Precondition, Space},
 };
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const INTERVAL: Duration = Duration::from_secs(5);
 const DEADLINE: Duration = Duration::from_secs(5);
@@ -193,6 +193,7 @@ impl LevelRaiser {
     }
 }
 
+#[async_trait]
 impl Task for LevelRaiser {
     type State = ();
 

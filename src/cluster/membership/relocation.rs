@@ -21,7 +21,7 @@ use watchkeep_store::{
     Store,
     command::{Precondition, Space},
 };
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// A node whose last status is more recent than this counts as responding.
 pub const SILENT: Duration = Duration::from_secs(10);
@@ -84,6 +84,7 @@ impl Relocation {
     }
 }
 
+#[async_trait]
 impl Task for Relocation {
     type State = ();
 

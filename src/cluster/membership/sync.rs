@@ -17,7 +17,7 @@ use watchkeep_model::{
     standing::Standing,
 };
 use watchkeep_store::{Progress, Store, command::Change};
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const INTERVAL: Duration = Duration::from_millis(500);
 /// A learner at most this many entries behind is up to date: under load the lag never reaches zero.
@@ -34,6 +34,7 @@ pub struct MembershipSync {
     leader_since: Option<Instant>,
 }
 
+#[async_trait]
 impl Task for MembershipSync {
     type State = ();
     const STARTS_AT_ONCE: bool = true;

@@ -12,7 +12,7 @@ use axum::{
 use data_encoding::HEXLOWER;
 use futures_util::TryStreamExt;
 use http::{Request, StatusCode, header};
-use sha2::{Digest, Sha256};
+use ring::digest::{Context, SHA256};
 use std::{
     io,
     path::{Path, PathBuf},
@@ -135,7 +135,8 @@ pub async fn receive(body: Body, path: &Path, max_bytes: u64) -> io::Result<(Str
     let mut reader = StreamReader::new(stream).take(max_bytes.saturating_add(1));
     let mut options = fs::OpenOptions::new();
     let mut file = options.create_new(true).write(true).mode(0o600).open(path).await?;
-    let (mut hash, mut length, mut part) = (Sha256::new(), 0u64, Vec::with_capacity(CHUNK_BYTES));
+    let (mut hash, mut length, mut part) =
+        (Context::new(&SHA256), 0u64, Vec::with_capacity(CHUNK_BYTES));
     loop {
         let n = timeout(STALL_TIMEOUT, reader.read_buf(&mut part))
             .await
@@ -151,7 +152,7 @@ pub async fn receive(body: Body, path: &Path, max_bytes: u64) -> io::Result<(Str
         }
     }
     file.sync_all().await?;
-    Ok((HEXLOWER.encode(&hash.finalize()), length))
+    Ok((HEXLOWER.encode(hash.finish().as_ref()), length))
 }
 
 /// A temporary file that is deleted on drop unless it was renamed.

@@ -114,13 +114,15 @@ impl PeerClient {
 
     /// If this node's row has another address than `own`, calls this node there. Should it respond, this machine is
     /// a copy, and [`Self::removed`] says so. Call it before [`Self::set_own_address`].
-    pub async fn look_for_original(&self, own: SocketAddr) {
-        let me = self.inner.me;
-        if self.inner.book.of(me).is_some_and(|row| row != own) {
-            self.announce(own);
-            let _ = self.call(me, Lane::Bulk, "ping", Bytes::new(), lane::DIAL_TIMEOUT).await;
-            self.inner.book.mark_reachable(me, own);
-        }
+    pub fn look_for_original(&self, own: SocketAddr) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let me = self.inner.me;
+            if self.inner.book.of(me).is_some_and(|row| row != own) {
+                self.announce(own);
+                let _ = self.call(me, Lane::Bulk, "ping", Bytes::new(), lane::DIAL_TIMEOUT).await;
+                self.inner.book.mark_reachable(me, own);
+            }
+        })
     }
 
     /// The machines that were refused as copies of members.
@@ -130,10 +132,16 @@ impl PeerClient {
     }
 
     /// Connects to a scrape port, and checks that it is this host's.
-    pub async fn probe_host(&self, host: HostId, address: SocketAddr) -> Result<(), ProbeError> {
-        let tls = self.inner.tls.read().unwrap_or_else(PoisonError::into_inner).clone();
-        let name = cert::host_name(host, &self.inner.cluster_id);
-        lane::dial(Target { address, name, tls }).await.map(drop).map_err(ProbeError)
+    pub fn probe_host(
+        &self,
+        host: HostId,
+        address: SocketAddr,
+    ) -> BoxFuture<'_, Result<(), ProbeError>> {
+        Box::pin(async move {
+            let tls = self.inner.tls.read().unwrap_or_else(PoisonError::into_inner).clone();
+            let name = cert::host_name(host, &self.inner.cluster_id);
+            lane::dial(Target { address, name, tls }).await.map(drop).map_err(ProbeError)
+        })
     }
 
     /// Sets the addresses at which to search for members that are not at their known one.
@@ -177,18 +185,20 @@ impl PeerClient {
 
     /// Sends a request whose path begins with `/peer/v1/` over [`Lane::Bulk`], without a timeout. Returns the streamed
     /// response whatever its status, except that 409 and 410 become errors.
-    pub async fn request(
+    pub fn request(
         &self,
         to: NodeId,
         request: Request<Body>,
-    ) -> Result<Response<Body>, CallError> {
-        let method = request.uri().path().to_owned();
-        let response = self.send(to, Lane::Bulk, request).await?;
-        match response.status() {
-            StatusCode::GONE => Err(self.note_removed(to)),
-            StatusCode::CONFLICT => Err(refused(to, &method, response).await),
-            _ => Ok(response.map(Body::new)),
-        }
+    ) -> BoxFuture<'_, Result<Response<Body>, CallError>> {
+        Box::pin(async move {
+            let method = request.uri().path().to_owned();
+            let response = self.send(to, Lane::Bulk, request).await?;
+            match response.status() {
+                StatusCode::GONE => Err(self.note_removed(to)),
+                StatusCode::CONFLICT => Err(refused(to, &method, response).await),
+                _ => Ok(response.map(Body::new)),
+            }
+        })
     }
 
     fn slots(&self) -> std::sync::MutexGuard<'_, HashMap<(NodeId, Lane), Arc<Slot>>> {

@@ -9,6 +9,7 @@ use axum::{
     response::{IntoResponse, Response},
     routing::any,
 };
+use futures_util::future::BoxFuture;
 use http::{HeaderName, HeaderValue, Method, StatusCode, Uri};
 use std::{
     collections::BTreeMap,
@@ -70,31 +71,44 @@ impl Forwarder {
     /// run here, and 502 if it does not respond.
     ///
     /// This applies the nodes' allowlist. For local programs, check [`Self::allows_programs`] first.
-    pub async fn forward(&self, component: &str, path: &str, mut request: Request) -> Response {
-        let method = request.method();
-        let is_open_to_nodes =
-            || (self.allowlists.for_nodes)(component, method, &format!("/{path}"));
-        if !self.allows_programs(component, method, path) && !is_open_to_nodes() {
-            return refuse(StatusCode::FORBIDDEN, format!("{component}: {path} is not forwarded"));
-        }
-        let target = {
-            let targets = self.targets.read().unwrap_or_else(PoisonError::into_inner);
-            targets.get(component).cloned()
-        };
-        let Some(target) = target else {
-            return refuse(StatusCode::NOT_FOUND, format!("{component} does not run on this node"));
-        };
-        let Ok(uri) = local_uri(path, request.uri().query()) else {
-            return refuse(StatusCode::BAD_REQUEST, "odd path".to_owned());
-        };
-        *request.uri_mut() = uri;
-        match target.send(request).await {
-            Ok(mut response) => {
-                response.headers_mut().remove(OWN_RESPONSE);
-                response
+    pub fn forward<'a>(
+        &'a self,
+        component: &'a str,
+        path: &'a str,
+        mut request: Request,
+    ) -> BoxFuture<'a, Response> {
+        Box::pin(async move {
+            let method = request.method();
+            let is_open_to_nodes =
+                || (self.allowlists.for_nodes)(component, method, &format!("/{path}"));
+            if !self.allows_programs(component, method, path) && !is_open_to_nodes() {
+                return refuse(
+                    StatusCode::FORBIDDEN,
+                    format!("{component}: {path} is not forwarded"),
+                );
             }
-            Err(error) => refuse(StatusCode::BAD_GATEWAY, format!("{component}: {error}")),
-        }
+            let target = {
+                let targets = self.targets.read().unwrap_or_else(PoisonError::into_inner);
+                targets.get(component).cloned()
+            };
+            let Some(target) = target else {
+                return refuse(
+                    StatusCode::NOT_FOUND,
+                    format!("{component} does not run on this node"),
+                );
+            };
+            let Ok(uri) = local_uri(path, request.uri().query()) else {
+                return refuse(StatusCode::BAD_REQUEST, "odd path".to_owned());
+            };
+            *request.uri_mut() = uri;
+            match target.send(request).await {
+                Ok(mut response) => {
+                    response.headers_mut().remove(OWN_RESPONSE);
+                    response
+                }
+                Err(error) => refuse(StatusCode::BAD_GATEWAY, format!("{component}: {error}")),
+            }
+        })
     }
 }
 

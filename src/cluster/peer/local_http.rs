@@ -2,6 +2,7 @@
 //! finding out that a pooled one is dead.
 
 use axum::body::Body;
+use futures_util::future::BoxFuture;
 use http::{HeaderMap, HeaderName, HeaderValue, Request, Response, StatusCode, Uri, header};
 use hyper::client::conn::http1;
 use hyper_util::rt::TokioIo;
@@ -74,37 +75,42 @@ impl LocalTarget {
     ///
     /// # Errors
     /// [`LocalError::Unreachable`], also after 130 s without a response, and for a 401 unless `knows_callers`.
-    pub async fn send(&self, request: Request<Body>) -> Result<Response<Body>, LocalError> {
-        let failed = |reason: String| LocalError::Unreachable { address: self.address, reason };
-        let request = self.rewrite(request).map_err(|error| failed(error.to_string()))?;
-        let exchange = async {
-            let tcp = timeout(CONNECT_TIMEOUT, TcpStream::connect(self.address))
+    pub fn send(
+        &self,
+        request: Request<Body>,
+    ) -> BoxFuture<'_, Result<Response<Body>, LocalError>> {
+        Box::pin(async move {
+            let failed = |reason: String| LocalError::Unreachable { address: self.address, reason };
+            let request = self.rewrite(request).map_err(|error| failed(error.to_string()))?;
+            let exchange = async {
+                let tcp = timeout(CONNECT_TIMEOUT, TcpStream::connect(self.address))
+                    .await
+                    .map_err(|_| "no connection within 2 s".to_owned())?
+                    .map_err(|error| error.to_string())?;
+                let (mut sender, connection) =
+                    http1::handshake(TokioIo::new(tcp)).await.map_err(|error| error.to_string())?;
+                tokio::spawn(async move {
+                    if let Err(error) = connection.await {
+                        debug!(%error, "connection to a local program ended");
+                    }
+                });
+                sender.send_request(request).await.map_err(|error| error.to_string())
+            };
+            let response = timeout(RESPONSE_TIMEOUT, exchange)
                 .await
-                .map_err(|_| "no connection within 2 s".to_owned())?
-                .map_err(|error| error.to_string())?;
-            let (mut sender, connection) =
-                http1::handshake(TokioIo::new(tcp)).await.map_err(|error| error.to_string())?;
-            tokio::spawn(async move {
-                if let Err(error) = connection.await {
-                    debug!(%error, "connection to a local program ended");
-                }
-            });
-            sender.send_request(request).await.map_err(|error| error.to_string())
-        };
-        let response = timeout(RESPONSE_TIMEOUT, exchange)
-            .await
-            .map_err(|_| failed("no answer within 130 s".to_owned()))?
-            .map_err(failed)?;
-        let (mut parts, body) = response.into_parts();
-        // It rejected our password, not the caller's, so the caller must not be prompted for one.
-        if parts.status == StatusCode::UNAUTHORIZED && !self.knows_callers {
-            return Err(failed("it refuses this node's password".to_owned()));
-        }
-        strip(&mut parts.headers);
-        parts.headers.remove(header::SET_COOKIE);
-        parts.headers.remove(header::WWW_AUTHENTICATE);
-        parts.extensions.clear();
-        Ok(Response::from_parts(parts, Body::new(body)))
+                .map_err(|_| failed("no answer within 130 s".to_owned()))?
+                .map_err(failed)?;
+            let (mut parts, body) = response.into_parts();
+            // It rejected our password, not the caller's, so the caller must not be prompted for one.
+            if parts.status == StatusCode::UNAUTHORIZED && !self.knows_callers {
+                return Err(failed("it refuses this node's password".to_owned()));
+            }
+            strip(&mut parts.headers);
+            parts.headers.remove(header::SET_COOKIE);
+            parts.headers.remove(header::WWW_AUTHENTICATE);
+            parts.extensions.clear();
+            Ok(Response::from_parts(parts, Body::new(body)))
+        })
     }
 
     fn rewrite(&self, request: Request<Body>) -> Result<Request<Body>, http::Error> {

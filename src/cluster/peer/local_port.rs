@@ -120,24 +120,26 @@ impl LocalPort {
 }
 
 /// Serves `router` on plain HTTP until the shutdown signal.
-pub async fn serve(listener: TcpListener, router: Router, shutdown: Shutdown) {
-    loop {
-        let accepted = tokio::select! {
-            () = shutdown.cancelled() => return,
-            accepted = listener.accept() => accepted,
-        };
-        match accepted {
-            Ok((tcp, _)) => {
-                let (router, shutdown) = (router.clone(), shutdown.clone());
-                let _ = tcp.set_nodelay(true);
-                tokio::spawn(async move { serve_http(tcp, router, &shutdown).await });
-            }
-            Err(error) => {
-                warn!(%error, "cannot accept on the loopback port");
-                sleep(Duration::from_millis(100)).await;
+pub fn serve(listener: TcpListener, router: Router, shutdown: Shutdown) -> BoxFuture<'static, ()> {
+    Box::pin(async move {
+        loop {
+            let accepted = tokio::select! {
+                () = shutdown.cancelled() => return,
+                accepted = listener.accept() => accepted,
+            };
+            match accepted {
+                Ok((tcp, _)) => {
+                    let (router, shutdown) = (router.clone(), shutdown.clone());
+                    let _ = tcp.set_nodelay(true);
+                    tokio::spawn(async move { serve_http(tcp, router, &shutdown).await });
+                }
+                Err(error) => {
+                    warn!(%error, "cannot accept on the loopback port");
+                    sleep(Duration::from_millis(100)).await;
+                }
             }
         }
-    }
+    })
 }
 
 async fn check_token(
@@ -200,29 +202,32 @@ async fn to_component(State(port): State<LocalPort>, request: Request) -> Respon
 }
 
 /// Passes a request on to a component of another node.
-pub async fn forward_to(
-    client: &PeerClient,
+pub fn forward_to<'a>(
+    client: &'a PeerClient,
     node: NodeId,
-    component: &str,
-    path: &str,
+    component: &'a str,
+    path: &'a str,
     mut request: Request,
-) -> Response {
-    let remote_path = format!("{}{component}/{path}", &FORWARD_PATH[1..]);
-    let Ok(uri) = local_uri(&remote_path, request.uri().query()) else {
-        return refuse(StatusCode::BAD_REQUEST, "odd path".to_owned());
-    };
-    *request.uri_mut() = uri;
-    // HTTP/2 forbids the hop-by-hop headers, and the token is valid only on this port.
-    for name in [header::HOST, header::CONNECTION, header::TRANSFER_ENCODING, header::AUTHORIZATION]
-    {
-        request.headers_mut().remove(name);
-    }
-    *request.version_mut() = http::Version::HTTP_2;
-    match client.request(node, request).await {
-        Ok(response) => response,
-        Err(error @ CallError::Timeout { .. }) => {
-            refuse(StatusCode::GATEWAY_TIMEOUT, error.to_string())
+) -> BoxFuture<'a, Response> {
+    Box::pin(async move {
+        let remote_path = format!("{}{component}/{path}", &FORWARD_PATH[1..]);
+        let Ok(uri) = local_uri(&remote_path, request.uri().query()) else {
+            return refuse(StatusCode::BAD_REQUEST, "odd path".to_owned());
+        };
+        *request.uri_mut() = uri;
+        // HTTP/2 forbids the hop-by-hop headers, and the token is valid only on this port.
+        for name in
+            [header::HOST, header::CONNECTION, header::TRANSFER_ENCODING, header::AUTHORIZATION]
+        {
+            request.headers_mut().remove(name);
         }
-        Err(error) => refuse(StatusCode::BAD_GATEWAY, error.to_string()),
-    }
+        *request.version_mut() = http::Version::HTTP_2;
+        match client.request(node, request).await {
+            Ok(response) => response,
+            Err(error @ CallError::Timeout { .. }) => {
+                refuse(StatusCode::GATEWAY_TIMEOUT, error.to_string())
+            }
+            Err(error) => refuse(StatusCode::BAD_GATEWAY, error.to_string()),
+        }
+    })
 }

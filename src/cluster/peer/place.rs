@@ -8,6 +8,7 @@
 //! The file is not part of the replicated state, and survives when `recover` replaces that.
 
 use super::resolve::{self, Endpoint, OwnPlace, ResolveError};
+use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 use std::{
     io,
@@ -124,24 +125,26 @@ fn file(data_dir: &Path) -> PathBuf {
 ///
 /// # Errors
 /// Before the cluster is formed: no entry or several are this machine, or a name does not resolve.
-pub async fn settle(
-    options: &PlaceOptions<'_>,
+pub fn settle<'a>(
+    options: &'a PlaceOptions<'a>,
     before: Before,
-) -> Result<(Place, Option<usize>), ResolveError> {
-    if !before.formed && !options.cluster.is_empty() {
-        let (entry, address) = find_self(options).await?;
-        return Ok((Place::at(options.cluster[entry].host.clone(), address), Some(entry)));
-    }
-    let place = match configured(options, &before).await? {
-        Some(place) => place,
-        None => stored_or_guessed(options, before).await,
-    };
-    let is_self = |entry: &Endpoint| {
-        entry.port == options.peer_port
-            && (entry.host == place.name || entry.host == place.address.to_string())
-    };
-    let entry = options.cluster.iter().position(is_self);
-    Ok((place, entry))
+) -> BoxFuture<'a, Result<(Place, Option<usize>), ResolveError>> {
+    Box::pin(async move {
+        if !before.formed && !options.cluster.is_empty() {
+            let (entry, address) = find_self(options).await?;
+            return Ok((Place::at(options.cluster[entry].host.clone(), address), Some(entry)));
+        }
+        let place = match configured(options, &before).await? {
+            Some(place) => place,
+            None => stored_or_guessed(options, before).await,
+        };
+        let is_self = |entry: &Endpoint| {
+            entry.port == options.peer_port
+                && (entry.host == place.name || entry.host == place.address.to_string())
+        };
+        let entry = options.cluster.iter().position(is_self);
+        Ok((place, entry))
+    })
 }
 
 async fn find_self(options: &PlaceOptions<'_>) -> Result<(usize, IpAddr), ResolveError> {

@@ -1,6 +1,7 @@
 //! The only name lookups of the product: hickory, which reads `/etc/hosts` and
 //! `/etc/resolv.conf` itself, because a static glibc must not resolve names.
 
+use futures_util::future::BoxFuture;
 use hickory_resolver::{
     Hosts, Resolver, TokioResolver,
     config::ResolverConfig,
@@ -139,25 +140,31 @@ impl fmt::Display for Endpoint {
 }
 
 /// The addresses of a host name, at least one; an IP address is returned as it is. Takes at most 5 seconds.
-pub async fn lookup(host: &str) -> Result<Vec<IpAddr>, ResolveError> {
-    if let Ok(address) = host.parse() {
-        return Ok(vec![address]);
-    }
-    let failed = |reason: String| ResolveError::Lookup { host: host.to_owned(), reason };
-    let listed = listed_in(&Hosts::from_system().unwrap_or_default(), &dns_name(host)?);
-    if !listed.is_empty() {
-        return Ok(listed);
-    }
-    let resolver = resolver().map_err(failed)?;
-    let response = timeout(LOOKUP_TIMEOUT, resolver.lookup_ip(dns_name(host)?))
-        .await
-        .map_err(|_| failed(format!("no answer within {} s", LOOKUP_TIMEOUT.as_secs())))?
-        .map_err(|error| match error.is_nx_domain() {
-            true => ResolveError::Unknown { host: host.to_owned() },
-            false => failed(error.to_string()),
-        })?;
-    let addresses: Vec<_> = response.iter().collect();
-    if addresses.is_empty() { Err(failed("it has no address".to_owned())) } else { Ok(addresses) }
+pub fn lookup(host: &str) -> BoxFuture<'_, Result<Vec<IpAddr>, ResolveError>> {
+    Box::pin(async move {
+        if let Ok(address) = host.parse() {
+            return Ok(vec![address]);
+        }
+        let failed = |reason: String| ResolveError::Lookup { host: host.to_owned(), reason };
+        let listed = listed_in(&Hosts::from_system().unwrap_or_default(), &dns_name(host)?);
+        if !listed.is_empty() {
+            return Ok(listed);
+        }
+        let resolver = resolver().map_err(failed)?;
+        let response = timeout(LOOKUP_TIMEOUT, resolver.lookup_ip(dns_name(host)?))
+            .await
+            .map_err(|_| failed(format!("no answer within {} s", LOOKUP_TIMEOUT.as_secs())))?
+            .map_err(|error| match error.is_nx_domain() {
+                true => ResolveError::Unknown { host: host.to_owned() },
+                false => failed(error.to_string()),
+            })?;
+        let addresses: Vec<_> = response.iter().collect();
+        if addresses.is_empty() {
+            Err(failed("it has no address".to_owned()))
+        } else {
+            Ok(addresses)
+        }
+    })
 }
 
 /// The resolver would ask a name server for the family that the hosts file lacks, and fail if there is none.
@@ -169,9 +176,11 @@ fn listed_in(hosts: &Hosts, name: &Name) -> Vec<IpAddr> {
 }
 
 /// The hosts and ports of a name's SRV records, at least one. Takes at most 5 seconds.
-pub async fn services(name: &str) -> Result<Vec<(String, u16)>, ResolveError> {
-    let failed = |reason: String| ResolveError::Lookup { host: name.to_owned(), reason };
-    services_by(&resolver().map_err(failed)?, name).await
+pub fn services(name: &str) -> BoxFuture<'_, Result<Vec<(String, u16)>, ResolveError>> {
+    Box::pin(async move {
+        let failed = |reason: String| ResolveError::Lookup { host: name.to_owned(), reason };
+        services_by(&resolver().map_err(failed)?, name).await
+    })
 }
 
 async fn services_by(

@@ -108,8 +108,10 @@ impl PeerServer {
     }
 
     /// Also serves on another listener, until the shutdown signal.
-    pub async fn also_serve(&self, listener: TcpListener, shutdown: Shutdown) {
-        accept_loop(listener, Arc::clone(&self.listeners), shutdown).await;
+    pub fn also_serve(&self, listener: TcpListener, shutdown: Shutdown) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            accept_loop(listener, Arc::clone(&self.listeners), shutdown).await;
+        })
     }
 
     #[must_use]

@@ -20,6 +20,7 @@ use super::{
     wire::raft::{LogIdWire, VoteWire},
 };
 use bytes::Bytes;
+use futures_util::future::BoxFuture;
 use openraft::EmptyNode;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -64,21 +65,23 @@ impl Store {
     ///
     /// # Errors
     /// [`StoreError::Storage`], for instance when the disk has no room for a second copy.
-    pub async fn backup(&self) -> Result<fs::File, StoreError> {
-        let _guard = BACKUP_LOCK.lock().await;
-        self.inner().applier.sync().await?;
-        let (file, dir) = (self.inner().file.clone(), self.inner().snapshots.join("backup"));
-        let build = move || -> io::Result<fs::File> {
-            if dir.exists() {
+    pub fn backup(&self) -> BoxFuture<'_, Result<fs::File, StoreError>> {
+        Box::pin(async move {
+            let _guard = BACKUP_LOCK.lock().await;
+            self.inner().applier.sync().await?;
+            let (file, dir) = (self.inner().file.clone(), self.inner().snapshots.join("backup"));
+            let build = move || -> io::Result<fs::File> {
+                if dir.exists() {
+                    fs::remove_dir_all(&dir)?;
+                }
+                make_dir(&dir)?;
+                let (_, built) = snapshot::build(&file, &dir)?;
+                let open = fs::File::open(&built.0)?;
                 fs::remove_dir_all(&dir)?;
-            }
-            make_dir(&dir)?;
-            let (_, built) = snapshot::build(&file, &dir)?;
-            let open = fs::File::open(&built.0)?;
-            fs::remove_dir_all(&dir)?;
-            Ok(open)
-        };
-        Ok(self.inner().work.blocking(build).await?)
+                Ok(open)
+            };
+            Ok(self.inner().work.blocking(build).await?)
+        })
     }
 }
 

@@ -9,6 +9,7 @@ use super::{
 };
 use futures_util::StreamExt as _;
 use openraft::errors::ClientWriteError;
+use openraft::raft::WriteOption;
 use std::{
     collections::HashMap,
     sync::{Arc, Mutex, PoisonError},
@@ -187,7 +188,9 @@ impl Link {
 /// Proposes on this node only. Returns one result per op, in order, or fewer if Raft has stopped.
 pub(super) async fn propose(raft: &Raft, ops: Vec<Op>) -> Vec<ProposalResult<(u64, Outcome)>> {
     let n_ops = ops.len();
-    let Ok(mut results) = raft.client_write_many(ops).await else { return Vec::new() };
+    let Ok(mut results) = raft.client_write_many(ops, WriteOption::default()).await else {
+        return Vec::new();
+    };
     let mut responses = Vec::with_capacity(n_ops);
     while let Some(Ok(result)) = results.next().await {
         responses.push(match result {

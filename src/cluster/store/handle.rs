@@ -17,6 +17,7 @@ use super::{
     watch, watched,
     work::Work,
 };
+use futures_util::future::BoxFuture;
 use openraft::{
     EmptyNode,
     async_runtime::watch::WatchReceiver,
@@ -80,9 +81,14 @@ impl Store {
     ///
     /// # Errors
     /// [`StoreError::Open`] names the file and what to do about it.
-    pub async fn open(options: Options, transport: Arc<dyn Transport>) -> Result<Self, StoreError> {
-        let tuning = Tuning::from(options.profile);
-        Self::open_tuned(options, transport, tuning).await
+    pub fn open(
+        options: Options,
+        transport: Arc<dyn Transport>,
+    ) -> BoxFuture<'static, Result<Self, StoreError>> {
+        Box::pin(async move {
+            let tuning = Tuning::from(options.profile);
+            Self::open_tuned(options, transport, tuning).await
+        })
     }
 
     pub(super) async fn open_tuned(
@@ -112,13 +118,15 @@ impl Store {
     ///
     /// # Errors
     /// [`StoreError::Storage`] when this node is no voter, or has stopped.
-    pub async fn initialize(&self, voters: Vec<NodeId>) -> Result<(), StoreError> {
-        let members: BTreeMap<u64, EmptyNode> =
-            voters.into_iter().map(|voter| (voter.0, EmptyNode {})).collect();
-        match self.inner.raft.initialize(members).await {
-            Ok(()) | Err(RaftError::APIError(InitializeError::NotAllowed(_))) => Ok(()),
-            Err(error) => Err(StoreError::Storage(error.to_string())),
-        }
+    pub fn initialize(&self, voters: Vec<NodeId>) -> BoxFuture<'_, Result<(), StoreError>> {
+        Box::pin(async move {
+            let members: BTreeMap<u64, EmptyNode> =
+                voters.into_iter().map(|voter| (voter.0, EmptyNode {})).collect();
+            match self.inner.raft.initialize(members).await {
+                Ok(()) | Err(RaftError::APIError(InitializeError::NotAllowed(_))) => Ok(()),
+                Err(error) => Err(StoreError::Storage(error.to_string())),
+            }
+        })
     }
 
     /// All declared resources as of the last applied index (may be stale; see [`Self::barrier`]).
@@ -160,11 +168,17 @@ impl Store {
     ///
     /// # Errors
     /// See [`WriteError`]; only `Precondition` and `Refused` say for sure that nothing changed.
-    pub async fn write(&self, command: Command, deadline: Duration) -> Result<Written, WriteError> {
-        let began = Instant::now();
-        let written = self.inner.write(command, deadline).await?;
-        self.inner.write_latency.observe(began.elapsed());
-        Ok(written)
+    pub fn write(
+        &self,
+        command: Command,
+        deadline: Duration,
+    ) -> BoxFuture<'_, Result<Written, WriteError>> {
+        Box::pin(async move {
+            let began = Instant::now();
+            let written = self.inner.write(command, deadline).await?;
+            self.inner.write_latency.observe(began.elapsed());
+            Ok(written)
+        })
     }
 
     /// Of the writes that this node has made, from the request until they are committed and applied.
@@ -177,8 +191,8 @@ impl Store {
     ///
     /// # Errors
     /// [`WriteError::NoQuorum`] at the deadline, [`WriteError::Closed`].
-    pub async fn barrier(&self, deadline: Duration) -> Result<u64, WriteError> {
-        self.inner.barrier(deadline).await
+    pub fn barrier(&self, deadline: Duration) -> BoxFuture<'_, Result<u64, WriteError>> {
+        Box::pin(async move { self.inner.barrier(deadline).await })
     }
 
     /// Waits until `index` is applied here; false at the deadline.
@@ -218,50 +232,54 @@ impl Store {
     /// # Errors
     /// [`WriteError::Refused`] when no other voter answers, [`WriteError::NoQuorum`] at the
     /// deadline.
-    pub async fn hand_over(&self, deadline: Duration) -> Result<(), WriteError> {
-        let raft = &self.inner.raft;
-        let until = Instant::now() + deadline;
-        let attempt = Duration::from_millis(self.inner.tuning.election_max_ms);
-        let give_up_at = (Instant::now() + attempt).min(until);
-        let me = Some(self.inner.node);
-        let mut status = self.raft();
-        while raft.is_leader() {
-            let successor =
-                best_successor(&raft.metrics().borrow_watched(), self.inner.node, attempt);
-            let Some(to) = successor else {
-                // A busy machine may respond late, so wait for up to one election timeout.
-                let others = status.borrow().voters.iter().any(|voter| Some(*voter) != me);
-                let next = tokio::time::timeout_at(give_up_at, status.changed());
-                if others && next.await.is_ok_and(|changed| changed.is_ok()) {
-                    continue;
+    pub fn hand_over(&self, deadline: Duration) -> BoxFuture<'_, Result<(), WriteError>> {
+        Box::pin(async move {
+            let raft = &self.inner.raft;
+            let until = Instant::now() + deadline;
+            let attempt = Duration::from_millis(self.inner.tuning.election_max_ms);
+            let give_up_at = (Instant::now() + attempt).min(until);
+            let me = Some(self.inner.node);
+            let mut status = self.raft();
+            while raft.is_leader() {
+                let successor =
+                    best_successor(&raft.metrics().borrow_watched(), self.inner.node, attempt);
+                let Some(to) = successor else {
+                    // A busy machine may respond late, so wait for up to one election timeout.
+                    let others = status.borrow().voters.iter().any(|voter| Some(*voter) != me);
+                    let next = tokio::time::timeout_at(give_up_at, status.changed());
+                    if others && next.await.is_ok_and(|changed| changed.is_ok()) {
+                        continue;
+                    }
+                    return Err(WriteError::Refused("no other voter answers".to_owned()));
+                };
+                raft.trigger().transfer_leader(to).await.map_err(|_| WriteError::Closed)?;
+                let elsewhere = status.wait_for(|now| now.leader.is_some() && now.leader != me);
+                let end = (Instant::now() + attempt).min(until);
+                match tokio::time::timeout_at(end, elsewhere).await {
+                    Ok(Ok(_)) => return Ok(()),
+                    Ok(Err(_)) => return Err(WriteError::Closed),
+                    Err(_) if end == until => {
+                        let reason = format!("node {to} has not taken over in time");
+                        return Err(WriteError::NoQuorum(reason));
+                    }
+                    Err(_) => {}
                 }
-                return Err(WriteError::Refused("no other voter answers".to_owned()));
-            };
-            raft.trigger().transfer_leader(to).await.map_err(|_| WriteError::Closed)?;
-            let elsewhere = status.wait_for(|now| now.leader.is_some() && now.leader != me);
-            let end = (Instant::now() + attempt).min(until);
-            match tokio::time::timeout_at(end, elsewhere).await {
-                Ok(Ok(_)) => return Ok(()),
-                Ok(Err(_)) => return Err(WriteError::Closed),
-                Err(_) if end == until => {
-                    let reason = format!("node {to} has not taken over in time");
-                    return Err(WriteError::NoQuorum(reason));
-                }
-                Err(_) => {}
             }
-        }
-        Ok(())
+            Ok(())
+        })
     }
 
     /// Stops Raft, flushes, closes the files.
     ///
     /// # Errors
     /// [`StoreError::Storage`] when Raft could not be stopped.
-    pub async fn close(&self) -> Result<(), StoreError> {
-        self.inner.closing.cancel();
-        let stopped = self.inner.raft.shutdown().await;
-        self.inner.log.close().await;
-        self.inner.applier.close().await;
-        stopped.map_err(|error| StoreError::Storage(error.to_string()))
+    pub fn close(&self) -> BoxFuture<'_, Result<(), StoreError>> {
+        Box::pin(async move {
+            self.inner.closing.cancel();
+            let stopped = self.inner.raft.shutdown().await;
+            self.inner.log.close().await;
+            self.inner.applier.close().await;
+            stopped.map_err(|error| StoreError::Storage(error.to_string()))
+        })
     }
 }

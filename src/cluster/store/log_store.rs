@@ -229,6 +229,10 @@ fn load(file: &File, applied: Option<LogId>) -> io::Result<Memory> {
             meta.insert(PURGED, applied_wire.as_slice()).map_err(io_error)?;
             (purged, last) = (Some(applied), Some(applied));
         }
+        // An outdated file also has an outdated vote, with which the node could lead a term for the second time.
+        let is_current = |vote: &Vote| last.is_none_or(|last| vote.leader_id >= last.leader_id);
+        let of_last = last.map(|last| Vote { leader_id: last.leader_id, committed: false });
+        let vote = vote.filter(is_current).or(of_last);
         Memory { vote, committed, purged, last, ..Memory::default() }
     };
     txn.commit().map_err(io_error)?;

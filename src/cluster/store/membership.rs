@@ -8,6 +8,7 @@ use super::{
     Store,
     types::{LogId, Types},
 };
+use futures_util::future::BoxFuture;
 use openraft::{
     ChangeMembers, EmptyNode, Instant as _,
     async_runtime::watch::WatchReceiver,
@@ -76,7 +77,7 @@ impl Store {
         let configs = stored.membership().get_joint_config();
         Membership {
             voters: configs.last().into_iter().flatten().copied().map(NodeId).collect(),
-            learners: stored.membership().learner_ids().map(NodeId).collect(),
+            learners: stored.membership().non_write_voter_ids().map(NodeId).collect(),
             joint: configs.len() > 1,
             version: *stored.log_id(),
         }
@@ -98,37 +99,44 @@ impl Store {
     }
 
     /// Starts replicating to `node`. Does nothing if it is already a member.
-    pub async fn add_learner(&self, node: NodeId) -> Result<(), MembershipError> {
-        let seen = self.membership();
-        let nodes = BTreeMap::from([(node.0, EmptyNode {})]);
-        self.change(&seen, ChangeMembers::AddNodes(nodes)).await
+    pub fn add_learner(&self, node: NodeId) -> BoxFuture<'_, Result<(), MembershipError>> {
+        Box::pin(async move {
+            let seen = self.membership();
+            let nodes = BTreeMap::from([(node.0, EmptyNode {})]);
+            self.change(&seen, ChangeMembers::AddNodes(nodes)).await
+        })
     }
 
     /// Stops replicating to a learner.
     ///
     /// # Errors
     /// [`MembershipError`]; a voter is refused.
-    pub async fn remove_learner(
-        &self,
-        seen: &Membership,
+    pub fn remove_learner<'a>(
+        &'a self,
+        seen: &'a Membership,
         node: NodeId,
-    ) -> Result<(), MembershipError> {
-        self.change(seen, ChangeMembers::RemoveNodes(BTreeSet::from([node.0]))).await
+    ) -> BoxFuture<'a, Result<(), MembershipError>> {
+        Box::pin(async move {
+            self.change(seen, ChangeMembers::RemoveNodes(BTreeSet::from([node.0]))).await
+        })
     }
 
     /// Promotes learners and removes voters in one joint change, provided that the membership still
     /// equals `seen`. An empty change completes one that is half done.
-    pub async fn change_voters(
-        &self,
-        seen: &Membership,
-        change: &VoterChange,
-    ) -> Result<(), MembershipError> {
-        let target = seen.voters.union(&change.add).filter(|node| !change.remove.contains(node));
-        let target: BTreeSet<u64> = target.map(|node| node.0).collect();
-        if target.is_empty() {
-            return Err(MembershipError::Refused("nobody would be left to vote".to_owned()));
-        }
-        self.change(seen, ChangeMembers::ReplaceAllVoters(target)).await
+    pub fn change_voters<'a>(
+        &'a self,
+        seen: &'a Membership,
+        change: &'a VoterChange,
+    ) -> BoxFuture<'a, Result<(), MembershipError>> {
+        Box::pin(async move {
+            let target =
+                seen.voters.union(&change.add).filter(|node| !change.remove.contains(node));
+            let target: BTreeSet<u64> = target.map(|node| node.0).collect();
+            if target.is_empty() {
+                return Err(MembershipError::Refused("nobody would be left to vote".to_owned()));
+            }
+            self.change(seen, ChangeMembers::ReplaceAllVoters(target)).await
+        })
     }
 
     async fn change(

@@ -1,7 +1,8 @@
 //! openraft's calls to other members, carried by [`Transport`].
 //!
 //! Heartbeats and votes, the log, and snapshots take lanes of their own, so that none waits for
-//! another. Every openraft request type is converted to our own wire type here.
+//! another. Every openraft request type is converted to our own wire type here. openraft does not cancel a call
+//! that is late, so each one gets its timeout from the transport.
 
 use super::{
     codec::{Blob, CodecError, decode, encode},
@@ -19,7 +20,7 @@ use openraft::{
     errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Timeout, Unreachable},
     network::RPCOption,
     raft::{
-        AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, TransferLeaderError,
+        AppendEntriesRequest, AppendError, AppendResult, SnapshotResponse, TransferLeaderError,
         TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
     },
 };
@@ -112,7 +113,7 @@ impl RaftNetworkV2<Types> for Peer {
         &mut self,
         request: AppendEntriesRequest<Types>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<Types>, RPCError<Types>> {
+    ) -> Result<AppendResult<Types>, RPCError<Types>> {
         let message = AppendWire {
             vote: (&request.vote).into(),
             prev: request.prev_log_id.as_ref().map(Into::into),
@@ -123,14 +124,18 @@ impl RaftNetworkV2<Types> for Peer {
             .call(self.lane, APPEND, RPCTypes::AppendEntries, &message, option.hard_ttl())
             .await?;
         Ok(match response {
-            AppendResponseWire::Success => AppendEntriesResponse::Success,
-            AppendResponseWire::Partial { upto } => {
-                AppendEntriesResponse::PartialSuccess(upto.map(Into::into))
+            AppendResponseWire::Success => {
+                Ok(request.entries.last().map(|it| it.log_id).or(request.prev_log_id))
             }
-            AppendResponseWire::Conflict => AppendEntriesResponse::Conflict,
-            AppendResponseWire::HigherVote { vote } => {
-                AppendEntriesResponse::HigherVote(vote.into())
+            AppendResponseWire::Partial { upto } => Ok(upto.map(Into::into)),
+            AppendResponseWire::Conflict => {
+                let impossible =
+                    || CodecError::Malformed("a conflict at the start of the log".into());
+                let log_id = request.prev_log_id.ok_or_else(|| NetworkError::new(&impossible()))?;
+                // Releases send no hint. The leader then finds the common entry by binary search.
+                Err(AppendError::Conflict { log_id, hint: None })
             }
+            AppendResponseWire::HigherVote { vote } => Err(AppendError::HigherVote(vote.into())),
         })
     }
 
@@ -216,7 +221,7 @@ impl Peer {
         let message = VoteRequestWire {
             vote: (&request.vote).into(),
             last: request.last_log_id.as_ref().map(Into::into),
-            transfer: request.leadership_transfer,
+            transfer: request.leadership_transfer_from.is_some(),
             pre,
         };
         let response: VoteResponseWire =

@@ -71,7 +71,7 @@ impl Tuning {
             enable_leader_restore: Some(false),
             // A follower that was rolled back to a snapshot gets its entries again.
             allow_log_reversion: Some(true),
-            backoff: format!("{}ms ...1s", self.heartbeat_ms.min(200)),
+            backoff: Some(format!("{}ms ...1s", self.heartbeat_ms.min(200))),
             ..Config::default()
         }
     }

@@ -4,6 +4,7 @@
 //! rejoined its old cluster with them in its state, the states would diverge.
 
 use super::{Options, Profile, StoreError, open::Storage, snapshot, types::LogId};
+use futures_util::future::BoxFuture;
 use openraft::{
     RaftLogReader as _,
     storage::{RaftLogStorage as _, RaftStateMachine as _},
@@ -51,19 +52,21 @@ impl StoredProgress {
 ///
 /// # Errors
 /// [`StoreError`]: the files are damaged, the disk has no room; `dir` is as it was.
-pub async fn salvage(
-    dir: &Path,
-    scratch: &Path,
+pub fn salvage<'a>(
+    dir: &'a Path,
+    scratch: &'a Path,
     node: NodeId,
     tail: Tail,
-) -> Result<StoredProgress, StoreError> {
-    let (from, to) = (dir.to_owned(), scratch.to_owned());
-    let opened = tokio::task::spawn_blocking(move || open(&from, to, node)).await;
-    let mut storage = opened.map_err(|error| StoreError::Storage(error.to_string()))??;
-    let progress = apply_tail(&mut storage, tail).await;
-    storage.applier.close().await;
-    storage.log.close().await;
-    Ok(progress?)
+) -> BoxFuture<'a, Result<StoredProgress, StoreError>> {
+    Box::pin(async move {
+        let (from, to) = (dir.to_owned(), scratch.to_owned());
+        let opened = tokio::task::spawn_blocking(move || open(&from, to, node)).await;
+        let mut storage = opened.map_err(|error| StoreError::Storage(error.to_string()))??;
+        let progress = apply_tail(&mut storage, tail).await;
+        storage.applier.close().await;
+        storage.log.close().await;
+        Ok(progress?)
+    })
 }
 
 fn open(dir: &Path, scratch: PathBuf, node: NodeId) -> Result<Storage, StoreError> {

@@ -6,7 +6,7 @@ use super::{
     handle::Inner,
     network::{APPEND, SNAPSHOT, TRANSFER, VOTE},
     snapshot::{self, SnapshotFile},
-    types::{Op, Outcome, Types},
+    types::{Op, Outcome, Types, Vote},
     wire::raft::{
         AppendResponseWire, AppendWire, ForwardedWire, ReadIndexWire, SnapshotHeadWire,
         TransferResponseWire, TransferWire, VoteRequestWire, VoteResponseWire, VoteWire,
@@ -15,11 +15,11 @@ use super::{
 };
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
+use openraft::async_runtime::WatchReceiver as _;
 use openraft::{
     Snapshot,
     raft::{
-        AppendEntriesRequest, AppendEntriesResponse, TransferLeaderError, TransferLeaderRequest,
-        VoteRequest,
+        AppendEntriesRequest, AppendError, TransferLeaderError, TransferLeaderRequest, VoteRequest,
     },
 };
 use std::{fmt::Display, path::PathBuf, sync::Arc};
@@ -98,16 +98,14 @@ async fn append(inner: &Inner, body: &[u8]) -> Result<Bytes, Refusal> {
     let last = request.entries.last().map(|entry| entry.log_id).or(request.prev_log_id);
     let has_all_committed = request.leader_commit.is_some() && last >= request.leader_commit;
     let response = inner.raft.append_entries(request).await.map_err(refusal)?;
-    if has_all_committed && matches!(response, AppendEntriesResponse::Success) {
+    if has_all_committed && response == Ok(last) {
         inner.guard.mark_caught_up();
     }
     let response = match response {
-        AppendEntriesResponse::Success => AppendResponseWire::Success,
-        AppendEntriesResponse::PartialSuccess(upto) => {
-            AppendResponseWire::Partial { upto: upto.as_ref().map(Into::into) }
-        }
-        AppendEntriesResponse::Conflict => AppendResponseWire::Conflict,
-        AppendEntriesResponse::HigherVote(vote) => {
+        Ok(upto) if upto == last => AppendResponseWire::Success,
+        Ok(upto) => AppendResponseWire::Partial { upto: upto.as_ref().map(Into::into) },
+        Err(AppendError::Conflict { .. }) => AppendResponseWire::Conflict,
+        Err(AppendError::HigherVote(vote)) => {
             AppendResponseWire::HigherVote { vote: (&vote).into() }
         }
     };
@@ -119,10 +117,13 @@ async fn append(inner: &Inner, body: &[u8]) -> Result<Bytes, Refusal> {
 
 async fn vote(inner: &Inner, from: NodeId, body: &[u8]) -> Result<Bytes, Refusal> {
     let wire: VoteRequestWire = decode(body).map_err(refusal)?;
+    let (vote, own) = (Vote::from(wire.vote), inner.raft.metrics().borrow_watched().vote);
+    // The message does not name the leader that hands over, as in the releases. It is the one of the term before.
+    let is_transfer = wire.transfer && own.leader_id.term + 1 == vote.leader_id.term;
     let request = VoteRequest::<Types> {
-        vote: wire.vote.into(),
+        vote,
         last_log_id: wire.last.map(Into::into),
-        leadership_transfer: wire.transfer,
+        leadership_transfer_from: is_transfer.then_some(own),
     };
     // Term 0 is the guard's own query.
     if wire.pre && request.vote.leader_id.term > 0 {

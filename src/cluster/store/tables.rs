@@ -79,7 +79,7 @@ impl<'t> Tables<'t> {
 /// Empties every replicated table.
 pub(super) fn clear(txn: &WriteTransaction) -> io::Result<()> {
     for (_, definition) in REPLICATED {
-        debug_assert_ne!(definition.name(), META.name());
+        assert_ne!(definition.name(), META.name());
         txn.delete_table(definition).map_err(io_error)?;
     }
     Ok(())

@@ -16,7 +16,7 @@ use watchkeep_model::{
 };
 use watchkeep_peer::cluster::Cluster;
 use watchkeep_store::{Store, StoreError};
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const INTERVAL: Duration = Duration::from_millis(500);
 const DEADLINE: Duration = Duration::from_secs(5);
@@ -50,6 +50,7 @@ pub struct Coordinator {
     pub cluster: Arc<dyn Cluster>,
 }
 
+#[async_trait]
 impl Task for Coordinator {
     type State = Option<Waiting>;
 

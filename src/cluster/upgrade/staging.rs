@@ -15,7 +15,7 @@ use watchkeep_membership::command;
 use watchkeep_model::{NodeId, UnixMs};
 use watchkeep_peer::{blob::fetch_blob, client::PeerClient, cluster::Cluster};
 use watchkeep_store::{Event, Store, Subscription, command::Space};
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// Retry interval while no event arrives.
 const RETRY_INTERVAL: Duration = Duration::from_secs(5);
@@ -44,6 +44,7 @@ pub struct NodeUpgrade {
     pub own: Option<String>,
 }
 
+#[async_trait]
 impl Task for NodeUpgrade {
     type State = Subscription;
     const STARTS_AT_ONCE: bool = true;

@@ -22,7 +22,7 @@ pub fn keep_small() {
     ] {
         // SAFETY: no pointer is involved, and `main` calls this before it starts a thread.
         let set = unsafe { libc::mallopt(option, value) };
-        debug_assert_eq!(set, 1, "option {option} of the allocator");
+        assert_eq!(set, 1, "option {option} of the allocator");
     }
 }
 

@@ -9,6 +9,7 @@ mod runner;
 #[cfg(test)]
 mod tests;
 
+pub use async_trait::async_trait;
 pub use health::TaskHealth;
 pub use runner::Runner;
 use std::time::Duration;
@@ -17,6 +18,9 @@ pub type RoundResult = Result<(), Box<dyn std::error::Error + Send + Sync>>;
 
 /// Work that is done in rounds. The runner cancels a round at shutdown, and when the node loses the leadership that the
 /// task needs.
+///
+/// The futures are boxed, so that a task is compiled in its own crate instead of the one that starts it.
+#[async_trait]
 pub trait Task: Send + 'static {
     /// What it keeps between rounds. It starts afresh with each term as leader, and after a panic.
     type State: Default + Send;
@@ -25,14 +29,12 @@ pub trait Task: Send + 'static {
     const STARTS_AT_ONCE: bool = false;
 
     /// Returns when the next round is due. After a round that failed, the runner's back-off takes its place.
-    fn wait(&mut self, state: &mut Self::State) -> impl Future<Output = ()> + Send;
+    async fn wait(&mut self, state: &mut Self::State);
 
-    fn round(&mut self, state: &mut Self::State) -> impl Future<Output = RoundResult> + Send;
+    async fn round(&mut self, state: &mut Self::State) -> RoundResult;
 
     /// Runs when the rounds stop, for whatever reason: to withdraw or flush what they have left.
-    fn stop(&mut self, _state: Self::State) -> impl Future<Output = ()> + Send {
-        async {}
-    }
+    async fn stop(&mut self, _state: Self::State) {}
 }
 
 /// How the runner treats a task.

@@ -5,7 +5,7 @@ use super::{
     health::{Recorder, TaskHealth},
 };
 use futures_util::{FutureExt as _, future::BoxFuture};
-use std::{any::Any, future::pending, panic::AssertUnwindSafe, sync::Arc, time::Duration};
+use std::{any::Any, fmt, future::pending, panic::AssertUnwindSafe, sync::Arc, time::Duration};
 use tokio::{
     sync::watch,
     time::{Instant, sleep},
@@ -30,6 +30,12 @@ pub struct Runner {
     shutdown: Shutdown,
     until_leading: UntilLeading,
     running: TaskTracker,
+}
+
+impl fmt::Debug for Runner {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Runner").finish_non_exhaustive()
+    }
 }
 
 impl Runner {
@@ -72,7 +78,7 @@ impl Runner {
     /// Runs the rounds of a task until shutdown.
     pub fn spawn<T: Task>(&self, spec: TaskSpec, mut task: T) {
         let mut supervisor = self.supervisor(spec);
-        self.running.spawn(async move {
+        self.start(Box::pin(async move {
             let mut has_crashed = false;
             while supervisor.until_due().await {
                 let mut state = T::State::default();
@@ -81,13 +87,13 @@ impl Runner {
                 let crash = tokio::select! {
                     biased;
                     () = supervisor.until_stopped() => None,
-                    crash = panic_of(rounds) => crash,
+                    crash = panic_of(rounds.boxed()) => crash,
                 };
                 supervisor.recorder.stopped();
                 let crash_of_stop = panic_of(task.stop(state)).await;
                 has_crashed = supervisor.back_off(crash.or(crash_of_stop)).await;
             }
-        });
+        }));
     }
 
     /// Runs a task that has a loop of its own, such as a listener. It is started again if it panics, or returns before
@@ -97,7 +103,7 @@ impl Runner {
         F: Future<Output = ()> + Send,
     {
         let mut supervisor = self.supervisor(spec);
-        self.running.spawn(async move {
+        self.start(Box::pin(async move {
             while supervisor.until_due().await {
                 let signal = supervisor.shutdown.child_token();
                 let forward = async {
@@ -106,7 +112,7 @@ impl Runner {
                     pending().await
                 };
                 let crash = tokio::select! {
-                    crash = panic_of(async { start(signal.clone()).await }) => crash,
+                    crash = panic_of(async { start(signal.clone()).await }.boxed()) => crash,
                     never = forward => never,
                 };
                 let returned = (!signal.is_cancelled()).then(|| "it returned early".to_owned());
@@ -114,13 +120,18 @@ impl Runner {
                 signal.cancel();
                 supervisor.back_off(crash.or(returned)).await;
             }
-        });
+        }));
     }
 
     /// Waits until the tasks of this runner have ended, after the shutdown.
     pub async fn stopped(&self) {
         self.running.close();
         self.running.wait().await;
+    }
+
+    /// Not generic, so that tokio's task is compiled once.
+    fn start(&self, work: BoxFuture<'static, ()>) {
+        self.running.spawn(work);
     }
 
     fn supervisor(&self, spec: TaskSpec) -> Supervisor {
@@ -198,7 +209,7 @@ async fn rounds<T: Task>(task: &mut T, state: &mut T::State, recorder: &Recorder
 }
 
 /// The message of its panic, if it has one.
-async fn panic_of(work: impl Future<Output = ()>) -> Option<String> {
+async fn panic_of(work: BoxFuture<'_, ()>) -> Option<String> {
     let payload: Box<dyn Any + Send> = AssertUnwindSafe(work).catch_unwind().await.err()?;
     let text = payload.downcast_ref::<String>().map(String::as_str);
     let text = text.or_else(|| payload.downcast_ref::<&str>().copied());

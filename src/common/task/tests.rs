@@ -30,6 +30,7 @@ impl Counter {
     }
 }
 
+#[async_trait]
 impl Task for Counter {
     type State = u32;
 

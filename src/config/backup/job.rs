@@ -6,6 +6,7 @@ use crate::{
     file::{self, SHORTEST_PASSPHRASE},
     schedule::{Backup, Schedule, backed_up},
 };
+use futures_util::future::BoxFuture;
 use futures_util::future::join_all;
 use std::{io, sync::Arc, time::Duration};
 use tokio::sync::Mutex;
@@ -78,33 +79,38 @@ fn inputs(deps: &BackupDeps, settings: &BackupSettings) -> (BackupSettings, Vec<
 }
 
 /// Makes a backup now, and returns the schedule with it. A failure is recorded too.
-pub async fn back_up(deps: &BackupDeps, note: Note) -> Result<Schedule, BackupError> {
-    static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
-    let _running = ONE_AT_A_TIME.lock().await;
-    deps.store.barrier(WRITE_DEADLINE).await?;
-    let mut schedule = read(deps)?;
-    let (backup, mut omissions) = match store(deps, &schedule.settings).await {
-        Ok(stored) => stored,
-        Err(error) => {
-            let reason = with_names(&format!("the backup failed: {error}"));
-            schedule.fail(now(), reason.clone());
-            record(deps, &schedule, None).await?;
-            return Err(BackupError::Failed { reason, source: Box::new(error) });
-        }
-    };
-    tracing::info!(name = backup.name, bytes = backup.bytes, "backup stored and read back");
-    let note = note.about(backup.name.clone());
-    schedule.add(backup);
-    record(deps, &schedule, Some(note)).await?;
-    omissions.extend(prune(deps, &schedule).await.err().map(|it| format!("older ones stay: {it}")));
-    if !omissions.is_empty() {
+pub fn back_up(deps: &BackupDeps, note: Note) -> BoxFuture<'_, Result<Schedule, BackupError>> {
+    Box::pin(async move {
+        static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
+        let _running = ONE_AT_A_TIME.lock().await;
         deps.store.barrier(WRITE_DEADLINE).await?;
-        schedule = read(deps)?;
-        schedule
-            .fail(now(), with_names(&format!("the backup was made, but {}", omissions.join("; "))));
-        record(deps, &schedule, None).await?;
-    }
-    Ok(schedule)
+        let mut schedule = read(deps)?;
+        let (backup, mut omissions) = match store(deps, &schedule.settings).await {
+            Ok(stored) => stored,
+            Err(error) => {
+                let reason = with_names(&format!("the backup failed: {error}"));
+                schedule.fail(now(), reason.clone());
+                record(deps, &schedule, None).await?;
+                return Err(BackupError::Failed { reason, source: Box::new(error) });
+            }
+        };
+        tracing::info!(name = backup.name, bytes = backup.bytes, "backup stored and read back");
+        let note = note.about(backup.name.clone());
+        schedule.add(backup);
+        record(deps, &schedule, Some(note)).await?;
+        omissions
+            .extend(prune(deps, &schedule).await.err().map(|it| format!("older ones stay: {it}")));
+        if !omissions.is_empty() {
+            deps.store.barrier(WRITE_DEADLINE).await?;
+            schedule = read(deps)?;
+            schedule.fail(
+                now(),
+                with_names(&format!("the backup was made, but {}", omissions.join("; "))),
+            );
+            record(deps, &schedule, None).await?;
+        }
+        Ok(schedule)
+    })
 }
 
 fn read(deps: &BackupDeps) -> Result<Schedule, BackupError> {

@@ -20,7 +20,7 @@ use watchkeep_store::{
     Store,
     command::{Change, Space},
 };
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const INTERVAL: Duration = Duration::from_secs(30);
 /// Prefix of the rows that mark a service as already handled.
@@ -40,6 +40,7 @@ fn key(host: &Name, found: &DetectedService) -> String {
     format!("{MARKER_PREFIX}{host}/{}", found.pack.name)
 }
 
+#[async_trait]
 impl Task for Finder {
     type State = RefusalCache;
 

@@ -34,7 +34,7 @@ use watchkeep_admission::Admission;
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
 use watchkeep_model::{Kind, Name, Revision, spec::Source};
 use watchkeep_store::{Store, StoreError};
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// How often the declared sources are checked for changes.
 const INTERVAL: Duration = Duration::from_secs(1);
@@ -72,6 +72,7 @@ impl PullTask {
 #[derive(Default)]
 pub struct PullTasks(BTreeMap<Name, PullTask>);
 
+#[async_trait]
 impl Task for Puller {
     type State = PullTasks;
 

@@ -40,6 +40,7 @@ const RULES: [(&str, &str); 6] = [
 ];
 
 #[test]
+#[ignore = "needs WATCHKEEP_TEST_CASES: run scripts/test"]
 fn external_cases_give_the_expected_objects() {
     let folder = watchkeep_base::testing::required_path("WATCHKEEP_TEST_CASES");
     let state = shop();

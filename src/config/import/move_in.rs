@@ -180,6 +180,7 @@ fn sources(files: &[(&str, &str)]) -> Vec<Source> {
 }
 
 #[tokio::test]
+#[ignore = "needs WATCHKEEP_TEST_CASES: run scripts/test"]
 async fn the_cases_arrive_with_the_same_targets() {
     let cases: [(&str, &[&str]); 10] = [
         (
@@ -219,6 +220,7 @@ async fn the_cases_arrive_with_the_same_targets() {
 }
 
 #[tokio::test]
+#[ignore = "needs WATCHKEEP_TEST_CASES: run scripts/test"]
 async fn the_comparison_finds_what_earlier_releases_made_of_the_cases() {
     let mut moved = Import::case("01-same-address-two-jobs.yml");
     moved.corrupt(Kind::Target, "192-0-2-11-9000", "/job", json!("store-buckets"));
@@ -242,6 +244,7 @@ async fn the_comparison_finds_what_earlier_releases_made_of_the_cases() {
 }
 
 #[tokio::test]
+#[ignore = "needs WATCHKEEP_TEST_CASES: run scripts/test"]
 async fn only_files_that_the_configuration_names_are_imported() {
     let import = Import::case("08-files-not-in-use");
     import.assert_same("1 of 1 targets and 1 of 1 rules are the same").await;
@@ -263,6 +266,7 @@ async fn only_files_that_the_configuration_names_are_imported() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn jobs_in_other_files_and_tests_of_rules_come_along() {
     let import = Import::of(&[
         ("a_test.yml", "rule_files: [a.rules]\ntests: [{interval: 1m, input_series: []}]"),
@@ -290,6 +294,7 @@ async fn jobs_in_other_files_and_tests_of_rules_come_along() {
 }
 
 #[tokio::test]
+#[ignore = "needs WATCHKEEP_TEST_CASES: run scripts/test"]
 async fn the_nodes_prober_replaces_the_one_on_the_old_machine() {
     let alone = Import::case("07-blackbox.yml");
     assert!(alone.targets().is_empty() && alone.has_note("configuration of blackbox_exporter"));
@@ -304,6 +309,7 @@ async fn the_nodes_prober_replaces_the_one_on_the_old_machine() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn modules_become_checks_and_localhost_the_old_host() {
     let modules = "modules:
   login: {prober: http, http: {method: HEAD, valid_status_codes: [401], tls_config: {insecure_skip_verify: true}}}
@@ -347,6 +353,7 @@ async fn modules_become_checks_and_localhost_the_old_host() {
 }
 
 #[tokio::test]
+#[ignore = "needs WATCHKEEP_TEST_CASES: run scripts/test"]
 async fn a_discovery_keeps_its_relabelling_and_is_not_called_the_same() {
     let mut import = Import::case("21-consul-meta.yml");
     import.assert_same("no target, rule or route was compared; 1 part was not compared").await;

@@ -29,7 +29,7 @@ use watchkeep_store::{
     Event, Store, Subscription,
     command::{Change, Command},
 };
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const RETRY_INTERVAL: Duration = Duration::from_secs(30);
 /// Replaces the retry interval while a download may become due.
@@ -62,6 +62,7 @@ pub struct Share {
     pub bundle_arrived: Arc<Notify>,
 }
 
+#[async_trait]
 impl Task for Share {
     type State = Subscription;
     const STARTS_AT_ONCE: bool = true;

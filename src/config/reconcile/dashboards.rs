@@ -8,7 +8,7 @@ use tokio::sync::watch;
 use watchkeep_model::{Kind, Name, Resource, language::Language};
 use watchkeep_render::{NodeFacts, grafana};
 use watchkeep_store::Store;
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// The input from which the files were last written.
 pub struct Written {
@@ -31,6 +31,7 @@ impl DashboardFiles {
     }
 }
 
+#[async_trait]
 impl Task for DashboardFiles {
     type State = Option<Written>;
     const STARTS_AT_ONCE: bool = true;

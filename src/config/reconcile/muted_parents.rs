@@ -5,7 +5,7 @@ use tokio::{sync::watch, time::sleep};
 use watchkeep_base::clock::now;
 use watchkeep_render::{NodeFacts, muted_parents};
 use watchkeep_store::Store;
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const INTERVAL: Duration = Duration::from_secs(5);
 
@@ -14,6 +14,7 @@ pub struct MutedParents {
     pub facts: watch::Sender<Option<Arc<NodeFacts>>>,
 }
 
+#[async_trait]
 impl Task for MutedParents {
     type State = ();
     const STARTS_AT_ONCE: bool = true;

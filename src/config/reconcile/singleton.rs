@@ -12,6 +12,7 @@
 //! [lease file](watchkeep_model::process::LEASE), which stops it in time even if the node is dead.
 
 use super::lease::Leases;
+use futures_util::future::BoxFuture;
 use std::{collections::BTreeSet, sync::Arc};
 use tokio::{sync::watch, time::timeout};
 use watchkeep_base::shutdown::Shutdown;
@@ -28,12 +29,18 @@ pub fn led(leases: &Leases) -> BTreeSet<String> {
 }
 
 /// Takes and keeps the leases of all of them, each where its build is, until shutdown.
-pub async fn run(leases: Leases, facts: watch::Sender<Option<Arc<NodeFacts>>>, shutdown: Shutdown) {
-    let keep = all().map(|known| keep(known, leases.clone(), facts.clone()));
-    tokio::select! {
-        _ = futures_util::future::join_all(keep) => {}
-        () = shutdown.cancelled() => {}
-    }
+pub fn run(
+    leases: Leases,
+    facts: watch::Sender<Option<Arc<NodeFacts>>>,
+    shutdown: Shutdown,
+) -> BoxFuture<'static, ()> {
+    Box::pin(async move {
+        let keep = all().map(|known| keep(known, leases.clone(), facts.clone()));
+        tokio::select! {
+            _ = futures_util::future::join_all(keep) => {}
+            () = shutdown.cancelled() => {}
+        }
+    })
 }
 
 async fn keep(

@@ -25,7 +25,7 @@ use watchkeep_store::{
     Store,
     command::{Change, Command, Precondition, Space},
 };
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const DEADLINE: Duration = Duration::from_secs(5);
@@ -60,6 +60,7 @@ impl ShardChange {
     }
 }
 
+#[async_trait]
 impl Task for ShardTransition {
     type State = Option<ShardChange>;
 

@@ -15,7 +15,7 @@ use watchkeep_base::{atomic_file, clock::now_unix_ms};
 use watchkeep_model::{cluster::DeclaredState, shard};
 use watchkeep_render::{NodeFacts, thanos};
 use watchkeep_store::Store;
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const INTERVAL: Duration = Duration::from_mins(1);
 /// Blocks are uploaded within minutes. One that is still missing after this time may never be uploaded.
@@ -34,6 +34,7 @@ pub struct UploadProgress {
     pub facts: watch::Sender<Option<Arc<NodeFacts>>>,
 }
 
+#[async_trait]
 impl Task for UploadProgress {
     type State = ();
 

@@ -3,7 +3,7 @@
 //! declared state, not just what has changed.
 
 use super::{
-    component::{ComponentTask, DesiredComponent, Parts},
+    component::{ComponentDeps, ComponentTask, DesiredComponent},
     quarantine::{CheckInput, Quarantine},
     secret_files,
     status::{ComponentReport, NO_BUILD},
@@ -27,7 +27,7 @@ use watchkeep_model::{
 };
 use watchkeep_render::{self as render, NodeFacts, Placement, Rendered};
 use watchkeep_store::Store;
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const RECHECK_INTERVAL: Duration = Duration::from_secs(30);
 
@@ -38,7 +38,7 @@ pub struct Reconciler {
     /// `None` while bundles are still being unpacked: nothing is touched then.
     facts: watch::Receiver<Option<Arc<NodeFacts>>>,
     /// What the component tasks share.
-    parts: Parts,
+    deps: ComponentDeps,
     changes: watch::Receiver<u64>,
     reports: watch::Receiver<u64>,
 }
@@ -76,6 +76,7 @@ struct Running {
 /// Programs that were moved to other nodes, and keep running here until those have caught up.
 type Leaving = BTreeMap<String, AbortOnDropHandle<()>>;
 
+#[async_trait]
 impl Task for Reconciler {
     type State = ReconcilerState;
     const STARTS_AT_ONCE: bool = true;
@@ -109,7 +110,7 @@ impl Task for Reconciler {
             Ok(Some((from, rendered))) => {
                 let index = from.0.index;
                 state.rendered_from = Some(from);
-                self.parts.reports.forget("render");
+                self.deps.reports.forget("render");
                 if !std::mem::replace(&mut state.is_seeded, true) {
                     self.seed(&rendered);
                 }
@@ -138,9 +139,9 @@ impl Reconciler {
         store: Store,
         node: NodeId,
         facts: watch::Receiver<Option<Arc<NodeFacts>>>,
-        parts: Parts,
+        deps: ComponentDeps,
     ) -> Self {
-        Self { changes: store.changes(), reports: parts.reports.watch(), store, node, facts, parts }
+        Self { changes: store.changes(), reports: deps.reports.watch(), store, node, facts, deps }
     }
 
     /// Updates the quarantine. Returns whether it has changed, so that rendering has to be repeated.
@@ -154,8 +155,8 @@ impl Reconciler {
             store: &self.store,
             state: &state,
             facts: &facts,
-            checkers: &self.parts.checkers,
-            reports: self.parts.reports.all(),
+            checkers: &self.deps.checkers,
+            reports: self.deps.reports.all(),
         };
         quarantine.update(&input).await
     }
@@ -169,8 +170,8 @@ impl Reconciler {
     }
 
     fn seed(&self, rendered: &Rendered) {
-        let known = rendered.components.keys().filter_map(|name| self.parts.ledger.get(name));
-        self.parts.specs.seed(&self.parts.supervisor, known.map(|entry| entry.spec));
+        let known = rendered.components.keys().filter_map(|name| self.deps.ledger.get(name));
+        self.deps.specs.seed(&self.deps.supervisor, known.map(|entry| entry.spec));
     }
 
     /// `None`: it is too early, the cluster or the machine is not known yet.
@@ -185,7 +186,7 @@ impl Reconciler {
         let node = self.node;
         let from = (Arc::clone(&state), Arc::clone(&facts));
         let state = quarantine.rest(&state);
-        let reports = self.parts.reports.clone();
+        let reports = self.deps.reports.clone();
         let rendering = move || {
             let begun = Instant::now();
             let rendered = render::render(&state, node, &facts);
@@ -215,7 +216,7 @@ impl Reconciler {
                 continue;
             }
             let (sender, receiver) = watch::channel(wanted);
-            tasks.spawn(ComponentTask::new(self.parts.clone(), receiver).run(shutdown.clone()));
+            tasks.spawn(ComponentTask::new(self.deps.clone(), receiver).run(shutdown.clone()));
             running.insert(name, Running { wanted: sender, process, has_state });
         }
     }
@@ -229,19 +230,19 @@ impl Reconciler {
         let gone = running.extract_if(.., |name, _| !rendered.components.contains_key(name));
         let placement = Placement::of(&self.store.state());
         let leave = |(name, task): (String, Running)| {
-            let (parts, component) = (self.parts.clone(), name.clone());
+            let (deps, component) = (self.deps.clone(), name.clone());
             let shard = Shard::of_prometheus(&name).unwrap_or(Shard::FIRST);
             let wait_for = if task.has_state { placement.n_replicas(shard) } else { 0 };
             let secrets_dir = task.wanted.borrow().component.secrets_dir.clone();
             let leaving = tokio::spawn(async move {
-                parts.others.wait_for_takeover(&component, wait_for).await;
+                deps.others.wait_for_takeover(&component, wait_for).await;
                 tracing::info!(component, "no longer placed here, stopping it");
-                parts.specs.remove(&parts.supervisor, &task.process);
-                parts.reports.forget(&component);
+                deps.specs.remove(&deps.supervisor, &task.process);
+                deps.reports.forget(&component);
                 if let Some(dir) = secrets_dir {
                     secret_files::sweep(&dir, &BTreeSet::new());
                 }
-                if let Err(error) = parts.ledger.set(&component, None) {
+                if let Err(error) = deps.ledger.set(&component, None) {
                     tracing::warn!(component, %error, "cannot note that it is gone");
                 }
             });
@@ -261,13 +262,13 @@ impl Reconciler {
             rendered.missing.iter().map(|it| (it.name.clone(), it.reason.clone())).collect();
         for name in reported.keys().filter(|name| !now.contains_key(*name)) {
             if !rendered.components.contains_key(name) {
-                self.parts.reports.forget(name);
+                self.deps.reports.forget(name);
             }
         }
         for (name, reason) in
             now.iter().filter(|(name, reason)| reported.get(*name) != Some(reason))
         {
-            self.parts.reports.publish(name, fault_report(name, index, NO_BUILD, reason.clone()));
+            self.deps.reports.publish(name, fault_report(name, index, NO_BUILD, reason.clone()));
         }
         *reported = now;
     }
@@ -277,7 +278,7 @@ impl Reconciler {
             reason = message,
             "the stored state cannot be rendered; everything is left as it runs"
         );
-        self.parts.reports.publish(
+        self.deps.reports.publish(
             "render",
             fault_report("render", self.store.state().index, "WK-3015", message),
         );

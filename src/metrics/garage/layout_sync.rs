@@ -17,7 +17,7 @@ use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, spec::SitePlace};
 use watchkeep_peer::{cluster::Cluster, data_key::DataKey};
 use watchkeep_render::garage;
 use watchkeep_store::Store;
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// Interval while something is missing.
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
@@ -55,6 +55,7 @@ pub struct Progress {
     incomplete_rounds: u32,
 }
 
+#[async_trait]
 impl Task for LayoutSync {
     type State = Progress;
     const STARTS_AT_ONCE: bool = true;

@@ -10,7 +10,7 @@ use watchkeep_store::{
     Store, StoreError,
     command::{Change, Command, Precondition, Space},
 };
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const ROW: &str = "clock";
 pub(crate) const TICK_MS: u64 = 10_000;
@@ -72,6 +72,7 @@ impl JobClock {
     }
 }
 
+#[async_trait]
 impl Task for JobClock {
     type State = u64;
 

@@ -10,7 +10,7 @@ use std::{
     time::Duration,
 };
 use watchkeep_model::metric::{MetricFacts, MetricKind};
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// The refresh interval while no new metrics appear.
 pub const MAX_INTERVAL: Duration = Duration::from_secs(60);
@@ -79,6 +79,7 @@ pub struct MetadataRefresh {
     pub prometheus: Arc<dyn Prometheus>,
 }
 
+#[async_trait]
 impl Task for MetadataRefresh {
     type State = Duration;
     const STARTS_AT_ONCE: bool = true;

@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep};
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{Kind, Resource, UnixMs, cluster::DeclaredState};
 use watchkeep_store::command::{Change, Command, Space};
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// Selects the regions that get an object.
 const LABEL: &str = "regions";
@@ -132,6 +132,7 @@ struct SyncResponse {
 /// On the leader, sends rules and dashboards to the regions.
 pub struct RegionSync(pub Arc<Regions>);
 
+#[async_trait]
 impl Task for RegionSync {
     type State = BTreeMap<String, Sent>;
 

@@ -20,7 +20,7 @@ use watchkeep_base::clock::now_unix_ms;
 use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
 use watchkeep_model::{Kind, Revision, UnixMs, cluster::DeclaredState, spec::Region};
 use watchkeep_store::Store;
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const INTERVAL: Duration = Duration::from_secs(5);
 /// For one whole poll of a region, across all its servers.
@@ -40,6 +40,7 @@ pub struct Regions {
 /// On every node, polls all regions every few seconds, and at once when one is declared.
 pub struct RegionPolling(pub Arc<Regions>);
 
+#[async_trait]
 impl Task for RegionPolling {
     type State = Option<(Vec<Revision>, Instant)>;
     const STARTS_AT_ONCE: bool = true;

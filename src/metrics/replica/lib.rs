@@ -27,6 +27,7 @@ mod thanos_query;
 pub use replicas::Replicas;
 
 use bytes::Bytes;
+use futures_util::future::BoxFuture;
 use futures_util::future::join_all;
 use http::{Request, Response, StatusCode};
 use std::time::Duration;
@@ -80,20 +81,22 @@ fn sorted(replicas: &Replicas, component: &str) -> Vec<(bool, bool, u64, NodeId)
 ///
 /// # Errors
 /// No instance responded.
-pub async fn send(
-    replicas: &Replicas,
-    state: &DeclaredState,
-    component: &str,
-    request: &Request<Bytes>,
-) -> Result<(NodeId, Response<Bytes>), QueryError> {
-    if component != "prometheus" {
-        return first_responding(replicas, component, request).await;
-    }
-    if let Some(response) = thanos_query::send(replicas, state, request).await {
-        return Ok(response);
-    }
-    let (node, response) = without_thanos(replicas, state, request).await?;
-    Ok((node, thanos_query::warn_of_storage(state, request, response)))
+pub fn send<'a>(
+    replicas: &'a Replicas,
+    state: &'a DeclaredState,
+    component: &'a str,
+    request: &'a Request<Bytes>,
+) -> BoxFuture<'a, Result<(NodeId, Response<Bytes>), QueryError>> {
+    Box::pin(async move {
+        if component != "prometheus" {
+            return first_responding(replicas, component, request).await;
+        }
+        if let Some(response) = thanos_query::send(replicas, state, request).await {
+            return Ok(response);
+        }
+        let (node, response) = without_thanos(replicas, state, request).await?;
+        Ok((node, thanos_query::warn_of_storage(state, request, response)))
+    })
 }
 
 async fn without_thanos(

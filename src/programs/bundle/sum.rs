@@ -1,13 +1,14 @@
-//! sha256 as lower-case hex, over bytes and streams.
+//! sha256 as lower-case hex, over bytes and streams. It uses ring, which has assembly also for processors without SHA
+//! instructions: a node hashes hundreds of megabytes of programs.
 
 use data_encoding::HEXLOWER;
-use sha2::{Digest, Sha256};
+use ring::digest::{Context, SHA256, digest};
 use std::io::{self, Read, Write};
 
 /// The sum of `bytes`: 64 lower-case hex digits.
 #[must_use]
 pub fn of_bytes(bytes: &[u8]) -> String {
-    HEXLOWER.encode(&Sha256::digest(bytes))
+    HEXLOWER.encode(digest(&SHA256, bytes).as_ref())
 }
 
 /// Which side of a copy failed: a damaged source and a full disk need different advice.
@@ -41,7 +42,7 @@ pub fn of_reader(reader: &mut dyn Read) -> io::Result<(String, u64)> {
 /// # Errors
 /// Those of reader and writer.
 pub fn copy(reader: &mut dyn Read, writer: &mut dyn Write) -> Result<(String, u64), CopyError> {
-    let mut hasher = Sha256::new();
+    let mut hasher = Context::new(&SHA256);
     let mut length = 0u64;
     let mut buffer = vec![0u8; 128 * 1024];
     loop {
@@ -55,7 +56,7 @@ pub fn copy(reader: &mut dyn Read, writer: &mut dyn Write) -> Result<(String, u6
         writer.write_all(&buffer[..read]).map_err(CopyError::Write)?;
         length += read as u64;
     }
-    Ok((HEXLOWER.encode(&hasher.finalize()), length))
+    Ok((HEXLOWER.encode(hasher.finish().as_ref()), length))
 }
 
 /// Is `text` 64 lower-case hex digits?

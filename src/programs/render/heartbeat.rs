@@ -137,6 +137,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs the real programs: run scripts/test"]
     fn the_real_promtool_takes_the_rules() {
         let programs = checkers::programs();
         let dir = tempfile::tempdir().unwrap();

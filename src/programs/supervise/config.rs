@@ -3,6 +3,7 @@
 use super::logs::LogLimits;
 use std::path::PathBuf;
 use std::time::Duration;
+use watchkeep_task::TaskHealth;
 
 /// Missing folders are created.
 #[derive(Debug, Clone)]
@@ -19,6 +20,8 @@ pub struct Config {
     /// When logs are rotated.
     pub log_limits: LogLimits,
     pub timing: Timing,
+    /// Where a crash or a hang of the supervisor's own tasks is recorded.
+    pub tasks: TaskHealth,
 }
 
 impl Config {
@@ -32,6 +35,7 @@ impl Config {
             launcher: PathBuf::from("/proc/self/exe"),
             log_limits: LogLimits::default(),
             timing: Timing::default(),
+            tasks: TaskHealth::default(),
         }
     }
 }

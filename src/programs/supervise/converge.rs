@@ -11,11 +11,18 @@ use super::{
 use futures_util::future::{BoxFuture, FutureExt, join_all};
 use std::{
     collections::BTreeMap,
+    future::{pending, poll_fn},
+    panic::resume_unwind,
     sync::{Arc, Mutex, PoisonError},
+    task::Poll,
     time::Duration,
 };
-use tokio::{sync::watch, task::JoinHandle};
+use tokio::{
+    sync::watch,
+    task::{JoinError, JoinHandle},
+};
 use watchkeep_model::{observed::ProcessState, process::ProcessSpec};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// A spec and its launch hash.
 pub(super) type HashedSpec = (Arc<ProcessSpec>, String);
@@ -50,32 +57,51 @@ pub(super) struct Handle {
     task: JoinHandle<()>,
 }
 
-impl Converge {
-    /// Runs until the last wanted set is reached, or released.
-    pub(super) async fn run(mut self) {
-        let release = self.shared.release.clone();
-        loop {
-            let wanted = self.wanted.borrow_and_update().clone();
-            if let Some(specs) = &wanted.specs {
-                tokio::select! {
-                    () = release.cancelled() => break,
-                    () = self.converge(specs, wanted.is_last) => {}
-                }
-            }
-            self.settled.send_replace(wanted.round);
-            let changed = async { !wanted.is_last && self.wanted.changed().await.is_ok() };
-            tokio::select! {
-                () = release.cancelled() => break,
-                has_changed = changed => if !has_changed { break },
-            }
+#[async_trait]
+impl Task for Converge {
+    type State = ();
+
+    /// A child's task ends by itself only if it has panicked. That counts as a crash of this task, so it shows in the
+    /// status, and the round after it cleans the process up and starts it again.
+    async fn wait(&mut self, (): &mut ()) {
+        let child_ended = poll_fn(|context| {
+            let ended = self.children.iter_mut().find_map(|(name, handle)| {
+                let Poll::Ready(result) = handle.task.poll_unpin(context) else { return None };
+                Some((name.clone(), result))
+            });
+            ended.map_or(Poll::Pending, Poll::Ready)
+        });
+        let (name, result) = tokio::select! {
+            Ok(()) = self.wanted.changed() => return,
+            ended = child_ended => ended,
+        };
+        self.children.remove(&name);
+        match result.map_err(JoinError::try_into_panic) {
+            Err(Ok(panic)) => resume_unwind(panic),
+            // The supervisor is being released, so nothing may be started.
+            _ => pending().await,
         }
-        // Released tasks end by themselves. After the final set there are none.
-        join_all(self.children.into_values().map(|handle| handle.task)).await;
     }
 
+    async fn round(&mut self, (): &mut ()) -> RoundResult {
+        let wanted = self.wanted.borrow_and_update().clone();
+        if let Some(specs) = &wanted.specs {
+            self.converge(specs, wanted.is_last).await;
+        }
+        self.settled.send_replace(wanted.round);
+        Ok(())
+    }
+
+    async fn stop(&mut self, (): ()) {
+        // Released tasks end by themselves. After a crash they run on.
+        if self.shared.release.is_cancelled() {
+            join_all(std::mem::take(&mut self.children).into_values().map(|it| it.task)).await;
+        }
+    }
+}
+
+impl Converge {
     async fn converge(&mut self, specs: &BTreeMap<String, HashedSpec>, is_last: bool) {
-        // A task only ends by itself if it has panicked. Its process is then cleaned up and started again.
-        self.children.retain(|_, handle| !handle.task.is_finished());
         self.adopt(specs);
         self.stop_unwanted(specs).await;
         if !is_last {

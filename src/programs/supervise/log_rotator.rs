@@ -1,23 +1,24 @@
 //! Periodically rotates every log in the logs folder: the children's and the node's own.
 
-use super::rotate::rotate_if_long;
-use super::shared::Shared;
+use super::{config::Config, rotate::rotate_if_long};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
-use tokio::time::{MissedTickBehavior, interval};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
-/// Runs until release.
-pub(super) async fn rotate_logs(shared: Arc<Shared>) {
-    let mut tick = interval(shared.config.timing.rotate_every);
-    tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    loop {
-        tokio::select! {
-            () = shared.release.cancelled() => return,
-            _ = tick.tick() => {}
-        }
-        for log in logs(&shared.config.logs_dir) {
+pub(super) struct LogRotation(pub(super) Config);
+
+#[async_trait]
+impl Task for LogRotation {
+    type State = ();
+    const STARTS_AT_ONCE: bool = true;
+
+    async fn wait(&mut self, (): &mut ()) {
+        tokio::time::sleep(self.0.timing.rotate_every).await;
+    }
+
+    async fn round(&mut self, (): &mut ()) -> RoundResult {
+        for log in logs(&self.0.logs_dir) {
             let name = log.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-            let limits = shared.config.log_limits;
+            let limits = self.0.log_limits;
             let rotated = tokio::task::spawn_blocking(move || rotate_if_long(&log, limits)).await;
             match rotated {
                 Ok(Ok(true)) => tracing::info!(process = name, "log rotated"),
@@ -25,6 +26,7 @@ pub(super) async fn rotate_logs(shared: Arc<Shared>) {
                 Ok(Ok(false)) | Err(_) => {}
             }
         }
+        Ok(())
     }
 }
 

@@ -6,22 +6,21 @@ use super::{
     child::Goal,
     config::Config,
     converge::{Converge, DesiredProcesses, Goals, HashedSpec, lock},
-    log_rotator, protections,
+    log_rotator::LogRotation,
+    protections,
     records::{Records, launch_hash},
     run_lock,
     run_once::Runner,
     shared::{Shared, Statuses},
     validate,
 };
-use std::{
-    collections::BTreeMap,
-    path::PathBuf,
-    sync::{Arc, Mutex},
-};
-use tokio::{sync::watch, task::JoinHandle};
+use futures_util::future::BoxFuture;
+use std::{collections::BTreeMap, path::PathBuf, sync::Arc};
+use tokio::sync::watch;
 use tokio_util::sync::DropGuard;
 use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::process::ProcessSpec;
+use watchkeep_task::{Runner as TaskRunner, TaskSpec};
 
 /// Keeps a set of processes running. Dropped without [`Supervisor::stop_all`] it leaves them
 /// running, for the next [`Supervisor::open`] to adopt.
@@ -31,7 +30,7 @@ pub struct Supervisor {
     wanted: watch::Sender<DesiredProcesses>,
     settled: watch::Receiver<u64>,
     goals: Goals,
-    task: Mutex<Option<JoinHandle<()>>>,
+    tasks: TaskRunner,
     protections: Vec<String>,
     _release: DropGuard,
 }
@@ -43,48 +42,52 @@ impl Supervisor {
     /// # Errors
     /// `Files` when a folder or the record cannot be used, or when another process supervises
     /// from the same folder; `InvalidSpec` for an unusable owner.
-    pub async fn open(config: Config) -> Result<Self, SuperviseError> {
-        validate::check_owner(&config.owner)?;
-        let opening = config.clone();
-        let opened = tokio::task::spawn_blocking(move || {
-            let lock = run_lock::take(&opening)?;
-            let records = Records::open(opening.run_dir.join("children.json"), &opening.owner)?;
-            Ok((lock, records))
-        });
-        let (run_lock, records) = opened.await.map_err(|_| SuperviseError::Ended)??;
-        let cgroups = Cgroups::find();
-        let runner = Runner::new(config.launcher.clone());
-        let protections = protections::list(&runner, cgroups.as_ref().err()).await;
-        let release = Shutdown::new();
-        let shared = Arc::new(Shared {
-            config,
-            records,
-            cgroups: cgroups.ok(),
-            statuses: watch::Sender::new(Statuses::new()),
-            release: release.clone(),
-            _run_lock: run_lock,
-        });
-        let leftovers = adopt::find(&shared).await?;
-        let (wanted, wanted_receiver) = watch::channel(DesiredProcesses::default());
-        let (settled_sender, settled) = watch::channel(0);
-        let goals = Goals::default();
-        let converge = Converge {
-            shared: Arc::clone(&shared),
-            wanted: wanted_receiver,
-            settled: settled_sender,
-            goals: Arc::clone(&goals),
-            leftovers,
-            children: BTreeMap::new(),
-        };
-        tokio::spawn(log_rotator::rotate_logs(Arc::clone(&shared)));
-        Ok(Self {
-            shared,
-            wanted,
-            settled,
-            goals,
-            task: Mutex::new(Some(tokio::spawn(converge.run()))),
-            protections,
-            _release: release.drop_guard(),
+    pub fn open(config: Config) -> BoxFuture<'static, Result<Self, SuperviseError>> {
+        Box::pin(async move {
+            validate::check_owner(&config.owner)?;
+            let opening = config.clone();
+            let opened = tokio::task::spawn_blocking(move || {
+                let lock = run_lock::take(&opening)?;
+                let records = Records::open(opening.run_dir.join("children.json"), &opening.owner)?;
+                Ok((lock, records))
+            });
+            let (run_lock, records) = opened.await.map_err(|_| SuperviseError::Ended)??;
+            let cgroups = Cgroups::find();
+            let runner = Runner::new(config.launcher.clone());
+            let protections = protections::list(&runner, cgroups.as_ref().err()).await;
+            let release = Shutdown::new();
+            let shared = Arc::new(Shared {
+                config,
+                records,
+                cgroups: cgroups.ok(),
+                statuses: watch::Sender::new(Statuses::new()),
+                release: release.clone(),
+                _run_lock: run_lock,
+            });
+            let leftovers = adopt::find(&shared).await?;
+            let (wanted, wanted_receiver) = watch::channel(DesiredProcesses::default());
+            let (settled_sender, settled) = watch::channel(0);
+            let goals = Goals::default();
+            let converge = Converge {
+                shared: Arc::clone(&shared),
+                wanted: wanted_receiver,
+                settled: settled_sender,
+                goals: Arc::clone(&goals),
+                leftovers,
+                children: BTreeMap::new(),
+            };
+            let tasks = TaskRunner::new(shared.config.tasks.clone(), release.clone());
+            tasks.spawn(TaskSpec::every_node("supervisor").vital(), converge);
+            tasks.spawn(TaskSpec::every_node("log-rotation"), LogRotation(shared.config.clone()));
+            Ok(Self {
+                shared,
+                wanted,
+                settled,
+                goals,
+                tasks,
+                protections,
+                _release: release.drop_guard(),
+            })
         })
     }
 
@@ -122,6 +125,15 @@ impl Supervisor {
         self.shared.statuses.subscribe()
     }
 
+    /// The command line of the running process `name`.
+    #[must_use]
+    pub fn arguments(&self, name: &str) -> Option<Vec<String>> {
+        let pid = self.shared.statuses.borrow().get(name)?.pid?;
+        let process = procfs::process::Process::new(i32::try_from(pid).ok()?).ok()?;
+        // That of a process that is exiting is empty.
+        process.cmdline().ok().filter(|words| !words.is_empty())
+    }
+
     /// Requests a restart of `name`, which skips any back-off. Returns without waiting; `statuses` has the new process
     /// id when it is done.
     ///
@@ -150,13 +162,7 @@ impl Supervisor {
     /// Ends our own tasks and leaves the children running.
     pub async fn release(&self) {
         self.shared.release.cancel();
-        let task = lock(&self.task).take();
-        if let Some(Err(error)) = match task {
-            Some(task) => Some(task.await),
-            None => None,
-        } {
-            tracing::error!(%error, "the supervisor's task failed");
-        }
+        self.tasks.stopped().await;
     }
 
     /// Which protections of the children are on and which are off here, one sentence each.

@@ -60,7 +60,7 @@ fn with(mut object: Value, key: &str, value: impl Into<Value>) -> Value {
 
 async fn watchkeep() {
     let (dir, site) = (home(), Site::start().await);
-    let nodes = NodeConfig::three(dir.path(), "127.0.1").map(|mut config| {
+    let nodes = NodeConfig::three(dir.path()).map(|mut config| {
         config.add_unpacked_programs();
         config.start()
     });

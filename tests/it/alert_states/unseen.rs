@@ -1,14 +1,15 @@
 //! An alert that comes and goes while no control plane runs is added to the history afterwards, from Prometheus's
 //! data.
 
-use super::{ALERT_TIMEOUT, Api, NET, seconds};
+use super::{ALERT_TIMEOUT, assert_history_in_group, seconds, wait_for_history};
 use crate::harness::{
-    nodes::Nodes,
-    program_get,
+    client::query_path,
+    network::SERVER,
+    site::Site,
     wait::{always, eventually},
 };
 use axum::{Router, routing::get};
-use serde_json::{Value, json};
+use serde_json::json;
 use std::{
     net::SocketAddr,
     sync::{
@@ -27,7 +28,7 @@ struct Porch {
 
 impl Porch {
     async fn build() -> Self {
-        let listener = TcpListener::bind(format!("{NET}.9:0")).await.unwrap();
+        let listener = TcpListener::bind(format!("{SERVER}:0")).await.unwrap();
         let address = listener.local_addr().unwrap();
         let visitor = Arc::new(AtomicBool::new(false));
         let there = Arc::clone(&visitor);
@@ -41,82 +42,62 @@ impl Porch {
     }
 }
 
-impl Api {
-    /// An alert is pending, fires and resolves while every control plane is dead, so only the two Prometheus know.
-    pub(super) async fn alerts_during_a_total_outage_are_backfilled_from_prometheus(
-        &self,
-        nodes: &mut Nodes,
-    ) {
-        let porch = Porch::build().await;
-        let job = json!({"scrape_interval": "1s", "scrape_timeout": "1s"});
-        self.put("scrape-jobs", "scrape-job", "porch", job).await;
-        let target =
-            json!({"job": "porch", "project": "shop", "targets": [porch.address.to_string()]});
-        self.put("targets", "target", "porch", target).await;
-        let rules = json!([{"alert": "Visitor", "expr": "visitor_is_there == 1", "for": "4s"},
-            {"record": "porch:watched", "expr": "visitor_is_there"}]);
-        let group = json!({"project": "shop", "interval": "2s", "rules": rules});
-        self.put("rule-groups", "rule-group", "porch", group).await;
-        let replicas = eventually("both Prometheus to watch the porch", ALERT_TIMEOUT, || async {
-            let replicas = self.replicas(nodes, "porch:watched").await;
-            if replicas.len() == 2 { Ok(replicas) } else { Err(format!("{replicas:?}")) }
-        })
-        .await;
+/// An alert is pending, fires and resolves while every control plane is dead, so only the two Prometheus know.
+pub(super) async fn alerts_during_a_total_outage_are_backfilled_from_prometheus(site: &mut Site) {
+    let porch = Porch::build().await;
+    let job = json!({"scrape_interval": "1s", "scrape_timeout": "1s"});
+    site.put("scrape-jobs/porch", job).await;
+    let target = json!({"job": "porch", "project": "shop", "targets": [porch.address.to_string()]});
+    site.put("targets/porch", target).await;
+    let rules = json!([{"alert": "Visitor", "expr": "visitor_is_there == 1", "for": "4s"},
+        {"record": "porch:watched", "expr": "visitor_is_there"}]);
+    let group = json!({"project": "shop", "interval": "2s", "rules": rules});
+    site.put("rule-groups/porch", group).await;
+    let replicas = eventually("both Prometheus to watch the porch", ALERT_TIMEOUT, || async {
+        let replicas = replicas_with(site, "porch:watched").await;
+        if replicas.len() == 2 { Ok(replicas) } else { Err(format!("{replicas:?}")) }
+    })
+    .await;
 
-        (0..3).for_each(|n| nodes.kill(n));
-        porch.visitor.store(true, Ordering::Relaxed);
-        self.wait_for_result_on_all(
-            nodes,
-            &replicas,
-            r#"ALERTS{alertname="Visitor",alertstate="firing"}"#,
-        )
+    (0..3).for_each(|n| site.kill(n));
+    porch.visitor.store(true, Ordering::Relaxed);
+    wait_for_result_on_all(site, &replicas, r#"ALERTS{alertname="Visitor",alertstate="firing"}"#)
         .await;
-        porch.visitor.store(false, Ordering::Relaxed);
-        // Seven seconds without it: the alert has really ended, and no evaluation is merely late.
-        self.wait_for_result_on_all(
-            nodes,
-            &replicas,
-            r#"absent_over_time(ALERTS{alertname="Visitor"}[7s])"#,
-        )
+    porch.visitor.store(false, Ordering::Relaxed);
+    // Seven seconds without it: the alert has really ended, and no evaluation is merely late.
+    wait_for_result_on_all(site, &replicas, r#"absent_over_time(ALERTS{alertname="Visitor"}[7s])"#)
         .await;
-        let restarted_at = jiff::Timestamp::now().as_duration().as_secs_f64();
-        (0..3).for_each(|n| nodes.start_again(n));
+    let restarted_at = jiff::Timestamp::now().as_duration().as_secs_f64();
+    (0..3).for_each(|n| site.restart(n));
 
-        self.assert_history_in_group("porch", "Visitor", &["pending", "firing", "resolved"]).await;
-        let entries = self.wait_for_history("Visitor").await;
-        assert!(entries.iter().all(|item| seconds(&item["at"]) < restarted_at), "{entries:?}");
-        let at = |n: usize| seconds(&entries[n]["at"]);
-        assert!(at(1) - at(0) >= 3.5, "`for` of 4 s: {entries:?}");
-        always("it to be told once", Duration::from_secs(5), || async {
-            let entries = self.wait_for_history("Visitor").await;
-            if entries.len() == 3 { Ok(()) } else { Err(format!("{entries:?}")) }
-        })
-        .await;
-    }
+    assert_history_in_group(site, "porch", "Visitor", &["pending", "firing", "resolved"]).await;
+    let entries = wait_for_history(site, "Visitor").await;
+    assert!(entries.iter().all(|item| seconds(&item["at"]) < restarted_at), "{entries:?}");
+    let at = |n: usize| seconds(&entries[n]["at"]);
+    assert!(at(1) - at(0) >= 3.5, "`for` of 4 s: {entries:?}");
+    always("it to be told once", Duration::from_secs(5), || async {
+        let entries = wait_for_history(site, "Visitor").await;
+        if entries.len() == 3 { Ok(()) } else { Err(format!("{entries:?}")) }
+    })
+    .await;
+}
 
-    /// Addresses of the Prometheus for which `query` has a result.
-    pub(super) async fn replicas(&self, nodes: &Nodes, query: &str) -> Vec<String> {
-        let mut found = Vec::new();
-        for n in 1..=3 {
-            let url = format!("http://{NET}.{n}:9090/api/v1/query");
-            let data = nodes.dir().join(format!("n{n}/data"));
-            let request = program_get(&self.http, &data, &url);
-            let Ok(response) = request.query(&[("query", query)]).send().await else {
-                continue;
-            };
-            let response: Value = response.json().await.unwrap_or_default();
-            if response["data"]["result"].as_array().is_some_and(|result| !result.is_empty()) {
-                found.push(url);
-            }
+/// Addresses of the Prometheus for which `query` has a result.
+pub(super) async fn replicas_with(site: &Site, query: &str) -> Vec<String> {
+    let mut found = Vec::new();
+    for node in &site.nodes {
+        let response = node.config.program_json(9090, &query_path(query)).await.unwrap_or_default();
+        if response["data"]["result"].as_array().is_some_and(|result| !result.is_empty()) {
+            found.push(node.config.address.clone());
         }
-        found
     }
+    found
+}
 
-    async fn wait_for_result_on_all(&self, nodes: &Nodes, replicas: &[String], query: &str) {
-        eventually("every Prometheus to say so", ALERT_TIMEOUT, || async {
-            let found = self.replicas(nodes, query).await;
-            if found == replicas { Ok(()) } else { Err(format!("{query}: {found:?}")) }
-        })
-        .await;
-    }
+async fn wait_for_result_on_all(site: &Site, replicas: &[String], query: &str) {
+    eventually("every Prometheus to say so", ALERT_TIMEOUT, || async {
+        let found = replicas_with(site, query).await;
+        if found == replicas { Ok(()) } else { Err(format!("{query}: {found:?}")) }
+    })
+    .await;
 }

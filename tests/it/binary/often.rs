@@ -1,17 +1,20 @@
 //! Repeated upgrades, and a node's death at each step of one, lose no sample, alert or write. These tests take
 //! minutes each and run with `scripts/test --long`; `binary` has the short forms.
 
-use super::{Cluster, checksum, installed};
+use super::{
+    a_binary_that_hangs_or_dies_is_rolled_back, assert_all_run, checksum, installed, newer_binary,
+    node_pids, program_pids, roll_back_with_a_kill, start, upgrade_ok, wait_until_healthy,
+};
 use crate::harness::{
-    client::FailoverClient,
+    failover::FailoverClient,
     node::{Node, TIMEOUT},
     processes::pids,
     program,
+    site::{Site, program::ALL_PROGRAMS},
     steady::{Steady, check_for_gaps, now, scrapes},
     wait::eventually,
     writer::Writer,
 };
-use serde_json::Value;
 use std::{
     fs,
     os::unix::fs::MetadataExt as _,
@@ -30,14 +33,13 @@ const MAX_DOWNTIME: Duration = Duration::from_secs(30);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn ten_exchanges_lose_no_sample_no_alert_and_no_write() {
-    let dir = tempfile::tempdir().unwrap();
-    let cluster = Cluster::start(dir.path(), "127.0.64").await;
-    let steady = Steady::serve("127.0.64.9".parse().unwrap()).await;
-    steady.declare(&cluster.nodes[0], &cluster.token).await;
-    cluster.wait_until_healthy().await;
-    let (programs, processes, newer) = (cluster.programs(), cluster.processes(), cluster.newer());
+    let site = start(Site::builder().programs(ALL_PROGRAMS).real_timers()).await;
+    let steady = Steady::serve().await;
+    steady.declare(&site).await;
+    wait_until_healthy(&site).await;
+    let (programs, processes, newer) = (program_pids(&site), node_pids(&site), newer_binary(&site));
     let sums = [checksum(Path::new(&newer)), checksum(&program())];
-    let replicas: Vec<&Node> = cluster.nodes.iter().filter(|node| has_prometheus(node)).collect();
+    let replicas: Vec<&Node> = site.nodes.iter().filter(|node| has_prometheus(node)).collect();
     assert_eq!(replicas.len(), 2);
     for node in &replicas {
         // The notification shows only that one of them scrapes.
@@ -49,29 +51,28 @@ async fn ten_exchanges_lose_no_sample_no_alert_and_no_write() {
     }
 
     let (from, mut waits) = (now(), Vec::new());
-    let writers =
-        Writer::start_many(cluster.net, &cluster.token, N_WRITERS, Duration::from_secs(1));
+    let writers = Writer::start_many(&site.token, N_WRITERS, Duration::from_secs(1));
     // No wait is measured here: three nodes fetch and sync the large debug binary, and they share one disk.
-    cluster.upgrade_ok(&[&newer]);
-    cluster.wait_until_healthy().await;
-    cluster.assert_all_run(&sums[0]);
+    upgrade_ok(&site, &[&newer]);
+    wait_until_healthy(&site).await;
+    assert_all_run(&site, &sums[0]);
     for sum in sums.iter().cycle().skip(1).take(N_EXCHANGES) {
-        let client = FailoverClient::start(cluster.net, &cluster.token);
-        cluster.upgrade_ok(&["--back"]);
-        cluster.wait_until_healthy().await;
+        let client = FailoverClient::start(&site.token);
+        upgrade_ok(&site, &["--back"]);
+        wait_until_healthy(&site).await;
         waits.push(client.longest().await);
-        cluster.assert_all_run(sum);
+        assert_all_run(&site, sum);
     }
     let until = now();
     println!("longest waits for an answer, one for each exchange: {waits:?}");
-    writers.stop_and_find_all(&cluster.nodes, &cluster.token).await;
-    assert_eq!((cluster.programs(), cluster.processes()), (programs, processes), "restarted");
+    writers.stop_and_find_all(&site.nodes, &site.token).await;
+    assert_eq!((program_pids(&site), node_pids(&site)), (programs, processes), "restarted");
     assert_eq!(steady.notifications(), ["firing"], "it fired all along");
     for node in replicas {
         has_every_sample(node, from, until).await.unwrap();
     }
     assert!(waits.iter().all(|wait| *wait <= MAX_WAIT), "{waits:?}");
-    cluster.a_binary_that_hangs_or_dies_is_rolled_back(MAX_DOWNTIME).await;
+    a_binary_that_hangs_or_dies_is_rolled_back(&site, MAX_DOWNTIME).await;
 }
 
 fn has_prometheus(node: &Node) -> bool {
@@ -118,43 +119,41 @@ fn installed_inode(node: &Node) -> u64 {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_upgrade_completes_whichever_node_dies_at_whichever_step() {
-    let dir = tempfile::tempdir().unwrap();
-    let mut cluster = Cluster::start(dir.path(), "127.0.65").await;
-    let newer = cluster.newer();
-    cluster.upgrade_ok(&[&newer]);
-    cluster.wait_until_healthy().await;
+    let mut site = start(Site::builder().programs(ALL_PROGRAMS).real_timers()).await;
+    let newer = newer_binary(&site);
+    upgrade_ok(&site, &[&newer]);
+    wait_until_healthy(&site).await;
     let sums = [checksum(&program()), checksum(Path::new(&newer))];
     let deaths = (0..3).flat_map(|n| STEPS.map(|step| (n, step)));
     for ((n, (what, is_at_step)), sum) in deaths.zip(sums.iter().cycle()) {
         println!("node {} dies when {what}", n + 1);
-        let before = installed_inode(&cluster.nodes[n]);
-        cluster.roll_back_with_a_kill(|nodes| is_at_step(&nodes[n], before).then_some(n)).await;
-        cluster.assert_all_run(sum);
+        let before = installed_inode(&site.nodes[n]);
+        roll_back_with_a_kill(&mut site, |nodes| is_at_step(&nodes[n], before).then_some(n)).await;
+        assert_all_run(&site, sum);
     }
     // The leader decides which node upgrades next, and a new leader must continue from there.
     for ((what, is_at_step), sum) in STEPS.into_iter().zip(sums.iter().cycle()) {
         println!("the leader dies when this is so of another node: {what}");
-        let leader = leader(&cluster).await;
-        let before: Vec<u64> = cluster.nodes.iter().map(installed_inode).collect();
+        let leader = leader(&site).await;
+        let before: Vec<u64> = site.nodes.iter().map(installed_inode).collect();
         let victim = |nodes: &[Node]| {
             let mut others = (0..nodes.len()).filter(|n| *n != leader);
             others.any(|n| is_at_step(&nodes[n], before[n])).then_some(leader)
         };
-        cluster.roll_back_with_a_kill(victim).await;
-        cluster.assert_all_run(sum);
+        roll_back_with_a_kill(&mut site, victim).await;
+        assert_all_run(&site, sum);
     }
 }
 
 /// The index of the leader among the nodes.
-async fn leader(cluster: &Cluster) -> usize {
+async fn leader(site: &Site) -> usize {
     eventually("a leader", TIMEOUT, || async {
-        let request = cluster.nodes[0].call(&cluster.token, "GET", "/api/v1/status", Value::Null);
-        let (_, status) = request.await?;
+        let status = site.get("/api/v1/status").await?;
         let mut all = status["nodes"].as_array().into_iter().flatten();
         let leads = all.find(|node| node["id"] == status["cluster"]["leader"]);
         let address = leads.and_then(|node| node["address"].as_str());
         let is_leader = |node: &Node| address == Some(node.config.address.as_str());
-        cluster.nodes.iter().position(is_leader).ok_or_else(|| status.to_string())
+        site.nodes.iter().position(is_leader).ok_or_else(|| status.to_string())
     })
     .await
 }

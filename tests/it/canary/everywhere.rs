@@ -3,12 +3,12 @@
 use super::*;
 use std::path::PathBuf;
 
-impl Site {
+impl Secrets {
     /// Searches the files below the nodes' homes, and the command lines and environments of their processes.
     pub(super) fn searches_the_machine(&self) -> Vec<Found> {
-        let mut found = search::files(&self.dir.path().join("backup"), &self.canaries);
+        let mut found = search::files(&self.site.dir().join("backup"), &self.canaries);
         let mut n_processes = 0;
-        for node in &self.nodes {
+        for node in &self.site.nodes {
             found.extend(search::files(&node.config.home, &self.canaries));
             let pids = search::process_tree(node.pid().as_raw_nonzero().get().unsigned_abs());
             n_processes += pids.len();
@@ -46,7 +46,7 @@ impl Site {
     /// Searches the response to every `GET` of the API document (as admin), the programs' logs, and the output of
     /// commands.
     pub(super) async fn searches_every_response(&self) -> Vec<Found> {
-        let document = self.call("GET", "/api/v1/openapi.json", Value::Null).await.unwrap();
+        let document = self.site.get("/api/v1/openapi.json").await.unwrap();
         let mut found = Vec::new();
         let mut n_good = 0;
         for (n, path) in places::readable(&document).iter().enumerate() {
@@ -55,9 +55,9 @@ impl Site {
                 continue;
             }
             // The requests are spread over the nodes.
-            let node = &self.nodes[n % self.nodes.len()];
+            let node = &self.site.nodes[n % self.site.nodes.len()];
             let (status, response) =
-                node.call(&self.admin, "GET", path, Value::Null).await.unwrap();
+                node.call(&self.site.token, "GET", path, Value::Null).await.unwrap();
             n_good += usize::from(status == 200);
             found.extend(search::text(path, &response.to_string(), &self.canaries));
         }
@@ -90,7 +90,7 @@ impl Site {
     /// The archive is sent to outsiders, so not even declared values may be in it.
     fn searches_the_support_archive(&self) -> Vec<Found> {
         let (archive, folder) =
-            (self.dir.path().join("support.tar.gz"), self.dir.path().join("support"));
+            (self.site.dir().join("support.tar.gz"), self.site.dir().join("support"));
         let output = self.run(&["support", "--out"], Some(&archive));
         assert!(output.status.success(), "{output:?}");
         let file = std::fs::File::open(archive).unwrap();

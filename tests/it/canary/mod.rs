@@ -9,8 +9,10 @@ mod places;
 mod search;
 
 use crate::harness::{
-    node::{Node, NodeConfig, TIMEOUT, admin_token},
-    program,
+    network::SERVER,
+    node::{Node, TIMEOUT},
+    program, shared_http,
+    site::{Site, program::ALL_PROGRAMS},
     wait::eventually,
 };
 use nasty::{EchoServer, mail, web};
@@ -22,12 +24,7 @@ use std::{
     process::{Command, Output},
     sync::{Arc, Mutex},
 };
-use tempfile::TempDir;
 
-/// The first three octets of the nodes' addresses.
-const NET: &str = "127.0.23";
-/// The address of the servers that receive secrets.
-const ADDRESS: &str = "127.0.23.9";
 const SMTP: &str = "canary-smtp-Qk7vT2mZ9x";
 const SMTP_OLD: &str = "canary-smtp-old-B4hJ8s";
 const PASSWORD: &str = "canary password wR5-nL3";
@@ -42,10 +39,9 @@ const SCRAPED: &str = "canaryScrapezW8kT3vQ";
 const HEADER: &str = "canary-header-Ff3gW0pK";
 const IN_URL: &str = "canary-in-url-m2Xc7Vd5";
 
-struct Site {
-    dir: TempDir,
-    nodes: Vec<Node>,
-    admin: String,
+/// The secrets that a site uses, and where they were sent.
+struct Secrets {
+    site: Site,
     canaries: Vec<Canary>,
     /// The responses to invalid requests.
     errors: Vec<String>,
@@ -62,23 +58,27 @@ struct Site {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_secret_is_found_where_it_need_not_be() {
-    let mut site = Site::begin().await;
-    site.uses_every_secret().await;
-    let first = site.nodes.remove(0).stop().start();
-    site.nodes.insert(0, first);
-    site.is_ready().await;
-    site.delivers_to_echo_servers().await;
-    site.signs_in_through_echo_servers().await;
-    let mut found = site.searches_the_machine();
-    found.extend(site.searches_every_response().await);
-    found.extend(site.searches_errors_and_events());
+    let mut secrets = Secrets::begin().await;
+    secrets.uses_every_secret().await;
+    secrets.site.restart(0);
+    secrets.is_ready().await;
+    secrets.delivers_to_echo_servers().await;
+    secrets.signs_in_through_echo_servers().await;
+    let mut found = secrets.searches_the_machine();
+    found.extend(secrets.searches_every_response().await);
+    found.extend(secrets.searches_errors_and_events());
     let unwanted: Vec<&Found> = found.iter().filter(|it| !places::is_allowed(it)).collect();
     assert!(unwanted.is_empty(), "{unwanted:#?}");
     // Shows that the search works at all.
     for declared in [HEADER, IN_URL] {
         assert!(found.iter().any(|it| it.canary == declared), "{declared} must be in its channel");
     }
-    let sent = [(&site.mail, SMTP), (&site.oidc, OIDC), (&site.ldap, LDAP), (&site.web, SCRAPED)];
+    let sent = [
+        (&secrets.mail, SMTP),
+        (&secrets.oidc, OIDC),
+        (&secrets.ldap, LDAP),
+        (&secrets.web, SCRAPED),
+    ];
     for (server, secret) in sent {
         let received = server.received();
         assert!(
@@ -88,47 +88,41 @@ async fn no_secret_is_found_where_it_need_not_be() {
     }
 }
 
-impl Site {
+impl Secrets {
     async fn begin() -> Self {
-        // Another test may have been faster.
-        let _ = rustls::crypto::ring::default_provider().install_default();
-        let dir = tempfile::tempdir().unwrap();
-        let ((mail, certificate), web) = (mail(ADDRESS).await, web(ADDRESS).await);
-        let (oidc, (ldap, ldap_certificate)) = outside::servers(ADDRESS).await;
-        let nodes: Vec<Node> = NodeConfig::three(dir.path(), NET)
-            .map(|mut config| {
-                config.conf.push_str("profile = \"fast\"\n");
-                config.add_unpacked_programs();
-                config.start()
-            })
-            .into();
-        let admin = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
+        let ((mail, certificate), web) = (mail(SERVER).await, web(SERVER).await);
+        let (oidc, (ldap, ldap_certificate)) = outside::servers(SERVER).await;
+        let site = Site::builder()
+            .nodes(3)
+            .programs(ALL_PROGRAMS)
+            .fast_elections()
+            .real_timers()
+            .start()
+            .await;
         let known =
             [SMTP, SMTP_OLD, PASSWORD, WRONG, PASSPHRASE, HEADER, IN_URL, OIDC, LDAP, SCRAPED];
         let mut canaries: Vec<Canary> =
             known.into_iter().map(|text| Canary::new(text, text)).collect();
-        let formation = fs::read_to_string(dir.path().join("token")).unwrap();
+        let formation = fs::read_to_string(site.dir().join("token")).unwrap();
         canaries.push(Canary::new("formation token", formation.trim()));
-        canaries.push(Canary::new("admin token", secret_of(&admin)));
+        canaries.push(Canary::new("admin token", secret_of(&site.token)));
         let password = |node: &Node| {
             fs::read_to_string(node.config.data().join("initial-admin-password")).ok()
         };
-        let first = nodes.iter().find_map(password).unwrap();
+        let first = site.nodes.iter().find_map(password).unwrap();
         canaries.push(Canary::new("first password", first.trim()));
-        for node in &nodes {
+        for node in &site.nodes {
             let login = node.config.data().join(watchkeep_model::process::LOGIN_FILE);
             let login = fs::read_to_string(login).unwrap();
             canaries.push(Canary::new("programs' password", login.trim()));
         }
         let mut streams = Vec::new();
-        for node in &nodes {
-            streams.push(outside::listen_to_events(node, &admin).await);
+        for node in &site.nodes {
+            streams.push(outside::listen_to_events(node, &site.token).await);
         }
         let errors = Vec::new();
         Self {
-            dir,
-            nodes,
-            admin,
+            site,
             canaries,
             errors,
             streams,
@@ -144,9 +138,9 @@ impl Site {
     async fn is_ready(&self) {
         eventually("the programs to be ready again", TIMEOUT, || async {
             let mut n_ready = 0;
-            for node in &self.nodes {
+            for node in &self.site.nodes {
                 let (_, status) =
-                    node.call(&self.admin, "GET", "/api/v1/status", Value::Null).await?;
+                    node.call(&self.site.token, "GET", "/api/v1/status", Value::Null).await?;
                 let all = status["components"].as_array().cloned().unwrap_or_default();
                 n_ready += all
                     .iter()
@@ -157,13 +151,6 @@ impl Site {
             if n_ready == 9 { Ok(()) } else { Err(format!("{n_ready} seen ready, 9 are due")) }
         })
         .await;
-    }
-
-    async fn call(&self, method: &str, path: &str, body: Value) -> Result<Value, String> {
-        match self.nodes[0].call(&self.admin, method, path, body).await? {
-            (200..=299, response) => Ok(response),
-            (status, response) => Err(format!("{method} {path}: {status} {response}")),
-        }
     }
 
     async fn uses_every_secret(&mut self) {
@@ -177,7 +164,7 @@ impl Site {
             ("secrets/smtp", json!({"title": "of the mail server"})),
             (
                 "channels/mail",
-                json!({"type": "mail", "host": ADDRESS, "port": mail.port(), "tls": "tls",
+                json!({"type": "mail", "host": SERVER, "port": mail.port(), "tls": "tls",
                        "ca": self.certificate,
                        "username": "watch", "password_secret": "smtp", "from": "w@example.org",
                        "to": ["ops@example.org"]}),
@@ -201,7 +188,10 @@ impl Site {
             ),
             ("users/eve", json!({"role": "admin"})),
         ] {
-            self.call("PUT", &format!("/api/v1/{path}"), json!({ "spec": spec })).await.unwrap();
+            self.site
+                .request("PUT", &format!("/api/v1/{path}"), json!({ "spec": spec }))
+                .await
+                .unwrap();
         }
         for (name, value) in [
             ("smtp", SMTP_OLD),
@@ -211,10 +201,10 @@ impl Site {
             ("scraped", SCRAPED),
         ] {
             let path = format!("/api/v1/secrets/{name}/value");
-            self.call("POST", &path, json!({ "value": value })).await.unwrap();
+            self.site.request("POST", &path, json!({ "value": value })).await.unwrap();
         }
         let body = json!({ "password": PASSWORD });
-        self.call("POST", "/api/v1/users/eve/password", body).await.unwrap();
+        self.site.request("POST", "/api/v1/users/eve/password", body).await.unwrap();
         self.signs_in().await;
         self.makes_tokens().await;
         self.sends_invalid_requests().await;
@@ -223,8 +213,8 @@ impl Site {
 
     /// Signs in with wrong and right passwords, and adds the session's cookie to the canaries.
     async fn signs_in(&mut self) {
-        let http = crate::harness::http().build().unwrap();
-        let url = format!("{}/api/v1/session", self.nodes[0].config.url());
+        let http = shared_http();
+        let url = format!("{}/api/v1/session", self.site.nodes[0].config.url());
         for (user, password) in [("eve", WRONG), (WRONG, "x"), ("eve", PASSWORD)] {
             let form = json!({ "user": user, "password": password });
             let response = http.post(&url).json(&form).send().await.unwrap();
@@ -240,25 +230,34 @@ impl Site {
 
     async fn makes_tokens(&mut self) {
         let body = json!({"name": "ci", "role": "admin"});
-        let created = self.call("POST", "/api/v1/tokens", body).await.unwrap();
+        let created = self.site.request("POST", "/api/v1/tokens", body).await.unwrap();
         let token = created["token"].as_str().unwrap().to_owned();
         self.canaries.push(Canary::new("API token", secret_of(&token)));
-        let used = self.nodes[0].call(&token, "GET", "/api/v1/status", Value::Null).await.unwrap();
+        let used =
+            self.site.with_token(&token).call("GET", "/api/v1/status", Value::Null).await.unwrap();
         assert_eq!(used.0, 200);
         let wrong = format!("{token}x");
         assert_eq!(
-            self.nodes[0].call(&wrong, "GET", "/api/v1/status", Value::Null).await.unwrap().0,
+            self.site
+                .with_token(&wrong)
+                .call("GET", "/api/v1/status", Value::Null)
+                .await
+                .unwrap()
+                .0,
             401
         );
-        let created =
-            self.call("POST", "/api/v1/join-tokens", json!({"role": "node"})).await.unwrap();
+        let created = self
+            .site
+            .request("POST", "/api/v1/join-tokens", json!({"role": "node"}))
+            .await
+            .unwrap();
         self.canaries
             .push(Canary::new("join token", secret_of(created["token"].as_str().unwrap())));
     }
 
     /// Errors are where secrets leak: bodies that are not JSON, unknown fields, wrong types.
     async fn sends_invalid_requests(&mut self) {
-        let http = crate::harness::http().build().unwrap();
+        let http = shared_http();
         for (path, body) in [
             ("secrets/smtp/value", format!("{{\"value\": \"{SMTP}\", \"{SMTP}\": 1}}")),
             ("secrets/smtp/value", format!("{{\"value\": [\"{SMTP}\"]}}")),
@@ -269,9 +268,9 @@ impl Site {
             ("session", format!("{{\"user\": \"eve\", \"password\": [\"{PASSWORD}\"]}}")),
             ("session", format!("{{\"user\": \"eve\", \"pasword\": \"{PASSWORD}\"}}")),
         ] {
-            let request = http.post(format!("{}/api/v1/{path}", self.nodes[0].config.url()));
+            let request = http.post(format!("{}/api/v1/{path}", self.site.nodes[0].config.url()));
             let request =
-                request.bearer_auth(&self.admin).header("content-type", "application/json");
+                request.bearer_auth(&self.site.token).header("content-type", "application/json");
             let response = request.body(body.clone()).send().await.unwrap();
             assert!(response.status().is_client_error(), "{path} {body}: {}", response.status());
             self.errors.push(response.text().await.unwrap());
@@ -279,9 +278,9 @@ impl Site {
     }
 
     fn takes_a_backup(&self) {
-        let file = self.dir.path().join("passphrase");
+        let file = self.site.dir().join("passphrase");
         watchkeep_base::atomic_file::write(&file, PASSPHRASE.as_bytes(), 0o600).unwrap();
-        let to = self.dir.path().join("backup");
+        let to = self.site.dir().join("backup");
         let words = ["snapshot", "save", to.to_str().unwrap(), "--passphrase-file"];
         let saved = self.run(&words, Some(&file));
         assert!(saved.status.success(), "{}", String::from_utf8_lossy(&saved.stderr));
@@ -292,7 +291,7 @@ impl Site {
     fn run(&self, words: &[&str], file: Option<&Path>) -> Output {
         let mut command = Command::new(program());
         command.args(words);
-        command.args(file).arg("--data-dir").arg(self.nodes[0].config.data());
+        command.args(file).arg("--data-dir").arg(self.site.nodes[0].config.data());
         command.output().unwrap()
     }
 
@@ -307,7 +306,7 @@ impl Site {
         for channel in ["mail", "web"] {
             let path = format!("/api/v1/channels/{channel}/test");
             let result = eventually("an answer of the server", TIMEOUT, || {
-                self.call("POST", &path, json!({}))
+                self.site.request("POST", &path, json!({}))
             })
             .await;
             assert_eq!(result["results"][0]["ok"], false, "{result}");

@@ -2,16 +2,17 @@
 //! errors.
 
 use super::{
-    LDAP, Site,
+    LDAP, Secrets,
     nasty::{self, EchoServer},
 };
 use crate::harness::{
     node::{Node, TIMEOUT},
+    shared_http,
     wait::eventually,
 };
 use data_encoding::BASE64;
 use futures_util::StreamExt as _;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::{
     net::SocketAddr,
     sync::{Arc, Mutex},
@@ -29,7 +30,7 @@ pub(super) async fn servers(address: &str) -> (EchoServer, (EchoServer, String))
 /// Subscribes to a node's events. The returned buffer collects them, and remains after the node has stopped.
 pub(super) async fn listen_to_events(node: &Node, token: &str) -> Arc<Mutex<Vec<u8>>> {
     let events = Arc::new(Mutex::new(Vec::new()));
-    let http = crate::harness::http().build().unwrap();
+    let http = shared_http();
     let response = eventually("the stream of events", TIMEOUT, || async {
         let request = http.get(format!("{}/api/v1/events", node.config.url())).bearer_auth(token);
         let response = request.send().await.map_err(|error| error.to_string())?;
@@ -136,11 +137,11 @@ fn refusal(id: u8, diagnostic: &str) -> Vec<u8> {
     message
 }
 
-impl Site {
+impl Secrets {
     /// Signs in through each of the two, since each gets its secret during a sign-in.
     pub(super) async fn signs_in_through_echo_servers(&mut self) {
         let grants = json!([{"group": "ops", "role": "viewer"}]);
-        let settings = self.call("GET", "/api/v1/settings/default", Value::Null).await.unwrap();
+        let settings = self.site.get("/api/v1/settings/default").await.unwrap();
         let mut spec = settings["spec"].clone();
         spec["sign_in"] = json!({
             "oidc": {"issuer": format!("http://{}", self.oidc.address), "client_id": "watchkeep",
@@ -149,8 +150,11 @@ impl Site {
                      "base": "dc=example",
                      "bind_dn": "cn=reader,dc=example", "bind_password": "ldap", "grants": grants},
         });
-        self.call("PUT", "/api/v1/settings/default", json!({ "spec": spec })).await.unwrap();
-        for n in 0..self.nodes.len() {
+        self.site
+            .request("PUT", "/api/v1/settings/default", json!({ "spec": spec }))
+            .await
+            .unwrap();
+        for n in 0..self.site.nodes.len() {
             self.signs_in_by_the_provider(n).await;
             self.signs_in_by_the_directory(n).await;
         }
@@ -159,7 +163,7 @@ impl Site {
     async fn signs_in_by_the_provider(&mut self, n: usize) {
         let http = crate::harness::http();
         let http = http.redirect(reqwest::redirect::Policy::none()).build().unwrap();
-        let url = format!("{}/api/v1/session/oidc", self.nodes[n].config.url());
+        let url = format!("{}/api/v1/session/oidc", self.site.nodes[n].config.url());
         // A node does not redirect to the provider until it has the new settings.
         let (cookie, to) = eventually("the way to the provider", TIMEOUT, || async {
             let response = http.get(&url).send().await.map_err(|error| error.to_string())?;
@@ -184,8 +188,8 @@ impl Site {
     }
 
     async fn signs_in_by_the_directory(&mut self, n: usize) {
-        let http = crate::harness::http().build().unwrap();
-        let url = format!("{}/api/v1/session", self.nodes[n].config.url());
+        let http = shared_http();
+        let url = format!("{}/api/v1/session", self.site.nodes[n].config.url());
         let form = json!({"user": "ann", "password": "anything"});
         let response = http.post(url).json(&form).send().await.unwrap();
         assert!(!response.status().is_success(), "{}", response.status());

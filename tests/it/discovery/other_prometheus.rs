@@ -13,7 +13,7 @@ use std::{
     process::{Child, Command, Stdio},
 };
 
-const ADDRESS: &str = "127.0.45.7:9090";
+const ADDRESS: &str = "127.0.10.7:9090";
 
 pub struct OtherPrometheus {
     child: Child,

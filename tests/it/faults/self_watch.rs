@@ -4,13 +4,14 @@
 use crate::harness::{
     demo::kill,
     disk::SmallDisk,
-    home, needs,
-    node::{Node, NodeConfig, TIMEOUT},
+    needs,
+    network::{NET, SERVER},
+    node::{NodeConfig, TIMEOUT},
     program, program_get,
+    site::{Site, program::ALL_PROGRAMS},
     wait::eventually,
 };
 use axum::{Router, http::StatusCode, routing::post};
-use rustix::process::{Signal, kill_process};
 use serde_json::{Value, json};
 use std::{
     collections::BTreeSet,
@@ -19,10 +20,8 @@ use std::{
     sync::{Arc, Mutex},
     time::Duration,
 };
-use watchkeep_demo::api::Api;
 use watchkeep_peer::ca::{Authority, LEAF_LIFE, Role};
 
-const NET: &str = "127.0.28";
 /// The longest `for` of a built-in rule that is tried here, and a margin.
 const FIRE_TIMEOUT: Duration = Duration::from_secs(300);
 const DAY: Duration = Duration::from_secs(24 * 3600);
@@ -37,17 +36,16 @@ const NEEDS_A_BUG: &str = "WatchkeepTaskStuck";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_built_in_rule_fires_for_a_real_fault() {
-    let dir = home();
-    let mut site = Site::start(dir.path()).await;
-    site.the_rules_are_there_and_say_where_they_come_from().await;
-    site.set_up_the_default_receiver().await;
-    site.an_admin_shortens_the_delays().await;
+    let mut rules = BuiltInRules::start().await;
+    rules.the_rules_are_there_and_say_where_they_come_from().await;
+    rules.set_up_the_default_receiver().await;
+    rules.an_admin_shortens_the_delays().await;
 
-    site.fires("WatchkeepCertificateEnding", r#""certificate":"public""#).await;
+    rules.fires("WatchkeepCertificateEnding", r#""certificate":"public""#).await;
 
     // The node on the small disk unpacks its programs there, which would take the space that is left.
     eventually("the programs of all nodes", TIMEOUT, || async {
-        let status = site.get("/api/v1/status").await;
+        let status = rules.site.on(1).get("/api/v1/status").await.unwrap();
         let components = status["components"].as_array().unwrap();
         let has_all_alertmanagers =
             components.iter().filter(|it| it["name"] == "alertmanager").count() == 3;
@@ -55,101 +53,109 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
         if is_ready { Ok(()) } else { Err(status.to_string()) }
     })
     .await;
-    site.disk.fill_but(20);
-    site.fires("WatchkeepDiskFilling", &format!(r#""node":"{NET}.3""#)).await;
-    site.disk.free();
+    rules.disk.fill_but(20);
+    rules.fires("WatchkeepDiskFilling", &format!(r#""node":"{NET}.3""#)).await;
+    rules.disk.free();
     // The alerts so far went to four channels: one accepts them, one is out of order, and two refuse both the alerts
     // and the notices about each other's failure.
-    site.the_default_receiver_was_notified_of("WatchkeepCertificateEnding").await;
-    site.fires("WatchkeepNotificationsFailing", "").await;
-    site.fires("WatchkeepNotificationsLate", "").await;
+    rules.the_default_receiver_was_notified_of("WatchkeepCertificateEnding").await;
+    rules.fires("WatchkeepNotificationsFailing", "").await;
+    rules.fires("WatchkeepNotificationsLate", "").await;
 
     // Acts like an external Alertmanager whose token was revoked, and that keeps retrying.
     for _ in 0..30 {
         let path = "/api/v1/notify/operators";
         let (status, response) =
-            site.nodes[1].call("revoked", "POST", path, json!({})).await.unwrap();
+            rules.site.nodes[1].call("revoked", "POST", path, json!({})).await.unwrap();
         assert_eq!(status, 401, "{response}");
     }
-    site.fires("WatchkeepCredentialsRefused", "").await;
+    rules.fires("WatchkeepCredentialsRefused", "").await;
 
     for name in ["refuses", "broken"] {
-        let url = format!("http://{}/{name}", site.webhook_server);
-        site.put(&format!("remote-storages/{name}"), json!({"url": url})).await;
+        let url = format!("http://{}/{name}", rules.webhook_server);
+        rules.site.on(1).put(&format!("remote-storages/{name}"), json!({"url": url})).await;
     }
-    site.fires("WatchkeepRemoteStorageLosing", r#""remote_name":"refuses""#).await;
-    site.fires("WatchkeepRemoteStorageBehind", r#""remote_name":"broken""#).await;
+    rules.fires("WatchkeepRemoteStorageLosing", r#""remote_name":"refuses""#).await;
+    rules.fires("WatchkeepRemoteStorageBehind", r#""remote_name":"broken""#).await;
     // Both stay declared: Prometheus takes a minute to drop a storage that does not respond.
 
     // Nothing listens at this address.
-    site.put("secrets/lost", json!({})).await;
-    let lost = json!({"servers": [format!("http://{NET}.9:8420")], "token_secret": "lost"});
-    site.put("regions/lost", lost).await;
-    site.fires("WatchkeepRegionLost", r#""region":"lost""#).await;
+    rules.site.on(1).put("secrets/lost", json!({})).await;
+    let lost = json!({"servers": [format!("http://{SERVER}:8420")], "token_secret": "lost"});
+    rules.site.on(1).put("regions/lost", lost).await;
+    rules.fires("WatchkeepRegionLost", r#""region":"lost""#).await;
 
     // A host whose agent is gone.
-    let host = json!({"agent": "0".repeat(32), "address": format!("{NET}.9")});
-    site.put("hosts/db1", host).await;
+    let host = json!({"agent": "0".repeat(32), "address": SERVER});
+    rules.site.on(1).put("hosts/db1", host).await;
     // `HostDown` would take the place of the exporter's alert.
-    site.nodes[1].delete_alerts_of_pack(&site.token, "node").await;
-    site.put("exporters/mysql", json!({"program": "mysqld_exporter", "hosts": ["db1"]})).await;
-    site.fires("WatchkeepExporterDown", r#""exporter":"mysql""#).await;
+    rules.site.on(1).delete_alerts_of_pack("node").await;
+    rules
+        .site
+        .on(1)
+        .put("exporters/mysql", json!({"program": "mysqld_exporter", "hosts": ["db1"]}))
+        .await;
+    rules.fires("WatchkeepExporterDown", r#""exporter":"mysql""#).await;
 
     let twins = r#"label_replace(vector(1), "a", "1", "", "") or vector(1)"#;
     let rule = json!({"record": "joined", "expr": format!("vector(1) * on () ({twins})")});
-    site.put("rule-groups/failing", json!({"rules": [rule]})).await;
-    site.fires("WatchkeepRulesFailing", r#""rule_group":"failing""#).await;
+    rules.site.on(1).put("rule-groups/failing", json!({"rules": [rule]})).await;
+    rules.fires("WatchkeepRulesFailing", r#""rule_group":"failing""#).await;
 
     // Its passphrase never gets a value.
-    site.put("secrets/passphrase", json!({})).await;
-    let mut settings = site.get("/api/v1/settings/default").await["spec"].take();
+    rules.site.on(1).put("secrets/passphrase", json!({})).await;
+    let mut settings =
+        rules.site.on(1).get("/api/v1/settings/default").await.unwrap()["spec"].take();
     settings["backups"] = json!({"passphrase_secret": "passphrase"});
-    site.put("settings/default", settings).await;
-    site.fires("WatchkeepBackupOverdue", "").await;
+    rules.site.on(1).put("settings/default", settings).await;
+    rules.fires("WatchkeepBackupOverdue", "").await;
 
-    site.a_cmdb_forgets_all_hosts().await;
-    site.fires("WatchkeepListHeld", r#""list":"hosts of cmdb""#).await;
+    rules.a_cmdb_forgets_all_hosts().await;
+    rules.fires("WatchkeepListHeld", r#""list":"hosts of cmdb""#).await;
 
     // No checker finds this mistake, only the running program.
-    let no_authority = site.nodes[0].config.home.join("no-authority.pem");
+    let no_authority = rules.site.nodes[0].config.home.join("no-authority.pem");
     fs::write(&no_authority, "no certificate").unwrap();
-    site.put("projects/lab", json!({})).await;
-    let target = json!({"job": "broken", "project": "lab", "targets": [format!("{NET}.9:9")]});
-    site.put("scrape-jobs/broken", json!({})).await;
-    site.put("targets/broken", target).await;
-    site.scrapes("broken").await;
-    site.put("scrape-jobs/broken", json!({"tls_config": {"ca_file": no_authority}})).await;
-    site.fires("WatchkeepConfigurationRefused", r#""exported_component":"prometheus""#).await;
+    rules.site.on(1).put("projects/lab", json!({})).await;
+    let target = json!({"job": "broken", "project": "lab", "targets": [format!("{SERVER}:9")]});
+    rules.site.on(1).put("scrape-jobs/broken", json!({})).await;
+    rules.site.on(1).put("targets/broken", target).await;
+    rules.scrapes("broken").await;
+    rules
+        .site
+        .on(1)
+        .put("scrape-jobs/broken", json!({"tls_config": {"ca_file": no_authority}}))
+        .await;
+    rules.fires("WatchkeepConfigurationRefused", r#""exported_component":"prometheus""#).await;
 
-    site.remove_the_alertmanager_of(0).await;
-    site.fires("WatchkeepReplicaMissing", r#""component":"alertmanager""#).await;
+    rules.remove_the_alertmanager_of(0).await;
+    rules.fires("WatchkeepReplicaMissing", r#""component":"alertmanager""#).await;
 
-    site.kill(0);
-    site.fires("WatchkeepNodeDown", &format!(r#""node":"{NET}.1""#)).await;
-    site.kill(2);
-    site.fires("WatchkeepNoQuorum", &format!(r#""node":"{NET}.2""#)).await;
+    rules.site.kill(0);
+    rules.fires("WatchkeepNodeDown", &format!(r#""node":"{NET}.1""#)).await;
+    rules.site.kill(2);
+    rules.fires("WatchkeepNoQuorum", &format!(r#""node":"{NET}.2""#)).await;
 
-    let fired = site.fired.lock().unwrap().clone();
+    let fired = rules.fired.lock().unwrap().clone();
     let is_shown = |rule: &&String| {
         fired.contains(*rule)
             || NEED_THANOS.contains(&rule.as_str())
             || [NEEDS_A_BUG, NEEDS_A_DEVICE].contains(&rule.as_str())
     };
-    let silent: Vec<_> = site.rules.iter().filter(|rule| !is_shown(rule)).collect();
+    let silent: Vec<_> = rules.names.iter().filter(|rule| !is_shown(rule)).collect();
     assert!(silent.is_empty(), "rules that never fired: {silent:?}");
 }
 
-struct Site {
-    nodes: Vec<Node>,
+struct BuiltInRules {
+    /// Requests go to its second node, which is never killed.
+    site: Site,
     /// The third node's disk.
     disk: SmallDisk,
-    token: String,
-    http: reqwest::Client,
     /// The address of a server that accepts, refuses or fails, depending on the path.
     webhook_server: String,
     /// The messages that the working channel received.
     received: Arc<Mutex<Vec<Value>>>,
-    rules: BTreeSet<String>,
+    names: BTreeSet<String>,
     fired: Mutex<BTreeSet<String>>,
 }
 
@@ -182,67 +188,47 @@ async fn channels(received: Arc<Mutex<Vec<Value>>>) -> String {
     address
 }
 
-impl Site {
-    async fn start(dir: &Path) -> Self {
-        let mut configs = NodeConfig::three(dir, NET);
-        let (cert, key) = old_certificate(dir);
-        configs[0].public = format!("cert = {cert:?}\nkey = {key:?}\n");
-        let Some(disk) = SmallDisk::mount(&configs[2].data(), 2000) else {
-            needs::skip("permission to mount a tmpfs in a namespace");
+impl BuiltInRules {
+    async fn start() -> Self {
+        let mut disk = None;
+        let configure = |n: usize, config: &mut NodeConfig| {
+            if n == 0 {
+                let (cert, key) = old_certificate(&config.home);
+                config.public = format!("cert = {cert:?}\nkey = {key:?}\n");
+            } else if n == 2 {
+                let Some(small) = SmallDisk::mount(&config.data(), 2000) else {
+                    needs::skip("permission to mount a tmpfs in a namespace");
+                };
+                config.command = small.command(program());
+                disk = Some(small);
+            }
         };
-        configs[2].command = disk.command(program());
-        let mut nodes = Vec::new();
-        for mut config in configs {
-            config.add_unpacked_programs();
-            nodes.push(config.start());
-        }
-        let mut passwords: Vec<PathBuf> =
-            nodes.iter().map(|node| node.config.data().join("initial-admin-password")).collect();
-        passwords.push(disk.path("initial-admin-password"));
-        let token = eventually("the first account", TIMEOUT, || async {
-            let mut read = passwords.iter().filter_map(|file| fs::read_to_string(file).ok());
-            let password = read.next().ok_or("no password")?;
-            let api = Api::new(&nodes[1].config.url()).map_err(|error| error.to_string())?;
-            let token = api.make_token("admin", password.trim(), "test").await;
-            token.map_err(|error| error.to_string())
-        })
-        .await;
-        let http = crate::harness::http().timeout(Duration::from_secs(5));
+        let site = Site::builder()
+            .nodes(3)
+            .programs(ALL_PROGRAMS)
+            .real_timers()
+            .start_with(configure)
+            .await;
         Self {
-            nodes,
-            disk,
-            token,
-            http: http.build().unwrap(),
+            site,
+            disk: disk.unwrap(),
             webhook_server: String::new(),
             received: Arc::default(),
-            rules: BTreeSet::new(),
+            names: BTreeSet::new(),
             fired: Mutex::default(),
         }
     }
 
-    /// Uses the second node, which is never killed.
-    async fn get(&self, path: &str) -> Value {
-        let (status, response) =
-            self.nodes[1].call(&self.token, "GET", path, Value::Null).await.unwrap();
-        assert_eq!(status, 200, "{path}: {response}");
-        response
-    }
-
-    async fn put(&self, path: &str, spec: Value) {
-        self.nodes[1].put(&self.token, path, spec).await;
-    }
-
     async fn the_rules_are_there_and_say_where_they_come_from(&mut self) {
         let group = eventually("the built-in rules", TIMEOUT, || async {
-            let (status, group) =
-                self.nodes[1].call(&self.token, "GET", GROUP, Value::Null).await?;
+            let (status, group) = self.site.on(1).call("GET", GROUP, Value::Null).await?;
             if status == 200 { Ok(group) } else { Err(group.to_string()) }
         })
         .await;
         assert_eq!(group["labels"]["origin"], "watchkeep", "{group}");
         let rules = group["spec"]["rules"].as_array().unwrap();
-        self.rules = rules.iter().map(|rule| rule["alert"].as_str().unwrap().to_owned()).collect();
-        let observed = self.get("/api/v1/observed/rules?group=watchkeep").await;
+        self.names = rules.iter().map(|rule| rule["alert"].as_str().unwrap().to_owned()).collect();
+        let observed = self.site.on(1).get("/api/v1/observed/rules?group=watchkeep").await.unwrap();
         for rule in observed["items"].as_array().unwrap() {
             assert_eq!((&rule["built_in"], &rule["project"]), (&json!("original"), &json!("")));
         }
@@ -253,39 +239,46 @@ impl Site {
         self.webhook_server.clone_from(&address);
         let timing =
             json!({"scrape_interval": "2s", "scrape_timeout": "2s", "evaluation_interval": "1s"});
-        self.put(
-            "settings/default",
-            json!({"outgoing": {"allow": [address]}, "prometheus": timing}),
-        )
-        .await;
+        self.site
+            .on(1)
+            .put(
+                "settings/default",
+                json!({"outgoing": {"allow": [address]}, "prometheus": timing}),
+            )
+            .await;
         let names = ["works", "refuses", "refuses-notices", "broken"];
         for name in names {
             let url = format!("http://{address}/{}", name.trim_end_matches("-notices"));
-            self.put(
-                &format!("channels/{name}"),
-                json!({"type": "webhook", "title": name, "url": url}),
-            )
-            .await;
+            self.site
+                .on(1)
+                .put(
+                    &format!("channels/{name}"),
+                    json!({"type": "webhook", "title": name, "url": url}),
+                )
+                .await;
         }
-        self.put("receivers/operators", json!({"title": "Operators", "channels": names})).await;
+        self.site
+            .on(1)
+            .put("receivers/operators", json!({"title": "Operators", "channels": names}))
+            .await;
         let settings = json!({
             "outgoing": {"allow": [address]},
             "prometheus": timing,
             "alertmanager": {"default_receiver": "operators", "group_wait": "1s"},
         });
-        self.put("settings/default", settings).await;
+        self.site.on(1).put("settings/default", settings).await;
     }
 
     /// Sets every `for` to zero, and the threshold for late notifications to seconds instead of minutes.
     async fn an_admin_shortens_the_delays(&self) {
-        let mut group = self.get(GROUP).await;
+        let mut group = self.site.on(1).get(GROUP).await.unwrap();
         for rule in group["spec"]["rules"].as_array_mut().unwrap() {
             rule["for"] = "0s".into();
             let expr = rule["expr"].as_str().unwrap().replace("> 300", "> 3");
             rule["expr"] = expr.into();
         }
-        self.put("rule-groups/watchkeep", group["spec"].clone()).await;
-        let observed = self.get("/api/v1/observed/rules?group=watchkeep").await;
+        self.site.on(1).put("rule-groups/watchkeep", group["spec"].clone()).await;
+        let observed = self.site.on(1).get("/api/v1/observed/rules?group=watchkeep").await.unwrap();
         let items = observed["items"].as_array().unwrap();
         assert!(items.iter().all(|rule| rule["built_in"] == "changed"), "{observed}");
     }
@@ -294,8 +287,7 @@ impl Site {
         let known = json!([{"name": "db1", "spec": {"title": "Orders"}}]);
         for (items, wanted) in [(known, 200), (json!([]), 409)] {
             let (path, list) = ("/api/v1/hosts?source=cmdb&prune=true", json!({ "items": items }));
-            let (status, response) =
-                self.nodes[1].call(&self.token, "PUT", path, list).await.unwrap();
+            let (status, response) = self.site.on(1).call("PUT", path, list).await.unwrap();
             assert_eq!(status, wanted, "{response}");
         }
     }
@@ -304,10 +296,11 @@ impl Site {
     /// scrapes; for a new one they are just logged.
     async fn scrapes(&self, job: &str) {
         eventually("a Prometheus to scrape the job", FIRE_TIMEOUT, || async {
-            for node in &self.nodes {
+            for node in &self.site.nodes {
                 let address = &node.config.address;
                 let url = format!("http://{address}:9090/api/v1/targets?scrapePool={job}");
-                let Ok(response) = program_get(&self.http, &node.config.data(), &url).send().await
+                let Ok(response) =
+                    program_get(&self.site.http, &node.config.data(), &url).send().await
                 else {
                     continue;
                 };
@@ -328,12 +321,12 @@ impl Site {
         let began = std::time::Instant::now();
         eventually(&format!("{rule} to fire"), FIRE_TIMEOUT, || async {
             let mut seen = Vec::new();
-            for node in &self.nodes {
+            for node in &self.site.nodes {
                 let url = format!("http://{}:9090/api/v1/alerts", node.config.address);
                 let home = node.config.data();
                 let inside = self.disk.path("");
                 for data in [&home, &inside] {
-                    let Ok(response) = program_get(&self.http, data, &url).send().await else {
+                    let Ok(response) = program_get(&self.site.http, data, &url).send().await else {
                         continue;
                     };
                     let Ok(response) = response.json::<Value>().await else { continue };
@@ -364,7 +357,7 @@ impl Site {
         .await;
         // It is also in the list of alerts, although it has no project.
         eventually("it to be shown", FIRE_TIMEOUT, || async {
-            let alerts = self.get("/api/v1/alerts").await;
+            let alerts = self.site.on(1).get("/api/v1/alerts").await.unwrap();
             if alerts.to_string().contains(rule) { Ok(()) } else { Err(alerts.to_string()) }
         })
         .await;
@@ -372,45 +365,12 @@ impl Site {
 
     /// Deletes its executable and kills it, so that it cannot be restarted.
     async fn remove_the_alertmanager_of(&self, n: usize) {
-        let home = self.nodes[n].config.home.display().to_string();
         let pid = eventually("an Alertmanager", FIRE_TIMEOUT, || async {
-            let entries = fs::read_dir("/proc").unwrap().flatten();
-            let mut pids = entries.filter_map(|it| it.file_name().to_str()?.parse::<u32>().ok());
-            let is_match = |pid: &u32| {
-                let line = fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
-                let line = String::from_utf8_lossy(&line).into_owned();
-                let (exe, rest) = line.split_once('\0').unwrap_or_default();
-                exe.contains("alertmanager") && rest.contains(&home)
-            };
-            pids.find(is_match).ok_or_else(|| "none".to_owned())
+            self.site.pids(n, "alertmanager").pop().ok_or_else(|| "none".to_owned())
         })
         .await;
         let program = fs::read_link(format!("/proc/{pid}/exe")).unwrap();
         fs::remove_file(&program).unwrap_or_else(|error| panic!("{program:?}: {error}"));
         kill(pid);
-    }
-
-    /// `kill -9` of a control plane; its programs run on.
-    fn kill(&self, n: usize) {
-        kill_process(self.nodes[n].pid(), Signal::KILL).unwrap();
-    }
-}
-
-impl Drop for Site {
-    /// Kills the programs of killed nodes, which would otherwise run on.
-    fn drop(&mut self) {
-        for node in &self.nodes {
-            let home = node.config.home.display().to_string();
-            for entry in fs::read_dir("/proc").into_iter().flatten().flatten() {
-                let Some(pid) = entry.file_name().to_str().and_then(|name| name.parse().ok())
-                else {
-                    continue;
-                };
-                let line = fs::read(entry.path().join("cmdline")).unwrap_or_default();
-                if pid != std::process::id() && String::from_utf8_lossy(&line).contains(&home) {
-                    kill(pid);
-                }
-            }
-        }
     }
 }

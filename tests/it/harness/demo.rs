@@ -1,8 +1,8 @@
 //! Runs `watchkeep demo` for a test: three real nodes with real programs.
 
 use super::{
-    bundle, node::retry_without_leader, nodes::await_end, processes::end_with_the_test, program,
-    service, wait::eventually,
+    bundle, client::Client, home, nodes::await_end, processes::end_with_the_test, program, service,
+    wait::eventually,
 };
 use rustix::process::{Pid, Signal, kill_process};
 use serde::Deserialize;
@@ -38,7 +38,7 @@ pub struct Ready {
     pub inbox_ready: bool,
 }
 
-/// Stops the demo when dropped. Its addresses are fixed, so all scenarios that need it share one test.
+/// Stops the demo when dropped.
 pub struct Demo {
     child: Child,
     dir: TempDir,
@@ -53,11 +53,7 @@ impl Demo {
     }
 
     pub async fn with_flags(flags: &[&str]) -> Self {
-        let _ = rustls::crypto::ring::default_provider().install_default();
-        let dir = tempfile::tempdir().unwrap();
-        // The components' user must be able to reach its folders.
-        fs::set_permissions(dir.path(), std::os::unix::fs::PermissionsExt::from_mode(0o755))
-            .unwrap();
+        let dir = home();
         end_with_the_test(dir.path());
         let ready_file = dir.path().join("ready.json");
         let log = fs::File::create(dir.path().join("demo.log")).unwrap();
@@ -133,26 +129,12 @@ impl Demo {
         path: &str,
         body: Option<Value>,
     ) -> Result<(u16, Value), String> {
-        retry_without_leader(|| self.call_once(n, method, path, body.as_ref())).await
-    }
-
-    async fn call_once(
-        &self,
-        n: usize,
-        method: &str,
-        path: &str,
-        body: Option<&Value>,
-    ) -> Result<(u16, Value), String> {
-        let url = format!("{}{path}", self.ready.nodes[n].url);
-        let mut request =
-            self.http.request(method.parse().unwrap(), &url).bearer_auth(&self.ready.admin.token);
-        if let Some(body) = body {
-            request = request.json(body);
-        }
-        let response = request.send().await.map_err(|error| error.to_string())?;
-        let status = response.status().as_u16();
-        let text = response.text().await.map_err(|error| error.to_string())?;
-        Ok((status, serde_json::from_str(&text).unwrap_or(Value::String(text))))
+        let client = Client {
+            http: self.http.clone(),
+            url: self.ready.nodes[n].url.clone(),
+            token: self.ready.admin.token.clone(),
+        };
+        client.call(method, path, body.unwrap_or_default()).await
     }
 
     /// A `GET` that must be 200.

@@ -1,18 +1,27 @@
 //! Simulated machines on an isolated network. Each has its own network namespace, `/etc` and `/var/lib`, so commands
 //! from the manual run on them unchanged. The network has no route out, and nothing is left after a drop.
 
-use super::{needs, program, service};
+use super::{
+    client::{Client, query_path},
+    needs, program, service,
+};
+use data_encoding::BASE64;
 use rustix::thread::{LinkNameSpaceType, move_into_link_name_space};
 use serde_json::Value;
 use std::{
     ffi::OsStr,
     fs::{self, File},
-    io::{BufRead as _, BufReader},
+    io::{self, BufRead as _, BufReader, Write as _},
+    net::TcpStream,
     os::{fd::AsFd as _, unix::fs::symlink},
     path::{Path, PathBuf},
     process::{Child, Command, Output, Stdio},
+    thread,
 };
 use tokio::runtime::{Builder, Runtime};
+use watchkeep_model::process::{LOGIN_FILE, LOGIN_USER};
+
+const DATA_DIR: &str = "/var/lib/watchkeep";
 
 /// The network that connects the machines: a bridge in its own namespace.
 pub struct Wire {
@@ -160,22 +169,53 @@ impl Machine {
     }
 
     /// Sends a query to this machine's own Prometheus. Returns the raw response, empty if none runs.
-    pub fn prometheus_query(&self, programs: &Path, query: &str) -> String {
-        let query: String = query.bytes().map(|byte| format!("%{byte:02x}")).collect();
-        self.prometheus_get(programs, &format!("/api/v1/query?query={query}"))
+    pub fn prometheus_query(&self, query: &str) -> String {
+        self.prometheus_get(&query_path(query))
     }
 
     /// Sends a `GET` to this machine's own Prometheus. Returns the raw response, empty if none runs.
-    pub fn prometheus_get(&self, programs: &Path, path: &str) -> String {
-        let script = format!(
-            r#"bash -c 'exec 3<>/dev/tcp/127.0.0.1/9090 || exit 0
-            login=$(printf "watchkeep:%s" "$(cat /var/lib/watchkeep/components/web.password)" | base64 -w0)
-            ask="GET %s HTTP/1.0\r\nAuthorization: Basic %s\r\n\r\n"
-            printf "$ask" "{path}" "$login" >&3
-            cat <&3' 2>/dev/null"#
-        );
-        String::from_utf8_lossy(&self.run(programs, &script).stdout).trim().to_owned()
+    pub fn prometheus_get(&self, path: &str) -> String {
+        let send = || -> io::Result<String> {
+            let network = File::open(format!("/proc/{}/ns/net", self.pid()))?;
+            move_into_link_name_space(network.as_fd(), Some(LinkNameSpaceType::Network))?;
+            let password = fs::read_to_string(self.path(DATA_DIR).join(LOGIN_FILE))?;
+            let login = BASE64.encode(format!("{LOGIN_USER}:{}", password.trim()).as_bytes());
+            let request = format!("GET {path} HTTP/1.0\r\nAuthorization: Basic {login}\r\n\r\n");
+            let mut stream = TcpStream::connect("127.0.0.1:9090")?;
+            stream.write_all(request.as_bytes())?;
+            io::read_to_string(stream)
+        };
+        // A thread of its own, because it stays in the machine's network.
+        let response = thread::scope(|scope| scope.spawn(send).join().unwrap());
+        response.unwrap_or_default().trim().to_owned()
     }
+
+    /// A client for the node on this machine.
+    pub fn client(&self) -> Client {
+        Client::over_socket(self.path(DATA_DIR).join("api.sock"))
+    }
+
+    /// The path by which the test reaches a file of this machine.
+    pub fn path(&self, absolute: &str) -> PathBuf {
+        format!("/proc/{}/root{absolute}", self.pid()).into()
+    }
+
+    /// The id and the executable of each process on this machine.
+    pub fn processes(&self) -> Vec<(u32, String)> {
+        let network = fs::read_link(format!("/proc/{}/ns/net", self.pid())).unwrap();
+        let own = fs::read_dir("/proc").unwrap().flatten().filter_map(|entry| {
+            let pid: u32 = entry.file_name().to_str()?.parse().ok()?;
+            let link = |name: &str| fs::read_link(entry.path().join(name)).ok();
+            let executable = link("exe")?.display().to_string();
+            (link("ns/net")? == network).then_some((pid, executable))
+        });
+        own.collect()
+    }
+}
+
+/// The folder that becomes the data directory of the machine `name`. Fill it before the machine is made.
+pub fn initial_data_dir(dir: &Path, name: &str) -> PathBuf {
+    dir.join(name).join("lib/watchkeep")
 }
 
 /// A Tokio runtime whose threads are in the network namespace of `machine`.

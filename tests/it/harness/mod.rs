@@ -5,14 +5,18 @@ pub mod clock;
 pub mod component;
 pub mod demo;
 pub mod disk;
+pub mod failover;
 pub mod grafana;
+pub mod kernel;
 pub mod machine;
 pub mod mirror;
 pub mod needs;
+pub mod network;
 pub mod node;
 pub mod nodes;
 pub mod probe;
 pub mod processes;
+pub mod site;
 pub mod steady;
 pub mod systemd;
 pub mod unpacked;
@@ -28,6 +32,7 @@ use std::{
     os::unix::fs::PermissionsExt as _,
     path::{Path, PathBuf},
     process::Command,
+    sync::LazyLock,
     time::Duration,
 };
 use tempfile::TempDir;
@@ -39,8 +44,7 @@ use watchkeep_model::process::{LOGIN_FILE, LOGIN_USER};
 pub const SHORT_INTERVALS: &str = "kind: settings\nname: default\nspec:\n  prometheus: \
     {scrape_interval: 2s, scrape_timeout: 2s, evaluation_interval: 2s}\n";
 
-/// The program under test: the static release binary where `scripts/test` built it, else the
-/// one cargo built for this test.
+/// The program under test: the one that Cargo built with the tests, unless `WATCHKEEP_TEST_BIN` names another.
 pub fn program() -> PathBuf {
     std::env::var_os("WATCHKEEP_TEST_BIN")
         .map_or_else(|| PathBuf::from(env!("CARGO_BIN_EXE_watchkeep")), PathBuf::from)
@@ -62,7 +66,7 @@ pub fn is_long() -> bool {
 }
 
 /// Copies the program under test so that it can be run at once. It uses `cp`: if this process wrote the file,
-/// children that other tests fork at that moment would hold it open, and running it would fail with "text file busy".
+/// children that other threads fork at that moment would hold it open, and running it would fail with "text file busy".
 pub fn copy_program(to: &Path) {
     let copied = Command::new("cp").arg(program()).arg(to).status().unwrap();
     assert!(copied.success(), "{}", to.display());
@@ -96,6 +100,21 @@ pub fn bundle() -> PathBuf {
 /// takes longer than most requests.
 pub fn http() -> reqwest::ClientBuilder {
     local_builder().no_proxy()
+}
+
+/// One client for all requests. It keeps no connections, so that none is stale after a node has restarted.
+pub fn shared_http() -> reqwest::Client {
+    static CLIENT: LazyLock<reqwest::Client> = LazyLock::new(|| {
+        http().pool_max_idle_per_host(0).timeout(Duration::from_secs(60)).build().unwrap()
+    });
+    CLIENT.clone()
+}
+
+/// Writes a file that only its owner may read, and returns its path.
+pub fn write_private(file: &Path, content: impl AsRef<[u8]>) -> PathBuf {
+    fs::write(file, content).unwrap();
+    fs::set_permissions(file, fs::Permissions::from_mode(0o600)).unwrap();
+    file.to_owned()
 }
 
 /// A `GET` to one of a node's programs, with the password that the node has set for them.

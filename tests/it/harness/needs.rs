@@ -39,6 +39,11 @@ pub fn grafana() -> PathBuf {
 }
 
 #[track_caller]
+pub fn daemons() -> PathBuf {
+    path("WATCHKEEP_TEST_DAEMONS", "the folder of unpacked servers")
+}
+
+#[track_caller]
 pub fn root() {
     if !rustix::process::geteuid().is_root() {
         skip("root");

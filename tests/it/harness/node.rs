@@ -1,18 +1,19 @@
 //! Runs one node as a child process, with a configuration that the test chooses, and keeps its log.
 
 use super::{
-    bundle, nodes::await_end, processes::end_with_the_test, program, service, unpacked,
-    wait::eventually,
+    bundle, client::Client, kernel::Kernel, network::NET, nodes::await_end,
+    processes::end_with_the_test, program, program_get, service, shared_http, unpacked,
+    wait::eventually, write_private,
 };
 use rustix::process::{Pid, Signal, kill_process};
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::{
     ffi::OsString,
     fs,
-    os::unix::fs::{PermissionsExt as _, symlink},
+    os::unix::fs::PermissionsExt as _,
     path::{Path, PathBuf},
-    process::{Child, Command, ExitStatus, Stdio},
-    time::{Duration, Instant},
+    process::{Child, Command, ExitStatus, Output, Stdio},
+    time::Duration,
 };
 use watchkeep_base::timings::{self, Timings};
 use watchkeep_demo::api::Api;
@@ -20,6 +21,9 @@ use watchkeep_demo::api::Api;
 /// The default timeout of a wait. Starts, elections and rollouts take up to a minute on two busy cores, and so does
 /// the resending of an alert by Prometheus. A wait for a longer timer of the product has its own limit.
 pub const TIMEOUT: Duration = Duration::from_secs(120);
+/// A line of the conf file, for tests that wait for many elections.
+pub const FAST_ELECTIONS: &str = "profile = \"fast\"\n";
+const WITHOUT_TLS: &str = "tls = \"off\"\n";
 
 /// How to start a node. It can be used again for a restart.
 #[derive(Clone)]
@@ -36,8 +40,11 @@ pub struct NodeConfig {
     pub args: Vec<OsString>,
     /// The program under test, or a wrapper command that runs it.
     pub command: Vec<OsString>,
+    pub kernel: Option<Kernel>,
     /// Timers that are shorter than the real ones, as `Timings::parse` reads them.
-    pub timings: &'static str,
+    pub timings: String,
+    /// The programs that it does not run, although it has them.
+    pub off: Vec<&'static str>,
 }
 
 pub struct Node {
@@ -54,10 +61,12 @@ impl NodeConfig {
             home: home.to_owned(),
             address: address.to_owned(),
             conf: String::new(),
-            public: "tls = \"off\"\n".into(),
+            public: WITHOUT_TLS.into(),
             args: Vec::new(),
             command: vec![program().into()],
-            timings: "",
+            kernel: None,
+            timings: String::new(),
+            off: Vec::new(),
         }
     }
 
@@ -67,26 +76,49 @@ impl NodeConfig {
         self.add_programs();
     }
 
-    /// Puts one more bundle into the node's data directory, with its programs already unpacked.
-    pub fn add_unpacked(&self, bundle: &Path) {
-        unpacked::provide(bundle, &self.data());
-        symlink(bundle, self.data().join(bundle.file_name().unwrap())).unwrap();
-    }
-
     /// The node runs the real programs, which it has to unpack.
     pub fn add_programs(&mut self) {
         self.args = vec!["--bundle".into(), bundle().into(), "--allow-unsigned".into()];
     }
 
-    /// Three nodes of one cluster, on NET.1 to NET.3, that share a token file.
-    pub fn three(dir: &Path, net: &str) -> [Self; 3] {
-        let token = formation_token(dir, "token");
-        let all: Vec<String> = (1..=3).map(|n| format!("\"{net}.{n}\"")).collect();
-        [1, 2, 3].map(|n| {
-            let mut config = Self::new(&dir.join(format!("n{n}")), &format!("{net}.{n}"));
-            config.conf = format!("cluster = [{}]\ntoken_file = {token:?}\n", all.join(", "));
-            config
-        })
+    /// The nodes of one cluster, on `net`.1 and up. Several share a token file.
+    pub fn cluster(dir: &Path, net: &str, n_nodes: usize) -> Vec<Self> {
+        let all: Vec<String> = (1..=n_nodes).map(|n| format!("{net}.{n}")).collect();
+        let conf = match n_nodes {
+            1 => String::new(),
+            _ => format!("cluster = {all:?}\ntoken_file = {:?}\n", formation_token(dir, "token")),
+        };
+        let node = |n: usize| Self {
+            conf: conf.clone(),
+            ..Self::new(&dir.join(format!("n{}", n + 1)), &all[n])
+        };
+        (0..n_nodes).map(node).collect()
+    }
+
+    pub fn three(dir: &Path) -> [Self; 3] {
+        let all = Self::cluster(dir, NET, 3);
+        std::array::from_fn(|n| all[n].clone())
+    }
+
+    /// Runs `watchkeep ARGS` over the node's own socket.
+    pub fn run(&self, args: &[&str]) -> Output {
+        Command::new(program()).args(args).arg("--data-dir").arg(self.data()).output().unwrap()
+    }
+
+    /// The standard output of a command that succeeds, or all output of one that fails.
+    pub fn cli(&self, args: &[&str]) -> Result<String, String> {
+        let output = self.run(args);
+        let [stdout, stderr] =
+            [&output.stdout, &output.stderr].map(|it| String::from_utf8_lossy(it).into_owned());
+        if output.status.success() { Ok(stdout) } else { Err(stdout + &stderr) }
+    }
+
+    /// A `GET` straight to one of the node's programs.
+    pub async fn program_json(&self, port: u16, path: &str) -> Result<Value, String> {
+        let url = format!("http://{}:{port}{path}", self.address);
+        let request = program_get(&shared_http(), &self.data(), &url).timeout(TIMEOUT);
+        let text = |error: reqwest::Error| error.to_string();
+        request.send().await.map_err(text)?.json().await.map_err(text)
     }
 
     pub fn data(&self) -> PathBuf {
@@ -108,10 +140,15 @@ impl NodeConfig {
 
     pub fn start(self) -> Node {
         // The node would ignore a mistake.
-        Timings::parse(self.timings).unwrap();
+        Timings::parse(&self.timings).unwrap();
+        // The first release does not know this table.
+        let components = match self.off.is_empty() {
+            true => String::new(),
+            false => format!("[components]\noff = {:?}\n", self.off),
+        };
         let conf = format!(
             "data_dir = {:?}\nkey_file = {:?}\nlisten = {own:?}\nadvertise = {own:?}\n{}\n\
-             [public]\n{}",
+             {components}[public]\n{}",
             self.data(),
             self.home.join("secret.key"),
             self.conf,
@@ -121,12 +158,16 @@ impl NodeConfig {
         fs::write(self.home.join("watchkeep.toml"), conf).unwrap();
         let log = fs::File::options().create(true).append(true).open(self.home.join("log"));
         let log = log.unwrap();
-        let child = service(&self.command[0])
+        let mut command = service(&self.command[0]);
+        if let Some(kernel) = self.kernel {
+            kernel.impose_on(&mut command);
+        }
+        let child = command
             .args(&self.command[1..])
             .args(["up", "--conf"])
             .arg(self.home.join("watchkeep.toml"))
             .args(&self.args)
-            .envs((!self.timings.is_empty()).then_some((timings::VARIABLE, self.timings)))
+            .envs((!self.timings.is_empty()).then_some((timings::VARIABLE, &self.timings)))
             .stdin(Stdio::null())
             .stdout(log.try_clone().unwrap())
             .stderr(log)
@@ -139,45 +180,21 @@ impl NodeConfig {
 /// A token file that only its owner may read.
 pub fn formation_token(dir: &Path, name: &str) -> PathBuf {
     let token = Command::new(program()).args(["token", "new", "--formation"]).output().unwrap();
-    let file = dir.join(name);
-    fs::write(&file, token.stdout).unwrap();
-    fs::set_permissions(&file, fs::Permissions::from_mode(0o600)).unwrap();
-    file
+    write_private(&dir.join(name), token.stdout)
 }
 
 /// An admin token, once one of the nodes has formed the cluster.
 pub async fn admin_token(nodes: &[&Node]) -> String {
     eventually("the first account", TIMEOUT, || async {
-        let password = |node: &&Node| {
-            let file = node.config.data().join("initial-admin-password");
-            Some((fs::read_to_string(file).ok()?, node.config.url()))
-        };
-        let (password, url) = nodes.iter().find_map(password).ok_or("no password")?;
-        let api = Api::new(&url).map_err(|error| error.to_string())?;
+        let password =
+            nodes.iter().find_map(|node| node.initial_password()).ok_or("no password")?;
+        let without_tls = nodes.iter().find(|node| node.config.public.contains(WITHOUT_TLS));
+        let api =
+            Api::new(&without_tls.unwrap().config.url()).map_err(|error| error.to_string())?;
         let token = api.make_token("admin", password.trim(), "test").await;
         token.map_err(|error| error.to_string())
     })
     .await
-}
-
-/// Error codes: no leader was found in time, or the node has not found its cluster.
-const NO_LEADER_CODES: [&str; 2] = ["WK-2030", "WK-2031"];
-
-/// Repeats a request while it fails with one of [`NO_LEADER_CODES`], for a minute at most.
-pub async fn retry_without_leader<F>(send: impl Fn() -> F) -> Result<(u16, Value), String>
-where
-    F: Future<Output = Result<(u16, Value), String>>,
-{
-    let deadline = Instant::now() + Duration::from_secs(60);
-    loop {
-        let (status, response) = send().await?;
-        let has_no_leader =
-            response["code"].as_str().is_some_and(|code| NO_LEADER_CODES.contains(&code));
-        if !has_no_leader || Instant::now() >= deadline {
-            return Ok((status, response));
-        }
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
 }
 
 impl Node {
@@ -185,23 +202,10 @@ impl Node {
         Pid::from_raw(i32::try_from(self.child.id()).unwrap()).unwrap()
     }
 
-    /// Deletes the rule group that the first monitor of a pack brings, as soon as it is there.
-    pub async fn delete_alerts_of_pack(&self, token: &str, pack: &str) {
-        let path = format!("/api/v1/rule-groups/{pack}");
-        eventually(&path, TIMEOUT, || async {
-            match self.call(token, "GET", &path, Value::Null).await? {
-                (200, _) => Ok(()),
-                (status, response) => Err(format!("{status} {response}")),
-            }
-        })
-        .await;
-        // If the request was retried for lack of a leader, the group may be deleted already.
-        let (status, response) = self.call(token, "DELETE", &path, Value::Null).await.unwrap();
-        assert!(matches!(status, 200..=299 | 404), "{status} {response}");
+    pub fn client(&self, token: &str) -> Client {
+        Client::new(&self.config.url(), token)
     }
 
-    /// Sends an authenticated request, and returns status and body. Retries for a minute while there is no leader,
-    /// since an election can be slow on a busy machine.
     pub async fn call(
         &self,
         token: &str,
@@ -209,46 +213,22 @@ impl Node {
         path: &str,
         body: Value,
     ) -> Result<(u16, Value), String> {
-        retry_without_leader(|| self.call_once(token, method, path, &body)).await
+        self.client(token).call(method, path, body).await
     }
 
-    /// Like [`Node::call`] without retries, for clusters that cannot elect a leader.
-    pub async fn call_once(
-        &self,
-        token: &str,
-        method: &str,
-        path: &str,
-        body: &Value,
-    ) -> Result<(u16, Value), String> {
-        let client = crate::harness::http().timeout(Duration::from_secs(60));
-        let client = client.build().unwrap();
-        let url = format!("{}{path}", self.config.url());
-        let mut request = client.request(method.parse().unwrap(), url).bearer_auth(token);
-        if !body.is_null() {
-            request = request.json(body);
-        }
-        let response = request.send().await.map_err(|error| error.to_string())?;
-        let status = response.status().as_u16();
-        let text = response.text().await.map_err(|error| error.to_string())?;
-        Ok((status, serde_json::from_str(&text).unwrap_or(Value::String(text))))
-    }
-
-    /// Declares an object: `projects/shop`.
     pub async fn put(&self, token: &str, name: &str, spec: Value) {
-        let (path, body) = (format!("/api/v1/{name}"), json!({ "spec": spec }));
-        eventually(&path, TIMEOUT, || async {
-            let (status, response) = self.call(token, "PUT", &path, body.clone()).await?;
-            assert!(status < 300 || status == 503, "{path}: {status} {response}");
-            if status < 300 { Ok(()) } else { Err(response.to_string()) }
-        })
-        .await;
+        self.client(token).put(name, spec).await;
     }
 
-    /// Faults with this code in the status that this node shows.
     pub async fn faults(&self, token: &str, code: &str) -> Result<Vec<Value>, String> {
-        let (_, status) = self.call(token, "GET", "/api/v1/status", Value::Null).await?;
-        let faults = status["faults"].as_array().ok_or_else(|| status.to_string())?;
-        Ok(faults.iter().filter(|fault| fault["code"] == code).cloned().collect())
+        self.client(token).faults(code).await
+    }
+
+    /// Only the node that formed the cluster has it, possibly on a disk that no other process sees.
+    fn initial_password(&self) -> Option<String> {
+        let file = self.config.data().join("initial-admin-password");
+        let in_own_mounts = format!("/proc/{}/root{}", self.child.id(), file.display());
+        fs::read_to_string(file).or_else(|_| fs::read_to_string(in_own_mounts)).ok()
     }
 
     /// Waits until the node exits by itself.

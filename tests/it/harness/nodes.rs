@@ -1,12 +1,18 @@
-//! Runs a cluster of plain nodes on NET.1 and up. They have no components unless the first one is given a bundle.
+//! Runs a cluster of plain nodes without programs, for benchmarks that measure the start itself.
 
-use super::{bundle, processes::end_with_the_test, program, service, wait::eventually};
-use crate::harness::node::TIMEOUT;
+use super::{
+    home,
+    network::NET,
+    node::{TIMEOUT, formation_token},
+    processes::end_with_the_test,
+    program, service,
+    wait::eventually,
+};
 use rustix::process::{Pid, Signal, kill_process};
 use std::{
     fs,
     path::Path,
-    process::{Child, Command, Stdio},
+    process::{Child, Stdio},
     thread::sleep,
     time::{Duration, Instant},
 };
@@ -19,36 +25,18 @@ const LAST_LINES: usize = 60;
 pub struct Nodes {
     children: Vec<Child>,
     dir: TempDir,
-    net: String,
     pub http: reqwest::Client,
 }
 
 impl Nodes {
-    /// `net` is the first three octets of their addresses: `127.0.1`.
-    pub fn start(n_nodes: u8, net: &str) -> Self {
-        Self::start_with(n_nodes, net, false)
-    }
-
-    /// Only the first node is given the bundle.
-    pub fn start_with_bundle_on_the_first(n_nodes: u8, net: &str) -> Self {
-        Self::start_with(n_nodes, net, true)
-    }
-
-    fn start_with(n_nodes: u8, net: &str, bundled: bool) -> Self {
-        let dir = tempfile::tempdir().unwrap();
-        let open = std::os::unix::fs::PermissionsExt::from_mode(0o755);
-        fs::set_permissions(dir.path(), open).unwrap();
+    pub fn start(n_nodes: u8) -> Self {
+        let dir = home();
         end_with_the_test(dir.path());
-        let token = Command::new(program()).args(["token", "new", "--formation"]).output().unwrap();
-        let token_file = dir.path().join("token");
-        fs::write(&token_file, token.stdout).unwrap();
-        let private = std::os::unix::fs::PermissionsExt::from_mode(0o600);
-        fs::set_permissions(&token_file, private).unwrap();
-        let all: Vec<String> = (1..=n_nodes).map(|n| format!("{net}.{n}")).collect();
-        let children =
-            (1..=n_nodes).map(|n| start_one(dir.path(), n, &all, bundled && n == 1)).collect();
+        formation_token(dir.path(), "token");
+        let all: Vec<String> = (1..=n_nodes).map(|n| format!("{NET}.{n}")).collect();
+        let children = (1..=n_nodes).map(|n| start_one(dir.path(), n, &all)).collect();
         let http = crate::harness::http().timeout(TIMEOUT).build().unwrap();
-        Self { children, dir, net: net.to_owned(), http }
+        Self { children, dir, http }
     }
 
     pub fn dir(&self) -> &Path {
@@ -56,7 +44,7 @@ impl Nodes {
     }
 
     pub fn url(&self, n: usize) -> String {
-        format!("http://{}.{}:8420", self.net, n + 1)
+        format!("http://{NET}.{}:8420", n + 1)
     }
 
     /// Waits until a node is healthy. It polls faster than [`eventually`], because benchmarks measure this wait.
@@ -111,7 +99,7 @@ impl Nodes {
     }
 }
 
-fn start_one(dir: &Path, n: u8, all: &[String], bundled: bool) -> Child {
+fn start_one(dir: &Path, n: u8, all: &[String]) -> Child {
     let home = dir.join(format!("n{n}"));
     fs::create_dir_all(&home).unwrap();
     let seeds: Vec<String> = all.iter().map(|seed| format!("{seed:?}")).collect();
@@ -122,11 +110,10 @@ fn start_one(dir: &Path, n: u8, all: &[String], bundled: bool) -> Child {
     };
     let conf = format!(
         "data_dir = {:?}\nkey_file = {:?}\nlisten = {own:?}\nadvertise = {own:?}\n\
-         {membership}[public]\ntls = \"off\"\n[bundle]\nallow_unsigned = true\n{named}",
+         {membership}[public]\ntls = \"off\"\n[bundle]\nallow_unsigned = true\n",
         home.join("data"),
         home.join("secret.key"),
         own = all[usize::from(n) - 1],
-        named = if bundled { format!("file = {:?}\n", bundle()) } else { String::new() },
     );
     fs::write(home.join("watchkeep.toml"), conf).unwrap();
     run(&home)

@@ -14,7 +14,7 @@ for line in $(echo "$HOME/" | grep -lsFf - /proc/[0-9]*/cmdline); do
 done"#;
 
 /// Kills whatever still runs from `home` once this process has exited, in whatever way. Programs outlive their node
-/// on purpose, so after a timeout or Ctrl-C they would block the ports of the next run.
+/// on purpose, so after a timeout or Ctrl-C they would run on.
 pub fn end_with_the_test(home: &Path) {
     let is_temporary =
         home.strip_prefix(std::env::temp_dir()).is_ok_and(|own| own.iter().count() > 0);

@@ -2,6 +2,8 @@
 //! that fires throughout and is notified once.
 
 use super::{
+    client::Client,
+    network::SERVER,
     node::{Node, TIMEOUT},
     program_get,
     wait::eventually,
@@ -27,8 +29,8 @@ pub struct Steady {
 }
 
 impl Steady {
-    /// Starts both on `address`.
-    pub async fn serve(address: IpAddr) -> Self {
+    pub async fn serve() -> Self {
+        let address: IpAddr = SERVER.parse().unwrap();
         let inbox = Inbox::start(SocketAddr::new(address, 0)).await.unwrap();
         let listener = TcpListener::bind(SocketAddr::new(address, 0)).await.unwrap();
         let counter = listener.local_addr().unwrap();
@@ -42,7 +44,7 @@ impl Steady {
     }
 
     /// Declares the target, the alert rule and its route. Returns once the alert has been notified.
-    pub async fn declare(&self, node: &Node, token: &str) {
+    pub async fn declare(&self, client: &Client) {
         let settings = json!({
             "alertmanager": {"group_wait": "1s", "group_interval": "7s", "default_receiver": null},
             "prometheus": {"evaluation_interval": "2s"},
@@ -65,13 +67,7 @@ impl Steady {
             ("rule-groups", "steady", json!({"project": "steady", "rules": [rule]})),
         ] {
             let path = format!("/api/v1/{kinds}/{name}");
-            eventually(&path, TIMEOUT, || async {
-                match node.call(token, "PUT", &path, json!({ "spec": spec })).await? {
-                    (200..=299, _) => Ok(()),
-                    (status, response) => Err(format!("{status} {response}")),
-                }
-            })
-            .await;
+            client.request_until_accepted("PUT", &path, json!({ "spec": spec })).await;
         }
         eventually("the alert to be told", TIMEOUT * 2, || async {
             if self.notifications() == ["firing"] {

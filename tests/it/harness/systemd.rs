@@ -59,12 +59,10 @@ impl SystemdMachine {
         let script = format!(
             "sh -ec 'mkdir {cgroup}; echo $$ > {cgroup}/cgroup.procs
              SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn --boot --directory=root --machine={name} \
-             --register=no --keep-unit --network-namespace-path=/proc/{pid}/ns/net --bind-ro={shared} --bind-ro={sources} \
+             --register=no --keep-unit --network-namespace-path=/proc/{pid}/ns/net --bind-ro={shared} \
              --link-journal=no --resolv-conf=off --timezone=off --console=read-only'",
             pid = hardware.pid(),
             shared = shared.display(),
-            // A debug build reads its assets from there.
-            sources = env!("CARGO_MANIFEST_DIR"),
         );
         self.nspawn = Some(hardware.start(shared, &script));
         eventually(&format!("{} to boot", self.name), TIMEOUT, || async {

@@ -1,6 +1,6 @@
 //! Bundles are unpacked once for all tests: hashing and inflating one takes each node seconds of a core.
 //!
-//! The demo, `sources` and `released` do not use this: their nodes unpack the bundle themselves.
+//! Tests of unpacking, the demo and older releases do not use this: their nodes unpack the bundle themselves.
 
 use std::{
     fs::{self, File},
@@ -40,6 +40,12 @@ pub fn provide(bundle: &Path, data_dir: &Path) {
             }
         }
     }
+}
+
+/// Like [`provide`], and puts the bundle where the node finds it by itself.
+pub fn provide_with_bundle(bundle: &Path, data_dir: &Path) {
+    provide(bundle, data_dir);
+    symlink(bundle, data_dir.join(bundle.file_name().unwrap())).unwrap();
 }
 
 fn open(folder: &Path) -> Library {

@@ -1,6 +1,7 @@
 //! Writes in the background during a test, and then checks that no acknowledged write was lost.
 
 use super::{
+    network::NET,
     node::{Node, TIMEOUT},
     wait::eventually,
 };
@@ -24,7 +25,6 @@ pub struct Writer {
 /// A client that sends one write at a time.
 struct Client {
     http: reqwest::Client,
-    net: &'static str,
     token: String,
     /// Distinguishes the clients' object names.
     number: u32,
@@ -33,19 +33,19 @@ struct Client {
 }
 
 impl Writer {
-    /// One client, which writes to the nodes on NET.1 to NET.3.
-    pub fn start(net: &'static str, token: &str) -> Self {
-        Self::start_many(net, token, 1, Duration::from_millis(100))
+    /// One client, which writes to three nodes.
+    pub fn start(token: &str) -> Self {
+        Self::start_many(token, 1, Duration::from_millis(100))
     }
 
     /// `n_clients` concurrent clients, each of which pauses after every write.
-    pub fn start_many(net: &'static str, token: &str, n_clients: u32, pause: Duration) -> Self {
+    pub fn start_many(token: &str, n_clients: u32, pause: Duration) -> Self {
         let stop = Arc::new(AtomicBool::new(false));
         let http = crate::harness::http().timeout(Duration::from_secs(10)).build();
         let http = http.unwrap();
         let client = |number| {
             let (http, token, stop) = (http.clone(), token.to_owned(), Arc::clone(&stop));
-            tokio::spawn(Client { http, net, token, number, pause, stop }.write())
+            tokio::spawn(Client { http, token, number, pause, stop }.write())
         };
         let tasks = (0..n_clients).map(client).collect();
         Self { stop, tasks }
@@ -84,7 +84,7 @@ impl Client {
             }
             let name = format!("written-{}-{n}", self.number);
             let node = (self.number + n) % 3 + 1;
-            let url = format!("http://{}.{node}:8420/api/v1/departments/{name}", self.net);
+            let url = format!("http://{NET}.{node}:8420/api/v1/departments/{name}");
             let body = json!({"spec": {"title": name}});
             let response = self.http.put(url).bearer_auth(&self.token).json(&body).send().await;
             if response.is_ok_and(|response| response.status().is_success()) {

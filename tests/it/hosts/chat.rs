@@ -1,12 +1,12 @@
 //! A fake chat on the first node that gets all of a site's alerts, and other helpers for the tests of hosts.
 
-use super::site::{Site, TIMEOUT, run};
 use crate::harness::{
     machine::{Machine, runtime_on},
+    node::TIMEOUT,
+    site::machines::MachineSite,
     wait::eventually,
 };
 use serde_json::Value;
-use std::fs;
 use tokio::runtime::Runtime;
 use watchkeep_demo::inbox::Inbox;
 
@@ -38,10 +38,10 @@ impl Drop for Chat {
 
 impl Chat {
     /// Also declares the project `shop`.
-    pub async fn open(site: &Site) -> Self {
+    pub async fn open(site: &MachineSite) -> Self {
         let runtime = runtime_on(&site.node);
         let inbox = runtime.spawn(Inbox::start("10.0.0.1:8000".parse().unwrap())).await;
-        apply(site, DECLARED).await;
+        site.apply(DECLARED).await;
         Self { inbox: inbox.unwrap().unwrap(), runtime: Some(runtime) }
     }
 
@@ -69,28 +69,18 @@ impl Chat {
     }
 }
 
-/// Waits for a node that can check the documents.
-pub async fn apply(site: &Site, documents: &str) {
-    fs::write(site.node.home.join("site.yaml"), documents).unwrap();
-    eventually("the documents to be taken", TIMEOUT, || async {
-        let output = site.node.run(&site.programs, "watchkeep apply -f site.yaml");
-        if output.status.success() { Ok(()) } else { Err(format!("{output:?}")) }
-    })
-    .await;
-}
-
 /// The value of `query` in the Prometheus of this node.
-pub fn value(site: &Site, node: &Machine, query: &str) -> Result<String, String> {
-    let response = node.prometheus_query(&site.programs, query);
+pub fn value(node: &Machine, query: &str) -> Result<String, String> {
+    let response = node.prometheus_query(query);
     let body = response.lines().last().and_then(|it| serde_json::from_str::<Value>(it).ok());
     let value = body.and_then(|it| Some(it["data"]["result"][0]["value"][1].as_str()?.to_owned()));
     value.ok_or(response)
 }
 
 /// Waits until `query` has this value in every replica.
-pub async fn replicas_have(site: &Site, query: &str, expected: &str) {
+pub async fn replicas_have(site: &MachineSite, query: &str, expected: &str) {
     eventually(query, TIMEOUT, || async {
-        let values: Vec<_> = site.nodes().iter().map(|node| value(site, node, query)).collect();
+        let values: Vec<_> = site.nodes().iter().map(|node| value(node, query)).collect();
         let agreeing = values.iter().filter(|it| it.as_deref() == Ok(expected)).count();
         if agreeing == values.len().min(2) { Ok(()) } else { Err(format!("{values:?}")) }
     })
@@ -98,10 +88,9 @@ pub async fn replicas_have(site: &Site, query: &str, expected: &str) {
 }
 
 /// Waits until the monitor of this name has this `state: reason`.
-pub async fn monitor_is(site: &Site, name: &str, expected: &str) {
+pub async fn monitor_is(site: &MachineSite, name: &str, expected: &str) {
     eventually(expected, TIMEOUT, || async {
-        let list = run(&site.node, &site.programs, "watchkeep monitor list --output json");
-        let list: Value = serde_json::from_str(&list).map_err(|error| error.to_string())?;
+        let list = site.client.get("/api/v1/monitors?limit=1000").await?;
         let found = list["items"].as_array().into_iter().flatten().find(|it| it["name"] == name);
         let state =
             found.map(|it| [&it["state"], &it["reason"]].map(|it| it.as_str().unwrap()).join(": "));

@@ -1,7 +1,12 @@
 //! A host's own checks, with Debian's monitoring plugins and logrotate, and its containers, with a stand-in engine.
 
-use super::site::{Site, TIMEOUT, run};
-use crate::harness::{machine::runtime_on, needs, wait::eventually};
+use crate::harness::{
+    machine::runtime_on,
+    needs,
+    node::TIMEOUT,
+    site::{Site, machines::MachineSite, program::ALERTING},
+    wait::eventually,
+};
 use axum::{Json, Router, routing::get};
 use serde_json::{Value, json};
 use std::{fs, path::Path};
@@ -70,10 +75,9 @@ spec:
 {kind: receiver, name: ops, spec: {channels: [chat]}}
 "#;
 
-async fn monitors_are(site: &Site, expected: &[(&str, &str, &str)]) {
+async fn monitors_are(site: &MachineSite, expected: &[(&str, &str, &str)]) {
     eventually("the states of the checks", TIMEOUT, || async {
-        let list = run(&site.node, &site.programs, "watchkeep monitor list --output json");
-        let list: Value = serde_json::from_str(&list).unwrap();
+        let list = site.client.get("/api/v1/monitors?limit=1000").await?;
         for (name, state, reason) in expected {
             let found = list["items"]
                 .as_array()
@@ -128,21 +132,18 @@ fn start_engine(socket: &Path) -> watch::Sender<&'static str> {
 fn a_check_has_its_state_and_its_text_and_a_bad_one_harms_no_other() {
     needs::installed("logrotate");
     let runtime = tokio::runtime::Runtime::new().unwrap();
-    let site = runtime.block_on(Site::with_alertmanager("127-checks"));
+    let site = runtime.block_on(Site::builder().programs(ALERTING).start_on_machines());
     let services = runtime_on(&site.node);
     let chat = runtime.block_on(services.spawn(Inbox::start("127.0.0.1:0".parse().unwrap())));
     runtime.block_on(checks(&site, &chat.unwrap().unwrap()));
 }
 
-async fn checks(site: &Site, chat: &Inbox) {
+async fn checks(site: &MachineSite, chat: &Inbox) {
     let db1 = site.host("db1", "10.0.0.11");
-    let (on_node, on_host) = (
-        |line: &str| run(&site.node, &site.programs, line),
-        |line: &str| run(&db1, &site.programs, line),
-    );
+    let on_host = |line: &str| site.run(&db1, line);
     fs::write(site.node.home.join("site.yaml"), DECLARED.replace("@CHAT@", &chat.addr.to_string()))
         .unwrap();
-    on_node("watchkeep apply -f site.yaml && watchkeep host add --ssh root@db1");
+    site.on_node("watchkeep apply -f site.yaml && watchkeep host add --ssh root@db1");
     on_host(
         "mkdir /etc/watchkeep/checks /var/lib/app; touch /var/lib/flag /var/lib/app/app.log; install -m 777 /bin/true /var/lib/open",
     );
@@ -151,26 +152,21 @@ async fn checks(site: &Site, chat: &Inbox) {
             fs::write(db1.home.join("check"), format!("{text}\ninterval = '1s'\n")).unwrap();
             on_host(&format!("install -m 600 check /etc/watchkeep/checks/{name}.toml"));
         }
-        on_node(&format!("watchkeep monitor check --host db1 --set check={name}"));
+        site.on_node(&format!("watchkeep monitor check --host db1 --set check={name}"));
     }
     let socket = db1.home.join("engine.sock");
     let container = start_engine(&socket);
-    on_node("watchkeep monitor containers --name engine-db1 --host db1");
-    on_node(
+    site.on_node("watchkeep monitor containers --name engine-db1 --host db1");
+    site.on_node(
         "watchkeep get rule-group containers | sed 's/for: 2m/for: 0s/' | watchkeep apply -f -",
     );
-    on_node("watchkeep get rule-group check | sed 's/for: [13]m/for: 0s/' | watchkeep apply -f -");
+    site.on_node(
+        "watchkeep get rule-group check | sed 's/for: [13]m/for: 0s/' | watchkeep apply -f -",
+    );
     monitors_are(site, &CHECKS.map(|(name, _, state, reason)| (name, state, reason))).await;
-    assert!(
-        site.node.prometheus_query(&site.programs, "check_user > 0").contains("user-db1"),
-        "it ran as root"
-    );
-    assert!(site.node.prometheus_query(&site.programs, "check_user == 0").contains("root-db1"));
-    assert!(
-        site.node
-            .prometheus_query(&site.programs, r#"check_value_bytes{label="/"}"#)
-            .contains("disk-db1")
-    );
+    assert!(site.node.prometheus_query("check_user > 0").contains("user-db1"), "it ran as root");
+    assert!(site.node.prometheus_query("check_user == 0").contains("root-db1"));
+    assert!(site.node.prometheus_query(r#"check_value_bytes{label="/"}"#).contains("disk-db1"));
     let left: usize = on_host("pgrep -c -xf 'sleep 987' || true").trim().parse().unwrap();
     assert!(left <= 2, "{left} processes of the plugin that hangs");
 

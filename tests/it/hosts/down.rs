@@ -1,7 +1,10 @@
 //! A host dies and returns: what the command line shows, and what the real Alertmanager holds back.
 
-use super::site::{Site, TIMEOUT, run};
-use crate::harness::wait::eventually;
+use crate::harness::{
+    node::TIMEOUT,
+    site::{Site, machines::MachineSite, program::ALERTING},
+    wait::eventually,
+};
 use serde_json::Value;
 use std::fs;
 
@@ -15,7 +18,7 @@ spec:
     - {alert: Elsewhere, expr: vector(1), labels: {severity: warning, instance: web2}}
 ";
 
-async fn listed_as(site: &Site, state: &str) -> Value {
+async fn listed_as(site: &MachineSite, state: &str) -> Value {
     eventually("the host's state", TIMEOUT, || async {
         let host = site.host_status("web1")?;
         if host["state"] == state { Ok(host) } else { Err(host.to_string()) }
@@ -24,9 +27,9 @@ async fn listed_as(site: &Site, state: &str) -> Value {
 }
 
 /// Waits until the alerts about hosts are these, as `name state`.
-async fn alerts_are(site: &Site, expected: &[&str]) {
+async fn alerts_are(site: &MachineSite, expected: &[&str]) {
     eventually("the alerts", TIMEOUT, || async {
-        let list = run(&site.node, &site.programs, "watchkeep alert list --output json");
+        let list = site.on_node("watchkeep alert list --output json");
         let list: Value = serde_json::from_str(&list).map_err(|error| error.to_string())?;
         let line = |alert: &Value| {
             Some(format!("{} {}", alert["name"].as_str()?, alert["state"].as_str()?))
@@ -43,31 +46,30 @@ async fn alerts_are(site: &Site, expected: &[&str]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_dead_host_is_listed_as_down_and_its_warnings_are_held_back() {
-    let site = Site::with_alertmanager("127-down").await;
-    let on_node = |script: &str| run(&site.node, &site.programs, script);
+    let site = Site::builder().programs(ALERTING).intervals(2, 2).start_on_machines().await;
     let web1 = site.host("web1", "10.0.0.11");
-    on_node("watchkeep host add --ssh root@web1");
+    site.on_node("watchkeep host add --ssh root@web1");
     let typo = site.node.run(&site.programs, "watchkeep monitor nginx --host web9");
     let error = String::from_utf8_lossy(&typo.stderr);
     assert!(!typo.status.success() && error.contains("there is no host `web9`"), "{typo:?}");
 
-    on_node("watchkeep monitor node");
-    let without_delay = on_node("watchkeep get rule-group node").replace("for: 2m", "for: 0s");
+    site.on_node("watchkeep monitor node");
+    let without_delay = site.on_node("watchkeep get rule-group node").replace("for: 2m", "for: 0s");
     fs::write(site.node.home.join("rules.yaml"), format!("{without_delay}\n---\n{WARNINGS}"))
         .unwrap();
     listed_as(&site, "up").await;
-    on_node("watchkeep apply -f rules.yaml");
+    site.on_node("watchkeep apply -f rules.yaml");
     alerts_are(&site, &["Elsewhere firing", "OnDead firing"]).await;
 
     site.power_off(&web1);
     let host = listed_as(&site, "down").await;
     let since: jiff::Timestamp = host["down_since"].as_str().unwrap().parse().unwrap();
     assert!(since.duration_until(jiff::Timestamp::now()).unsigned_abs() < TIMEOUT, "{host}");
-    let table = on_node("watchkeep host list");
+    let table = site.on_node("watchkeep host list");
     assert!(table.contains("down since"), "{table}");
     alerts_are(&site, &["Elsewhere firing", "HostDown firing", "OnDead inhibited"]).await;
 
-    run(&web1, &site.programs, "systemctl restart watchkeep-agent");
+    site.run(&web1, "systemctl restart watchkeep-agent");
     listed_as(&site, "up").await;
     alerts_are(&site, &["Elsewhere firing", "OnDead firing"]).await;
 }

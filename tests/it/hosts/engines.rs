@@ -1,13 +1,12 @@
 //! Containers of a real Docker and a real Podman: each fault is one firing and one resolved message, and nothing else is
 //! notified. The waits of the rules are shortened. A script stands in for systemd; `systemd::containers` has the real one.
 
-use super::{
-    checks::DECLARED,
-    site::{Site, TIMEOUT, run},
-};
+use super::checks::DECLARED;
 use crate::harness::{
     machine::{Machine, Running, runtime_on},
     needs,
+    node::TIMEOUT,
+    site::{Site, machines::MachineSite, program::ALL_PROGRAMS},
     wait::eventually,
 };
 use std::{collections::BTreeMap, fs};
@@ -28,7 +27,7 @@ fn podman_containers_that_fail_are_notified_and_no_others() {
 }
 
 struct Engine<'s> {
-    site: &'s Site,
+    site: &'s MachineSite,
     host: Machine,
     chat: Inbox,
     name: &'static str,
@@ -37,7 +36,9 @@ struct Engine<'s> {
 
 fn story(name: &'static str) {
     let runtime = tokio::runtime::Runtime::new().unwrap();
-    let site = runtime.block_on(Site::with_alertmanager("127-engines"));
+    let site = runtime.block_on(
+        Site::builder().programs(ALL_PROGRAMS).real_timers().intervals(2, 2).start_on_machines(),
+    );
     let services = runtime_on(&site.node);
     let chat = runtime.block_on(services.spawn(Inbox::start("127.0.0.1:0".parse().unwrap())));
     runtime.block_on(async {
@@ -51,7 +52,7 @@ fn story(name: &'static str) {
 }
 
 impl<'s> Engine<'s> {
-    async fn start(site: &'s Site, chat: Inbox, name: &'static str) -> Self {
+    async fn start(site: &'s MachineSite, chat: Inbox, name: &'static str) -> Self {
         let programs = needs::path("WATCHKEEP_TEST_ENGINES", "Docker and Podman");
         let host = site.host("dock1", "10.0.0.11");
         fs::write(host.home.join("start.sh"), include_str!("../../data/engines/start.sh")).unwrap();
@@ -98,18 +99,15 @@ impl<'s> Engine<'s> {
              for name in killed stopped replaced recreated stuck; do run -d --name $name {SERVICE}; done
              run -d --name web --restart always {SERVICE}"
         ));
-        let Site { node, programs, .. } = self.site;
         fs::write(
-            node.home.join("site.yaml"),
+            self.site.node.home.join("site.yaml"),
             DECLARED.replace("@CHAT@", &self.chat.addr.to_string()),
         )
         .unwrap();
         let check = "containers = '/run/engine.sock'\nmust_run = ['needed']\ninterval = '1s'\ntimeout = '20s'\n";
         fs::write(self.host.home.join("check"), check).unwrap();
-        run(&self.host, programs, "install -D -m 600 check /etc/watchkeep/checks/containers.toml");
-        run(
-            node,
-            programs,
+        self.site.run(&self.host, "install -D -m 600 check /etc/watchkeep/checks/containers.toml");
+        self.site.on_node(
             r"set -e; watchkeep apply -f site.yaml; watchkeep host add --ssh root@dock1; watchkeep monitor containers --host dock1
               for group in containers containers-unreadable; do
                 watchkeep get rule-group $group | sed 's/for: [23]m/for: 15s/; s/\[5m\]/[30s]/' | watchkeep apply -f -
@@ -146,7 +144,7 @@ impl<'s> Engine<'s> {
         }
         self.notified("loop", "keeps restarting (exit code 3)", &["firing", "resolved"]).await;
 
-        run(&self.host, &self.site.programs, "systemctl restart watchkeep-agent");
+        self.site.run(&self.host, "systemctl restart watchkeep-agent");
         if self.name == "docker" {
             self.script(&stuck.replace("SIGNAL", "CONT"));
         }
@@ -158,10 +156,7 @@ impl<'s> Engine<'s> {
             self.notified(name, text, &["firing", "resolved"]).await;
         }
         assert_eq!(self.messages().len(), faults.len() + 1, "{:#?}", self.messages());
-        let figures = self
-            .site
-            .node
-            .prometheus_query(&self.site.programs, "container_memory_working_set_bytes > 0");
+        let figures = self.site.node.prometheus_query("container_memory_working_set_bytes > 0");
         assert!(figures.contains("recreated"), "{figures}");
     }
 

@@ -1,11 +1,12 @@
 //! The first example on each pack's page, taken from its text. The network has no route out, and the hosts that the
 //! examples name are only declared; `scripts/packs` has the real servers.
 
-use super::{
-    chat::{Chat, apply},
-    site::{Site, TIMEOUT, run},
+use super::chat::Chat;
+use crate::harness::{
+    node::TIMEOUT,
+    site::{Site, program::ALL_PROGRAMS},
+    wait::eventually,
 };
-use crate::harness::wait::eventually;
 use std::collections::BTreeSet;
 use watchkeep_pack::{FieldKind, Pack, built_in};
 use watchkeep_peer::host::HostKey;
@@ -25,8 +26,7 @@ fn with_passwords(pack: &Pack) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_first_example_of_each_pack_gives_monitors_that_notify() {
-    let site = Site::with_alertmanager("127-examples").await;
-    let on_node = |script: &str| run(&site.node, &site.programs, script);
+    let site = Site::builder().programs(ALL_PROGRAMS).start_on_machines().await;
     let _chat = Chat::open(&site).await;
     let packs = built_in::all();
     let lists = packs
@@ -39,12 +39,12 @@ async fn the_first_example_of_each_pack_gives_monitors_that_notify() {
             "---\n{{kind: host, name: {name}, spec: {{address: 10.0.0.{n}, agent: '{agent}'}}}}\n"
         )
     };
-    apply(&site, &names.into_iter().zip(11..).map(host).collect::<String>()).await;
-    on_node(": >empty; echo example >password");
+    site.apply(&names.into_iter().zip(11..).map(host).collect::<String>()).await;
+    site.on_node(": >empty; echo example >password");
 
     for pack in packs {
         assert_eq!(example(&pack.manual.zh), example(&pack.manual.en));
-        on_node(&with_passwords(pack));
+        site.on_node(&with_passwords(pack));
     }
     // The line for Windows is run on the machine, and `endpoint` only has alerts.
     let names = packs.iter().map(|it| it.name.as_str());

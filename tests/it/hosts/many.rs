@@ -1,23 +1,28 @@
 //! Twenty hosts and three nodes, with the real sshd: one action for all hosts, the recovery of one that is cut off,
 //! killed and rebooted, and the rollout of a broken version. It takes minutes, and gigabytes of memory.
 
-use super::site::{Site, TIMEOUT, run};
 use crate::harness::{
     component::broken_exporter,
     machine::Machine,
     needs,
+    node::TIMEOUT,
+    site::{
+        Site,
+        machines::MachineSite,
+        program::Program::{BlackboxExporter, NodeExporter, Prometheus},
+    },
     wait::{always, eventually},
 };
 use serde_json::Value;
 use std::{
     fs,
+    path::Path,
     time::{Duration, Instant},
 };
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::UnixMs;
 
 const HOSTS: usize = 20;
-const SSHD: &str = "/usr/sbin/sshd";
 /// Prometheus picks up new targets every five seconds.
 const LISTED_WITHIN: Duration = Duration::from_secs(10);
 /// Scrapes are this far apart.
@@ -35,21 +40,27 @@ spec: {program: apache_exporter, matchers: ['host=~"h.*"']}
 
 #[tokio::test(flavor = "multi_thread")]
 async fn one_action_reaches_twenty_hosts_and_each_heals_alone() {
-    needs::installed(SSHD);
+    needs::daemons();
     needs::installed("ssh-keygen");
-    let site = Site::for_many("127-many", 3).await;
+    let site = Site::builder()
+        .nodes(3)
+        .programs(&[Prometheus, NodeExporter, BlackboxExporter])
+        .real_timers()
+        .intervals(2, 2)
+        .start_on_machines()
+        .await;
     let hosts: Vec<Machine> = (1..=HOSTS)
         .map(|n| site.host(&format!("h{n:02}"), &format!("10.0.0.{}", 20 + n)))
         .collect();
     let targets = start_sshd(&site, &hosts);
     let began = Instant::now();
     let add = "watchkeep host add --accept-new-keys --parallel 4 --ssh";
-    run(&site.node, &site.programs, &format!("{add} {}", targets.join(" ")));
+    site.on_node(&format!("{add} {}", targets.join(" ")));
     println!("{HOSTS} hosts after {:.0?}", began.elapsed());
     eventually("all hosts to be scraped", TIMEOUT, || count_is(&site, "up == 1", HOSTS)).await;
 
     fs::write(site.node.home.join("exporters.yaml"), EXPORTERS).unwrap();
-    run(&site.node, &site.programs, "watchkeep apply -f exporters.yaml");
+    site.on_node("watchkeep apply -f exporters.yaml");
     let last = eventually("all exporters to run", TIMEOUT, || async { last_start(&site) }).await;
     let since = || Duration::from_millis(UnixMs(now_unix_ms()).since(last));
     let left = LISTED_WITHIN.saturating_sub(since());
@@ -64,7 +75,7 @@ async fn one_action_reaches_twenty_hosts_and_each_heals_alone() {
 }
 
 /// Starts an sshd on each host that accepts the node's key. Returns the hosts' SSH destinations.
-fn start_sshd(site: &Site, hosts: &[Machine]) -> Vec<String> {
+fn start_sshd(site: &MachineSite, hosts: &[Machine]) -> Vec<String> {
     fs::remove_file(site.programs.join("ssh")).unwrap();
     let home = site.node.home.display();
     let client = format!(
@@ -72,23 +83,32 @@ fn start_sshd(site: &Site, hosts: &[Machine]) -> Vec<String> {
          printf '%s\\n' 'IdentityFile {home}/key' 'UserKnownHostsFile {home}/known_hosts' \
            >/etc/ssh/ssh_config.d/hosts.conf"
     );
-    run(&site.node, &site.programs, &client);
+    site.on_node(&client);
     let path = format!("{}:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", site.programs.display());
+    let daemons = needs::daemons().display().to_string();
+    // Newer versions run helpers, which they look for where the package would have installed them.
+    let helpers: String = [("SshdSessionPath", "sshd-session"), ("SshdAuthPath", "sshd-auth")]
+        .map(|(option, name)| {
+            let file = format!("{daemons}/usr/lib/openssh/{name}");
+            if Path::new(&file).exists() { format!("'{option} {file}' ") } else { String::new() }
+        })
+        .concat();
     // The account may be locked, which is meant for passwords. This machine's /etc is private, so it can be edited.
     let server = format!(
         "mkdir -p /run/sshd\nssh-keygen -q -t ed25519 -N '' -f /run/host_key\n\
+         grep -q ^sshd: /etc/passwd || echo sshd:x:990:65534::/run/sshd:/bin/false >>/etc/passwd\n\
          sed -i 's/^root:!/root:*/' /etc/shadow\n\
          printf '%s\\n' 'HostKey /run/host_key' 'PidFile none' 'StrictModes no' 'UsePAM no' \
            'AuthorizedKeysFile {home}/key.pub' 'PermitRootLogin prohibit-password' \
-           'SetEnv PATH={path}' >/run/sshd.conf\n\
-         {SSHD} -f /run/sshd.conf >/dev/null 2>&1"
+           {helpers}'SetEnv PATH={path}' >/run/sshd.conf\n\
+         {daemons}/bin/sshd -f /run/sshd.conf >/dev/null 2>&1"
     );
-    hosts.iter().for_each(|host| drop(run(host, &site.programs, &server)));
+    hosts.iter().for_each(|host| drop(site.run(host, &server)));
     (1..=hosts.len()).map(|n| format!("root@10.0.0.{}", 20 + n)).collect()
 }
 
 /// The start time of the last exporter, once all are running.
-fn last_start(site: &Site) -> Result<UnixMs, String> {
+fn last_start(site: &MachineSite) -> Result<UnixMs, String> {
     let hosts = site.hosts()?;
     let exporters = hosts.iter().filter_map(|host| host["observed"]["exporters"].as_object());
     let running = exporters.flat_map(|all| all.values()).filter(|it| it["state"] == "running");
@@ -98,14 +118,10 @@ fn last_start(site: &Site) -> Result<UnixMs, String> {
     last.copied().ok_or_else(|| format!("{} run", since.len()))
 }
 
-fn nodes(site: &Site) -> impl Iterator<Item = &Machine> {
-    std::iter::once(&site.node).chain(&site.others)
-}
-
 /// Whether both Prometheus list every exporter of every host.
-fn in_both_lists(site: &Site) -> Result<(), String> {
-    let counts = nodes(site).filter_map(|node| {
-        let response = node.prometheus_get(&site.programs, "/api/v1/targets?state=active");
+fn in_both_lists(site: &MachineSite) -> Result<(), String> {
+    let counts = site.nodes().into_iter().filter_map(|node| {
+        let response = node.prometheus_get("/api/v1/targets?state=active");
         let (_, body) = response.split_once("\r\n\r\n")?;
         let body: Value = serde_json::from_str(body).ok()?;
         let targets = body["data"]["activeTargets"].as_array()?;
@@ -116,11 +132,10 @@ fn in_both_lists(site: &Site) -> Result<(), String> {
 }
 
 /// Checks that `condition` holds for `wanted` series of the hosts, in both Prometheus.
-async fn count_is(site: &Site, condition: &str, wanted: usize) -> Result<(), String> {
+async fn count_is(site: &MachineSite, condition: &str, wanted: usize) -> Result<(), String> {
     let condition = condition.replace("up", "up{instance=~\"h[0-9]+\"}");
-    let counts = nodes(site).filter_map(|node| {
-        let response =
-            node.prometheus_query(&site.programs, &format!("count({condition}) or vector(0)"));
+    let counts = site.nodes().into_iter().filter_map(|node| {
+        let response = node.prometheus_query(&format!("count({condition}) or vector(0)"));
         let (_, body) = response.split_once("\r\n\r\n")?;
         let body: Value = serde_json::from_str(body).ok()?;
         body["data"]["result"][0]["value"][1].as_str()?.parse().ok()
@@ -130,11 +145,11 @@ async fn count_is(site: &Site, condition: &str, wanted: usize) -> Result<(), Str
 }
 
 /// Checks that exactly this host is down, using the query of the portal's host list.
-async fn down_in_the_portal(site: &Site, wanted: Option<&str>) -> Result<(), String> {
+async fn down_in_the_portal(site: &MachineSite, wanted: Option<&str>) -> Result<(), String> {
     // The certificate is signed by the cluster's own CA.
     let curl = "curl -sS --insecure -H @viewer https://10.0.0.1:8420/prometheus/api/v1/query \
                --data-urlencode 'query=up{job=\"node_exporter\",instance=~\"h[0-9]+\"}'";
-    let response = run(&site.node, &site.programs, curl);
+    let response = site.on_node(curl);
     let parsed: Value = serde_json::from_str(&response).map_err(|_| response.clone())?;
     let all = parsed["data"]["result"].as_array().ok_or_else(|| response.clone())?;
     let down = all.iter().filter(|it| it["value"][1] == "0");
@@ -143,9 +158,9 @@ async fn down_in_the_portal(site: &Site, wanted: Option<&str>) -> Result<(), Str
 }
 
 /// The host is cut off, loses its agent, and loses power. Each time it is shown as down, and recovers by itself.
-async fn heals(site: &Site, host: &Machine, name: &str) {
+async fn heals(site: &MachineSite, host: &Machine, name: &str) {
     let token = "watchkeep token new --name portal --role viewer";
-    run(&site.node, &site.programs, &format!("echo \"Authorization: Bearer $({token})\" >viewer"));
+    site.on_node(&format!("echo \"Authorization: Bearer $({token})\" >viewer"));
     let down = async |n| {
         eventually("it to be down", TIMEOUT, || count_is(site, "up == 0", n)).await;
         eventually("the portal to say so", TIMEOUT, || down_in_the_portal(site, Some(name))).await;
@@ -160,25 +175,25 @@ async fn heals(site: &Site, host: &Machine, name: &str) {
     site.plug(name, true);
     recovered().await;
 
-    run(host, &site.programs, "kill -9 $(cat /run/watchkeep-agent.pid)");
+    site.run(host, "kill -9 $(cat /run/watchkeep-agent.pid)");
     down(3).await;
-    run(host, &site.programs, "systemctl restart watchkeep-agent");
+    site.run(host, "systemctl restart watchkeep-agent");
     recovered().await;
     assert_eq!(site.exporter(host, "redis_exporter").unwrap(), before, "it was never stopped");
 
     // As after a reboot: the service manager starts the agent, which starts the rest.
     site.power_off(host);
     down(3).await;
-    run(host, &site.programs, "systemctl restart watchkeep-agent");
+    site.run(host, "systemctl restart watchkeep-agent");
     recovered().await;
     assert_ne!(site.exporter(host, "redis_exporter").unwrap(), before);
 }
 
 /// Importing the bundle starts the rollout, with no further action.
-async fn a_broken_version_stops_at_the_first_host(site: &Site, hosts: &[Machine]) {
+async fn a_broken_version_stops_at_the_first_host(site: &MachineSite, hosts: &[Machine]) {
     let bundle = broken_exporter(&site.node.home, "redis_exporter");
     let import = format!("watchkeep bundle import {} --allow-unsigned", bundle.display());
-    run(&site.node, &site.programs, &import);
+    site.on_node(&import);
     eventually("it to be taken back", 2 * TIMEOUT, || async {
         // The exit code is not zero when there are faults, so it is ignored.
         let status = site.node.run(&site.programs, "watchkeep status --output json").stdout;

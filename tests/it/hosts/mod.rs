@@ -12,24 +12,36 @@ mod outbound;
 mod pack;
 mod push;
 mod router;
-mod site;
 mod windows;
 
-use crate::harness::{machine::Machine, program, wait::eventually};
-use site::{Site, TIMEOUT, run};
-use std::{fs, io::Write as _};
+use crate::harness::{
+    machine::Machine,
+    node::TIMEOUT,
+    program,
+    site::{
+        Site,
+        machines::MachineSite,
+        program::Program::{BlackboxExporter, NodeExporter, Prometheus},
+    },
+    wait::eventually,
+};
+use std::{fs, io::Write as _, time::Duration};
+
+/// For a message about a dead host: the two minutes of `HostDown`, the group wait, and a margin.
+const NOTIFY_TIMEOUT: Duration = Duration::from_mins(4);
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
-    let site = Site::up("127-line").await;
+    let site = Site::builder()
+        .programs(&[Prometheus, NodeExporter, BlackboxExporter])
+        .real_timers()
+        .intervals(2, 2)
+        .start_on_machines()
+        .await;
     let db1 = site.host("db1", "10.0.0.11");
-    run(
-        &site.node,
-        &site.programs,
-        "(umask 077; watchkeep token new --role host --uses 2 > host.token)",
-    );
+    site.on_node("(umask 077; watchkeep token new --role host --uses 2 > host.token)");
     fs::copy(site.node.home.join("host.token"), db1.home.join("host.token")).unwrap();
-    let line = run(&site.node, &site.programs, "watchkeep host add");
+    let line = site.on_node("watchkeep host add");
     let line = line.trim().replace("| sudo sh", "| sh");
     assert!(line.contains("--pinnedpubkey 'sha256//"), "{line}");
 
@@ -37,9 +49,9 @@ async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
     let wrong = line.replace("sha256//", "sha256//AAAA");
     let refused = db1.run(&site.programs, &format!("{wrong} --token-file host.token"));
     assert!(String::from_utf8_lossy(&refused.stderr).contains("pin"), "{refused:?}");
-    run(&db1, &site.programs, "[ ! -e /usr/local/bin/watchkeep ]");
+    site.run(&db1, "[ ! -e /usr/local/bin/watchkeep ]");
 
-    let stdout = run(&db1, &site.programs, &format!("{line} --token-file host.token"));
+    let stdout = site.run(&db1, &format!("{line} --token-file host.token"));
     assert!(stdout.contains("db1 is now a host"), "{stdout}");
     eventually("the host to say what it is", TIMEOUT, || async {
         let host = site.host_status("db1")?;
@@ -52,25 +64,25 @@ async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
 
     // Installing again needs no token, since it is a host already, and leaves its programs running.
     let before = site.exporter(&db1, "node_exporter").unwrap();
-    run(&db1, &site.programs, &line);
+    site.run(&db1, &line);
     assert_eq!(site.exporter(&db1, "node_exporter").unwrap(), before);
 
     let newer = site.node.home.join("newer");
     fs::copy(program(), &newer).unwrap();
     fs::File::options().append(true).open(&newer).unwrap().write_all(b"newer").unwrap();
-    run(&site.node, &site.programs, "watchkeep upgrade newer");
-    let wanted = run(&site.node, &site.programs, "sha256sum <newer");
+    site.on_node("watchkeep upgrade newer");
+    let wanted = site.on_node("sha256sum <newer");
     eventually("the agent to follow its node", TIMEOUT, || async {
-        let installed = run(&db1, &site.programs, "sha256sum </usr/local/bin/watchkeep");
-        let log = || run(&db1, &site.programs, "cat /run/agent.log");
+        let installed = site.run(&db1, "sha256sum </usr/local/bin/watchkeep");
+        let log = || site.run(&db1, "cat /run/agent.log");
         if installed == wanted { Ok(()) } else { Err(log()) }
     })
     .await;
     assert_eq!(site.exporter(&db1, "node_exporter").unwrap(), before, "it was restarted");
 
     // A killed agent leaves its programs running, and adopts them again before it opens its port.
-    run(&db1, &site.programs, "kill -9 $(cat /run/watchkeep-agent.pid)");
-    run(&db1, &site.programs, "systemctl restart watchkeep-agent");
+    site.run(&db1, "kill -9 $(cat /run/watchkeep-agent.pid)");
+    site.run(&db1, "systemctl restart watchkeep-agent");
     eventually("the agent to be back", TIMEOUT, || async {
         let port = db1.run(&site.programs, "bash -c '</dev/tcp/127.0.0.1/8422'");
         if port.status.success() { Ok(()) } else { Err(format!("{port:?}")) }
@@ -82,29 +94,34 @@ async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
     site.plug("db1", false);
     site.power_off(&db1);
     site.exporter(&db1, "node_exporter").unwrap_err();
-    run(&db1, &site.programs, "systemctl restart watchkeep-agent");
+    site.run(&db1, "systemctl restart watchkeep-agent");
     eventually("its exporter to run again", TIMEOUT, || async {
         site.exporter(&db1, "node_exporter")
     })
     .await;
 
-    let stdout = run(&db1, &site.programs, "/usr/local/bin/watchkeep agent uninstall");
+    let stdout = site.run(&db1, "/usr/local/bin/watchkeep agent uninstall");
     assert!(stdout.contains("removed"), "{stdout}");
     let left = "ls /usr/local/bin/watchkeep /etc/watchkeep/agent.env /var/lib/watchkeep-agent \
                 /etc/systemd/system/watchkeep-agent.service 2>/dev/null || true";
-    assert_eq!(run(&db1, &site.programs, left), "");
+    assert_eq!(site.run(&db1, left), "");
     site.exporter(&db1, "node_exporter").unwrap_err();
-    let twice = run(&db1, &site.programs, "watchkeep agent uninstall");
+    let twice = site.run(&db1, "watchkeep agent uninstall");
     assert!(twice.contains("no agent"), "{twice}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn many_machines_become_hosts_over_ssh_and_each_has_its_line() {
-    let site = Site::up("127-ssh").await;
+    let site = Site::builder()
+        .programs(&[Prometheus, NodeExporter, BlackboxExporter])
+        .real_timers()
+        .intervals(2, 2)
+        .start_on_machines()
+        .await;
     let hosts = [site.host("db2", "10.0.0.12"), site.host("db3", "10.0.0.13")];
     let bare = site.host("bare", "10.0.0.14");
     // Neither systemd nor OpenRC.
-    run(&bare, &site.programs, "rm -r /run/systemd");
+    site.run(&bare, "rm -r /run/systemd");
     fs::write(site.node.home.join("hosts.txt"), "root@db2\nroot@db3 # the second\nroot@gone\n")
         .unwrap();
     let added = site
@@ -129,19 +146,22 @@ async fn many_machines_become_hosts_over_ssh_and_each_has_its_line() {
         .await;
     }
     // The token was made for this command only.
-    let tokens = run(&site.node, &site.programs, "watchkeep token list");
+    let tokens = site.on_node("watchkeep token list");
     assert!(!tokens.contains("host  valid"), "{tokens}");
 
     a_deployment_brings_an_exporter_and_takes_it_back(&site, &hosts).await;
 }
 
 /// Deploys the exporter that `db2` has to `db3` too, and undoes that.
-async fn a_deployment_brings_an_exporter_and_takes_it_back(site: &Site, [db2, db3]: &[Machine; 2]) {
+async fn a_deployment_brings_an_exporter_and_takes_it_back(
+    site: &MachineSite,
+    [db2, db3]: &[Machine; 2],
+) {
     const PROGRAM: &str = "redis_exporter";
     let declared =
         format!("{{kind: exporter, name: cache, spec: {{program: {PROGRAM}, hosts: [db2]}}}}");
     fs::write(site.node.home.join("cache.yaml"), declared).unwrap();
-    run(&site.node, &site.programs, "watchkeep apply -f cache.yaml");
+    site.on_node("watchkeep apply -f cache.yaml");
     let first = eventually("it to run", TIMEOUT, || async { site.exporter(db2, PROGRAM) }).await;
 
     let deploy = "watchkeep deploy cache";
@@ -150,17 +170,17 @@ async fn a_deployment_brings_an_exporter_and_takes_it_back(site: &Site, [db2, db
         if plan.status.success() { Ok(()) } else { Err(format!("{plan:?}")) }
     })
     .await;
-    assert!(run(&site.node, &site.programs, deploy).contains("not being deployed"));
+    assert!(site.on_node(deploy).contains("not being deployed"));
 
-    run(&site.node, &site.programs, &format!("{deploy} --host db3"));
+    site.on_node(&format!("{deploy} --host db3"));
     eventually("the deployment to be done", TIMEOUT, || async {
-        let progress = run(&site.node, &site.programs, deploy);
+        let progress = site.on_node(deploy);
         if progress.starts_with("done: 1 of 1") { Ok(()) } else { Err(progress) }
     })
     .await;
     site.exporter(db3, PROGRAM).unwrap();
 
-    run(&site.node, &site.programs, &format!("{deploy} --undo"));
+    site.on_node(&format!("{deploy} --undo"));
     eventually("it to leave", TIMEOUT, || async {
         site.exporter(db3, PROGRAM).map_or(Ok(()), Err)
     })
@@ -188,14 +208,14 @@ spec: {program: redis_exporter, hosts: [db4], central: true}
 "#;
 
 /// Gives the secret that the exporter reads another value.
-fn set_probes(site: &Site, setting: &str) {
+fn set_probes(site: &MachineSite, setting: &str) {
     let text = format!("modules:\n  web:\n    prober: http\n    {setting}\n");
     fs::write(site.node.home.join("probes.yml"), text).unwrap();
-    run(&site.node, &site.programs, "watchkeep secret set probes --file probes.yml");
+    site.on_node("watchkeep secret set probes --file probes.yml");
 }
 
 /// Waits until the exporter is reported in this state, with `word` in its error or log.
-async fn probes_are(site: &Site, host: &Machine, state: &str, word: &str) {
+async fn probes_are(site: &MachineSite, host: &Machine, state: &str, word: &str) {
     eventually(state, TIMEOUT, || async {
         let status = site.host_status("db4")?;
         let probes = &status["observed"]["exporters"]["probes"];
@@ -209,7 +229,7 @@ async fn probes_are(site: &Site, host: &Machine, state: &str, word: &str) {
 }
 
 /// A full or read-only disk is reported. Meanwhile the running exporter is left alone.
-async fn a_bad_disk_is_reported(site: &Site, host: &Machine, data_dir: &str) {
+async fn a_bad_disk_is_reported(site: &MachineSite, host: &Machine, data_dir: &str) {
     let read_only =
         format!("mount --bind {data_dir} {data_dir} && mount -o remount,bind,ro {data_dir}");
     for (fault, message, end, setting) in [
@@ -222,7 +242,7 @@ async fn a_bad_disk_is_reported(site: &Site, host: &Machine, data_dir: &str) {
         (read_only, "Read-only file system", format!("umount -l {data_dir}"), "timeout: 7s"),
     ] {
         let pid = site.exporter(host, "blackbox_exporter").unwrap();
-        run(host, &site.programs, &fault);
+        site.run(host, &fault);
         set_probes(site, setting);
         eventually(message, TIMEOUT, || async {
             let wrong = site.host_status("db4")?["observed"]["wrong"].to_string();
@@ -230,7 +250,7 @@ async fn a_bad_disk_is_reported(site: &Site, host: &Machine, data_dir: &str) {
         })
         .await;
         assert_eq!(site.exporter(host, "blackbox_exporter").unwrap(), pid);
-        run(host, &site.programs, &end);
+        site.run(host, &end);
         eventually("it to follow its plan again", TIMEOUT, || async {
             let wrong = site.host_status("db4")?["observed"]["wrong"].to_string();
             let now = site.exporter(host, "blackbox_exporter")?;
@@ -242,17 +262,13 @@ async fn a_bad_disk_is_reported(site: &Site, host: &Machine, data_dir: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_declared_exporter_runs_on_the_chosen_hosts_and_reports_its_state() {
-    let site = Site::up("127-exporter").await;
+    let site = Site::builder().programs(&[Prometheus]).start_on_machines().await;
     let db4 = site.host("db4", "10.0.0.15");
     let data_dir = "/var/lib/watchkeep-agent";
-    run(
-        &db4,
-        &site.programs,
-        &format!("mkdir {data_dir}; mount -t tmpfs -o size=300m none {data_dir}"),
-    );
-    run(&site.node, &site.programs, "watchkeep host add --ssh root@db4");
+    site.run(&db4, &format!("mkdir {data_dir}; mount -t tmpfs -o size=300m none {data_dir}"));
+    site.on_node("watchkeep host add --ssh root@db4");
     fs::write(site.node.home.join("probes.yaml"), PROBES).unwrap();
-    run(&site.node, &site.programs, "watchkeep apply -f probes.yaml");
+    site.on_node("watchkeep apply -f probes.yaml");
     probes_are(&site, &db4, "waiting", "has no value yet").await;
     set_probes(&site, "http: {bearer_token: canary-9}");
     probes_are(&site, &db4, "running", "").await;
@@ -262,13 +278,13 @@ async fn a_declared_exporter_runs_on_the_chosen_hosts_and_reports_its_state() {
     let beside = r#"up{exporter="cache",instance="db4",job="redis_exporter"}"#;
     for up in [up, on_node, beside] {
         eventually("its numbers", TIMEOUT, || async {
-            let response = site.node.prometheus_query(&site.programs, up);
+            let response = site.node.prometheus_query(up);
             if response.ends_with("\"1\"]}]}}") { Ok(()) } else { Err(response + &site.node.log()) }
         })
         .await;
     }
     let pid = site.exporter(&db4, "blackbox_exporter").unwrap();
-    let line = run(&db4, &site.programs, &format!("tr '\\0' ' ' < /proc/{pid}/cmdline"));
+    let line = site.run(&db4, &format!("tr '\\0' ' ' < /proc/{pid}/cmdline"));
     assert!(line.contains("127.0.0.1:9715") && !line.contains("canary-9"), "{line}");
 
     // The exporter's output is shown, without the password.
@@ -289,13 +305,13 @@ async fn a_declared_exporter_runs_on_the_chosen_hosts_and_reports_its_state() {
     for (option, setting, state, word) in
         [("noexec", "timeout: 8s", "failing", "noexec"), ("exec", "timeout: 9s", "running", "")]
     {
-        run(&db4, &site.programs, &format!("mount -o remount,bind,{option} {data_dir}"));
+        site.run(&db4, &format!("mount -o remount,bind,{option} {data_dir}"));
         set_probes(&site, setting);
         probes_are(&site, &db4, state, word).await;
     }
 
-    run(&site.node, &site.programs, "watchkeep delete exporter probes");
-    run(&site.node, &site.programs, "watchkeep delete exporter cache");
+    site.on_node("watchkeep delete exporter probes");
+    site.on_node("watchkeep delete exporter cache");
     for (machine, program) in
         [(&db4, "blackbox_exporter"), (&db4, "redis_exporter"), (&site.node, "redis_exporter")]
     {

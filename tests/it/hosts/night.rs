@@ -1,11 +1,13 @@
 //! One bad night with real programs and real timers: a node joins, a disk under `/mnt` fills, a host with three
 //! exporters dies and returns, and the phone is off. The chat gets exactly the messages that a person would want.
 
-use super::site::{NOTIFY_TIMEOUT, Site, TIMEOUT, run};
+use super::NOTIFY_TIMEOUT;
 use crate::harness::{
     bundle,
     machine::runtime_on,
     needs,
+    node::TIMEOUT,
+    site::{Site, machines::MachineSite, program::ALL_PROGRAMS},
     wait::{always, eventually},
 };
 use std::{fs, time::Duration};
@@ -68,7 +70,9 @@ fn has(chat: &Inbox, n: usize) -> Result<(), String> {
 fn the_chat_gets_exactly_the_messages_that_a_person_would_want() {
     ["mkfs.ext4", "redis-server"].into_iter().for_each(needs::installed);
     let runtime = Runtime::new().unwrap();
-    let site = runtime.block_on(Site::with_alertmanager("127-night"));
+    let site = runtime.block_on(
+        Site::builder().programs(ALL_PROGRAMS).real_timers().intervals(2, 2).start_on_machines(),
+    );
     let services = runtime_on(&site.node);
     let phone_off = r#"{"sid": "SM1", "status": "undelivered", "error_code": 30003}"#;
     let started = services.spawn(async move {
@@ -79,50 +83,49 @@ fn the_chat_gets_exactly_the_messages_that_a_person_would_want() {
     runtime.block_on(night(&site, &chat, &phone));
 }
 
-async fn night(site: &Site, chat: &Inbox, phone: &Faulty) {
-    let on_node = |script: &str| run(&site.node, &site.programs, script);
+async fn night(site: &MachineSite, chat: &Inbox, phone: &Faulty) {
     let gets =
         |n: usize| eventually(MESSAGES[n - 1], NOTIFY_TIMEOUT, move || async move { has(chat, n) });
     let web1 = site.host("web1", "10.0.0.11");
-    run(&web1, &site.programs, &format!("set -e; {}", DISK.replace("@PID@", &web1.pid())));
+    site.run(&web1, &format!("set -e; {}", DISK.replace("@PID@", &web1.pid())));
     let start_redis = || web1.start(&site.programs, "redis-server --bind 127.0.0.1 --save ''");
     let redis = start_redis();
-    on_node("watchkeep host add --ssh root@web1");
+    site.on_node("watchkeep host add --ssh root@web1");
     let declared = DECLARED.replace("@CHAT@", &chat.addr.to_string());
     fs::write(
         site.node.home.join("site.yaml"),
         declared.replace("@PHONE@", &phone.addr.to_string()),
     )
     .unwrap();
-    on_node(
+    site.on_node(
         "watchkeep apply -f site.yaml && printf 0123456789 >t && watchkeep secret set twilio --file t",
     );
-    on_node("watchkeep monitor node");
+    site.on_node("watchkeep monitor node");
     // Only the disk rule's ten minutes are skipped, and it is limited to `/mnt`, to ignore the real machine's disks.
-    let rules = on_node("watchkeep get rule-group node").replacen("for: 10m", "for: 0s", 1);
+    let rules = site.on_node("watchkeep get rule-group node").replacen("for: 10m", "for: 0s", 1);
     let rules = rules.replacen("{fstype!~", r#"{mountpoint=~"/mnt.*",fstype!~"#, 1);
     fs::write(site.node.home.join("rules.yaml"), rules).unwrap();
-    on_node("watchkeep apply -f rules.yaml");
+    site.on_node("watchkeep apply -f rules.yaml");
 
     let second = site.host("mon2", "10.0.0.2");
-    on_node("(umask 077; watchkeep token new --role node >node.token)");
+    site.on_node("(umask 077; watchkeep token new --role node >node.token)");
     fs::copy(site.node.home.join("node.token"), second.home.join("node.token")).unwrap();
     let join =
         "watchkeep up --advertise 10.0.0.2 --cluster 10.0.0.1,10.0.0.2 --token-file node.token";
     let _joined = second
         .start(&site.programs, &format!("{join} --allow-unsigned --bundle {}", bundle().display()));
     eventually("the new node to scrape three exporters of the host", TIMEOUT, || async {
-        let response = second.prometheus_query(&site.programs, r#"sum(up{instance="web1"}) == 3"#);
+        let response = second.prometheus_query(r#"sum(up{instance="web1"}) == 3"#);
         if response.contains(r#""3"]"#) { Ok(()) } else { Err(response + &second.log()) }
     })
     .await;
 
-    run(&web1, &site.programs, "cat /dev/zero >/mnt/data/full || true");
+    site.run(&web1, "cat /dev/zero >/mnt/data/full || true");
     gets(2).await;
     // The other requests ask for the state of a message.
     let paid = || phone.requests().iter().filter(|request| request.starts_with("POST ")).count();
     assert_eq!(paid(), 3, "paid attempts");
-    run(&web1, &site.programs, "rm /mnt/data/full");
+    site.run(&web1, "rm /mnt/data/full");
     gets(3).await;
 
     site.power_off(&web1);
@@ -130,7 +133,7 @@ async fn night(site: &Site, chat: &Inbox, phone: &Faulty) {
     always("nothing about its exporters", Duration::from_secs(30), || async { has(chat, 4) }).await;
     drop(redis);
     let _redis = start_redis();
-    run(&web1, &site.programs, "systemctl restart watchkeep-agent");
+    site.run(&web1, "systemctl restart watchkeep-agent");
     gets(5).await;
     always("a quiet morning", Duration::from_secs(60), || async { has(chat, 5) }).await;
     assert!(paid() <= 6, "{:#?}", phone.requests());

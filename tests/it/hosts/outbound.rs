@@ -1,13 +1,16 @@
 //! An office that the nodes have no route to: one host behind masquerading, and one behind a proxy with a login.
 
-use super::{
-    chat::{Chat, apply, monitor_is, replicas_have, value},
-    site::{Site, TIMEOUT, run},
-};
+use super::chat::{Chat, monitor_is, replicas_have, value};
 use crate::{
     harness::{
         machine::{Machine, Running, runtime_on},
         needs,
+        node::TIMEOUT,
+        site::{
+            Site,
+            machines::MachineSite,
+            program::{ALERTING, Program::BlackboxExporter},
+        },
         wait::eventually,
     },
     readme::lines_with,
@@ -38,11 +41,11 @@ struct Office {
     router: Machine,
 }
 
-fn start_proxy(site: &Site, router: &Machine) -> Running {
+fn start_proxy(site: &MachineSite, router: &Machine) -> Running {
     router.start(&site.programs, "tinyproxy -d -c proxy.conf")
 }
 
-async fn build_office(site: &Site) -> Office {
+async fn build_office(site: &MachineSite) -> Office {
     let router = site.host("router", "10.0.0.254");
     let (desk, vault) = (site.host("desk", "10.0.0.11"), site.host("vault", "10.0.0.12"));
     router.succeeds(
@@ -63,7 +66,7 @@ async fn build_office(site: &Site) -> Office {
     fs::write(router.home.join("proxy.conf"), PROXY).unwrap();
     let proxy = start_proxy(site, &router);
     eventually("the proxy", TIMEOUT, || async {
-        let listening = run(&router, &site.programs, "ss -Hltn sport = 8888");
+        let listening = site.run(&router, "ss -Hltn sport = 8888");
         if listening.is_empty() { Err(router.log()) } else { Ok(()) }
     })
     .await;
@@ -71,16 +74,12 @@ async fn build_office(site: &Site) -> Office {
 }
 
 /// `vault` knows only the first node, which has to pass the other nodes' scrapes on.
-async fn enrol(site: &Site, office: &Office) {
-    run(
-        &site.node,
-        &site.programs,
-        "umask 077; watchkeep token new --role host --uses 2 >host.token",
-    );
+async fn enrol(site: &MachineSite, office: &Office) {
+    site.on_node("umask 077; watchkeep token new --role host --uses 2 >host.token");
     let install =
         format!("watchkeep agent install --token-file {}/host.token", site.node.home.display());
     let all: Vec<String> = (1..=site.nodes().len()).map(|n| format!("10.0.0.{n}")).collect();
-    run(&office.desk, &site.programs, &format!("{install} --server {} --outbound", all.join(",")));
+    site.run(&office.desk, &format!("{install} --server {} --outbound", all.join(",")));
 
     let proxied = "--server 10.0.0.1 --proxy http://10.0.1.1:8888 --proxy-login-file login";
     fs::write(office.vault.home.join("login"), "office:canary-8\n").unwrap();
@@ -99,15 +98,15 @@ async fn enrol(site: &Site, office: &Office) {
     .await;
     drop(refused);
     fs::write(office.vault.home.join("login"), "office:canary-7\r\n").unwrap();
-    run(&office.vault, &site.programs, &format!("{install} {proxied}"));
+    site.run(&office.vault, &format!("{install} {proxied}"));
 }
 
 /// The node stays away until its Prometheus fires for both hosts.
-async fn restart_a_node(site: &Site) {
+async fn restart_a_node(site: &MachineSite) {
     let nodes = site.nodes();
-    let at = nodes.iter().rposition(|node| value(site, node, HOSTS_UP).is_ok()).unwrap();
+    let at = nodes.iter().rposition(|node| value(node, HOSTS_UP).is_ok()).unwrap();
     eventually("the impatient rule", TIMEOUT, || async {
-        let rules = nodes[at].prometheus_get(&site.programs, "/api/v1/rules?rule_name[]=HostDown");
+        let rules = nodes[at].prometheus_get("/api/v1/rules?rule_name[]=HostDown");
         if rules.contains(r#""duration":4,"#) { Ok(()) } else { Err(rules) }
     })
     .await;
@@ -115,30 +114,28 @@ async fn restart_a_node(site: &Site) {
     eventually("a false alert in its Prometheus", TIMEOUT, || async {
         let firing =
             r#"count(count_over_time(ALERTS{alertname="HostDown",alertstate="firing"}[1m]) >= 3)"#;
-        value(site, nodes[at], firing)
-            .and_then(|count| if count == "2" { Ok(()) } else { Err(count) })
+        value(nodes[at], firing).and_then(|count| if count == "2" { Ok(()) } else { Err(count) })
     })
     .await;
     site.start_node(at);
     replicas_have(site, HOSTS_UP, "2").await;
 }
 
-async fn scenario(name: &str, n_nodes: usize) {
+async fn scenario(n_nodes: usize) {
     ["nft", "tinyproxy"].into_iter().for_each(needs::installed);
-    let site = Site::cluster(name, n_nodes).await;
-    let on_node = |script: &str| run(&site.node, &site.programs, script);
+    let site = Site::builder().nodes(n_nodes).programs(ALERTING).start_on_machines().await;
     let chat = Chat::open(&site).await;
     let mut office = build_office(&site).await;
     enrol(&site, &office).await;
-    apply(&site, CHECK).await;
-    on_node(
+    site.apply(CHECK).await;
+    site.on_node(
         "echo 'modules: {tcp: {prober: tcp}}' >modules; watchkeep secret set modules --file modules",
     );
     replicas_have(&site, HOSTS_UP, "2").await;
     replicas_have(&site, r#"probe_success{instance="10.0.1.1:8888",host="desk"}"#, "1").await;
-    on_node("watchkeep monitor node");
-    let short_delay = on_node("watchkeep get rule-group node").replace("for: 2m", "for: 4s");
-    apply(&site, &short_delay).await;
+    site.on_node("watchkeep monitor node");
+    let short_delay = site.on_node("watchkeep get rule-group node").replace("for: 2m", "for: 4s");
+    site.apply(&short_delay).await;
 
     restart_a_node(&site).await;
     let messages = [
@@ -150,7 +147,7 @@ async fn scenario(name: &str, n_nodes: usize) {
     site.power_off(&office.desk);
     chat.receives("HostDown", &messages[..1]).await;
     monitor_is(&site, "desk", "down: Does not respond").await;
-    run(&office.desk, &site.programs, "systemctl restart watchkeep-agent");
+    site.run(&office.desk, "systemctl restart watchkeep-agent");
     chat.receives("HostDown", &messages[..2]).await;
 
     office.proxy.kill();
@@ -161,12 +158,12 @@ async fn scenario(name: &str, n_nodes: usize) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn hosts_behind_nat_are_scraped_and_only_a_real_outage_is_notified() {
-    scenario("127-outbound", 3).await;
+    scenario(3).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_restart_of_a_single_node_is_no_outage_of_its_hosts() {
-    scenario("127-outbound-1", 1).await;
+    scenario(1).await;
 }
 
 /// Responds with 200 to the right login, and with 401 to another.
@@ -190,8 +187,9 @@ fn start_server(runtime: &Runtime) -> JoinHandle<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_websites_and_ports_of_an_office_have_the_usual_alerts() {
-    let site = Site::with_alertmanager("127-office").await;
-    let on_node = |script: &str| run(&site.node, &site.programs, &format!("set -e; {script}"));
+    let site =
+        Site::builder().programs(ALERTING).programs(&[BlackboxExporter]).start_on_machines().await;
+    let on_node = |script: &str| site.on_node(&format!("set -e; {script}"));
     let chat = Chat::open(&site).await;
     let office = site.host("office", "10.0.0.11");
     on_node("umask 077; watchkeep token new --role host >host.token");
@@ -234,7 +232,7 @@ async fn the_websites_and_ports_of_an_office_have_the_usual_alerts() {
     monitor_is(&site, website, "unknown: Not checked: office or its exporter does not respond")
         .await;
     start_server(&runtime);
-    run(&office, &site.programs, "systemctl restart watchkeep-agent");
+    site.run(&office, "systemctl restart watchkeep-agent");
     chat.receives("Website", &messages).await;
     chat.receives(
         "Port",

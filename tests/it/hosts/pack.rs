@@ -1,9 +1,14 @@
 //! A pack and an exporter that are not built in: from `pack new` through a signed bundle to a host, and on to the
 //! pack's next version. The exporter is the Redis exporter under another name.
 
-use super::site::{Site, TIMEOUT, run};
 use crate::{
-    harness::{component::Component, needs, wait::eventually},
+    harness::{
+        component::Component,
+        needs,
+        node::TIMEOUT,
+        site::{Site, machines::MachineSite, program::ALERTING},
+        wait::eventually,
+    },
     readme::lines_with,
 };
 use serde_json::Value;
@@ -12,7 +17,7 @@ use std::fs;
 const BUILD: &str =
     "watchkeep bundle build --from path --dir shop --catalogue shop --key own.key --cache cache";
 
-fn edit(site: &Site, file: &str, old: &str, new: &str) {
+fn edit(site: &MachineSite, file: &str, old: &str, new: &str) {
     let path = site.node.home.join(file);
     let text = fs::read_to_string(&path).unwrap();
     assert!(text.contains(old), "{text}");
@@ -20,9 +25,9 @@ fn edit(site: &Site, file: &str, old: &str, new: &str) {
 }
 
 /// Waits until the line of the pack in `pack list` begins with these words.
-async fn is_listed(site: &Site, words: &[&str]) {
+async fn is_listed(site: &MachineSite, words: &[&str]) {
     eventually("the pack in the list", TIMEOUT, || async {
-        let list = run(&site.node, &site.programs, "watchkeep pack list");
+        let list = site.on_node("watchkeep pack list");
         let is_match =
             |line: &str| line.split_whitespace().take(words.len()).eq(words.iter().copied());
         if list.lines().any(is_match) { Ok(()) } else { Err(list) }
@@ -30,10 +35,9 @@ async fn is_listed(site: &Site, words: &[&str]) {
     .await;
 }
 
-async fn monitor_is(site: &Site, state: &str, reason: &str) {
+async fn monitor_is(site: &MachineSite, state: &str, reason: &str) {
     eventually(state, TIMEOUT, || async {
-        let list = run(&site.node, &site.programs, "watchkeep monitor list --output json");
-        let list: Value = serde_json::from_str(&list).unwrap();
+        let list = site.client.get("/api/v1/monitors?limit=1000").await?;
         let mut items = list["items"].as_array().unwrap().iter();
         let is_match = |it: &Value| {
             it["pack"] == "shop"
@@ -48,8 +52,8 @@ async fn monitor_is(site: &Site, state: &str, reason: &str) {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_pack_and_its_exporter_arrive_in_a_bundle_and_the_next_version_keeps_changes() {
     needs::installed("redis-server");
-    let site = Site::with_alertmanager("127-pack").await;
-    let on_node = |script: &str| run(&site.node, &site.programs, &format!("exec 2>&1; {script}"));
+    let site = Site::builder().programs(ALERTING).intervals(2, 2).start_on_machines().await;
+    let on_node = |script: &str| site.on_node(&format!("exec 2>&1; {script}"));
     let db1 = site.host("db1", "10.0.0.11");
     on_node("watchkeep host add --ssh root@db1");
 

@@ -1,12 +1,11 @@
 //! A real Prometheus in agent mode and Python's client push to a pair of replicas.
 
-use super::{
-    chat::{Chat, monitor_is, replicas_have, value},
-    site::{Site, TIMEOUT, run},
-};
+use super::chat::{Chat, monitor_is, replicas_have, value};
 use crate::harness::{
     bundle,
     machine::{Machine, Running},
+    node::TIMEOUT,
+    site::{Site, machines::MachineSite, program::ALERTING},
     unpacked,
     wait::eventually,
 };
@@ -46,29 +45,29 @@ const BOTH_FORMATS: &str = r#"
     curl -fsS 127.0.0.1:9090/metrics | gzip | push -H "Content-Encoding: gzip" https://10.0.0.1:8420/push/metrics/job/text"#;
 const UP: &str = r#"up{job="agent",sender="k8s",project="shop",exported_project="bank"}"#;
 
-fn start_agent(site: &Site, app: &Machine) -> Running {
+fn start_agent(site: &MachineSite, app: &Machine) -> Running {
     let prometheus = &unpacked::component(&bundle(), "prometheus").programs["prometheus"];
     let flags = "--agent --config.file=agent.yml --web.listen-address=127.0.0.1:9090";
     app.start(&site.programs, &format!("{} {flags}", prometheus.display()))
 }
 
-fn start_script(site: &Site, app: &Machine) -> Running {
+fn start_script(site: &MachineSite, app: &Machine) -> Running {
     app.start(&site.programs, "/usr/bin/python3 script.py")
 }
 
 /// Returns its token.
-fn add_sender(site: &Site, name: &str) -> String {
+fn add_sender(site: &MachineSite, name: &str) -> String {
     let add = format!(
         "watchkeep monitor push --name {name} --project shop --set schedule=1d --set grace=4s"
     );
-    run(&site.node, &site.programs, &add);
+    site.on_node(&add);
     let status = site.node.json(&site.programs, &format!("job {name}")).unwrap();
     status["token"].as_str().unwrap().to_owned()
 }
 
 /// Stops the sender's process, and starts it again once its silence has been notified.
 async fn silence_is_notified(
-    site: &Site,
+    site: &MachineSite,
     chat: &Chat,
     sender: &str,
     process: Running,
@@ -77,7 +76,7 @@ async fn silence_is_notified(
     let set_schedule = |schedule: &str| {
         let edit = format!("sed 's/schedule: .*/schedule: {schedule}/'");
         let line = format!("watchkeep get job {sender} | {edit} | watchkeep apply -f -");
-        run(&site.node, &site.programs, &line);
+        site.on_node(&line);
     };
     let alert = format!("SenderSilent {sender}");
     let (firing, resolved) = (format!("{alert} firing"), format!("{alert} resolved"));
@@ -91,19 +90,16 @@ async fn silence_is_notified(
     process
 }
 
-async fn a_replica_that_was_killed_has_no_gap(site: &Site) {
+async fn a_replica_that_was_killed_has_no_gap(site: &MachineSite) {
     let kill = format!("kill -9 {}", site.exporter(&site.node, "prometheus").unwrap());
     let killed = now().0 / 1000;
-    run(&site.node, &site.programs, &kill);
+    site.on_node(&kill);
     replicas_have(site, &format!("timestamp({UP}) > bool {}", killed + 10), "1").await;
     let samples = format!("count_over_time({UP}[10m] @ {})", killed + 10);
-    assert_eq!(
-        value(site, &site.node, &samples).unwrap(),
-        value(site, &site.others[0], &samples).unwrap()
-    );
+    assert_eq!(value(&site.node, &samples).unwrap(), value(&site.others[0], &samples).unwrap());
 }
 
-async fn groups_arrive(site: &Site, app: &Machine) {
+async fn groups_arrive(site: &MachineSite, app: &Machine) {
     let labels =
         r#"job="backup",path="/srv/db",project="shop",exported_project="bank",sender="script""#;
     replicas_have(site, &format!(r#"sum({{__name__=~"backup_.+",{labels}}})"#), "42").await;
@@ -115,7 +111,7 @@ async fn groups_arrive(site: &Site, app: &Machine) {
 }
 
 /// The line is taken from the pack's page. With a reserved name it is refused, and the message says why.
-async fn the_example_for_scripts_works(site: &Site, chat: &Chat, app: &Machine) {
+async fn the_example_for_scripts_works(site: &MachineSite, chat: &Chat, app: &Machine) {
     let page = include_str!("../../../bundles/packs/push.yaml");
     let example = page.lines().find(|line| line.contains("| curl")).unwrap();
     let add = site.node.run(
@@ -132,7 +128,7 @@ async fn the_example_for_scripts_works(site: &Site, chat: &Chat, app: &Machine) 
         format!("Authorization: Bearer {}\n", token.as_str().unwrap()),
     )
     .unwrap();
-    let authority = run(&site.node, &site.programs, "cat /var/lib/watchkeep/components/tls/ca.pem");
+    let authority = site.on_node("cat /var/lib/watchkeep/components/tls/ca.pem");
     fs::write(app.home.join("ca.pem"), authority).unwrap();
     app.succeeds(
         &site.programs,
@@ -151,7 +147,7 @@ async fn the_example_for_scripts_works(site: &Site, chat: &Chat, app: &Machine) 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn pushed_series_reach_both_replicas_in_their_project_and_silence_is_notified() {
-    let site = Site::cluster("127-push", 2).await;
+    let site = Site::builder().nodes(2).programs(ALERTING).start_on_machines().await;
     let chat = Chat::open(&site).await;
     let (app, token) = (site.host("app", "10.0.0.11"), add_sender(&site, "k8s"));
     monitor_is(&site, "k8s", "unknown: No push has been accepted yet").await;
@@ -177,7 +173,7 @@ async fn pushed_series_reach_both_replicas_in_their_project_and_silence_is_notif
     ];
     chat.receives("Sender", &all).await;
     eventually("its series to be counted", TIMEOUT, || async {
-        value(&site, &site.node, "watchkeep_sender_series > 100")
+        value(&site.node, "watchkeep_sender_series > 100")
     })
     .await;
     the_example_for_scripts_works(&site, &chat, &app).await;

@@ -1,11 +1,11 @@
 //! A router with ten machines behind it, with real programs and real timers: maintenance keeps the chat quiet, and
 //! an outage of the router is one message, also when Alertmanager restarts meanwhile.
 
-use super::site::{NOTIFY_TIMEOUT, Site, run};
-use crate::harness::machine::runtime_on;
+use super::NOTIFY_TIMEOUT;
 use crate::harness::{
     bundle,
-    machine::Machine,
+    machine::{Machine, runtime_on},
+    site::{Site, machines::MachineSite, program::ALL_PROGRAMS},
     unpacked,
     wait::{always, eventually},
 };
@@ -61,12 +61,8 @@ async fn receives(chat: &Inbox, n: usize) {
     eventually(MESSAGES[n - 1], NOTIFY_TIMEOUT, || async { has(chat, n) }).await;
 }
 
-fn on_node(site: &Site, script: &str) -> String {
-    run(&site.node, &site.programs, script)
-}
-
 /// Waits until `count` alerts are in this state. `PingFails` alone takes three minutes to fire.
-async fn alerts_are(site: &Site, state: &str, count: usize) {
+async fn alerts_are(site: &MachineSite, state: &str, count: usize) {
     eventually(state, NOTIFY_TIMEOUT, || async {
         let output = site.node.run(&site.programs, "watchkeep alert list --output json");
         let list: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
@@ -78,19 +74,18 @@ async fn alerts_are(site: &Site, state: &str, count: usize) {
 }
 
 /// The router, and the network behind it, in which one exporter responds on ten addresses.
-fn build_network(site: &Site) -> (Machine, Machine) {
+fn build_network(site: &MachineSite) -> (Machine, Machine) {
     let (router, rack) = (site.host("router", "10.0.0.254"), site.host("rack", "10.0.0.253"));
     let link = format!(
         "set -e; ip link add down0 type veth peer name up0 netns {}; ip addr add 10.0.1.1/24 dev down0; \
          ip link set down0 up; echo 1 >/proc/sys/net/ipv4/ip_forward",
         rack.pid()
     );
-    run(&router, &site.programs, &link);
+    site.run(&router, &link);
     let addresses = "set -e; ip link del eth0; ip link set up0 up; \
         for n in $(seq 11 20); do ip addr add 10.0.1.$n/24 dev up0; done; ip route add default via 10.0.1.1";
-    run(&rack, &site.programs, addresses);
-    on_node(
-        site,
+    site.run(&rack, addresses);
+    site.on_node(
         "ip route add 10.0.1.0/24 via 10.0.0.254 && echo 0 65535 >/proc/sys/net/ipv4/ping_group_range",
     );
     (router, rack)
@@ -99,7 +94,9 @@ fn build_network(site: &Site) -> (Machine, Machine) {
 #[test]
 fn maintenance_is_quiet_and_a_router_with_ten_hosts_behind_it_is_one_message() {
     let runtime = Runtime::new().unwrap();
-    let site = runtime.block_on(Site::with_alertmanager("127-router"));
+    let site = runtime.block_on(
+        Site::builder().programs(ALL_PROGRAMS).real_timers().intervals(2, 2).start_on_machines(),
+    );
     let services = runtime_on(&site.node);
     let chat = services.spawn(Inbox::start("127.0.0.1:0".parse().unwrap()));
     let chat = runtime.block_on(chat).unwrap().unwrap();
@@ -111,39 +108,38 @@ fn maintenance_is_quiet_and_a_router_with_ten_hosts_behind_it_is_one_message() {
     let declared =
         DECLARED.replace("@CHAT@", &chat.addr.to_string()).replace("@HOSTS@", &hosts.to_string());
     fs::write(site.node.home.join("site.yaml"), declared).unwrap();
-    on_node(&site, "watchkeep apply -f site.yaml && watchkeep monitor node");
-    on_node(&site, "watchkeep monitor icmp 10.0.0.254 --project shop");
+    site.on_node("watchkeep apply -f site.yaml && watchkeep monitor node");
+    site.on_node("watchkeep monitor icmp 10.0.0.254 --project shop");
     runtime.block_on(maintenance(&site, &chat));
     runtime.block_on(outage(&site, &chat));
 }
 
 /// Two alerts of one machine in one group: one is notified before the window, the other begins in it.
-async fn maintenance(site: &Site, chat: &Inbox) {
+async fn maintenance(site: &MachineSite, chat: &Inbox) {
     let fire = |name: &str| {
         let rule = json!({"alert": name, "expr": r#"up{instance="10.0.1.11:9100"} == 1"#,
             "labels": {"severity": "warning"}, "annotations": {"summary": name}});
         let group = json!({"kind": "rule-group", "name": name.to_lowercase(), "spec": {"project": "shop", "rules": [rule]}});
         fs::write(site.node.home.join("rule.yaml"), group.to_string()).unwrap();
-        on_node(site, "watchkeep apply -f rule.yaml");
+        site.on_node("watchkeep apply -f rule.yaml");
     };
     fire("Before");
     receives(chat, 1).await;
-    on_node(site, "watchkeep maintenance start 10.0.1.11:9100 --for 30m --name deploy");
+    site.on_node("watchkeep maintenance start 10.0.1.11:9100 --for 30m --name deploy");
     fire("During");
     alerts_are(site, "silenced", 2).await;
     always("no message in two group intervals", Duration::from_secs(15), || async { has(chat, 1) })
         .await;
-    on_node(site, "watchkeep maintenance end deploy");
+    site.on_node("watchkeep maintenance end deploy");
     receives(chat, 2).await;
     // They would end with the machine's outage.
-    on_node(
-        site,
+    site.on_node(
         "watchkeep alert silence add 'alertname=~\"Before|During\"' --for 1h --comment done",
     );
     alerts_are(site, "silenced", 2).await;
 }
 
-async fn outage(site: &Site, chat: &Inbox) {
+async fn outage(site: &MachineSite, chat: &Inbox) {
     site.plug("router", false);
     receives(chat, 3).await;
     // Ten times HostDown, and the router's own PingFails.
@@ -159,7 +155,7 @@ async fn outage(site: &Site, chat: &Inbox) {
     let kill = "for p in /proc/[0-9]*; do \
         [ \"$(readlink $p/ns/net)\" = \"$(readlink /proc/self/ns/net)\" ] || continue; \
         case $(readlink $p/exe) in *alertmanager) kill -9 ${p#/proc/} && echo killed ;; esac; done; true";
-    assert_eq!(on_node(site, kill), "killed\n");
+    assert_eq!(site.on_node(kill), "killed\n");
     always("no message after the restart", Duration::from_secs(100), || async { has(chat, 3) })
         .await;
     alerts_are(site, "inhibited", 11).await;

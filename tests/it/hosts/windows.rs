@@ -1,8 +1,17 @@
 //! The install command for Windows, run by PowerShell for Linux against a real node. `msiexec`, the registry and the
 //! exporter are fakes.
 
-use super::site::{Site, TIMEOUT, run};
-use crate::harness::{machine::Machine, needs, wait::eventually};
+use crate::harness::{
+    machine::Machine,
+    needs,
+    node::TIMEOUT,
+    site::{
+        Site,
+        machines::MachineSite,
+        program::Program::{BlackboxExporter, NodeExporter, Prometheus},
+    },
+    wait::eventually,
+};
 use serde_json::{Value, json};
 use std::{fs, os::unix::fs::PermissionsExt as _};
 
@@ -64,7 +73,7 @@ http.server.HTTPServer(("", 9182), Exporter).serve_forever()
 "#;
 
 struct Windows<'s> {
-    site: &'s Site,
+    site: &'s MachineSite,
     machine: Machine,
 }
 
@@ -106,7 +115,7 @@ impl Windows<'_> {
 }
 
 /// Restarts the node with `--online`, and a mirror on its loopback that has only the installer.
-async fn go_online(site: &Site) {
+async fn go_online(site: &MachineSite) {
     let script = format!(
         r#"folder=mirror/github.com/prometheus-community/windows_exporter/releases/download/v0.31.8
 mkdir -p $folder catalogue
@@ -140,7 +149,7 @@ E"#,
     eventually("the installer to be downloaded", TIMEOUT, || succeeds(has_installer)).await;
 }
 
-fn monitors(site: &Site, project: &str) -> Vec<Value> {
+fn monitors(site: &MachineSite, project: &str) -> Vec<Value> {
     let list =
         site.node.json(&site.programs, &format!("monitor list --project {project}")).unwrap();
     list["items"].as_array().unwrap().clone()
@@ -150,7 +159,12 @@ fn monitors(site: &Site, project: &str) -> Vec<Value> {
 async fn one_line_installs_the_exporter_and_registers_the_machine() {
     needs::path("WATCHKEEP_TEST_POWERSHELL", "PowerShell");
     needs::installed("python3");
-    let site = Site::up("127-windows").await;
+    let site = Site::builder()
+        .programs(&[Prometheus, NodeExporter, BlackboxExporter])
+        .real_timers()
+        .intervals(2, 2)
+        .start_on_machines()
+        .await;
     let node = |script: &str| site.node.succeeds(&site.programs, script).trim().to_owned();
     let windows = Windows { site: &site, machine: site.host("files1", "10.0.0.11") };
     let msiexec = site.programs.join("msiexec.exe");
@@ -237,7 +251,7 @@ async fn one_line_installs_the_exporter_and_registers_the_machine() {
         assert!(printed.contains("is now monitored in bank"), "{printed}");
         assert_eq!(old.installer_name(), expected);
     }
-    assert_eq!(run(&windows.machine, &site.programs, "find tmp -name '*.msi'"), "");
+    assert_eq!(site.run(&windows.machine, "find tmp -name '*.msi'"), "");
 
     fs::write(windows.machine.home.join("exporter.py"), EXPORTER).unwrap();
     let _exporter = windows.machine.start(&site.programs, "python3 exporter.py");

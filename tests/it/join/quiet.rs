@@ -1,8 +1,8 @@
 //! A machine that is off must not flood the logs of the others.
 
 use crate::harness::{
-    home,
-    node::{Node, NodeConfig, TIMEOUT, admin_token},
+    node::{Node, TIMEOUT},
+    site::Site,
     wait::eventually,
 };
 use rustix::process::{Signal, kill_process};
@@ -16,11 +16,10 @@ fn has_id(line: &str) -> bool {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_dead_machine_is_logged_once() {
-    let dir = home();
-    let [one, two, mut dead] = NodeConfig::three(dir.path(), "127.0.59").map(NodeConfig::start);
-    let admin = admin_token(&[&one, &two, &dead]).await;
+    let mut site = Site::builder().nodes(3).start().await;
+    let [one, two, mut dead] = site.take_nodes();
     let silent = async |by: &Node| {
-        let (_, status) = by.call(&admin, "GET", "/api/v1/status", Value::Null).await?;
+        let (_, status) = by.call(&site.token, "GET", "/api/v1/status", Value::Null).await?;
         let nodes = status["nodes"].as_array().ok_or_else(|| status.to_string())?;
         let of = |state: &str| nodes.iter().filter(|node| node["state"] == state).count();
         Ok::<_, String>((nodes.len(), of("silent")))
@@ -49,7 +48,7 @@ async fn a_dead_machine_is_logged_once() {
         let lines: Vec<&str> = log.lines().collect();
         assert!(lines.len() <= 12, "{} lines of one machine:\n{log}", lines.len());
         assert!(!lines.iter().any(|line| has_id(line)), "a name, not a number:\n{log}");
-        let named = lines.iter().filter(|line| line.contains("127.0.59.3 does not answer"));
+        let named = lines.iter().filter(|line| line.contains("127.0.10.3 does not answer"));
         assert_eq!(named.count(), 1, "{log}");
     }
 }

@@ -7,6 +7,8 @@ pub mod beside;
 mod open_alerts;
 
 use crate::harness::{
+    self,
+    client::Client,
     needs,
     node::{Node, NodeConfig, TIMEOUT},
     program,
@@ -30,13 +32,21 @@ struct Release {
     level: u32,
     /// Receipts in its data directory.
     n_receipts: usize,
+    /// Open alerts in its data directory: fingerprint, state, and whether it is acknowledged.
+    alerts: &'static [(&'static str, &'static str, bool)],
 }
 
 /// Oldest first.
-const RELEASES: [Release; 3] = [
-    Release { commit: "15dac02", level: 2, n_receipts: 3 },
-    Release { commit: "2591dfb", level: 4, n_receipts: 3 },
-    Release { commit: "5aef0c9", level: 5, n_receipts: 5 },
+const RELEASES: [Release; 4] = [
+    Release { commit: "15dac02", level: 2, n_receipts: 3, alerts: &[] },
+    Release { commit: "2591dfb", level: 4, n_receipts: 3, alerts: &[] },
+    Release { commit: "5aef0c9", level: 5, n_receipts: 5, alerts: &[] },
+    Release {
+        commit: "8f671f3",
+        level: 6,
+        n_receipts: 5,
+        alerts: &[("875cf4a25197f6e4", "firing", true), ("c873f67f75eacf7a", "pending", false)],
+    },
 ];
 
 impl Release {
@@ -46,8 +56,8 @@ impl Release {
     }
 }
 
-/// A node in its own network namespace, reached only over its socket. The data holds a pending notification to an
-/// address where another test may listen.
+/// A node in its own network namespace, reached only over its socket. The data holds a pending notification, which
+/// must reach nothing on this machine even if the test has no namespace.
 fn isolated(home: &Path) -> NodeConfig {
     needs::installed("ip");
     let mut config = NodeConfig::new(home, "127.0.0.1");
@@ -60,16 +70,8 @@ fn isolated(home: &Path) -> NodeConfig {
     config
 }
 
-/// Runs a command of the current binary, and returns its output.
-fn cli(config: &NodeConfig, words: &[&str]) -> Result<String, String> {
-    let run = Command::new(program()).args(words).arg("--data-dir").arg(config.data()).output();
-    let run = run.unwrap();
-    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-    if run.status.success() { Ok(text(&run.stdout)) } else { Err(text(&run.stderr)) }
-}
-
 fn json(config: &NodeConfig, words: &[&str]) -> Result<Value, String> {
-    let text = cli(config, &[words, &["--output", "json"]].concat())?;
+    let text = config.cli(&[words, &["--output", "json"]].concat())?;
     serde_json::from_str(&text).map_err(|error| format!("{error}: {text}"))
 }
 
@@ -91,7 +93,7 @@ async fn has_what_was_exported(node: &Node, file: &Path) {
     // Soon after its start the leader updates the built-in rules and the packs, in one write.
     let now = eventually("the built-in rules of this binary", TIMEOUT, || async {
         has_current_rules(&node.config)?;
-        cli(&node.config, &["export"])
+        node.config.cli(&["export"])
     })
     .await;
     let comparable = |object: &str| match object.split_once("\nspec:") {
@@ -122,7 +124,7 @@ async fn a_released_data_directory_opens_and_its_level_rises_when_an_admin_confi
 }
 
 async fn opens_data_directory(release: &Release) {
-    let dir = open_folder();
+    let dir = harness::home();
     let home = dir.path().join("n1");
     fs::create_dir(&home).unwrap();
     let unpacked = Command::new("tar")
@@ -135,13 +137,19 @@ async fn opens_data_directory(release: &Release) {
     let started = now();
     let node = isolated(&home).start();
     has_what_was_exported(&node, &release.file("export-of-node.yaml")).await;
-    let audit = cli(&node.config, &["audit", "verify"]).unwrap();
+    let audit = node.config.cli(&["audit", "verify"]).unwrap();
     assert!(audit.contains("verified, from 1;"), "{audit}");
     let receipts = json(&node.config, &["receipts"]).unwrap();
     // Deliveries that waited in the data have expired by now, and their failures cause new notices.
     let is_stored = |it: &&Value| UnixMs::parse(it["at"].as_str().unwrap()).unwrap() < started;
     let receipts = receipts["items"].as_array().unwrap().iter().filter(is_stored).count();
     assert_eq!(receipts, release.n_receipts, "what became of notifications is kept");
+    let client = Client::over_socket(node.config.data().join("api.sock"));
+    for (fingerprint, state, is_acknowledged) in release.alerts {
+        let alert = client.get(&format!("/api/v1/alerts/{fingerprint}")).await.unwrap();
+        assert_eq!(alert["state"], *state, "{alert}");
+        assert_eq!(alert["acknowledged"].is_object(), *is_acknowledged, "{alert}");
+    }
 
     let level = json(&node.config, &["members", "level"]).unwrap();
     assert_eq!(level["level"], release.level, "the way back is open: {level}");
@@ -176,7 +184,7 @@ async fn a_released_snapshot_is_restored_whole() {
 }
 
 async fn restores_snapshot(release: &Release) {
-    let dir = open_folder();
+    let dir = harness::home();
     let config = isolated(&dir.path().join("n1"));
     let passphrase: PathBuf = dir.path().join("passphrase");
     fs::copy(release.file("passphrase"), &passphrase).unwrap();
@@ -194,10 +202,4 @@ async fn restores_snapshot(release: &Release) {
         .unwrap();
     assert!(restored.status.success(), "{}", String::from_utf8_lossy(&restored.stderr));
     has_what_was_exported(&config.start(), &release.file("export-of-cluster.yaml")).await;
-}
-
-fn open_folder() -> tempfile::TempDir {
-    let dir = tempfile::tempdir().unwrap();
-    fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
-    dir
 }

@@ -1,11 +1,13 @@
 //! An upgrade from 0.3.0 and a rollback, with alerts that fire, are acknowledged or silenced, and two that 0.3.0 has
 //! lost track of.
 
-use super::{beside::unpack, open_folder};
+use super::beside::unpack;
 use crate::harness::{
-    needs,
-    node::{Node, NodeConfig, TIMEOUT, admin_token},
+    home, needs,
+    network::SERVER,
+    node::TIMEOUT,
     program,
+    site::{Site, program::ALL_PROGRAMS},
     wait::{always, eventually},
 };
 use axum::{Router, routing::get};
@@ -18,95 +20,93 @@ use std::{
 };
 use tokio::net::TcpListener;
 use watchkeep_base::clock::now;
-use watchkeep_demo::inbox::Inbox;
 
-const NET: &str = "127.0.98";
 /// Two of Alertmanager's repeats.
 const QUIET: Duration = Duration::from_secs(30);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn open_alerts_carry_over_and_what_was_swallowed_is_notified() {
-    let _ = rustls::crypto::ring::default_provider().install_default();
-    let dir = open_folder();
+    let dir = home();
     let releases = needs::path("WATCHKEEP_TEST_RELEASED", "a folder of releases");
     let old = unpack(&releases.join("5aef0c9/watchkeep.zst"), dir.path());
-    let mut site = Site::start(dir.path(), &old).await;
-    site.silence("silenced").await;
-    site.set_broken(&["standing", "acknowledged", "silenced", "swallowed", "ended"]);
-    site.expect(&["standing firing", "acknowledged firing", "swallowed firing", "ended firing"])
+    let mut parts = Parts::start(&old).await;
+    parts.silence("silenced").await;
+    parts.set_broken(&["standing", "acknowledged", "silenced", "swallowed", "ended"]);
+    parts
+        .expect(&["standing firing", "acknowledged firing", "swallowed firing", "ended firing"])
         .await;
     for name in ["acknowledged", "swallowed"] {
-        let fingerprint = site.alert(name).await["fingerprint"].as_str().unwrap().to_owned();
-        site.call("POST", &format!("alerts/{fingerprint}/acknowledge"), json!({})).await;
+        let fingerprint = parts.alert(name).await["fingerprint"].as_str().unwrap().to_owned();
+        parts
+            .site
+            .request_until_accepted(
+                "POST",
+                &format!("/api/v1/alerts/{fingerprint}/acknowledge"),
+                json!({}),
+            )
+            .await;
     }
 
     // Their ends come under a silence, and Prometheus forgets them in a restart.
     for name in ["swallowed", "ended"] {
-        site.silence(name).await;
-        site.has_state(name, "silenced").await;
+        parts.silence(name).await;
+        parts.has_state(name, "silenced").await;
     }
-    site.set_broken(&["standing", "acknowledged", "silenced"]);
-    site.history_has("resolved", 2).await;
-    site = site.restart(&old);
+    parts.set_broken(&["standing", "acknowledged", "silenced"]);
+    parts.history_has("resolved", 2).await;
+    parts.restart(&old);
     for name in ["swallowed", "ended"] {
-        site.call("DELETE", &format!("silences/{name}"), Value::Null).await;
+        parts
+            .site
+            .request_until_accepted("DELETE", &format!("/api/v1/silences/{name}"), Value::Null)
+            .await;
     }
-    site.set_broken(&["standing", "acknowledged", "silenced", "swallowed"]);
-    site.history_has("firing", 6).await;
-    site.has_state("swallowed", "firing").await;
-    site.stays_quiet().await;
+    parts.set_broken(&["standing", "acknowledged", "silenced", "swallowed"]);
+    parts.history_has("firing", 6).await;
+    parts.has_state("swallowed", "firing").await;
+    parts.stays_quiet().await;
 
-    site = site.restart(&program());
-    site.expect(&["swallowed firing", "ended resolved"]).await;
-    site.stays_quiet().await;
-    assert!(site.alert("acknowledged").await["acknowledged"].is_object());
-    assert!(site.alert("swallowed").await["acknowledged"].is_null());
-    site.has_state("silenced", "silenced").await;
+    parts.restart(&program());
+    parts.expect(&["swallowed firing", "ended resolved"]).await;
+    parts.stays_quiet().await;
+    assert!(parts.alert("acknowledged").await["acknowledged"].is_object());
+    assert!(parts.alert("swallowed").await["acknowledged"].is_null());
+    parts.has_state("silenced", "silenced").await;
 
-    site = site.restart(&old);
-    site.has_state("standing", "firing").await;
-    site.set_broken(&["acknowledged", "silenced", "swallowed"]);
-    site.expect(&["standing resolved"]).await;
-    site.stays_quiet().await;
-    assert!(site.alert("acknowledged").await["acknowledged"].is_object());
+    parts.restart(&old);
+    parts.has_state("standing", "firing").await;
+    parts.set_broken(&["acknowledged", "silenced", "swallowed"]);
+    parts.expect(&["standing resolved"]).await;
+    parts.stays_quiet().await;
+    assert!(parts.alert("acknowledged").await["acknowledged"].is_object());
 }
 
-struct Site {
-    node: Node,
-    token: String,
-    inbox: Inbox,
+/// Parts that the test breaks and repairs, and the messages that are due about them.
+struct Parts {
+    site: Site,
     metrics: Arc<Mutex<String>>,
     expected: Vec<String>,
 }
 
-impl Site {
-    async fn start(dir: &Path, binary: &Path) -> Self {
-        let inbox = Inbox::start(format!("{NET}.9:0").parse().unwrap()).await.unwrap();
-        let listener = TcpListener::bind(format!("{NET}.9:0")).await.unwrap();
+impl Parts {
+    async fn start(binary: &Path) -> Self {
+        let listener = TcpListener::bind(format!("{SERVER}:0")).await.unwrap();
         let (target, metrics) = (listener.local_addr().unwrap(), Arc::<Mutex<String>>::default());
         let served = metrics.clone();
         let router =
             Router::new().route("/metrics", get(async move || served.lock().unwrap().clone()));
         tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });
-        let mut config = NodeConfig::new(dir, &format!("{NET}.1"));
-        config.add_programs();
-        config.command = vec![binary.into()];
-        let node = config.start();
-        let token = admin_token(&[&node]).await;
-        let settings = json!({
-            "outgoing": {"allow": [inbox.addr.to_string()]},
-            "prometheus": {"scrape_interval": "2s", "scrape_timeout": "2s", "evaluation_interval": "2s"},
-            "alertmanager": {"default_receiver": null, "group_wait": "1s", "group_interval": "7s"},
-        });
+        let grouping = json!({"alertmanager": {"group_wait": "1s", "group_interval": "7s"}});
+        let site = Site::builder()
+            .programs(ALL_PROGRAMS)
+            .real_timers()
+            .packed()
+            .intervals(2, 2)
+            .settings(grouping)
+            .start_with(|_, config| config.command = vec![binary.into()])
+            .await;
+        site.add_notified_project("shop").await;
         for (path, spec) in [
-            ("settings/default", settings),
-            ("projects/shop", json!({})),
-            (
-                "channels/hook",
-                json!({"type": "webhook", "url": format!("{}/hook/shop", inbox.url())}),
-            ),
-            ("receivers/shop", json!({"project": "shop", "channels": ["hook"]})),
-            ("policies/shop", json!({"projects": ["shop"], "receiver": "shop"})),
             ("scrape-jobs/parts", json!({})),
             (
                 "targets/parts",
@@ -117,15 +117,15 @@ impl Site {
                 json!({"project": "shop", "rules": [{"alert": "Broken", "expr": "broken == 1"}]}),
             ),
         ] {
-            node.put(&token, path, spec).await;
+            site.put(path, spec).await;
         }
-        Self { node, token, inbox, metrics, expected: Vec::new() }
+        Self { site, metrics, expected: Vec::new() }
     }
 
     /// Restarts the node, and its programs, with this binary.
-    fn restart(self, binary: &Path) -> Self {
-        let config = NodeConfig { command: vec![binary.into()], ..self.node.stop() };
-        Self { node: config.start(), ..self }
+    fn restart(&mut self, binary: &Path) {
+        self.site.nodes[0].config.command = vec![binary.into()];
+        self.site.restart(0);
     }
 
     fn set_broken(&self, parts: &[&str]) {
@@ -133,29 +133,18 @@ impl Site {
             parts.iter().map(|it| format!("broken{{part=\"{it}\"}} 1\n")).collect();
     }
 
-    async fn call(&self, method: &str, path: &str, body: Value) -> Value {
-        eventually(path, TIMEOUT, || async {
-            match self
-                .node
-                .call(&self.token, method, &format!("/api/v1/{path}"), body.clone())
-                .await?
-            {
-                (200..300, response) => Ok(response),
-                (status, response) => Err(format!("{status} {response}")),
-            }
-        })
-        .await
-    }
-
     async fn silence(&self, part: &str) {
         let spec = json!({"matchers": [{"name": "part", "value": part}], "comment": "repair",
             "startsAt": now().to_string(), "endsAt": watchkeep_model::UnixMs(now().0 + 3_600_000).to_string()});
-        self.node.put(&self.token, &format!("silences/{part}"), spec).await;
+        self.site.put(&format!("silences/{part}"), spec).await;
     }
 
     /// Null if it is not listed.
     async fn alert(&self, part: &str) -> Value {
-        let list = self.call("GET", "alerts?consistency=strong", Value::Null).await;
+        let list = self
+            .site
+            .request_until_accepted("GET", "/api/v1/alerts?consistency=strong", Value::Null)
+            .await;
         list["items"]
             .as_array()
             .unwrap()
@@ -176,7 +165,12 @@ impl Site {
     async fn history_has(&self, state: &str, count: usize) {
         eventually("the history", TIMEOUT, || async {
             let page = self
-                .call("GET", &format!("alert-history?alert=Broken&state={state}"), Value::Null)
+                .site
+                .request_until_accepted(
+                    "GET",
+                    &format!("/api/v1/alert-history?alert=Broken&state={state}"),
+                    Value::Null,
+                )
                 .await;
             if page["items"].as_array().unwrap().len() == count {
                 Ok(())
@@ -197,7 +191,7 @@ impl Site {
     }
 
     fn compare(&self) -> Result<(), String> {
-        let messages = self.inbox.messages(0);
+        let messages = self.site.inbox.messages(0);
         let alerts = messages.iter().flat_map(|it| it.body["data"]["alerts"].as_array().unwrap());
         let line = |it: &Value| {
             Some(format!("{} {}", it["labels"]["part"].as_str()?, it["status"].as_str()?))

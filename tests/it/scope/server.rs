@@ -1,7 +1,7 @@
 //! Runs a real Prometheus with given series or targets, or a real Alertmanager, and sends requests to it.
 
 use super::wire::{self, Series};
-use crate::harness::{component::Component, node::TIMEOUT, wait::eventually};
+use crate::harness::{component::Component, network::SERVER, node::TIMEOUT, wait::eventually};
 use serde_json::Value;
 use std::{
     fs,
@@ -10,13 +10,11 @@ use std::{
 };
 use tempfile::TempDir;
 
-/// An address that no other test uses: the host comes from the process id, and the port from a counter.
+/// A test may run several servers.
 fn free_address() -> String {
     static N_SERVERS: AtomicU16 = AtomicU16::new(0);
-    // A process id has 22 bits at most.
-    let [_, high, middle, low] = std::process::id().to_be_bytes();
     let port = 9090 + N_SERVERS.fetch_add(1, Ordering::Relaxed);
-    format!("127.{}.{middle}.{low}:{port}", 128 + high)
+    format!("{SERVER}:{port}")
 }
 
 pub struct Server {

@@ -1,12 +1,14 @@
 //! Rules across targets on three shards: they fire once and resolve once while a node is dead, and keep their state
 //! while a whole shard is missing.
 
-use super::{DEAD_TARGET, Site, write_objects};
+use super::{SERVER, add_thanos, applies, has_settled, write_objects};
 use crate::harness::{
     demo::kill,
-    home, needs,
+    needs,
+    network::NET,
     node::TIMEOUT,
     processes::pids,
+    site::{Site, program::ALERTING},
     wait::{always, eventually},
 };
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
@@ -15,57 +17,59 @@ use std::{net::TcpListener, time::Duration};
 use watchkeep_demo::inbox::Inbox;
 use watchkeep_model::{cluster::Ports, shard::Shard};
 
-const NET: &str = "127.0.147";
 const ALERTS: [&str; 2] = ["AllDown", "JobGone"];
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn sums_and_absence_fire_and_resolve_once_with_a_node_or_a_shard_missing() {
-    let (thanos, dir) = (needs::thanos(), home());
-    let inbox = Inbox::start(format!("{NET}.9:0").parse().unwrap()).await.unwrap();
-    let site = Site::start(dir.path(), NET).await;
-    let base = write_objects(&dir.path().join("base.yaml"), &base(&inbox));
-    eventually("three shards to be accepted", TIMEOUT, || async { site.applies(&base) }).await;
-    let rules = write_objects(&dir.path().join("rules.yaml"), &rules());
+    let thanos = needs::thanos();
+    let site = Site::builder().nodes(3).programs(ALERTING).start().await;
+    let base = write_objects(&site.dir().join("base.yaml"), &base(&site.inbox));
+    eventually("three shards to be accepted", TIMEOUT, || async { applies(&site, &base) }).await;
+    let rules = write_objects(&site.dir().join("rules.yaml"), &rules());
     let refusal = eventually("a refusal without Thanos", TIMEOUT, || async {
-        site.applies(&rules).err().filter(|it| it.contains("WK-1032")).ok_or(String::new())
+        applies(&site, &rules).err().filter(|it| it.contains("WK-1032")).ok_or(String::new())
     });
     assert!(refusal.await.contains("Thanos lifts this"));
-    site.add_thanos(&thanos).await;
-    site.set_fault(0, false).await;
-    site.nodes[0].delete_alerts_of_pack(&site.admin, "endpoint").await;
-    site.has_settled(3).await;
-    site.has_scraped_all(0).await;
-    site.applies(&rules).unwrap();
+    add_thanos(&site, &thanos).await;
+    set_fault(&site, 0, false).await;
+    site.delete_alerts_of_pack("endpoint").await;
+    has_settled(&site, 3).await;
+    has_scraped_all(&site, 0).await;
+    applies(&site, &rules).unwrap();
 
-    let evaluators = site.nodes_with(0, "thanos_rule").await;
+    let evaluators = nodes_with(&site, 0, "thanos_rule").await;
     let (dead, n) = (evaluators[0], evaluators[1]);
-    site.rules_are(n, "ok", "inactive").await;
+    rules_are(&site, n, "ok", "inactive").await;
     let [second, third] = [1, 2].map(|number| Shard::any().nth(number).unwrap());
-    let shard =
-        if site.nodes_with(0, second.prometheus()).await.contains(&dead) { second } else { third };
-    let mut others = site.nodes_with(0, shard.prometheus()).await.into_iter();
+    let shard = if nodes_with(&site, 0, second.prometheus()).await.contains(&dead) {
+        second
+    } else {
+        third
+    };
+    let mut others = nodes_with(&site, 0, shard.prometheus()).await.into_iter();
     let last = others.find(|node| *node != dead).unwrap();
-    site.kill_node(dead);
+    site.power_off(dead);
 
-    site.set_fault(n, true).await;
+    set_fault(&site, n, true).await;
     let mut expected: Vec<String> = ALERTS.map(|name| format!("{name} firing")).into();
-    eventually("both to fire", TIMEOUT, || async { notified(&inbox, &expected) }).await;
-    site.rules_are(n, "ok", "firing").await;
-    site.lists_alerts(n).await;
+    eventually("both to fire", TIMEOUT, || async { notified(&site.inbox, &expected) }).await;
+    rules_are(&site, n, "ok", "firing").await;
+    lists_alerts(&site, n).await;
 
-    let port = site.keeps_down(last, shard).await;
-    site.rules_are(n, "err", "firing").await;
-    site.has_fault(n, Some(shard)).await;
-    always("no message", Duration::from_secs(10), || async { notified(&inbox, &expected) }).await;
+    let port = keeps_down(&site, last, shard).await;
+    rules_are(&site, n, "err", "firing").await;
+    has_fault(&site, n, Some(shard)).await;
+    always("no message", Duration::from_secs(10), || async { notified(&site.inbox, &expected) })
+        .await;
     drop(port);
-    site.has_fault(n, None).await;
-    site.rules_are(n, "ok", "firing").await;
+    has_fault(&site, n, None).await;
+    rules_are(&site, n, "ok", "firing").await;
 
-    site.set_fault(n, false).await;
+    set_fault(&site, n, false).await;
     expected.extend(ALERTS.map(|name| format!("{name} resolved")));
-    eventually("both to resolve", TIMEOUT, || async { notified(&inbox, &expected) }).await;
-    site.has_history(n).await;
-    notified(&inbox, &expected).unwrap();
+    eventually("both to resolve", TIMEOUT, || async { notified(&site.inbox, &expected) }).await;
+    has_history(&site, n).await;
+    notified(&site.inbox, &expected).unwrap();
 }
 
 type Object = (&'static str, &'static str, Value);
@@ -120,118 +124,111 @@ fn notified(inbox: &Inbox, expected: &[String]) -> Result<(), String> {
     if missing.is_empty() { Ok(()) } else { Err(format!("no {missing:?}")) }
 }
 
-impl Site {
-    /// With the fault, a twelfth target is down and `batch` is off.
-    async fn set_fault(&self, n: usize, is_faulty: bool) {
-        let ports = 1..=11 + u16::from(is_faulty);
-        let probes: Vec<String> = ports.map(|port| format!("{DEAD_TARGET}:{port}")).collect();
-        let probe = json!({"job": "probe", "project": "shop", "targets": probes});
-        self.nodes[n].put(&self.admin, "targets/probe", probe).await;
-        let batch = json!({"job": "batch", "project": "shop", "targets": [format!("{DEAD_TARGET}:99")],
-            "labels": {"state": if is_faulty { "off" } else { "on" }}, "shard": 0});
-        self.nodes[n].put(&self.admin, "targets/batch", batch).await;
-    }
+/// With the fault, a twelfth target is down and `batch` is off.
+async fn set_fault(site: &Site, n: usize, is_faulty: bool) {
+    let ports = 1..=11 + u16::from(is_faulty);
+    let probes: Vec<String> = ports.map(|port| format!("{SERVER}:{port}")).collect();
+    let probe = json!({"job": "probe", "project": "shop", "targets": probes});
+    site.on(n).put("targets/probe", probe).await;
+    let batch = json!({"job": "batch", "project": "shop", "targets": [format!("{SERVER}:99")],
+        "labels": {"state": if is_faulty { "off" } else { "on" }}, "shard": 0});
+    site.on(n).put("targets/batch", batch).await;
+}
 
-    /// Until `batch` is scraped, `JobGone` is right to fire. One replica may find a target five seconds after the other.
-    async fn has_scraped_all(&self, n: usize) {
-        let query = r#"count(count_over_time(up{job=~"probe|batch"}[1m]) >= 5)"#;
-        let query = utf8_percent_encode(query, NON_ALPHANUMERIC);
-        eventually("all targets", TIMEOUT, || async {
-            let response = self.get(n, &format!("/prometheus/api/v1/query?query={query}")).await?;
-            let is_match = response["data"]["result"][0]["value"][1] == "12";
-            if is_match { Ok(()) } else { Err(response.to_string()) }
+/// Until `batch` is scraped, `JobGone` is right to fire. One replica may find a target five seconds after the other.
+async fn has_scraped_all(site: &Site, n: usize) {
+    let query = r#"count(count_over_time(up{job=~"probe|batch"}[1m]) >= 5)"#;
+    let query = utf8_percent_encode(query, NON_ALPHANUMERIC);
+    eventually("all targets", TIMEOUT, || async {
+        let response = site.on(n).get(&format!("/prometheus/api/v1/query?query={query}")).await?;
+        let is_match = response["data"]["result"][0]["value"][1] == "12";
+        if is_match { Ok(()) } else { Err(response.to_string()) }
+    })
+    .await;
+}
+
+/// The two nodes where a program is ready.
+async fn nodes_with(site: &Site, n: usize, program: &str) -> Vec<usize> {
+    eventually(program, TIMEOUT, || async {
+        let status = site.on(n).get("/api/v1/status").await?;
+        let all = status["components"].as_array().into_iter().flatten();
+        let ready: Vec<&Value> =
+            all.filter(|it| it["name"] == program && it["state"] == "ready").collect();
+        let members = status["nodes"].as_array().into_iter().flatten();
+        let hosts: Vec<&Value> =
+            members.filter(|node| ready.iter().any(|it| it["node"] == node["id"])).collect();
+        let is_on =
+            |node: &usize| hosts.iter().any(|it| it["name"] == format!("{NET}.{}", node + 1));
+        let nodes: Vec<usize> = (0..3).filter(is_on).collect();
+        if nodes.len() == 2 { Ok(nodes) } else { Err(status["components"].to_string()) }
+    })
+    .await
+}
+
+/// Both alerting rules, in Watchkeep's list and in that of Prometheus.
+async fn rules_are(site: &Site, n: usize, health: &str, state: &str) {
+    eventually(&format!("rules that are {health} and {state}"), TIMEOUT, || async {
+        let own = site.on(n).get("/api/v1/observed/rules?project=shop").await?;
+        let proxied = site.on(n).get("/prometheus/api/v1/rules").await?;
+        let groups = proxied["data"]["groups"].as_array().into_iter().flatten();
+        let groups = groups.filter(|it| it["name"] == "across" || it["name"] == "reader");
+        let rules: Vec<&Value> = groups.flat_map(|it| it["rules"].as_array().unwrap()).collect();
+        assert!(
+            rules.iter().all(|it| !it["labels"].to_string().contains("watchkeep_")),
+            "{rules:?}"
+        );
+        let all = own["items"].as_array().into_iter().flatten().chain(rules);
+        let all: Vec<&Value> = all
+            .filter(|it| ALERTS.iter().any(|name| it["name"] == *name || it["rule"] == *name))
+            .collect();
+        let n_right =
+            all.iter().filter(|it| it["health"] == health && it["state"] == state).count();
+        if n_right == 4 { Ok(()) } else { Err(format!("{all:?}")) }
+    })
+    .await;
+}
+
+async fn lists_alerts(site: &Site, n: usize) {
+    let own = site.on(n).get("/api/v1/alerts").await.unwrap();
+    let proxied = site.on(n).get("/prometheus/api/v1/alerts").await.unwrap();
+    for (list, name) in [&own["items"], &proxied["data"]["alerts"]]
+        .into_iter()
+        .flat_map(|it| ALERTS.map(|name| (it, name)))
+    {
+        let all = list.as_array().unwrap().iter();
+        assert_eq!(all.filter(|it| it["labels"]["alertname"] == name).count(), 1, "{name}: {list}");
+    }
+}
+
+/// Kills a Prometheus, and takes its port so that it cannot start.
+async fn keeps_down(site: &Site, n: usize, shard: Shard) -> TcpListener {
+    let home = site.nodes[n].config.data().join("components").join(shard.prometheus());
+    let address = format!("{NET}.{}:{}", n + 1, shard.ports(&Ports::default()).prometheus);
+    eventually("the port of the shard", TIMEOUT, || async {
+        pids(&home, "prometheus").into_iter().for_each(kill);
+        TcpListener::bind(&address).map_err(|error| error.to_string())
+    })
+    .await
+}
+
+async fn has_fault(site: &Site, n: usize, shard: Option<Shard>) {
+    eventually("the fault of a missing shard to come or go", TIMEOUT, || async {
+        let faults = site.on(n).faults("WK-3052").await?;
+        let text = Value::from(faults).to_string();
+        let is_right = shard.map_or(text == "[]", |it| text.contains(it.prometheus()));
+        if is_right { Ok(()) } else { Err(text) }
+    })
+    .await;
+}
+
+async fn has_history(site: &Site, n: usize) {
+    for name in ALERTS {
+        eventually("the history", TIMEOUT, || async {
+            let page = site.on(n).get(&format!("/api/v1/alert-history?alert={name}")).await?;
+            let states = page["items"].as_array().into_iter().flatten().map(|it| &it["state"]);
+            let states: Vec<&Value> = states.filter(|it| *it != "pending").collect();
+            if states == ["resolved", "firing"] { Ok(()) } else { Err(page.to_string()) }
         })
         .await;
-    }
-
-    /// The two nodes where a program is ready.
-    async fn nodes_with(&self, n: usize, program: &str) -> Vec<usize> {
-        eventually(program, TIMEOUT, || async {
-            let status = self.get(n, "/api/v1/status").await?;
-            let all = status["components"].as_array().into_iter().flatten();
-            let ready: Vec<&Value> =
-                all.filter(|it| it["name"] == program && it["state"] == "ready").collect();
-            let members = status["nodes"].as_array().into_iter().flatten();
-            let hosts: Vec<&Value> =
-                members.filter(|node| ready.iter().any(|it| it["node"] == node["id"])).collect();
-            let is_on =
-                |node: &usize| hosts.iter().any(|it| it["name"] == format!("{NET}.{}", node + 1));
-            let nodes: Vec<usize> = (0..3).filter(is_on).collect();
-            if nodes.len() == 2 { Ok(nodes) } else { Err(status["components"].to_string()) }
-        })
-        .await
-    }
-
-    /// Both alerting rules, in Watchkeep's list and in that of Prometheus.
-    async fn rules_are(&self, n: usize, health: &str, state: &str) {
-        eventually(&format!("rules that are {health} and {state}"), TIMEOUT, || async {
-            let own = self.get(n, "/api/v1/observed/rules?project=shop").await?;
-            let proxied = self.get(n, "/prometheus/api/v1/rules").await?;
-            let groups = proxied["data"]["groups"].as_array().into_iter().flatten();
-            let groups = groups.filter(|it| it["name"] == "across" || it["name"] == "reader");
-            let rules: Vec<&Value> =
-                groups.flat_map(|it| it["rules"].as_array().unwrap()).collect();
-            assert!(
-                rules.iter().all(|it| !it["labels"].to_string().contains("watchkeep_")),
-                "{rules:?}"
-            );
-            let all = own["items"].as_array().into_iter().flatten().chain(rules);
-            let all: Vec<&Value> = all
-                .filter(|it| ALERTS.iter().any(|name| it["name"] == *name || it["rule"] == *name))
-                .collect();
-            let n_right =
-                all.iter().filter(|it| it["health"] == health && it["state"] == state).count();
-            if n_right == 4 { Ok(()) } else { Err(format!("{all:?}")) }
-        })
-        .await;
-    }
-
-    async fn lists_alerts(&self, n: usize) {
-        let own = self.get(n, "/api/v1/alerts").await.unwrap();
-        let proxied = self.get(n, "/prometheus/api/v1/alerts").await.unwrap();
-        for (list, name) in [&own["items"], &proxied["data"]["alerts"]]
-            .into_iter()
-            .flat_map(|it| ALERTS.map(|name| (it, name)))
-        {
-            let all = list.as_array().unwrap().iter();
-            assert_eq!(
-                all.filter(|it| it["labels"]["alertname"] == name).count(),
-                1,
-                "{name}: {list}"
-            );
-        }
-    }
-
-    /// Kills a Prometheus, and takes its port so that it cannot start.
-    async fn keeps_down(&self, n: usize, shard: Shard) -> TcpListener {
-        let home = self.nodes[n].config.data().join("components").join(shard.prometheus());
-        let address = format!("{NET}.{}:{}", n + 1, shard.ports(&Ports::default()).prometheus);
-        eventually("the port of the shard", TIMEOUT, || async {
-            pids(&home, "prometheus").into_iter().for_each(kill);
-            TcpListener::bind(&address).map_err(|error| error.to_string())
-        })
-        .await
-    }
-
-    async fn has_fault(&self, n: usize, shard: Option<Shard>) {
-        eventually("the fault of a missing shard to come or go", TIMEOUT, || async {
-            let faults = self.nodes[n].faults(&self.admin, "WK-3052").await?;
-            let text = Value::from(faults).to_string();
-            let is_right = shard.map_or(text == "[]", |it| text.contains(it.prometheus()));
-            if is_right { Ok(()) } else { Err(text) }
-        })
-        .await;
-    }
-
-    async fn has_history(&self, n: usize) {
-        for name in ALERTS {
-            eventually("the history", TIMEOUT, || async {
-                let page = self.get(n, &format!("/api/v1/alert-history?alert={name}")).await?;
-                let states = page["items"].as_array().into_iter().flatten().map(|it| &it["state"]);
-                let states: Vec<&Value> = states.filter(|it| *it != "pending").collect();
-                if states == ["resolved", "firing"] { Ok(()) } else { Err(page.to_string()) }
-            })
-            .await;
-        }
     }
 }

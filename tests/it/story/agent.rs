@@ -1,6 +1,7 @@
 //! A real agent on loopback. Each of its checks watches the age of one file, so that it starts no process.
 
 use crate::harness::{
+    network::NET,
     nodes::{end_all, end_leftovers},
     program, service,
 };
@@ -47,14 +48,14 @@ pub struct Agent {
 }
 
 impl Agent {
-    pub fn enrol(dir: &Path, net: &str, agent: usize, token: &[u8]) -> Self {
+    pub fn enrol(dir: &Path, agent: usize, token: &[u8]) -> Self {
         let home = home(dir, agent);
         fs::create_dir_all(home.join("etc")).unwrap();
         fs::write(home.join("token"), token).unwrap();
         fs::set_permissions(home.join("token"), fs::Permissions::from_mode(0o600)).unwrap();
         crate::harness::processes::end_with_the_test(&home);
         let arguments = format!(
-            "agent --server {net}.1,{net}.2,{net}.3 --listen {net}.{} --name {} --token-file token",
+            "agent --server {NET}.1,{NET}.2,{NET}.3 --listen {NET}.{} --name {} --token-file token",
             11 + agent,
             name(agent),
         );

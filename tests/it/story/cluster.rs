@@ -1,16 +1,17 @@
 //! Three nodes that stop and start, and requests to whichever of them runs.
 
 use crate::harness::{
-    node::{Node, NodeConfig, TIMEOUT, admin_token},
+    node::{Node, NodeConfig, TIMEOUT},
     nodes::end_leftovers,
     program,
+    site::Site,
     wait::eventually,
 };
 use serde_json::{Value, json};
-use std::{path::Path, time::Duration};
+use std::time::Duration;
 use tokio::process::Command;
 
-pub struct Cluster {
+pub struct RunningNodes {
     pub configs: [NodeConfig; 3],
     nodes: [Option<Node>; 3],
     token: String,
@@ -19,12 +20,11 @@ pub struct Cluster {
     stops: usize,
 }
 
-impl Cluster {
-    pub async fn form(dir: &Path, net: &str) -> Self {
-        let mut configs = NodeConfig::three(dir, net);
-        configs.iter_mut().for_each(NodeConfig::add_unpacked_programs);
-        let nodes = configs.clone().map(NodeConfig::start);
-        let token = admin_token(&nodes.each_ref()).await;
+impl RunningNodes {
+    pub fn take_from(site: &mut Site) -> Self {
+        let nodes: [Node; 3] = site.take_nodes();
+        let configs = nodes.each_ref().map(|node| node.config.clone());
+        let token = site.token.clone();
         let http = crate::harness::http().timeout(Duration::from_secs(30)).build().unwrap();
         Self { configs, nodes: nodes.map(Some), token, http, stops: 0 }
     }

@@ -1,6 +1,6 @@
 //! The monitors of a story as objects of the cluster, and its actions as requests.
 
-use super::{agent, cluster::Cluster, inbox};
+use super::{agent, cluster::RunningNodes, inbox};
 use crate::harness::{node::TIMEOUT, wait::eventually};
 use serde_json::{Value, json};
 use watchkeep_base::clock::now;
@@ -36,7 +36,7 @@ fn duration(ms: Ms) -> String {
     format!("{}s", ms / 1_000)
 }
 
-pub async fn declare_routing(cluster: &Cluster, inbox: &Inbox, interval: Ms) {
+pub async fn declare_routing(cluster: &RunningNodes, inbox: &Inbox, interval: Ms) {
     let interval = duration(interval);
     let mut settings = json!({
         "outgoing": {"allow": [inbox.addr.to_string()]},
@@ -69,7 +69,7 @@ pub async fn declare_routing(cluster: &Cluster, inbox: &Inbox, interval: Ms) {
 
 impl<'a> Estate<'a> {
     /// Returns once every monitor is up. The first agent has a check called `steady`.
-    pub async fn declare(story: &'a Story, cluster: &Cluster, sites: String) -> Self {
+    pub async fn declare(story: &'a Story, cluster: &RunningNodes, sites: String) -> Self {
         let count = story.monitors.len();
         let mut estate = Self {
             story,
@@ -94,7 +94,7 @@ impl<'a> Estate<'a> {
     }
 
     /// With the packs' own rules, by one monitor of each kind that never fails. Only their `for` is shorter.
-    async fn add_packs(&self, cluster: &Cluster) {
+    async fn add_packs(&self, cluster: &RunningNodes) {
         let (site, host) = (format!("{}/steady", self.sites), agent::name(0));
         cluster.cli(&format!("monitor http {site} --name steady --project shop")).await;
         cluster.cli(&format!("monitor check --host {host} --set check=steady")).await;
@@ -111,7 +111,7 @@ impl<'a> Estate<'a> {
         }
     }
 
-    async fn ids(&self, cluster: &Cluster) -> Result<Vec<String>, String> {
+    async fn ids(&self, cluster: &RunningNodes) -> Result<Vec<String>, String> {
         let list = cluster.get("monitors?limit=1000").await;
         let id = |monitor| {
             let name = name(self.story, monitor);
@@ -150,7 +150,7 @@ impl<'a> Estate<'a> {
         }
     }
 
-    async fn put(&self, cluster: &Cluster, monitor: usize) {
+    async fn put(&self, cluster: &RunningNodes, monitor: usize) {
         let (name, project) = (name(self.story, monitor), self.project(monitor));
         let spec = match self.story.monitors[monitor].kind {
             Kind::Site => json!({
@@ -169,7 +169,7 @@ impl<'a> Estate<'a> {
     }
 
     /// For the actions that are requests to the cluster.
-    pub async fn act(&mut self, cluster: &Cluster, action: Action) {
+    pub async fn act(&mut self, cluster: &RunningNodes, action: Action) {
         let monitor = action.monitor().unwrap();
         let (project, (alert, ..)) = (self.project(monitor), self.alert(monitor));
         match action {
@@ -215,7 +215,7 @@ impl<'a> Estate<'a> {
         }
     }
 
-    async fn suppress(&self, cluster: &Cluster, monitor: usize, by: Suppression) {
+    async fn suppress(&self, cluster: &RunningNodes, monitor: usize, by: Suppression) {
         let (project, (_, label, value)) = (self.project(monitor), self.alert(monitor));
         let (plural, spec) = match by {
             Suppression::Maintenance => {
@@ -237,7 +237,7 @@ impl<'a> Estate<'a> {
     }
 }
 
-async fn acknowledge(cluster: &Cluster, monitor: usize) {
+async fn acknowledge(cluster: &RunningNodes, monitor: usize) {
     let list = cluster.get("alerts?limit=1000").await;
     let is_own =
         |it: &&Value| inbox::subject(&it["labels"]).and_then(|it| it.monitor()) == Some(monitor);

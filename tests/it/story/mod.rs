@@ -31,6 +31,6 @@ async fn a_random_story_is_notified_truthfully() {
         features: Feature::ALL.into_iter().filter(fits).collect(),
     };
     println!("seed {seed}: {options:?}");
-    let demanded = player::play(&generate(seed, &options), "127.0.101", interval).await;
+    let demanded = player::play(&generate(seed, &options), interval).await;
     assert!(demanded >= 10, "only {demanded} outages had to be notified");
 }

@@ -2,11 +2,18 @@
 
 use super::{
     agent::{self, Agent},
-    cluster::Cluster,
+    cluster::RunningNodes,
     estate::{self, CHECK_DELAY, Estate, GROUP_INTERVAL, GROUP_WAIT, STEP},
     inbox,
 };
-use crate::harness::{home, needs};
+use crate::harness::{
+    needs,
+    network::SERVER,
+    site::{
+        Site,
+        program::{ALERTING, Program::BlackboxExporter},
+    },
+};
 use axum::{Router, extract, http::StatusCode, routing::get};
 use std::{
     cell::RefCell,
@@ -58,8 +65,8 @@ fn tolerances(story: &Story, interval: Ms) -> Tolerances {
 /// The names of the sites that fail.
 type Failing = Arc<Mutex<HashSet<String>>>;
 
-async fn serve_sites(net: &str, failing: Failing) -> String {
-    let listener = TcpListener::bind(format!("{net}.9:0")).await.unwrap();
+async fn serve_sites(failing: Failing) -> String {
+    let listener = TcpListener::bind(format!("{SERVER}:0")).await.unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
     let respond = move |extract::Path(name): extract::Path<String>| {
         let fails = failing.lock().unwrap().contains(&name);
@@ -69,7 +76,7 @@ async fn serve_sites(net: &str, failing: Failing) -> String {
     url
 }
 
-async fn enrol_agents(plan: &Story, cluster: &Cluster, dir: &Path, net: &str) -> Vec<Agent> {
+async fn enrol_agents(plan: &Story, cluster: &RunningNodes, dir: &Path) -> Vec<Agent> {
     agent::add_check(&agent::home(dir, 0), "steady");
     let mut count = 1;
     for (index, monitor) in plan.monitors.iter().enumerate() {
@@ -79,7 +86,7 @@ async fn enrol_agents(plan: &Story, cluster: &Cluster, dir: &Path, net: &str) ->
         }
     }
     let token = cluster.cli(&format!("token new --role host --uses {count}")).await;
-    (0..count).map(|agent| Agent::enrol(dir, net, agent, &token)).collect()
+    (0..count).map(|agent| Agent::enrol(dir, agent, &token)).collect()
 }
 
 /// Events of one lane happen one after the other; a slow one holds up no other lane.
@@ -127,15 +134,20 @@ impl Recorder<'_> {
 }
 
 /// Panics at a violation. Returns how many outages had to be notified or escalated.
-pub async fn play(plan: &Story, net: &str, interval: Ms) -> usize {
+pub async fn play(plan: &Story, interval: Ms) -> usize {
     needs::namespaces();
-    let dir = home();
-    let inbox = Inbox::start(format!("{net}.9:0").parse().unwrap()).await.unwrap();
+    let mut site = Site::builder()
+        .nodes(3)
+        .programs(ALERTING)
+        .programs(&[BlackboxExporter])
+        .real_timers()
+        .start()
+        .await;
     let failing = Failing::default();
-    let sites = serve_sites(net, failing.clone()).await;
-    let mut cluster = Cluster::form(dir.path(), net).await;
-    estate::declare_routing(&cluster, &inbox, interval).await;
-    let mut agents = enrol_agents(plan, &cluster, dir.path(), net).await;
+    let sites = serve_sites(failing.clone()).await;
+    let mut cluster = RunningNodes::take_from(&mut site);
+    estate::declare_routing(&cluster, &site.inbox, interval).await;
+    let mut agents = enrol_agents(plan, &cluster, site.dir()).await;
     let mut estate = Estate::declare(plan, &cluster, sites).await;
 
     let recorder = Recorder { plan, start: now_unix_ms(), events: RefCell::default() };
@@ -156,7 +168,7 @@ pub async fn play(plan: &Story, net: &str, interval: Ms) -> usize {
         let (name, fails) = (estate::name(plan, monitor), action == Action::Fail(monitor));
         match plan.monitors[monitor].kind {
             Kind::Check { agent } => {
-                agent::set_check(&agent::home(dir.path(), agent), &name, fails)
+                agent::set_check(&agent::home(site.dir(), agent), &name, fails)
             }
             _ if fails => _ = failing.lock().unwrap().insert(name),
             _ => _ = failing.lock().unwrap().remove(&name),
@@ -165,13 +177,13 @@ pub async fn play(plan: &Story, net: &str, interval: Ms) -> usize {
     tokio::join!(Box::pin(in_cluster), of_agents, outside);
 
     let story = recorder.story();
-    let (messages, verdict) = listen(&recorder, &story, &inbox, interval).await;
+    let (messages, verdict) = listen(&recorder, &story, &site.inbox, interval).await;
     drop((agents, cluster));
     let Verdict { violations, demanded } = verdict;
     let (events, count) = (story.events.len(), messages.len());
     println!("{events} events, {count} messages, {demanded} outages that had to be notified");
     if !violations.is_empty() {
-        let kept = keep(dir.path(), &recorder, &messages, &inbox);
+        let kept = keep(site.dir(), &recorder, &messages, &site.inbox);
         let all: Vec<String> = violations.iter().map(|it| it.explain(&story, &messages)).collect();
         panic!(
             "{}\n\n{} violations; the logs are in {}",

@@ -38,7 +38,7 @@ async fn a_restart_hides_no_recovery_and_a_stopped_agent_is_none() {
         (55, StartAgent(1)),
         (170, Recover(without_agent)),
     ];
-    assert!(play(&story(monitors, events), "127.0.102", 2_000).await >= 5);
+    assert!(play(&story(monitors, events), 2_000).await >= 5);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -54,7 +54,7 @@ async fn the_maintenance_of_a_parent_mutes_no_other_project() {
         (130, Recover(parent)),
     ];
     let monitors = vec![SITE, Monitor { project: Project::Bank, ..SITE }];
-    assert_eq!(play(&story(monitors, events), "127.0.103", 2_000).await, 1);
+    assert_eq!(play(&story(monitors, events), 2_000).await, 1);
 }
 
 /// Prometheus writes no stale markers for the series of its previous process, so it goes on evaluating them.
@@ -68,7 +68,7 @@ async fn a_check_that_is_removed_after_a_restart_and_added_again_does_not_fire_f
     }
     events.extend([(70, Recover(recovered)), (165, Recover(broken))]);
     let monitors = vec![Monitor { kind: Kind::Check { agent: 0 }, ..SITE }; 2];
-    assert!(play(&story(monitors, events), "127.0.105", 2_000).await >= 2);
+    assert!(play(&story(monitors, events), 2_000).await >= 2);
 }
 
 /// With a long interval, a Prometheus that starts often evaluates its old samples before it scrapes. That depends on
@@ -83,5 +83,5 @@ async fn a_node_that_returns_pages_for_nothing_that_is_over() {
         }
         events.extend([(stop, StopNode(node)), (stop + 40, StartNode(node))]);
     }
-    assert_eq!(play(&story(own.repeat(3), events), "127.0.104", 15_000).await, 30);
+    assert_eq!(play(&story(own.repeat(3), events), 15_000).await, 30);
 }

@@ -31,8 +31,7 @@ async fn a_wanted_process_runs_detached_with_its_own_environment_and_log() {
 async fn ready_is_when_the_probe_succeeds_and_unhealthy_when_it_fails() {
     let sandbox = Sandbox::new();
     let supervisor = sandbox.open().await;
-    // No other test uses this address, so it stays free while our server is down.
-    let address = "127.0.36.1:8080";
+    let address = "127.0.0.1:8080";
     let url = format!("http://{address}/-/ready");
     let spec = ProcessSpec { ready: Probe::Http { url: url.clone(), login: None }, ..idle("a") };
     supervisor.apply(vec![spec]).unwrap();
@@ -172,7 +171,7 @@ async fn higher_orders_stop_first_and_start_last() {
 async fn a_start_waits_until_lower_orders_are_ready() {
     let sandbox = Sandbox::new();
     let supervisor = sandbox.open().await;
-    let address = "127.0.36.2:8080";
+    let address = "127.0.0.1:8080";
     let url = format!("http://{address}/");
     let low = ProcessSpec { ready: Probe::Http { url, login: None }, ..idle("low") };
     let high = ProcessSpec { order: 1, ..idle("high") };

@@ -1,6 +1,6 @@
 //! A Podman service that systemd runs from a Quadlet file. Each start is a new container, and none outlasts its end.
 
-use super::{Inbox, Site, prints, query_returns};
+use super::{Inbox, Network, prints, query_returns};
 use crate::harness::{node::TIMEOUT, wait::eventually};
 use serde_json::Value;
 
@@ -46,10 +46,10 @@ async fn receives(inbox: &Inbox, expected: &[String]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn podman_is_offered_and_a_unit_that_fails_is_notified_but_not_one_that_is_stopped() {
-    let site = Site::new();
-    let node = &site.cluster(1).await[0];
-    let inbox = Inbox::of(&site, node);
-    let host = site.machine("app", "10.0.0.4").await;
+    let network = Network::new();
+    let node = &network.cluster(1).await[0];
+    let inbox = Inbox::of(&network, node);
+    let host = network.machine("app", "10.0.0.4").await;
     host.succeeds(SET_UP);
     node.succeeds("watchkeep host add --ssh 10.0.0.4");
     prints(node, "watchkeep host list", "containers").await;

@@ -1,16 +1,16 @@
 //! What happens to the machines of hosts.
 
-use super::{Inbox, Site, fails_with, prints, query, query_returns};
+use super::{Inbox, Network, fails_with, prints, query, query_returns};
 
 const INSTALL: &str = "watchkeep agent install --server 10.0.0.1";
 const IS_UP: &str = r#"up{instance="web"}"#;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_host_is_followed_a_clone_is_noticed_and_only_a_node_confirms_an_installation() {
-    let site = Site::new();
-    let node = &site.cluster(1).await[0];
-    let _inbox = Inbox::of(&site, node);
-    let mut host = site.machine("web", "10.0.0.4").await;
+    let network = Network::new();
+    let node = &network.cluster(1).await[0];
+    let _inbox = Inbox::of(&network, node);
+    let mut host = network.machine("web", "10.0.0.4").await;
     node.succeeds("watchkeep host add --ssh 10.0.0.4");
     query_returns(node, IS_UP, "1").await;
 
@@ -26,10 +26,10 @@ async fn a_host_is_followed_a_clone_is_noticed_and_only_a_node_confirms_an_insta
         "one series"
     );
 
-    let clone = site.machine("web2", "10.0.0.15").await;
+    let clone = network.machine("web2", "10.0.0.15").await;
     clone.succeeds(&format!(
         "cd {}; cp -a --parents etc/watchkeep etc/systemd/system/watchkeep* usr/local/bin var/lib/watchkeep-agent/agent.json /",
-        site.path("web/home/upper")
+        network.path("web/home/upper")
     ));
     fails_with(&clone, INSTALL, "this machine is a clone of web, which runs at 10.0.0.14");
     prints(node, "watchkeep host list --wide", "another machine, at 10.0.0.15, uses the key").await;

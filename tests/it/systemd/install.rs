@@ -1,7 +1,7 @@
 //! `watchkeep install` with the lines of the README and the manual.
 
 use super::{
-    Inbox, Site, apply, fails_with, is_healthy, prints, programs_of, query_returns, text,
+    Inbox, Network, apply, fails_with, is_healthy, prints, programs_of, query_returns, text,
     with_prometheus,
 };
 use crate::{harness::mirror::Mirror, readme::lines_with};
@@ -11,20 +11,20 @@ const IS_BARE: &str = "! ls -A /usr/local/bin /etc/systemd/system /var/lib | gre
 
 #[tokio::test(flavor = "multi_thread")]
 async fn one_line_makes_a_cluster_through_a_mirror_and_an_alert_arrives_after_a_reboot() {
-    let site = Site::new();
-    let mirror = Mirror::start(&site.wire, site.dir.path());
-    let mut machines = site.machines(3).await;
+    let network = Network::new();
+    let mirror = Mirror::start(&network.wire, network.dir.path());
+    let mut machines = network.machines(3).await;
     // The stand-in for upstream has its own sums and its own CA.
     for machine in &machines {
         machine.succeeds(&format!(
             "cat {dir}/ca.pem >> /etc/ssl/certs/ca-certificates.crt
              mkdir /etc/watchkeep
              printf '[bundle]\\ncatalogue = \"{dir}/catalogue\"\\n' > /etc/watchkeep/watchkeep.toml",
-            dir = site.path("upstream")
+            dir = network.path("upstream")
         ));
     }
     let line = lines_with("install --ssh").trim();
-    let line = format!("PATH={}:$PATH {} {line}", site.path(""), mirror.variables());
+    let line = format!("PATH={}:$PATH {} {line}", network.path(""), mirror.variables());
 
     machines[2].succeeds("mount -t tmpfs -o noexec,size=1G tmpfs /var/lib");
     fails_with(&machines[0], &line, "10.0.0.3: /var/lib/watchkeep is mounted with noexec");
@@ -57,7 +57,7 @@ async fn one_line_makes_a_cluster_through_a_mirror_and_an_alert_arrives_after_a_
     is_healthy(&machines[0], 3).await;
     assert!(machines[0].succeeds("watchkeep status --wide").contains("thanos_query"));
 
-    let inbox = Inbox::of(&site, &machines[0]);
+    let inbox = Inbox::of(&network, &machines[0]);
     machines[1].reboot().await;
     is_healthy(&machines[1], 3).await;
     apply(
@@ -70,11 +70,11 @@ async fn one_line_makes_a_cluster_through_a_mirror_and_an_alert_arrives_after_a_
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_interrupted_line_continues_offline_and_joins_a_new_and_a_wiped_machine() {
-    let site = Site::new();
-    let machines = site.machines(4).await;
-    let laptop = site.machine("laptop", "10.0.0.9").await;
+    let network = Network::new();
+    let machines = network.machines(4).await;
+    let laptop = network.machine("laptop", "10.0.0.9").await;
     let line = |count| {
-        site.install_line(&(1..=count).map(|n| format!("root@10.0.0.{n} ")).collect::<String>())
+        network.install_line(&(1..=count).map(|n| format!("root@10.0.0.{n} ")).collect::<String>())
     };
 
     let hang = "/etc/systemd/system/watchkeep.service.d";
@@ -98,7 +98,8 @@ async fn an_interrupted_line_continues_offline_and_joins_a_new_and_a_wiped_machi
         "systemctl disable --now watchkeep
          rm -r /var/lib/watchkeep /etc/watchkeep /usr/local/bin/watchkeep /etc/systemd/system/watchkeep*",
     );
-    let elsewhere = site.install_line("10.0.0.2 10.0.0.3 10.0.0.4").replace("10.0.0.2", "10.0.0.9");
+    let elsewhere =
+        network.install_line("10.0.0.2 10.0.0.3 10.0.0.4").replace("10.0.0.2", "10.0.0.9");
     fails_with(&laptop, &elsewhere, "10.0.0.3 is a member of another cluster");
     println!("{}", laptop.succeeds(&format!("{} 2>&1", line(4))));
     is_healthy(&machines[1], 4).await;
@@ -108,16 +109,16 @@ async fn an_interrupted_line_continues_offline_and_joins_a_new_and_a_wiped_machi
 
 #[tokio::test(flavor = "multi_thread")]
 async fn machines_install_themselves_by_name_with_ipv6_alone() {
-    let site = Site::new();
+    let network = Network::new();
     let mut machines = Vec::new();
     for n in 1..=3 {
-        let machine = site.machine(&format!("mon{n}"), &format!("fd00::{n}")).await;
+        let machine = network.machine(&format!("mon{n}"), &format!("fd00::{n}")).await;
         // As on Debian, its own name is 127.0.1.1.
         let others: String =
             (1..=3).filter(|it| *it != n).map(|it| format!("fd00::{it} mon{it}\n")).collect();
         machine.succeeds(&format!(
             "echo '{others}' >> /etc/hosts; cp {} watchkeep",
-            site.path("watchkeep-full")
+            network.path("watchkeep-full")
         ));
         machines.push(machine);
     }
@@ -134,7 +135,7 @@ async fn machines_install_themselves_by_name_with_ipv6_alone() {
     });
     is_healthy(&machines[2], 3).await;
 
-    let host = site.machine("web", "fd00::9").await;
+    let host = network.machine("web", "fd00::9").await;
     machines[0].succeeds("watchkeep host add --ssh root@fd00::9");
     host.succeeds("systemctl is-active watchkeep-agent");
     let prometheus = with_prometheus(&machines);
@@ -145,9 +146,9 @@ async fn machines_install_themselves_by_name_with_ipv6_alone() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn failed_downloads_name_the_way_out_and_it_works() {
-    let site = Site::new();
-    let machine = site.machine("mon1", "10.0.0.1").await;
-    let plain = site.path("watchkeep");
+    let network = Network::new();
+    let machine = network.machine("mon1", "10.0.0.1").await;
+    let plain = network.path("watchkeep");
     fails_with(&machine, &format!("{plain} install --ssh 10.0.0.1"), "add --online");
     fails_with(
         &machine,
@@ -159,21 +160,21 @@ async fn failed_downloads_name_the_way_out_and_it_works() {
         &format!("{plain} install --online --without grafana,thanos"),
         "watchkeep bundle embed",
     );
-    machine.succeeds(&site.install_line("10.0.0.1"));
+    machine.succeeds(&network.install_line("10.0.0.1"));
     is_healthy(&machine, 1).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_in_a_terminal_ends_with_it_and_becomes_a_service() {
-    let site = Site::new();
-    let machine = site.machine("mon1", "10.0.0.1").await;
-    let full = site.path("watchkeep-full");
+    let network = Network::new();
+    let machine = network.machine("mon1", "10.0.0.1").await;
+    let full = network.path("watchkeep-full");
     machine.succeeds(&format!(
         "systemd-run --unit terminal -p KillMode=process script -qfc '{full} up' /dev/null"
     ));
     prints(&machine, &format!("{full} status"), "is healthy").await;
     prints(&machine, "pgrep -l prometheus", "prometheus").await;
-    fails_with(&machine, &site.install_line("10.0.0.1"), "outside of the service");
+    fails_with(&machine, &network.install_line("10.0.0.1"), "outside of the service");
     machine.succeeds("pkill -KILL --exact script");
     prints(&machine, "pgrep -f 'watchkeep-full u[p]' || echo ended", "ended").await;
     assert_eq!(programs_of(&machine), BTreeSet::new());

@@ -1,6 +1,8 @@
 //! What happens to the machines of nodes.
 
-use super::{Inbox, Site, apply, fails_with, is_healthy, prints, programs_of, query_returns, text};
+use super::{
+    Inbox, Network, apply, fails_with, is_healthy, prints, programs_of, query_returns, text,
+};
 use crate::harness::{clock, node::TIMEOUT, systemd::SystemdMachine, wait::eventually};
 use std::{collections::BTreeSet, fs};
 
@@ -14,11 +16,11 @@ fn move_to(machine: &SystemdMachine, address: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_copy_is_refused_and_a_node_that_moves_or_is_rolled_back_is_not() {
-    let site = Site::new();
-    let nodes = site.cluster(3).await;
-    let copy = site.machine("copy", "10.0.0.5").await;
+    let network = Network::new();
+    let nodes = network.cluster(3).await;
+    let copy = network.machine("copy", "10.0.0.5").await;
     nodes[2].succeeds("systemctl stop watchkeep");
-    let disk = site.path("mon3/home/upper");
+    let disk = network.path("mon3/home/upper");
     copy.succeeds(&format!("cd {disk}; cp -a --parents etc/watchkeep etc/systemd/system/watchkeep* usr/local/bin var/lib/watchkeep /"));
     nodes[2].succeeds("systemctl start watchkeep");
     fails_with(&copy, "systemctl daemon-reload; systemctl start watchkeep", "journalctl");
@@ -59,9 +61,9 @@ async fn a_copy_is_refused_and_a_node_that_moves_or_is_rolled_back_is_not() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_message_about_a_node_names_its_full_disk() {
-    let site = Site::new();
-    let nodes = site.cluster(3).await;
-    let inbox = Inbox::of(&site, &nodes[0]);
+    let network = Network::new();
+    let nodes = network.cluster(3).await;
+    let inbox = Inbox::of(&network, &nodes[0]);
     nodes[2].succeeds(
         "systemctl stop watchkeep; mv /var/lib/watchkeep data; mkdir /var/lib/watchkeep
          mount -t tmpfs -o size=$(($(du -sm data | cut -f1) + 100))m tmpfs /var/lib/watchkeep
@@ -83,9 +85,9 @@ async fn the_message_about_a_node_names_its_full_disk() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_clock_that_jumps_on_one_node_is_a_fault_and_pages_nobody() {
-    let site = Site::new();
-    let nodes = site.cluster(3).await;
-    let inbox = Inbox::of(&site, &nodes[0]);
+    let network = Network::new();
+    let nodes = network.cluster(3).await;
+    let inbox = Inbox::of(&network, &nodes[0]);
     apply(
         &nodes[0],
         "{kind: rule-group, name: test, spec: {rules: [
@@ -136,8 +138,8 @@ async fn a_clock_that_jumps_on_one_node_is_a_fault_and_pages_nobody() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_prometheus_that_exceeds_a_memory_limit_is_a_fault_that_says_so() {
-    let site = Site::new();
-    let node = &site.cluster(1).await[0];
+    let network = Network::new();
+    let node = &network.cluster(1).await[0];
     let main = node.succeeds("systemctl show -p MainPID watchkeep");
     // Where the memory controller belongs to cgroup v1, the machines have none, and the limit is set from outside.
     let groups = fs::read_to_string("/proc/self/cgroup").unwrap();

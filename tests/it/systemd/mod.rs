@@ -25,23 +25,23 @@ use tempfile::TempDir;
 use tokio::{net::TcpListener, runtime::Runtime};
 
 /// An isolated network, and a folder that its machines can read. It has `watchkeep`, and `watchkeep-full` with programs.
-struct Site {
+struct Network {
     wire: Wire,
     dir: TempDir,
 }
 
-impl Site {
+impl Network {
     fn new() -> Self {
-        let site = Self { wire: Wire::lay(), dir: home() };
+        let network = Self { wire: Wire::lay(), dir: home() };
         let run =
             |command: &mut Command| assert!(command.status().unwrap().success(), "{command:?}");
-        run(Command::new("cp").arg(program()).arg(site.path("watchkeep")));
+        run(Command::new("cp").arg(program()).arg(network.path("watchkeep")));
         run(Command::new(program())
             .args(["bundle", "embed"])
             .arg(bundle())
-            .args(["--out", &site.path("watchkeep-full")]));
+            .args(["--out", &network.path("watchkeep-full")]));
         let templates = unpacked::component(&bundle(), "alertmanager").dir.join("templates");
-        run(Command::new("cp").arg("-r").arg(templates).arg(site.dir.path()));
+        run(Command::new("cp").arg("-r").arg(templates).arg(network.dir.path()));
         run(Command::new("ssh-keygen").args([
             "-q",
             "-t",
@@ -49,9 +49,9 @@ impl Site {
             "-N",
             "",
             "-f",
-            &site.path("key"),
+            &network.path("key"),
         ]));
-        site
+        network
     }
 
     fn path(&self, name: &str) -> String {
@@ -106,8 +106,8 @@ struct Inbox {
 
 impl Inbox {
     /// Also makes it the default receiver, and shortens the intervals.
-    fn of(site: &Site, node: &SystemdMachine) -> Self {
-        let machine = site.wire.machine(site.dir.path(), "inbox", "10.0.0.50");
+    fn of(network: &Network, node: &SystemdMachine) -> Self {
+        let machine = network.wire.machine(network.dir.path(), "inbox", "10.0.0.50");
         let (messages, runtime) = (Arc::<Mutex<Vec<String>>>::default(), runtime_on(&machine));
         let received = Arc::clone(&messages);
         let routes = axum::Router::new()

@@ -1,6 +1,6 @@
 //! The units and the package.
 
-use super::{Site, fails_with, is_healthy, prints, programs_of, text};
+use super::{Network, fails_with, is_healthy, prints, programs_of, text};
 use crate::{harness::needs, released::beside::unpack};
 
 const CONF: &str = "/etc/watchkeep/watchkeep.toml";
@@ -8,8 +8,8 @@ const NO_PROGRAMS: &str = "pgrep 'prometheus|alertmanager|_exporter' || echo non
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_cannot_start_fails_says_why_and_is_stopped_with_its_programs() {
-    let site = Site::new();
-    let node = &site.cluster(1).await[0];
+    let network = Network::new();
+    let node = &network.cluster(1).await[0];
     let programs = programs_of(node);
     node.succeeds("systemctl restart watchkeep; watchkeep get settings");
 
@@ -35,15 +35,15 @@ async fn a_node_that_cannot_start_fails_says_why_and_is_stopped_with_its_program
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_units_of_either_release_run_the_binary_of_the_other() {
-    let site = Site::new();
+    let network = Network::new();
     let releases = needs::path("WATCHKEEP_TEST_RELEASED", "a folder of releases");
-    std::fs::create_dir(site.path("old")).unwrap();
-    let old = unpack(&releases.join("5aef0c9/watchkeep.zst"), site.path("old").as_ref());
-    let node = &site.machine("mon1", "10.0.0.1").await;
-    std::fs::copy(crate::harness::bundle(), site.path("components.wkb")).unwrap();
+    std::fs::create_dir(network.path("old")).unwrap();
+    let old = unpack(&releases.join("5aef0c9/watchkeep.zst"), network.path("old").as_ref());
+    let node = &network.machine("mon1", "10.0.0.1").await;
+    std::fs::copy(crate::harness::bundle(), network.path("components.wkb")).unwrap();
     node.succeeds(&format!(
         "{old} bundle embed {} --out full; ./full install; systemctl enable --now watchkeep",
-        site.path("components.wkb"),
+        network.path("components.wkb"),
         old = old.display()
     ));
     for program in ["prometheus", "alertmanager", "node_exporter"] {
@@ -51,7 +51,7 @@ async fn the_units_of_either_release_run_the_binary_of_the_other() {
     }
     let programs = programs_of(node);
 
-    node.succeeds(&format!("watchkeep upgrade {}", site.path("watchkeep")));
+    node.succeeds(&format!("watchkeep upgrade {}", network.path("watchkeep")));
     assert_eq!(
         node.succeeds("ps -o comm= $(systemctl show -p MainPID --value watchkeep)"),
         "watchkeep\n"
@@ -69,11 +69,11 @@ async fn the_units_of_either_release_run_the_binary_of_the_other() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_package_is_installed_removed_and_upgraded_over_an_installation() {
-    let site = Site::new();
-    let node = &site.cluster(1).await[0];
+    let network = Network::new();
+    let node = &network.cluster(1).await[0];
     node.succeeds(&format!(
         "echo '# ours' >> {CONF}; {} install --package watchkeep.deb",
-        site.path("watchkeep")
+        network.path("watchkeep")
     ));
     for script in [
         "dpkg -i watchkeep.deb; systemctl restart watchkeep",

@@ -12,6 +12,7 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(3);
 /// HTTP/2: kinds of frames, and flags.
 const DATA: u8 = 0;
 const HEADERS: u8 = 1;
+const RST_STREAM: u8 = 3;
 const SETTINGS: u8 = 4;
 const END_STREAM: u8 = 1;
 const ACK: u8 = 1;
@@ -63,6 +64,7 @@ pub(super) async fn exchange_http2(
     while let Ok(Some((kind, flags, body))) = timeout(IDLE_TIMEOUT, read_frame(&mut stream)).await {
         match kind {
             DATA => data.extend(body),
+            RST_STREAM => break,
             SETTINGS if flags & ACK == 0 => {
                 let mut ack = Vec::new();
                 frame(&mut ack, SETTINGS, ACK, 0, &[]);

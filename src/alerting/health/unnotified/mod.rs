@@ -29,7 +29,7 @@ use watchkeep_observe::{
 };
 use watchkeep_replica::{self as replica, Replicas};
 use watchkeep_store::{Store, StoreError};
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// Between two checks: two hundred times as long as the last one took, within these limits.
 const PAUSE: [Duration; 2] = [Duration::from_secs(30), Duration::from_mins(5)];
@@ -204,6 +204,7 @@ pub struct LastCheck {
     reported: BTreeSet<String>,
 }
 
+#[async_trait]
 impl Task for OutageCheck {
     type State = LastCheck;
 

@@ -43,7 +43,7 @@ use watchkeep_store::{
     StoreError, WriteError,
     command::{Change, Precondition, Space},
 };
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// Between two checks for steps that are due.
 const EVERY: Duration = Duration::from_secs(1);
@@ -142,6 +142,7 @@ pub(crate) struct Escalation {
     pub(crate) firings: Firings,
 }
 
+#[async_trait]
 impl Task for Escalation {
     type State = ();
 

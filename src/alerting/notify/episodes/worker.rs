@@ -23,7 +23,7 @@ use watchkeep_base::clock::now;
 use watchkeep_channel::alert::{Alert, Fingerprint, Status};
 use watchkeep_model::UnixMs;
 use watchkeep_store::WriteError;
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// With more submissions in the queue, senders have to retry.
 const QUEUE: usize = 1024;
@@ -117,6 +117,7 @@ pub(crate) struct QueuedWorker {
     held: Arc<Mutex<HeldAlerts>>,
 }
 
+#[async_trait]
 impl Task for QueuedWorker {
     type State = Vec<Job>;
 

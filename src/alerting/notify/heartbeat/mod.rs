@@ -58,7 +58,7 @@ use watchkeep_model::{
     rpc::{Refusal, Service},
 };
 use watchkeep_observe::prometheus::Prometheus;
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// The RPC method. An older binary refuses it, and then contributes no report.
 pub(super) const METHOD: &str = "notify/heartbeat";
@@ -146,6 +146,7 @@ pub(super) struct PeriodicCheck {
     pub(super) metrics: Arc<Metrics>,
 }
 
+#[async_trait]
 impl Task for PeriodicCheck {
     type State = (leader::Memory, without_quorum::Memory);
 

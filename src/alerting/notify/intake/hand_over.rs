@@ -28,7 +28,7 @@ use watchkeep_store::{
     StoreError,
     command::{Change, Space},
 };
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// After this an attempt that never ended is given up: longer than any channel's time limit.
 const ATTEMPT_MS: u64 = 150_000;
@@ -39,6 +39,7 @@ pub(crate) struct SpoolHandOver {
     pub(crate) intake: Intake,
 }
 
+#[async_trait]
 impl Task for SpoolHandOver {
     type State = ();
 

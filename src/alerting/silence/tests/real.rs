@@ -219,6 +219,7 @@ fn silence(name: &str, comment: &str, ends: UnixMs) -> Change {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn a_declared_silence_survives_the_loss_of_every_alertmanager_and_all_their_data() {
     let mut three = Three::start();
     let dir = tempfile::tempdir().unwrap();
@@ -325,6 +326,7 @@ async fn wait_for_silences(handle: &Handle, active: usize, pending: usize) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn a_maintenance_silences_exactly_its_monitors_and_posts_its_next_windows_ahead() {
     let three = Three::start();
     let dir = tempfile::tempdir().unwrap();

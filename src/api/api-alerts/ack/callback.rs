@@ -34,6 +34,7 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::notifier;
 
 /// A service may report on a message before its receipt is written, so the receipt is looked up this often.
 const MAX_LOOKUPS: u32 = 8;
@@ -161,7 +162,7 @@ async fn acknowledge(
                 channel: Some(name.to_owned()),
                 ..Filter::default()
             };
-            let page = deps.notify.receipts(&filter, None, 1).map_err(read_error)?;
+            let page = notifier::of(deps).receipts(&filter, None, 1).map_err(read_error)?;
             linked_alert(deps, *item, page.receipts.first().ok_or(NoAlert::Unknown)?)?
         }
     };
@@ -175,7 +176,14 @@ async fn acknowledge(
     let mut note = origin.note(&by.id, Verb::AlertAcknowledge);
     note.via = Some("chat".to_owned());
     let (fingerprint, began) = (episode.alert.fingerprint, began(&episode.span));
-    let held_by = match watchkeep_web::alert_action::put(deps, fingerprint, began, &act, note).await
+    let held_by = match watchkeep_web_alerts::alert_action::put(
+        deps,
+        fingerprint,
+        began,
+        &act,
+        note,
+    )
+    .await
     {
         Ok(held_by) => held_by,
         // Somebody else acknowledged it first.

@@ -41,6 +41,7 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::notifier;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     callback::routes(router.add(Policy::Link, routes!(ack_page, ack)))
@@ -121,8 +122,14 @@ async fn acknowledge(deps: &Deps, origin: &Origin, query: &AckQuery) -> Result<(
     let mut note = origin.note(&act.by.id, Verb::AlertAcknowledge);
     note.via = Some("link".to_owned());
     let fingerprint = episode.alert.fingerprint;
-    match watchkeep_web::alert_action::put(deps, fingerprint, began(&episode.span), &act, note)
-        .await
+    match watchkeep_web_alerts::alert_action::put(
+        deps,
+        fingerprint,
+        began(&episode.span),
+        &act,
+        note,
+    )
+    .await
     {
         Ok(_) => Ok(()),
         // Somebody else was first; the page shows who.
@@ -144,14 +151,14 @@ fn read_error(error: impl std::fmt::Display) -> NoAlert {
 fn resolve_link(deps: &Deps, text: &str) -> Result<LinkedAlert, NoAlert> {
     let ticket = Signer::new(deps.data_key.derive(PURPOSE)).read(text).ok_or(NoAlert::Unknown)?;
     let receipt =
-        deps.notify.receipt(ticket.message).map_err(read_error)?.ok_or(NoAlert::Resolved)?;
+        notifier::of(deps).receipt(ticket.message).map_err(read_error)?.ok_or(NoAlert::Resolved)?;
     linked_alert(deps, ticket.item, &receipt)
 }
 
 /// The alert `item` of the message with this receipt, if it still fires.
 fn linked_alert(deps: &Deps, item: Item, receipt: &Receipt) -> Result<LinkedAlert, NoAlert> {
     let fingerprint = item.fingerprint;
-    let episodes = deps.notify.episodes(fingerprint).map_err(read_error)?;
+    let episodes = notifier::of(deps).episodes(fingerprint).map_err(read_error)?;
     let is_current = |episode: &Episode| episode.item() == item && is_open(episode);
     let episode = episodes.into_iter().next().filter(is_current).ok_or(NoAlert::Resolved)?;
     let holder = holder(&deps.store, fingerprint, began(&episode.span));
@@ -162,7 +169,7 @@ fn linked_alert(deps: &Deps, item: Item, receipt: &Receipt) -> Result<LinkedAler
 /// The recipient of a message: the contact with its address, else the address itself, else the channel.
 fn recipient(state: &DeclaredState, receipt: &Receipt) -> Person {
     if let Some(person) = &receipt.person {
-        return watchkeep_web::alert_action::contact(state, &person.contact);
+        return watchkeep_web_alerts::alert_action::contact(state, &person.contact);
     }
     if receipt.to.is_empty() {
         let name = receipt.channel.as_str();
@@ -176,7 +183,7 @@ fn recipient(state: &DeclaredState, receipt: &Receipt) -> Person {
         mail.is_some_and(|mail| mail.eq_ignore_ascii_case(&receipt.to))
     };
     match state.of(Kind::Contact).find(has_address) {
-        Some(contact) => watchkeep_web::alert_action::contact(state, contact.name.as_str()),
+        Some(contact) => watchkeep_web_alerts::alert_action::contact(state, contact.name.as_str()),
         None => Person { id: receipt.to.clone(), name: receipt.to.clone() },
     }
 }

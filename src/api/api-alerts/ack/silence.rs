@@ -123,7 +123,8 @@ pub(super) async fn put(
     let mut note = origin.note(&act.by.id, Verb::AlertComment);
     note.via = Some("link".to_owned());
     if let Err(problem) =
-        watchkeep_web::alert_action::put(deps, fingerprint, began(&episode.span), &act, note).await
+        watchkeep_web_alerts::alert_action::put(deps, fingerprint, began(&episode.span), &act, note)
+            .await
     {
         tracing::warn!(%fingerprint, code = problem.code, "nobody is told that an alert is silenced");
     }

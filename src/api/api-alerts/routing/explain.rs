@@ -14,11 +14,12 @@ use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, label::Labels, spec}
 use watchkeep_render::routing::{self, Explanation, MatchedRoute};
 use watchkeep_scope::access::DIMENSIONS;
 use watchkeep_web::{
-    apply, change,
+    change,
     deps::Deps,
     error::Problem,
     extract::{Json, ScopedDeps},
 };
+use watchkeep_web_alerts::apply;
 
 /// An alert, an instant, and changes to assume.
 #[derive(Debug, Clone, Default, Deserialize, utoipa::ToSchema)]

@@ -7,13 +7,13 @@ use watchkeep_access::Identity;
 use watchkeep_admission::undo;
 use watchkeep_model::{Kind, audit::Verb, resource::Key};
 use watchkeep_web::{
-    apply::{self, Applied},
     change::{self, Author},
     context::INDEX,
     error::Problem,
     extract::{Path, Query, ScopedDeps, flag},
     history::visible,
 };
+use watchkeep_web_alerts::apply::{self, Applied};
 
 #[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]

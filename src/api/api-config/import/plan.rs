@@ -17,8 +17,8 @@ use watchkeep_web::{
     change::{self, Author, action_text},
     deps::{Deps, off_runtime},
     error::Problem,
-    unrouted,
 };
+use watchkeep_web_alerts::unrouted;
 
 pub(super) struct ImportPlan {
     pub(super) files: Vec<FileRead>,

@@ -13,9 +13,9 @@ use watchkeep_web::{
     AppState,
     deps::off_runtime,
     error::Problem,
-    observation::observe,
     single_flight::{SingleFlight, Staleness},
 };
+use watchkeep_web_alerts::observation::observe;
 
 /// A result stays valid this long while Prometheus has none, so that its restart takes no service out of use.
 const KEEP_MS: u64 = 5 * 60_000;

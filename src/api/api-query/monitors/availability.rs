@@ -173,11 +173,11 @@ async fn availability(
     let [current, removed] =
         [&observation, &past].map(|it| visible(&deps, &scope, it.statuses(None, now())));
     let history = History { replicas: &replicas, state: &declared, catalog: &observation.catalog };
-    let rows = history.measure(&current, &removed, period).await?;
+    let rows = history.measure(&current, &removed, period).await.map_err(super::metrics_problem)?;
     let mut projects = projects(&rows);
     let current: Vec<_> = current.iter().collect();
     if day {
-        let days = history.day(&current, now()).await?;
+        let days = history.day(&current, now()).await.map_err(super::metrics_problem)?;
         let of_projects = current.iter().map(|status| status.entry.monitor.project()).zip(&days);
         for ((project, at), availability) in half_hours(of_projects) {
             let point = AvailabilityPoint { at: at.to_string(), availability };
@@ -262,7 +262,7 @@ async fn loads(
     statuses: &[&Status<'_>],
     period: Window,
 ) -> Result<Vec<MachineLoad>, Problem> {
-    let loads = history.load(statuses, period).await?;
+    let loads = history.load(statuses, period).await.map_err(super::metrics_problem)?;
     let machines = statuses.iter().zip(loads).filter_map(|(status, load)| {
         let (monitor, Load { average, peak }) = (&status.entry.monitor, load?);
         Some(MachineLoad {

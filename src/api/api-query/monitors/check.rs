@@ -18,11 +18,11 @@ use watchkeep_web::{
     error::Problem,
     extract::{Path, ScopedDeps},
     language,
-    observation::observe_within,
     router::GuardedRouter,
     routes,
     single_flight::{FRESH, Staleness},
 };
+use watchkeep_web_alerts::observation::observe_within;
 
 /// Longer than the default interval and time-out of a scrape together.
 const TIMEOUT: Duration = Duration::from_secs(28);

@@ -81,7 +81,8 @@ async fn monitor_events(
     let (declared, replicas) = (deps.unconfined_state(), deps.replicas());
     let period = Window { start: UnixMs(now.0.saturating_sub(PERIOD_MS)), end: now };
     let history = History { replicas: &replicas, state: &declared, catalog: &observation.catalog };
-    let uptime = history.uptime(&[&status], period).await?.remove(0);
+    let uptime =
+        history.uptime(&[&status], period).await.map_err(super::metrics_problem)?.remove(0);
     let (store, monitor) = (deps.store.clone(), status.entry.monitor.clone());
     let firings = off_runtime(move || firings(&store, &monitor, period.start)).await??;
     let rules = Rules::of(declared.clone()).reporting_down(&status);

@@ -9,9 +9,10 @@ mod list;
 mod response;
 mod titles;
 
-pub(crate) use watchkeep_web::observation::observe;
+pub(crate) use watchkeep_web_alerts::observation::observe;
 
-use watchkeep_health::monitor::Status;
+use watchkeep_base::error_chain::ErrorChain;
+use watchkeep_health::monitor::{MetricsError, Status};
 use watchkeep_web::{deps::Deps, error::Problem, list::Scope, router::GuardedRouter};
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
@@ -38,4 +39,8 @@ fn find<'o>(deps: &Deps, all: Vec<Status<'o>>, id: &str) -> Result<Status<'o>, P
     let mut all = visible(deps, &Scope::default(), all).into_iter();
     let found = all.find(|status| status.entry.monitor.id == id);
     found.ok_or_else(|| Problem::missing(format!("monitor {id}")))
+}
+
+fn metrics_problem(error: MetricsError) -> Problem {
+    Problem::no_replica(ErrorChain(&error).to_string())
 }

@@ -33,13 +33,14 @@ use watchkeep_observe::rules::AlertLog;
 use watchkeep_web::{
     AppState,
     cache::TimedCache,
-    deps::{Deps, Notify},
+    deps::Deps,
     error::Problem,
     extract::{Query, ScopedDeps},
     list::Page,
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::notifier;
 
 /// The period over which notifications are counted.
 const NOTIFIED_PERIOD_MS: u64 = 86_400_000;
@@ -212,7 +213,7 @@ async fn current_snapshot(
     }
     let known = last.filter(|last| Arc::ptr_eq(&last.inputs.state, &inputs.state));
     let known = known.map(|last| Arc::clone(&last.declared));
-    let notify = Arc::clone(&deps.notify);
+    let notify = Arc::clone(notifier::of(deps));
     let counting = tokio::task::spawn_blocking(move || count_all(inputs, known, &*notify));
     let mut snapshot = counting.await.map_err(|error| Problem::internal(error.to_string()))?;
     discount_routed_rules(state, deps, &mut snapshot).await;
@@ -238,7 +239,7 @@ async fn discount_routed_rules(state: &AppState, deps: &Deps, snapshot: &mut Sna
 fn count_all(
     inputs: Inputs,
     known: Option<Arc<DeclaredProjects>>,
-    notify: &dyn Notify,
+    notify: &dyn notifier::Notify,
 ) -> Snapshot {
     let declared = known.unwrap_or_else(|| Arc::new(DeclaredProjects::of(&inputs.state)));
     let alerts = inputs.alerts.as_ref().map(|alerts| &alerts.0[..]);
@@ -261,7 +262,7 @@ fn count_all(
 }
 
 /// Whether anybody was notified of the alert's current firing.
-fn was_notified(notify: &dyn Notify, alert: Fingerprint) -> bool {
+fn was_notified(notify: &dyn notifier::Notify, alert: Fingerprint) -> bool {
     let episodes = notify.episodes(alert).unwrap_or_else(|error| {
         tracing::warn!(%error, "episodes of an alert could not be read");
         Vec::new()
@@ -272,7 +273,7 @@ fn was_notified(notify: &dyn Notify, alert: Fingerprint) -> bool {
 }
 
 async fn past(deps: &Deps) -> Result<History, Problem> {
-    let (notify, log) = (Arc::clone(&deps.notify), AlertLog::new(deps.store.clone()));
+    let (notify, log) = (Arc::clone(notifier::of(deps)), AlertLog::new(deps.store.clone()));
     let read = move || -> Result<History, Problem> {
         let now = now();
         let tally = notify.tally(UnixMs(now.0.saturating_sub(NOTIFIED_PERIOD_MS)));

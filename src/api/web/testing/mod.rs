@@ -2,7 +2,6 @@
 #![allow(clippy::unwrap_used, reason = "only tests use it")]
 
 pub mod fake_cluster;
-mod fake_notify;
 pub mod site;
 
 use crate::{AppState, Settings};

@@ -1,9 +1,9 @@
 //! A formed node with a real store, accounts and a fake cluster.
 
-use super::{fake_cluster::FakeCluster, fake_notify::FakeNotify, *};
+use super::{fake_cluster::FakeCluster, *};
 use crate::deps::{Deps, Installer, Program};
 use futures_util::{FutureExt as _, future::BoxFuture};
-use std::{io, sync::Arc};
+use std::{any::Any, io, sync::Arc};
 use watchkeep_admission::{Admission, CheckFailure, Checker};
 use watchkeep_base::redact::Secret;
 use watchkeep_egress::outgoing::{Lookup, LookupError};
@@ -80,7 +80,10 @@ pub struct Site {
 }
 
 /// One formed node with the accounts `admin`, `olga` (operator) and `vera` (viewer).
-pub async fn site_with(routes: fn(&AppState) -> Router) -> Site {
+pub async fn site_with(
+    routes: fn(&AppState) -> Router,
+    notifier: Arc<dyn Any + Send + Sync>,
+) -> Site {
     let dir = tempfile::tempdir().unwrap();
     let store = testing::single(dir.path()).await;
     let cluster = Arc::new(FakeCluster::default());
@@ -90,7 +93,7 @@ pub async fn site_with(routes: fn(&AppState) -> Router) -> Site {
         store: store.clone(),
         admission: Admission::new(store.clone(), Arc::new(NoBuilds)),
         cluster: cluster.clone(),
-        notify: Arc::new(FakeNotify),
+        notifier,
         metadata: watchkeep_observe::metadata::Metadata::default(),
         metrics: Arc::new(|| "watchkeep_build_info 1\n".into()),
         ca_hash: Arc::new(|| "cahash".into()),
@@ -143,9 +146,9 @@ pub async fn site_with(routes: fn(&AppState) -> Router) -> Site {
     Site { _dir: dir, store, state, router, cluster }
 }
 
-/// The same without routes.
+/// The same without routes or a notifier.
 pub async fn bare_site() -> Site {
-    site_with(|_| Router::new()).await
+    site_with(|_| Router::new(), Arc::new(())).await
 }
 
 impl Site {

@@ -21,7 +21,7 @@ use watchkeep_provision::{
 };
 use watchkeep_reconcile::{
     checker::Checkers,
-    component::{Parts, Specs},
+    component::{ComponentDeps, Specs},
     lease::Leases,
     ledger::Ledger,
     other_replicas::OtherReplicas,
@@ -74,7 +74,7 @@ impl Node {
         };
         let unpacked = tokio::spawn(unpacked(unpacking, facts, sharing, self.runner.clone()));
         let checkers = Checkers::new(self.supervisor.runner(), self.me.id, receiver.clone());
-        let parts = Parts {
+        let deps = ComponentDeps {
             supervisor: Arc::clone(&self.supervisor),
             checkers: checkers.clone(),
             http: LocalHttp::new(LOCAL_TIMEOUT, self.login.header.clone())?,
@@ -86,7 +86,7 @@ impl Node {
             caught_up: self.caught_up.clone(),
             secret_files: SecretFiles::new(self.store.clone(), self.notify.secrets.source()),
         };
-        let reconciler = Reconciler::new(self.store.clone(), self.me.id, receiver.clone(), parts);
+        let reconciler = Reconciler::new(self.store.clone(), self.me.id, receiver.clone(), deps);
         Ok((Reconciling { checkers, facts: receiver, unpacked }, reconciler))
     }
 }

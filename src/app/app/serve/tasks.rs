@@ -1,7 +1,8 @@
 //! The table of everything that a node does in the background: each task's name, where it runs, and whether the node is
 //! ready without it. The names are those of `watchkeep status` and of the metrics `watchkeep_task_*`.
 //!
-//! Two groups start earlier: the portal's listeners (`node::open_public_side`), and the notifier's tasks (`notify/start.rs`).
+//! Three groups start earlier: the portal's listeners (`node::open_public_side`), the supervisor's tasks
+//! (`Supervisor::open`), and the notifier's (`notify/start.rs`).
 //! Not listed are the loops that only hand each connection or batch to a task of its own, in `peer` and `notify`. They live
 //! as long as their handles, and a panic ends only that connection or batch.
 
@@ -163,6 +164,7 @@ impl Node {
             store: store(),
             prometheus: prometheus(),
             rounds: self.notify.rounds(),
+            report_fault: Box::new(self.notes.reporter("firings", "WK-3082")),
         };
         runner.spawn(leader("firings").vital(), firings);
         runner.spawn(leader("silences").vital(), Syncer { store: store(), alertmanagers: view() });

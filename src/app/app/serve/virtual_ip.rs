@@ -18,7 +18,7 @@ use watchkeep_peer::{formation::Current, server::PeerServer};
 use watchkeep_reconcile::virtual_ip;
 use watchkeep_render::NodeFacts;
 use watchkeep_store::Store;
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// The node's ports at the virtual address.
 #[derive(Clone)]
@@ -102,6 +102,7 @@ pub(super) struct VirtualCertificate {
     data_dir: PathBuf,
 }
 
+#[async_trait]
 impl Task for VirtualCertificate {
     /// Whether the certificate is outdated.
     type State = bool;

@@ -26,7 +26,7 @@ use watchkeep_model::{
     cluster::AUDIT_LEVEL,
 };
 use watchkeep_store::{Store, WriteError, command::Change};
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// Repeats of a refusal within this time are only counted.
 const WINDOW_MS: u64 = 60_000;
@@ -216,6 +216,7 @@ pub struct RefusalWriter {
     pub store: Store,
 }
 
+#[async_trait]
 impl Task for RefusalWriter {
     type State = ();
 

@@ -14,7 +14,7 @@ use watchkeep_model::{
     cluster::DeclaredState,
 };
 use watchkeep_store::{Store, StoreError};
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(10);
 /// How many polls are added up: a minute.
@@ -57,6 +57,7 @@ impl RepeatDetector {
     }
 }
 
+#[async_trait]
 impl Task for RepeatDetector {
     type State = ();
 

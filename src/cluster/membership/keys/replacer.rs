@@ -26,7 +26,7 @@ use watchkeep_store::{
     Store,
     command::{Change, Precondition, Space},
 };
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// The only RPC method, by which a member gets the data keys. They never pass through the store, where the old key
 /// could decrypt them.
@@ -66,6 +66,7 @@ impl Service for Replacer {
     }
 }
 
+#[async_trait]
 impl Task for Replacer {
     type State = Option<(u64, Instant)>;
 

@@ -8,7 +8,7 @@ use std::{
 };
 use watchkeep_model::{NodeId, cluster::Member};
 use watchkeep_store::Store;
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// The same threshold as in the cluster status.
@@ -38,6 +38,7 @@ impl AbsenceLog {
     }
 }
 
+#[async_trait]
 impl Task for AbsenceLog {
     type State = Absent;
 

@@ -21,7 +21,7 @@ use watchkeep_model::{
 };
 use watchkeep_peer::cluster::ObservedNode;
 use watchkeep_store::Store;
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(3);
 /// Changes within this time are sent together.
@@ -153,6 +153,7 @@ pub struct StatusBroadcast<S> {
     pub source: S,
 }
 
+#[async_trait]
 impl<S: OwnStatus> Task for StatusBroadcast<S> {
     type State = ();
     const STARTS_AT_ONCE: bool = true;

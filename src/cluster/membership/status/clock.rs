@@ -6,7 +6,7 @@ use super::{board::Board, notes::Notes};
 use std::time::Duration;
 use watchkeep_model::NodeId;
 use watchkeep_store::Store;
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const MAX_SKEW_MS: u64 = 60_000;
 const INTERVAL: Duration = Duration::from_secs(1);
@@ -51,6 +51,7 @@ impl ClockCheck {
     }
 }
 
+#[async_trait]
 impl Task for ClockCheck {
     type State = ();
 

@@ -42,6 +42,7 @@ use super::{
     token::Token,
 };
 use channel::Secure;
+use futures_util::future::BoxFuture;
 use negotiation::{Negotiation, Phase};
 use std::sync::Arc;
 use tokio::sync::watch;
@@ -193,18 +194,20 @@ impl Formation {
     ///
     /// # Errors
     /// Own files or keys cannot be used.
-    pub async fn run(&self) -> Result<FormedNode, FormationError> {
-        let record = match &self.negotiation.plan.token {
-            Some(Token::Node(token)) => joining::to_member(&self.negotiation, token).await?,
-            _ => drive::to_commit(&self.negotiation, self.secure.as_deref()).await?,
-        };
-        let negotiation = Arc::clone(&self.negotiation);
-        tokio::task::spawn_blocking(move || finish(&negotiation, record)).await.map_err(
-            |error| IdentityError::File {
-                path: self.negotiation.dir.dir().to_owned(),
-                source: std::io::Error::other(error),
-            },
-        )?
+    pub fn run(&self) -> BoxFuture<'_, Result<FormedNode, FormationError>> {
+        Box::pin(async move {
+            let record = match &self.negotiation.plan.token {
+                Some(Token::Node(token)) => joining::to_member(&self.negotiation, token).await?,
+                _ => drive::to_commit(&self.negotiation, self.secure.as_deref()).await?,
+            };
+            let negotiation = Arc::clone(&self.negotiation);
+            tokio::task::spawn_blocking(move || finish(&negotiation, record)).await.map_err(
+                |error| IdentityError::File {
+                    path: self.negotiation.dir.dir().to_owned(),
+                    source: std::io::Error::other(error),
+                },
+            )?
+        })
     }
 }
 

@@ -11,6 +11,7 @@ use crate::{
     tls::{Identity, TlsError},
 };
 use axum::{Router, body::Body};
+use futures_util::future::BoxFuture;
 use http::{Request, Response, Uri};
 use hyper::{body::Incoming, client::conn::http2::SendRequest};
 use rustls::ClientConfig;
@@ -45,14 +46,16 @@ impl EnrolClient {
     }
 
     /// One attempt at one node.
-    pub async fn enrol(
-        &self,
-        node: &Endpoint,
-        request: &Enrol,
-    ) -> Result<Enrolled, ConnectionError> {
-        let request = TokenRequest::new(&self.token, request);
-        join::exchange(&self.tls, node, self.proxy.as_ref(), "it lets no host enrol", &request)
-            .await
+    pub fn enrol<'a>(
+        &'a self,
+        node: &'a Endpoint,
+        request: &'a Enrol,
+    ) -> BoxFuture<'a, Result<Enrolled, ConnectionError>> {
+        Box::pin(async move {
+            let request = TokenRequest::new(&self.token, request);
+            join::exchange(&self.tls, node, self.proxy.as_ref(), "it lets no host enrol", &request)
+                .await
+        })
     }
 }
 
@@ -90,40 +93,44 @@ impl HostClient {
     }
 
     /// Connects to `node` and serves `routes` on that connection until it ends.
-    pub async fn serve_tunnel(
-        &self,
-        node: &Endpoint,
+    pub fn serve_tunnel<'a>(
+        &'a self,
+        node: &'a Endpoint,
         routes: Router,
-        shutdown: &Shutdown,
-    ) -> Result<(), ConnectionError> {
-        let dial = channel::connect(&self.tunnel_tls, node, self.proxy.as_ref(), REFUSED);
-        let stream = timeout(DIAL_TIMEOUT, dial)
-            .await
-            .map_err(|_| ConnectionError::Timeout("no response"))??;
-        serve_http(stream, routes, shutdown).await;
-        Ok(())
+        shutdown: &'a Shutdown,
+    ) -> BoxFuture<'a, Result<(), ConnectionError>> {
+        Box::pin(async move {
+            let dial = channel::connect(&self.tunnel_tls, node, self.proxy.as_ref(), REFUSED);
+            let stream = timeout(DIAL_TIMEOUT, dial)
+                .await
+                .map_err(|_| ConnectionError::Timeout("no response"))??;
+            serve_http(stream, routes, shutdown).await;
+            Ok(())
+        })
     }
 
     /// Sends a request, connecting first if necessary. Only the path and query of its URI are used. After an error,
     /// the next call starts with another node.
-    pub async fn send(
+    pub fn send(
         &self,
         mut request: Request<Body>,
-    ) -> Result<Response<Incoming>, ConnectionError> {
-        let path = request.uri().path_and_query().map_or("/", |path| path.as_str());
-        let uri = Uri::builder().scheme("https").authority("node").path_and_query(path).build();
-        *request.uri_mut() = uri.map_err(ConnectionError::Uri)?;
-        let (generation, mut sender) = self.sender().await?;
-        match sender.send_request(request).await {
-            Ok(response) => Ok(response),
-            Err(error) => {
-                let mut current = self.current.lock().await;
-                if current.generation == generation {
-                    *current = Current { generation: generation + 1, open: None };
+    ) -> BoxFuture<'_, Result<Response<Incoming>, ConnectionError>> {
+        Box::pin(async move {
+            let path = request.uri().path_and_query().map_or("/", |path| path.as_str());
+            let uri = Uri::builder().scheme("https").authority("node").path_and_query(path).build();
+            *request.uri_mut() = uri.map_err(ConnectionError::Uri)?;
+            let (generation, mut sender) = self.sender().await?;
+            match sender.send_request(request).await {
+                Ok(response) => Ok(response),
+                Err(error) => {
+                    let mut current = self.current.lock().await;
+                    if current.generation == generation {
+                        *current = Current { generation: generation + 1, open: None };
+                    }
+                    Err(ConnectionError::Http(error))
                 }
-                Err(ConnectionError::Http(error))
             }
-        }
+        })
     }
 
     /// A connection and its generation.

@@ -399,4 +399,15 @@ pub(super) const PAGES: &[Page] = &[
         "本节点的某个任务崩溃、卡住，或已连续失败五分钟。节点会重启崩溃的任务，其他任务照常运行；该故障会保留一小时。当负责应用变更或发送通知的任务不可用时，`/-/ready` 返回 503。",
         "如果消息指出了原因（例如磁盘已满），请先排除。否则这是 Watchkeep 的缺陷：请保留 `watchkeep support` 生成的文件以便报告，然后重启该节点。它运行的程序不会中断。",
     ),
+    p(
+        "WK-3082",
+        "The alerts of a Prometheus cannot be read",
+        "This Prometheus is ready, but for 30 seconds the leader has failed to read its alerts, rules or targets. Its twin covers for it. Without a twin that can be read, no alert ends, and `WatchkeepTaskStuck` fires after some minutes.",
+        "The message has the cause. After a timeout, check the load of that machine, and whether the leader reaches it at port 8421. A response that is too large comes from a rule with very many alerts. `watchkeep logs prometheus` shows the program's own errors.",
+    )
+    .zh(
+        "无法读取某个 Prometheus 的告警",
+        "这个 Prometheus 已就绪，但主节点连续 30 秒无法读取它的告警、规则或目标。另一个副本会代替它。如果没有可读取的副本，任何告警都不会结束，几分钟后会触发 `WatchkeepTaskStuck`。",
+        "消息中写明了原因。如果是超时，请检查该机器的负载，以及主节点能否访问它的 8421 端口。响应过大说明某条规则产生了非常多的告警。`watchkeep logs prometheus` 会显示程序自身的错误。",
+    ),
 ];

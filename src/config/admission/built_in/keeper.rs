@@ -22,7 +22,7 @@ use watchkeep_store::{
     Store,
     command::{Change, Command, Precondition, Space},
 };
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// Row of [`Space::Cluster`] with what was delivered. Binaries that do not know it leave it alone.
 const ROW: &[u8] = b"built_in_rules";
@@ -92,6 +92,7 @@ impl Keeper {
     }
 }
 
+#[async_trait]
 impl Task for Keeper {
     type State = bool;
     const STARTS_AT_ONCE: bool = true;

@@ -21,6 +21,7 @@ fn a_change_of_the_rules_comes_with_a_new_edition() {
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn the_real_promtool_finds_that_the_rules_do_what_they_should() {
     let programs = checkers::programs();
     let dir = tempfile::tempdir().unwrap();

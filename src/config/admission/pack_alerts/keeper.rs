@@ -15,7 +15,7 @@ use watchkeep_model::{
 };
 use watchkeep_pack::{MONITOR_KINDS, MonitorSeries, PACK, PROBE_SUCCESS, Pack, Packs, PacksInUse};
 use watchkeep_store::command::{Change, Command};
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// Between two comparisons, which cost nothing while the objects are the same.
 const INTERVAL: Duration = Duration::from_millis(500);
@@ -30,6 +30,7 @@ enum Step {
     Write(Change),
 }
 
+#[async_trait]
 impl Task for Keeper {
     type State = Option<Arc<DeclaredState>>;
 

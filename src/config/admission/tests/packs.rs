@@ -169,6 +169,7 @@ fn promtool(name: &str, groups: &Value, interval: &str, tests: &Value) {
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn the_real_promtool_finds_that_the_rules_do_what_they_should() {
     for pack in all() {
         let groups = json!([{"name": pack.name, "rules": rules(pack)}]);
@@ -177,6 +178,7 @@ fn the_real_promtool_finds_that_the_rules_do_what_they_should() {
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn a_dead_host_is_one_alert_from_its_first_failed_scrape_to_its_last() {
     let built_in: Value = serde_saphyr::from_str(include_str!("../built_in/rules.yml")).unwrap();
     let built_in = &built_in["groups"][0];

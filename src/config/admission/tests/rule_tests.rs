@@ -75,6 +75,7 @@ fn group(limit: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn a_change_that_fails_a_test_is_refused_in_promtools_words() {
     let programs = checkers::programs();
     let dir = tempfile::tempdir().unwrap();
@@ -112,6 +113,7 @@ async fn a_change_that_fails_a_test_is_refused_in_promtools_words() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn the_labels_of_a_project_are_part_of_what_its_rule_tests_expect() {
     let programs = checkers::programs();
     let dir = tempfile::tempdir().unwrap();
@@ -171,6 +173,7 @@ spec:
 ";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn each_alert_of_a_rule_for_everybody_has_the_project_of_its_series() {
     let programs = checkers::programs();
     let dir = tempfile::tempdir().unwrap();
@@ -234,6 +237,7 @@ spec:
 "#;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn a_group_reads_its_project_only_and_a_widened_one_keeps_the_labels_of_others() {
     let programs = checkers::programs();
     let dir = tempfile::tempdir().unwrap();

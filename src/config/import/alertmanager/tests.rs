@@ -110,6 +110,7 @@ time_intervals:
 "##;
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn a_whole_file_becomes_objects_that_can_be_applied() {
     let imported = good(SITE);
     assert!(amtool_accepts(SITE));
@@ -265,6 +266,7 @@ receivers:
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn files_that_alertmanager_rejects_are_rejected_with_a_path() {
     let with = |route: &str, rest: &str| {
         format!("route:\n  receiver: r\n{route}\nreceivers:\n- name: r\n{rest}")

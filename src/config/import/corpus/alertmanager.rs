@@ -6,6 +6,7 @@ use watchkeep_admission::{Request, plan};
 use watchkeep_model::fixture;
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn the_folders_of_alertmanager_files_say_what_amtool_says() {
     assert!(verdicts::cases("alertmanager").len() >= 100);
     verdicts::assert_folders_match_tool("alertmanager", "amtool", &["check-config"]);

@@ -19,6 +19,7 @@ fn our_verdict_on_rule_files_is_promtools_but_for_the_table() {
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn the_folders_of_rule_files_say_what_promtool_says() {
     verdicts::assert_folders_match_tool("rules", "promtool", &["check", "rules", "--lint=none"]);
 }

@@ -65,6 +65,7 @@ fn set_up() -> impl Strategy<Value = (String, String)> {
 }
 
 #[tokio::test]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn generated_set_ups_arrive_the_same_and_a_second_import_changes_nothing() {
     let mut runner = TestRunner::deterministic();
     let is_long = std::env::var_os("WATCHKEEP_TEST_LONG").is_some_and(|it| !it.is_empty());

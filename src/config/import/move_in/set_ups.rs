@@ -5,6 +5,7 @@ use serde_json::json;
 use watchkeep_model::{Kind, fixture};
 
 #[tokio::test]
+#[ignore = "needs WATCHKEEP_TEST_SETUPS: run scripts/test"]
 async fn what_ran_on_the_old_machine_arrives_and_keeps_its_instance() {
     let application = Import::setup("04-application-on-9090", Some("192.0.2.200"));
     assert_eq!(application.targets(), ["orders 192.0.2.200:9090"]);
@@ -15,6 +16,7 @@ async fn what_ran_on_the_old_machine_arrives_and_keeps_its_instance() {
 }
 
 #[test]
+#[ignore = "needs WATCHKEEP_TEST_SETUPS: run scripts/test"]
 fn a_channel_on_the_old_machine_moves_with_it_or_is_a_problem() {
     let import = |old_host| Import::setup("01-channel-on-old-machine", old_host);
     let moved = import(Some("192.0.2.200"));
@@ -48,6 +50,7 @@ receivers:
 }
 
 #[tokio::test]
+#[ignore = "needs WATCHKEEP_TEST_SETUPS: run scripts/test"]
 async fn containers_are_refused_with_the_way_that_works_and_a_service_is_a_note() {
     let job = "scrape_configs: [{job_name: pods, kubernetes_sd_configs: [{role: pod}]}]";
     assert!(Import::of(&[("prometheus.yml", job)]).problems()[0].contains("agent mode"));
@@ -58,6 +61,7 @@ async fn containers_are_refused_with_the_way_that_works_and_a_service_is_a_note(
 }
 
 #[test]
+#[ignore = "needs WATCHKEEP_TEST_SETUPS: run scripts/test"]
 fn old_copies_of_a_configuration_are_not_merged() {
     let dated = Import::setup("13-old-copy-of-config", None);
     assert_eq!(dated.targets(), ["doors 192.0.2.31:9201"]);
@@ -73,6 +77,7 @@ fn old_copies_of_a_configuration_are_not_merged() {
 }
 
 #[test]
+#[ignore = "needs WATCHKEEP_TEST_SETUPS: run scripts/test"]
 fn what_prometheus_runs_with_is_a_note_and_what_it_refuses_a_problem() {
     let no_lists = Import::setup("21-pattern-without-files", None);
     assert_eq!(
@@ -93,6 +98,7 @@ fn what_prometheus_runs_with_is_a_note_and_what_it_refuses_a_problem() {
 }
 
 #[tokio::test]
+#[ignore = "needs WATCHKEEP_TEST_SETUPS: run scripts/test"]
 async fn what_was_refused_without_need_arrives_the_same() {
     for name in [
         "06-probe-timeout",
@@ -109,6 +115,7 @@ async fn what_was_refused_without_need_arrives_the_same() {
 }
 
 #[test]
+#[ignore = "needs WATCHKEEP_TEST_SETUPS: run scripts/test"]
 fn a_probe_keeps_its_timeout_once_all_nodes_know_how() {
     let module =
         |import: &Import| import.spec(Kind::ScrapeJob, "pages")["params"]["module"][0].clone();
@@ -161,6 +168,7 @@ fn a_channel_that_the_nodes_may_not_dial_is_a_problem() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn labels_that_relabelling_derives_keep_their_values() {
     let jobs = "scrape_configs:
 - {job_name: a, static_configs: [{targets: ['localhost:1'], labels: {team: x}}], relabel_configs: [

@@ -24,6 +24,7 @@ fn team(name: &str, interval: &str, routes: &str, state: &DeclaredState, prune: 
 const SAME: &str = "1 of 1 targets, 1 of 1 rules and all routes are the same";
 
 #[tokio::test]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn a_second_team_changes_nothing_of_the_first() {
     let first =
         team("site", "20s", "{matchers: [severity=critical], receiver: pager}", &site(), false);
@@ -63,6 +64,7 @@ async fn a_second_team_changes_nothing_of_the_first() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn what_the_files_no_longer_have_is_named_or_removed() {
     let first = team("site", "20s", "{matchers: [a=1], receiver: nobody}", &site(), false);
     let kept = team("site", "20s", "", &first.after, false);
@@ -90,6 +92,7 @@ async fn what_the_files_no_longer_have_is_named_or_removed() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn rules_and_inhibitions_span_the_projects_that_targets_name() {
     let config = "rule_files: [r.yml]\nscrape_configs: [{job_name: a, static_configs: [{targets: ['a:1'], labels: {project: lab}}]}]";
     let routing = "route: {receiver: a}\nreceivers: [{name: a, webhook_configs: [{url: 'http://a.example/'}]}]

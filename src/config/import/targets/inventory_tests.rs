@@ -33,6 +33,7 @@ fn has_note(file: &FileRead, part: &str) -> bool {
 }
 
 #[test]
+#[ignore = "needs WATCHKEEP_TEST_CASES: run scripts/test"]
 fn case_16_has_neither_the_ssh_port_nor_a_password() {
     let file = case("16-inventory.ini");
     plan_file(&file, &shop());
@@ -85,6 +86,7 @@ fn no_password_reaches_a_label_or_a_note() {
 }
 
 #[test]
+#[ignore = "needs WATCHKEEP_TEST_CASES: run scripts/test"]
 fn case_20_devices_of_netbox_become_targets() {
     let file = case("20-netbox.json");
     plan_file(&file, &shop());

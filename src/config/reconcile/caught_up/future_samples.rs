@@ -2,7 +2,7 @@
 //! accept none until the clock has reached those again. Its head, and the blocks that end in the future, are moved aside.
 
 use super::get_or_empty;
-use crate::component::Parts;
+use crate::component::ComponentDeps;
 use serde::Deserialize;
 use std::{fs, io, ops::Range, path::Path, time::Duration};
 use watchkeep_base::clock::now_unix_ms;
@@ -23,8 +23,8 @@ struct BlockMeta {
 }
 
 /// Returns if there are no such samples. Otherwise it restarts the process, and waits to be cancelled.
-pub(super) async fn remove(parts: &Parts, process: &str, url: &str, data_dir: &Path) {
-    let metrics = get_or_empty(&parts.http, &format!("{url}/metrics")).await;
+pub(super) async fn remove(deps: &ComponentDeps, process: &str, url: &str, data_dir: &Path) {
+    let metrics = get_or_empty(&deps.http, &format!("{url}/metrics")).await;
     #[expect(clippy::cast_precision_loss, reason = "a timestamp")]
     let lead_ms =
         sample(&metrics, "prometheus_tsdb_head_max_time").map(|it| it - now_unix_ms() as f64);
@@ -39,7 +39,7 @@ pub(super) async fn remove(parts: &Parts, process: &str, url: &str, data_dir: &P
     );
     tracing::warn!(process, to = %aside.display(), "the clock was set back; the newest samples are moved aside");
     // It cannot be cancelled between the move and the restart.
-    let (supervisor, name) = (parts.supervisor.clone(), process.to_owned());
+    let (supervisor, name) = (deps.supervisor.clone(), process.to_owned());
     let repair = tokio::task::spawn_blocking(move || {
         move_aside(&data_dir, &aside, now_unix_ms())?;
         supervisor.restart(&name).map_err(io::Error::other)

@@ -15,7 +15,7 @@ mod prometheus;
 
 pub(super) use alertmanager::{Alerts, restore_alerts, save_alerts};
 
-use super::component::{DesiredComponent, Parts};
+use super::component::{ComponentDeps, DesiredComponent};
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex, PoisonError},
@@ -36,7 +36,7 @@ use watchkeep_model::{
 use watchkeep_observe::{http::LocalHttp, prometheus::CUT_OFF};
 use watchkeep_render::ProgramState;
 use watchkeep_store::Store;
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// Between two queries.
 const POLL: Duration = Duration::from_secs(1);
@@ -149,9 +149,12 @@ fn is_replica(process: &str) -> bool {
 }
 
 /// Measures the processes of one component, one after the other, until it is dropped.
-pub(super) async fn measure_processes(parts: Parts, wanted: watch::Receiver<DesiredComponent>) {
-    let mut statuses = parts.supervisor.statuses();
-    let mut connection = parts.caught_up.connected.subscribe();
+pub(super) async fn measure_processes(
+    deps: ComponentDeps,
+    wanted: watch::Receiver<DesiredComponent>,
+) {
+    let mut statuses = deps.supervisor.statuses();
+    let mut connection = deps.caught_up.connected.subscribe();
     let mut measured = None;
     loop {
         let (name, state) = {
@@ -169,23 +172,23 @@ pub(super) async fn measure_processes(parts: Parts, wanted: watch::Receiver<Desi
             continue;
         };
         if is_replica(&name) {
-            parts.caught_up.mark_outdated(&name);
+            deps.caught_up.mark_outdated(&name);
         }
         let replaced = |all: &BTreeMap<String, ProcessStatus>| {
             all.get(&name).is_none_or(|status| status.pid != Some(pid))
         };
-        let restored = || parts.caught_up.is_restored(&name, pid);
+        let restored = || deps.caught_up.is_restored(&name, pid);
         let measuring = async {
             if let (Some(ProgramState::Prometheus { url, data_dir, .. }), Some(_)) =
                 (&state, connected)
             {
-                future_samples::remove(&parts, &name, url, data_dir).await;
+                future_samples::remove(&deps, &name, url, data_dir).await;
             }
-            catch_up(&parts.http, state.as_ref(), connected.unwrap_or_default(), restored).await;
+            catch_up(&deps.http, state.as_ref(), connected.unwrap_or_default(), restored).await;
         };
         tokio::select! {
             () = measuring => {
-                parts.caught_up.record(&name, Measurement { pid, is_current: connected.is_some() });
+                deps.caught_up.record(&name, Measurement { pid, is_current: connected.is_some() });
                 measured = Some((pid, connected));
             }
             ended = async { statuses.wait_for(replaced).await.is_err() } => if ended { return },
@@ -245,6 +248,7 @@ pub struct QuorumWatch {
     is_clock_wrong: Box<dyn Fn() -> bool + Send + Sync>,
 }
 
+#[async_trait]
 impl Task for QuorumWatch {
     type State = ();
 

@@ -28,49 +28,60 @@ pub(super) enum Progress {
 }
 
 impl ComponentTask {
+    /// Makes `version` live as far as is possible now. A restart of a running program needs the lease that lets one
+    /// replica restart at a time; until this node has it, only the files are reloaded.
     pub(super) async fn carry_out(
         &mut self,
         component: &Component,
         version: &Version,
         index: u64,
     ) -> Result<Progress, Refusal> {
-        self.present.running = self.is_ready(&component.process.name);
-        let steps = plan(version, &self.present, component.reload.is_some());
-        if steps.is_empty() && self.present.live.as_ref() != Some(version) {
+        self.current.running = self.is_ready(&component.process.name);
+        let may_start =
+            self.current.refused.as_ref() != Some(version) && self.failing(version).is_none();
+        let is_outdated = may_start && self.lacks_required_args(component);
+        let steps = match is_outdated {
+            true => vec![Step::Check, Step::Swap, Step::Start],
+            false => plan(version, &self.current, component.reload.is_some()),
+        };
+        if steps.is_empty() && self.current.live.as_ref() != Some(version) {
             return Ok(Progress::Nothing);
         }
         if steps.is_empty() {
             self.restart.cancel();
             if self.live_spec.as_ref() != Some(&component.process) {
                 // Only parts of the spec that the next start reads have changed.
-                self.parts.specs.put(&self.parts.supervisor, component.process.clone());
+                self.deps.specs.put(&self.deps.supervisor, component.process.clone());
                 self.note_live(component, version, index).await;
             }
             return Ok(Progress::All);
         }
         tracing::debug!(component = component.name, ?steps, "reconciling");
-        if self.failing(version).is_some() && self.present.live.is_some() {
+        if self.failing(version).is_some() && self.current.live.is_some() {
             self.restart.cancel();
             return self.reload_files_only(component, version, index).await;
         }
-        if !self.interrupts(component, &steps) {
+        if !is_outdated && !self.interrupts(component, &steps) {
             self.run_steps(&steps, component, version, None).await?;
             self.note_live(component, version, index).await;
             return Ok(Progress::All);
         }
         let Some(lease) = self.restart.take_lease() else {
-            self.restart.wait(&self.parts, component);
+            self.restart.wait(&self.deps, component);
+            if is_outdated {
+                return Ok(Progress::Nothing);
+            }
             return self.reload_files_only(component, version, index).await;
         };
-        let live = self.present.live.clone().zip(self.live_spec.clone());
+        let live = self.current.live.clone().zip(self.live_spec.clone());
         let live_index = self.live_index;
-        let done = self.run_steps(&steps, component, version, Some(&lease)).await;
+        let outcome = self.run_steps(&steps, component, version, Some(&lease)).await;
         // The lease is kept after a rollback too: the restored process also has to catch up.
         let restarts = self.restarts(&component.process.name);
-        let live = live.filter(|_| done.is_ok());
+        let live = live.filter(|_| outcome.is_ok());
         let before = live.map(|(version, spec)| Before { version, spec, live_index });
-        self.restart = Restart::Trial(Box::new(Probation { lease, restarts, before }));
-        done?;
+        self.restart = Restart::OnProbation(Box::new(Probation { lease, restarts, before }));
+        outcome?;
         self.note_live(component, version, index).await;
         Ok(Progress::All)
     }
@@ -82,14 +93,14 @@ impl ComponentTask {
         version: &Version,
         index: u64,
     ) -> Result<Progress, Refusal> {
-        let (Some(live), Some(spec)) = (self.present.live.clone(), self.live_spec.clone()) else {
+        let (Some(live), Some(spec)) = (self.current.live.clone(), self.live_spec.clone()) else {
             return Ok(Progress::Nothing);
         };
         if live.files == version.files {
             return Ok(Progress::Files);
         }
-        let known = self.deferred_files.as_ref() == Some(&version.files);
-        if known || !self.present.running || component.reload.is_none() {
+        let is_deferred = self.deferred_files.as_ref() == Some(&version.files);
+        if is_deferred || !self.current.running || component.reload.is_none() {
             return Ok(Progress::Nothing);
         }
         let steps = [Step::Check, Step::Swap, Step::Reload];
@@ -114,7 +125,7 @@ impl ComponentTask {
     fn interrupts(&self, component: &Component, steps: &[Step]) -> bool {
         let running = self.live_spec.as_ref().map(|spec| spec.while_running());
         steps.contains(&Step::Start)
-            && self.present.live.is_some()
+            && self.current.live.is_some()
             && (running != Some(component.process.while_running()) || component.reload.is_none())
             && !self.is_backing_off(&component.process.name)
     }
@@ -126,10 +137,10 @@ impl ComponentTask {
         version: &Version,
         lease: Option<&Lease>,
     ) -> Result<(), Refusal> {
-        let before = self.present.live.clone();
+        let before = self.current.live.clone();
         for step in steps {
             match step {
-                Step::Check => self.parts.checkers.check(component).await.map_err(Refusal::of)?,
+                Step::Check => self.deps.checkers.check(component).await.map_err(Refusal::of)?,
                 Step::Swap => swap(component, &version.files).await?,
                 Step::Reload => self.reload(component, before.as_ref()).await?,
                 Step::Start if lease.is_some_and(|lease| !lease.is_mine()) => {
@@ -143,12 +154,12 @@ impl ComponentTask {
 
     /// Records what is live now, in the ledger too.
     pub(super) async fn note_live(&mut self, component: &Component, version: &Version, index: u64) {
-        self.present.live = Some(version.clone());
+        self.current.live = Some(version.clone());
         self.live_spec = Some(component.process.clone());
         let failed = self.failed.clone().filter(|failed| failed.process != version.process);
         let (version, spec) = (version.clone(), component.process.clone());
         let entry = Entry { version, spec, index, refused_since: self.refused_since, failed };
-        let (ledger, name) = (self.parts.ledger.clone(), component.name.clone());
+        let (ledger, name) = (self.deps.ledger.clone(), component.name.clone());
         let noted = tokio::task::spawn_blocking(move || ledger.set(&name, Some(entry))).await;
         if let Ok(Err(error)) = noted {
             tracing::warn!(component = component.name, %error, "cannot note what is live");
@@ -173,7 +184,7 @@ impl ComponentTask {
             self.missing_secrets.clear();
             return;
         }
-        let (files, component) = (self.parts.secret_files.clone(), component.clone());
+        let (files, component) = (self.deps.secret_files.clone(), component.clone());
         let before = std::mem::take(&mut self.missing_secrets);
         let fill = move || files.fill(&component, &before);
         self.missing_secrets = tokio::task::spawn_blocking(fill).await.unwrap_or_default();
@@ -184,21 +195,21 @@ impl ComponentTask {
         component: &Component,
         before: Option<&Version>,
     ) -> Result<(), Refusal> {
-        let Some(how) = &component.reload else { return Ok(()) };
-        let Err(failure) = reload::reload(&self.parts.http, how).await else { return Ok(()) };
+        let Some(endpoint) = &component.reload else { return Ok(()) };
+        let Err(failure) = reload::reload(&self.deps.http, endpoint).await else { return Ok(()) };
         let (by, mut message) = match failure {
             ReloadFailure::Refused(message) => (Some(RefusedBy::Program), message),
             ReloadFailure::Inconclusive(message) => (None, message),
         };
         // Prometheus's response only says that the reload failed; the cause is in its log.
-        let log = self.parts.supervisor.log_path(&component.process.name);
+        let log = self.deps.supervisor.log_path(&component.process.name);
         for line in logged_errors(log).await {
             message.push('\n');
             message.push_str(&line);
         }
         if let Some(before) = before {
             swap(component, &before.files).await?;
-            if let Err(failure) = reload::reload(&self.parts.http, how).await {
+            if let Err(failure) = reload::reload(&self.deps.http, endpoint).await {
                 tracing::error!(
                     component = component.name,
                     ?failure,

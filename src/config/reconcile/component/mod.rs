@@ -15,7 +15,7 @@ use super::{
     lease::Leases,
     ledger::{FailedProcess, Ledger},
     other_replicas::OtherReplicas,
-    plan::{Present, Version},
+    plan::{CurrentState, Version},
     secret_files::{self, SecretFiles},
     status::{ComponentReport, Reports},
     tree,
@@ -52,7 +52,7 @@ pub struct DesiredComponent {
 
 /// The dependencies that all component tasks share.
 #[derive(Clone)]
-pub struct Parts {
+pub struct ComponentDeps {
     /// Runs the processes.
     pub supervisor: Arc<Supervisor>,
     /// Runs the checkers.
@@ -77,10 +77,10 @@ pub struct Parts {
 
 /// The task's own state.
 pub struct ComponentTask {
-    parts: Parts,
+    deps: ComponentDeps,
     wanted: watch::Receiver<DesiredComponent>,
-    present: Present,
-    /// Spec of `present.live`, for a rollback.
+    current: CurrentState,
+    /// Spec of `current.live`, for a rollback.
     live_spec: Option<ProcessSpec>,
     live_index: u64,
     refusal: Option<Refusal>,
@@ -100,20 +100,20 @@ pub struct ComponentTask {
 impl ComponentTask {
     /// A task for the component in `wanted`.
     #[must_use]
-    pub fn new(parts: Parts, wanted: watch::Receiver<DesiredComponent>) -> Self {
+    pub fn new(deps: ComponentDeps, wanted: watch::Receiver<DesiredComponent>) -> Self {
         let component = Arc::clone(&wanted.borrow().component);
         // A program that moved away while this node was down is still in the ledger, but nothing runs it.
         let known =
-            parts.ledger.get(&component.name).filter(|it| parts.specs.contains(&it.spec.name));
+            deps.ledger.get(&component.name).filter(|it| deps.specs.contains(&it.spec.name));
         // After a crash between the swap and the ledger's update the two differ, and the files are applied again.
         let in_place = tree::live_hash(&component.config_dir);
         let live = known.as_ref().map(|entry| entry.version.clone()).filter(|version| {
             component.files.is_empty() || in_place.as_ref() == Some(&version.files)
         });
         Self {
-            parts,
+            deps,
             wanted,
-            present: Present { live, ..Present::default() },
+            current: CurrentState { live, ..CurrentState::default() },
             live_index: known.as_ref().map_or(0, |entry| entry.index),
             refused_since: known.as_ref().and_then(|entry| entry.refused_since),
             failed: known.as_ref().and_then(|entry| entry.failed.clone()),
@@ -129,9 +129,9 @@ impl ComponentTask {
     /// Runs until shutdown or until the component no longer belongs here (its sender is gone).
     /// The process itself is left running; [`Specs::remove`] stops it.
     pub async fn run(mut self, shutdown: Shutdown) {
-        let watching = caught_up::measure_processes(self.parts.clone(), self.wanted.clone());
+        let watching = caught_up::measure_processes(self.deps.clone(), self.wanted.clone());
         let _watching = AbortOnDropHandle::new(tokio::spawn(watching));
-        let mut caught_up = self.parts.caught_up.watch();
+        let mut caught_up = self.deps.caught_up.watch();
         loop {
             caught_up.mark_unchanged();
             let wanted = self.wanted.borrow_and_update().clone();
@@ -139,10 +139,10 @@ impl ComponentTask {
                 () = self.pass(&wanted) => {}
                 () = shutdown.cancelled() => return,
             }
-            let Self { wanted: newer, restart, parts, .. } = &mut self;
+            let Self { wanted: newer, restart, deps, .. } = &mut self;
             let event = tokio::select! {
                 changed = newer.changed() => if changed.is_err() { return } else { None },
-                event = restart.next_event(parts, &wanted.component.process.name) => Some(event),
+                event = restart.next_event(deps, &wanted.component.process.name) => Some(event),
                 // A new pass publishes it to the other nodes.
                 _ = caught_up.changed() => None,
                 () = tokio::time::sleep(RECHECK_INTERVAL) => None,
@@ -157,9 +157,11 @@ impl ComponentTask {
 
     async fn advance_restart(&mut self, wanted: &DesiredComponent, event: Option<RestartEvent>) {
         match (event, std::mem::take(&mut self.restart)) {
-            (Some(RestartEvent::CaughtUp), Restart::Trial(trial)) => trial.lease.give_back().await,
-            (Some(RestartEvent::Failed(message)), Restart::Trial(trial)) => {
-                self.fall_back(&wanted.component, *trial, message).await;
+            (Some(RestartEvent::CaughtUp), Restart::OnProbation(probation)) => {
+                probation.lease.give_back().await
+            }
+            (Some(RestartEvent::Failed(message)), Restart::OnProbation(probation)) => {
+                self.fall_back(&wanted.component, *probation, message).await;
             }
             (_, restart) => self.restart = restart,
         }
@@ -179,7 +181,7 @@ impl ComponentTask {
             |(_, version, _)| version.clone(),
         );
         if self.refusal.as_ref().and_then(|r| r.retry).is_some_and(|at| Instant::now() >= at) {
-            self.present.refused = None;
+            self.current.refused = None;
         }
         self.failed = self.failed.take().filter(|failed| !failed.is_worth_a_try(now_unix_ms()));
         self.fill_secrets(&wanted.component).await;
@@ -196,7 +198,7 @@ impl ComponentTask {
         };
         match outcome {
             Ok(Progress::All) => {
-                self.present.refused = None;
+                self.current.refused = None;
                 self.refusal = None;
                 self.live_index = wanted.index;
                 // Not earlier: the previous version may have needed other secrets.
@@ -232,7 +234,7 @@ impl ComponentTask {
                 }
                 // A process that failed is remembered as such: its files may still be good.
                 if self.failing(&version).is_none() {
-                    self.present.refused = Some(version.clone());
+                    self.current.refused = Some(version.clone());
                     self.refusal = Some(refusal);
                 }
             }
@@ -246,7 +248,7 @@ impl ComponentTask {
             return;
         }
         self.refused_since = since;
-        let (ledger, component) = (self.parts.ledger.clone(), name.to_owned());
+        let (ledger, component) = (self.deps.ledger.clone(), name.to_owned());
         let noted = tokio::task::spawn_blocking(move || ledger.set_refused(&component, since));
         if let Ok(Err(error)) = noted.await {
             tracing::warn!(component = name, %error, "cannot note since when it is refused");
@@ -258,7 +260,7 @@ impl ComponentTask {
         let failing = self.failing(version);
         let refusal = self.refusal.clone().or_else(|| failing.map(Refusal::of_failed));
         let refusal = refusal.as_ref();
-        let live_hash = self.present.live.as_ref().unwrap_or(version).files.clone();
+        let live_hash = self.current.live.as_ref().unwrap_or(version).files.clone();
         let config = ConfigStatus {
             component: component.name.clone(),
             rendered_index: wanted.index,
@@ -267,7 +269,7 @@ impl ComponentTask {
             refused: refusal.map(|refusal| refusal.message.clone()),
             refusal: refusal
                 .and_then(|it| it.to_status(self.refused_since.unwrap_or(wanted.index))),
-            caught_up: Some(self.parts.caught_up.current(&component.process.name)),
+            caught_up: Some(self.deps.caught_up.current(&component.process.name)),
             failed_build: failing.filter(|_| self.is_other_build(component)).map(|failed| {
                 FailedBuild {
                     version: failed.build.clone(),
@@ -281,7 +283,7 @@ impl ComponentTask {
         let faults = faults.chain(wanted.quarantined.iter().cloned()).collect();
         let runs = self.live_spec.as_ref().map(|spec| spec.generation.clone());
         let version = runs.unwrap_or_else(|| component.version.clone());
-        self.parts.reports.publish(&component.name, ComponentReport { config, faults, version });
+        self.deps.reports.publish(&component.name, ComponentReport { config, faults, version });
     }
 
     /// The wanted process, if it failed to start or kept crashing.

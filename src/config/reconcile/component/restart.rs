@@ -8,7 +8,7 @@
 //! Invariant: the lease is held until the new process has caught up, so the next replica restarts only
 //! then. Changed files are reloaded in each of these states, so no change waits for a restart.
 
-use super::Parts;
+use super::ComponentDeps;
 use crate::{lease::Lease, plan::Version};
 use std::future::pending;
 use tokio_util::task::AbortOnDropHandle;
@@ -21,13 +21,13 @@ pub(super) enum Restart {
     Idle,
     Waiting(AbortOnDropHandle<Lease>),
     Due(Lease),
-    Trial(Box<Probation>),
+    OnProbation(Box<Probation>),
 }
 
 /// A new process that has not caught up yet.
 pub(super) struct Probation {
     pub(super) lease: Lease,
-    /// Its count of restarts when the trial began.
+    /// Its count of restarts when the probation began.
     pub(super) restarts: u64,
     /// What to roll back to; `None` if the rollback has happened.
     pub(super) before: Option<Before>,
@@ -51,11 +51,11 @@ pub(super) enum RestartEvent {
 
 impl Restart {
     /// Waits in the background until other replicas can cover for `component` and the lease is acquired.
-    pub(super) fn wait(&mut self, parts: &Parts, component: &Component) {
+    pub(super) fn wait(&mut self, deps: &ComponentDeps, component: &Component) {
         if !matches!(self, Self::Idle) {
             return;
         }
-        let (others, leases) = (parts.others.clone(), parts.leases.clone());
+        let (others, leases) = (deps.others.clone(), deps.leases.clone());
         let has_state = component.state.is_some();
         let (component, version) = (component.name.clone(), component.version.clone());
         *self = Self::Waiting(AbortOnDropHandle::new(tokio::spawn(async move {
@@ -71,7 +71,7 @@ impl Restart {
     pub(super) fn take_lease(&mut self) -> Option<Lease> {
         match std::mem::take(self) {
             Self::Due(lease) if lease.is_mine() => Some(lease),
-            Self::Trial(trial) if trial.lease.is_mine() => Some(trial.lease),
+            Self::OnProbation(probation) if probation.lease.is_mine() => Some(probation.lease),
             waiting @ Self::Waiting(_) => {
                 *self = waiting;
                 None
@@ -84,13 +84,13 @@ impl Restart {
     pub(super) fn cancel(&mut self) {
         match std::mem::take(self) {
             Self::Due(lease) => drop(tokio::spawn(lease.give_back())),
-            trial @ Self::Trial(_) => *self = trial,
+            probation @ Self::OnProbation(_) => *self = probation,
             Self::Idle | Self::Waiting(_) => {}
         }
     }
 
     /// Returns when there is something to do. Cancel safe.
-    pub(super) async fn next_event(&mut self, parts: &Parts, process: &str) -> RestartEvent {
+    pub(super) async fn next_event(&mut self, deps: &ComponentDeps, process: &str) -> RestartEvent {
         match self {
             Self::Idle | Self::Due(_) => pending().await,
             Self::Waiting(lease) => match lease.await {
@@ -104,20 +104,20 @@ impl Restart {
                     RestartEvent::LeaseAcquired
                 }
             },
-            Self::Trial(trial) => trial.outcome(parts, process).await,
+            Self::OnProbation(probation) => probation.outcome(deps, process).await,
         }
     }
 }
 
 impl Probation {
-    async fn outcome(&self, parts: &Parts, process: &str) -> RestartEvent {
-        let mut statuses = parts.supervisor.statuses();
-        let mut caught_up = parts.caught_up.watch();
+    async fn outcome(&self, deps: &ComponentDeps, process: &str) -> RestartEvent {
+        let mut statuses = deps.supervisor.statuses();
+        let mut caught_up = deps.caught_up.watch();
         loop {
             let status = statuses.borrow_and_update().get(process).cloned();
             caught_up.mark_unchanged();
             if let Some(status) = status {
-                if parts.caught_up.has(process, status.pid) {
+                if deps.caught_up.has(process, status.pid) {
                     return RestartEvent::CaughtUp;
                 }
                 // A single exit may be an operator's kill or the OOM killer.

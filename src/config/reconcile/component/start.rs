@@ -29,12 +29,18 @@ impl ComponentTask {
     ) -> Result<(), Refusal> {
         let name = &component.process.name;
         let pid_before = self.pid(name);
-        let alerts = caught_up::save_alerts(&self.parts.http, component.state.as_ref()).await;
+        let alerts = caught_up::save_alerts(&self.deps.http, component.state.as_ref()).await;
         let same = self.live_spec.as_ref() == Some(&component.process);
         let waits = self.is_backing_off(name) || pid_before.is_some() && component.reload.is_none();
-        self.put(&component.process, same && waits);
+        let restarts = same && (waits || self.lacks_required_args(component));
+        self.put(&component.process, restarts);
         // Otherwise the old process's state would be mistaken for that of the new one.
-        self.parts.supervisor.settled().await;
+        self.deps.supervisor.settled().await;
+        if restarts && pid_before.is_some() {
+            let mut statuses = self.deps.supervisor.statuses();
+            let _ =
+                statuses.wait_for(|all| all.get(name).and_then(|it| it.pid) != pid_before).await;
+        }
         let came_up = self.wait_ready(component).await;
         match (came_up, before, self.live_spec.clone()) {
             (Ok(pid), ..) if pid_before == Some(pid) => {
@@ -49,7 +55,7 @@ impl ComponentTask {
                 // The change is to blame only if the program ran well until now and the build is the
                 // same.
                 let by_change =
-                    self.present.running && spec.generation == component.process.generation;
+                    self.current.running && spec.generation == component.process.generation;
                 let failed = failed(component, version, by_change, message);
                 self.roll_back(component, before, &spec, alerts).await?;
                 let refusal = Refusal::of_failed(&failed);
@@ -64,16 +70,25 @@ impl ComponentTask {
         }
     }
 
+    /// The spec cannot tell, since its `start_args` change while the process runs.
+    pub(super) fn lacks_required_args(&self, component: &Component) -> bool {
+        let lacks = |required: &&str| {
+            let args = self.deps.supervisor.arguments(&component.process.name);
+            args.is_some_and(|args| !args.iter().any(|it| it == required))
+        };
+        self.current.running && component.required_start_args.iter().any(lacks)
+    }
+
     /// Rolls back a process that started but keeps crashing.
     pub(super) async fn fall_back(
         &mut self,
         component: &Component,
-        trial: Probation,
+        probation: Probation,
         message: String,
     ) {
-        let Probation { lease, before, .. } = trial;
+        let Probation { lease, before, .. } = probation;
         let (Some(before), Some(tried), Some(process)) =
-            (before, self.present.live.clone(), self.live_spec.clone())
+            (before, self.current.live.clone(), self.live_spec.clone())
         else {
             // This already is the previous version, so there is nothing to roll back to.
             return lease.give_back().await;
@@ -95,7 +110,7 @@ impl ComponentTask {
         let back = Component { process: spec, ..component.clone() };
         self.note_live(&back, &version, self.live_index).await;
         let restarts = self.restarts(&component.process.name);
-        self.restart = Restart::Trial(Box::new(Probation { lease, restarts, before: None }));
+        self.restart = Restart::OnProbation(Box::new(Probation { lease, restarts, before: None }));
     }
 
     /// Starts the previous version again, and waits until it is ready.
@@ -108,7 +123,7 @@ impl ComponentTask {
     ) -> Result<(), Refusal> {
         swap(component, &version.files).await?;
         self.put(spec, spec.while_running() == component.process.while_running());
-        self.parts.supervisor.settled().await;
+        self.deps.supervisor.settled().await;
         if let Ok(pid) = self.wait_ready(component).await {
             self.hand_over_alerts(component, pid, alerts).await;
         }
@@ -117,8 +132,8 @@ impl ComponentTask {
 
     /// Hands a spec to the supervisor. `force_restart` is for a spec that it already has.
     fn put(&self, spec: &ProcessSpec, force_restart: bool) {
-        self.parts.specs.put(&self.parts.supervisor, spec.clone());
-        if force_restart && let Err(error) = self.parts.supervisor.restart(&spec.name) {
+        self.deps.specs.put(&self.deps.supervisor, spec.clone());
+        if force_restart && let Err(error) = self.deps.supervisor.restart(&spec.name) {
             tracing::error!(process = spec.name, error = %ErrorChain(&error), "cannot be restarted");
         }
     }
@@ -127,8 +142,8 @@ impl ComponentTask {
     async fn hand_over_alerts(&self, component: &Component, pid: u32, alerts: Option<Alerts>) {
         let Some(alerts) = alerts else { return };
         let state = component.state.as_ref();
-        match caught_up::restore_alerts(&self.parts.http, state, &alerts).await {
-            Ok(()) => self.parts.caught_up.mark_restored(&component.process.name, pid),
+        match caught_up::restore_alerts(&self.deps.http, state, &alerts).await {
+            Ok(()) => self.deps.caught_up.mark_restored(&component.process.name, pid),
             Err(error) => {
                 tracing::warn!(component = component.name, error = %ErrorChain(&error), "has to learn its alerts anew");
             }
@@ -141,7 +156,7 @@ impl ComponentTask {
     async fn wait_ready(&self, component: &Component) -> Result<u32, String> {
         let name = &component.process.name;
         let deadline = Instant::now() + component.process.start_timeout;
-        let mut statuses = self.parts.supervisor.statuses();
+        let mut statuses = self.deps.supervisor.statuses();
         let mut began = false;
         // The count of restarts at the first exit, and its reason.
         let mut first_exit: Option<(u64, String)> = None;
@@ -173,7 +188,7 @@ impl ComponentTask {
     }
 
     fn of_process<T>(&self, name: &str, read: impl Fn(&ProcessStatus) -> T) -> Option<T> {
-        self.parts.supervisor.statuses().borrow().get(name).map(read)
+        self.deps.supervisor.statuses().borrow().get(name).map(read)
     }
 
     pub(super) fn is_ready(&self, name: &str) -> bool {

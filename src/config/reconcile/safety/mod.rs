@@ -82,18 +82,20 @@ pub struct Safety {
 
 impl Safety {
     /// Runs until shutdown.
-    pub async fn run(self, shutdown: Shutdown) {
-        let watching = async {
-            tokio::join!(
-                refused::watch(&self),
-                dropped::watch(&self),
-                self.remove_obsolete_faults()
-            );
-        };
-        tokio::select! {
-            () = watching => {}
-            () = shutdown.cancelled() => {}
-        }
+    pub fn run(self, shutdown: Shutdown) -> BoxFuture<'static, ()> {
+        Box::pin(async move {
+            let watching = async {
+                tokio::join!(
+                    refused::watch(&self),
+                    dropped::watch(&self),
+                    self.remove_obsolete_faults()
+                );
+            };
+            tokio::select! {
+                () = watching => {}
+                () = shutdown.cancelled() => {}
+            }
+        })
     }
 
     fn is_leader(&self) -> bool {

@@ -15,6 +15,7 @@ mod interface;
 mod netlink;
 
 use super::lease::{Lease, Leases};
+use futures_util::future::BoxFuture;
 use ipnet::IpNet;
 use netlink::AddedBy;
 use std::{
@@ -81,19 +82,21 @@ impl AddressHolder {
     }
 
     /// Runs until shutdown, and then releases the address for the next leader.
-    pub async fn run(&self, shutdown: Shutdown) {
-        while !shutdown.is_cancelled() {
-            let wanted = tokio::select! {
-                wanted = self.until_desired() => wanted,
-                () = shutdown.cancelled() => return,
-            };
-            let lease = tokio::select! {
-                lease = self.leases.lead(NAME) => lease,
-                () = self.until_changed(&wanted) => continue,
-                () = shutdown.cancelled() => return,
-            };
-            self.hold(lease, &wanted, &shutdown).await;
-        }
+    pub fn run(&self, shutdown: Shutdown) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            while !shutdown.is_cancelled() {
+                let wanted = tokio::select! {
+                    wanted = self.until_desired() => wanted,
+                    () = shutdown.cancelled() => return,
+                };
+                let lease = tokio::select! {
+                    lease = self.leases.lead(NAME) => lease,
+                    () = self.until_changed(&wanted) => continue,
+                    () = shutdown.cancelled() => return,
+                };
+                self.hold(lease, &wanted, &shutdown).await;
+            }
+        })
     }
 
     /// Holds the address until the lease is lost, the setting changes or another node leads.

@@ -18,7 +18,7 @@ use watchkeep_store::{
     Store,
     command::{Change, Command, Precondition, Space},
 };
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const INTERVAL: Duration = Duration::from_secs(5);
 const DEADLINE: Duration = Duration::from_secs(5);
@@ -33,6 +33,7 @@ type Row = (Bytes, Revision, Bytes);
 /// On the leader, takes one step of each deployment in a round.
 pub struct Deployments(pub Store);
 
+#[async_trait]
 impl Task for Deployments {
     type State = ();
 

@@ -23,7 +23,7 @@ use watchkeep_store::{
     Store, StoreError,
     command::{Change, Command, Precondition, Space},
 };
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 const INTERVAL: Duration = Duration::from_secs(5);
 const DEADLINE: Duration = Duration::from_secs(5);
@@ -71,6 +71,7 @@ pub struct VersionRollouts {
     pub take_back: TakeBack,
 }
 
+#[async_trait]
 impl Task for VersionRollouts {
     type State = ();
 

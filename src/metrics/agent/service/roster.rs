@@ -19,7 +19,7 @@ use watchkeep_model::{
     version_rollout::VersionRollout,
 };
 use watchkeep_store::{Event, Store, command::Space};
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// All hosts, by the id of their agent.
 pub type HostTable = Arc<BTreeMap<HostId, Entry>>;
@@ -92,6 +92,7 @@ pub struct Roster {
     pub host_table: watch::Sender<HostTable>,
 }
 
+#[async_trait]
 impl Task for Roster {
     type State = Option<mpsc::Receiver<Event>>;
     const STARTS_AT_ONCE: bool = true;

@@ -303,9 +303,8 @@ fn series_to_draw(
         let by_value = b.1.partial_cmp(&a.1).unwrap_or(Ordering::Equal);
         a.0.cmp(&b.0).then(by_value).then_with(|| all[a.2].metric.cmp(&all[b.2].metric))
     });
-    debug_assert!(
-        evaluated.iter().all(|evaluated| evaluated.values.len() == grid.points().count())
-    );
+    let points = grid.points().count();
+    assert!(evaluated.iter().all(|evaluated| evaluated.values.len() == points));
     let draw = |(.., n): &(bool, f64, usize)| GridSeries {
         labels: all[*n].metric.clone(),
         values: evaluated[*n].values.iter().map(|value| value.filter(|v| v.is_finite())).collect(),

@@ -18,6 +18,7 @@ pub mod round;
 pub mod snapshot;
 pub mod targets;
 pub mod track;
+mod unreadable;
 mod watcher;
 
 pub use log::{AlertLog, Entry, EntryId, Filter, Fired, Firing};

@@ -10,6 +10,7 @@ use super::{
     response,
     snapshot::{Alerts, Coverage, Gaps, Snapshot},
     targets::{self, Evaluation, TargetState, Targets},
+    unreadable::ReadFailures,
 };
 use crate::{
     preview::samples::Instant as Vector,
@@ -18,6 +19,7 @@ use crate::{
 use futures_util::future::join_all;
 use std::{
     collections::{BTreeMap, BTreeSet},
+    sync::{Mutex, PoisonError},
     time::Duration,
 };
 use watchkeep_base::clock::now;
@@ -39,6 +41,7 @@ pub(super) struct RoundQueries<'a> {
     external: &'a ExternalLabels,
     /// By node and component.
     orphans: BTreeMap<(NodeId, &'static str), Orphans>,
+    failures: Mutex<ReadFailures>,
 }
 
 impl<'a> RoundQueries<'a> {
@@ -50,7 +53,13 @@ impl<'a> RoundQueries<'a> {
         replicas: &[Replica],
         suspects: &mut SuspectsByReplica,
     ) -> Self {
-        let mut queries = Self { prometheus, state, external, orphans: BTreeMap::new() };
+        let mut queries = Self {
+            prometheus,
+            state,
+            external,
+            orphans: BTreeMap::new(),
+            failures: Mutex::default(),
+        };
         let scraping = replicas.iter().filter(|it| it.has_caught_up && it.component != shard::RULE);
         let read = async |replica: Replica| {
             let key = (replica.node, replica.component);
@@ -105,7 +114,8 @@ impl<'a> RoundQueries<'a> {
         let read = async |replica: Replica| {
             // A dead machine would hold up every round for the time-out.
             replica.ready_since?;
-            let response = self.query::<response::Alerts>(replica, &request).await.ok()?;
+            let response = self.query::<response::Alerts>(replica, &request).await;
+            let response = response.map_err(|error| self.record_failure(replica, error)).ok()?;
             let mut alerts = Alerts::new();
             for alert in
                 response.alerts.into_iter().filter(|it| !self.is_orphan(replica, &it.labels))
@@ -140,7 +150,8 @@ impl<'a> RoundQueries<'a> {
         }
         let request = QueryRequest::get(format!("/api/v1/rules{}", rule_filter(names)));
         let read = async |replica: Replica| {
-            let response = self.query::<response::Rules>(replica, &request).await.ok()?;
+            let response = self.query::<response::Rules>(replica, &request).await;
+            let response = response.map_err(|error| self.record_failure(replica, error)).ok()?;
             let mut rules = SeenRules::default();
             for mut group in response.groups {
                 for rule in &mut group.rules {
@@ -190,10 +201,19 @@ impl<'a> RoundQueries<'a> {
                     tracing::warn!(error, "alerts end without a check of their targets");
                     Targets::default()
                 }
-                Err(_) => return,
+                Err(error) => return self.record_failure(replica.replica, error),
             };
             replica.targets.insert(evaluation, targets);
         }
+    }
+
+    pub(super) fn into_failures(self) -> ReadFailures {
+        self.failures.into_inner().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn record_failure(&self, replica: Replica, error: QueryError) {
+        let mut failures = self.failures.lock().unwrap_or_else(PoisonError::into_inner);
+        failures.insert((replica.node, replica.component), error);
     }
 
     async fn query<T: serde::de::DeserializeOwned>(

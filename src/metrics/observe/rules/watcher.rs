@@ -12,6 +12,7 @@ use super::{
     round::{Round, Rounds, Status},
     snapshot::{Coverage, Gaps, Snapshot},
     track::{self, AlertChange},
+    unreadable::UnreadableReplicas,
 };
 use crate::prometheus::Prometheus;
 use futures_util::future::join_all;
@@ -23,7 +24,7 @@ use std::{
 use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, NodeId, Revision, UnixMs, cluster::DeclaredState};
 use watchkeep_store::{Store, StoreError, WriteError, command::Command};
-use watchkeep_task::{RoundResult, Task};
+use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// Between two rounds: twenty times as long as the last one took, or four times while an end is being confirmed, within
 /// these limits.
@@ -45,6 +46,8 @@ pub struct FiringTracker {
     pub store: Store,
     pub prometheus: Arc<dyn Prometheus>,
     pub rounds: Rounds,
+    /// Sets or clears the fault about replicas that cannot be read.
+    pub report_fault: Box<dyn Fn(Option<String>) + Send + Sync>,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -67,6 +70,7 @@ pub struct Term {
     log: Option<LogState>,
     gaps: Gaps,
     suspects: SuspectsByReplica,
+    unreadable: UnreadableReplicas,
     /// The last round had complete coverage, so nothing was missed since.
     is_watching: bool,
     /// The rules and thresholds of the last round, and when they changed unless the firings have adopted that.
@@ -92,6 +96,7 @@ impl Term {
     }
 }
 
+#[async_trait]
 impl Task for FiringTracker {
     type State = Term;
     const STARTS_AT_ONCE: bool = true;
@@ -116,11 +121,12 @@ impl Task for FiringTracker {
             term.swept = Some(Instant::now());
             self.sweep(term).await?;
         }
-        Ok(())
+        self.report_unreadable(term, Instant::now())
     }
 
     async fn stop(&mut self, _: Term) {
         self.rounds.publish(None);
+        (self.report_fault)(None);
     }
 }
 
@@ -154,6 +160,7 @@ impl FiringTracker {
         });
         join_all(replicas.iter_mut().zip(needed).map(|(it, needed)| queries.targets(it, needed)))
             .await;
+        term.unreadable.update(queries.into_failures(), Instant::now());
         let adopt = term.adopts(&state);
         let changes = with_evidence(&state, &snapshot, &replicas, watched, |evidence| {
             track::changes(&log.active, evidence, adopt)
@@ -170,6 +177,17 @@ impl FiringTracker {
         self.rounds.publish(Some(Round::new(&log.active, snapshot)));
         term.log = Some(log);
         Ok(())
+    }
+
+    /// If no twin covers for such a replica, no alert ends. The round then fails, so that `WatchkeepTaskStuck` fires.
+    fn report_unreadable(&self, term: &Term, now: Instant) -> RoundResult {
+        let state = self.store.state();
+        let name_of = |node| {
+            state.members.get(&node).map_or_else(|| node.to_string(), |it| it.name.to_string())
+        };
+        let fault = term.unreadable.fault(now, name_of);
+        (self.report_fault)(fault.clone());
+        fault.filter(|_| !term.is_watching).map_or(Ok(()), |fault| Err(fault.into()))
     }
 
     /// Adds to the history what began and ended since the last complete round. It is tried once.

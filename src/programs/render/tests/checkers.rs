@@ -40,6 +40,7 @@ fn can_be_checked(component: &Component, upstream: bool) -> bool {
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn real_checkers_accept_what_is_rendered() {
     let programs = programs();
     let mut n_checks = 0;
@@ -70,6 +71,7 @@ fn real_checkers_accept_what_is_rendered() {
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn real_checkers_refuse_an_unknown_scrape_option() {
     let programs = programs();
     let mut state = crate::fixture::cluster(1);
@@ -125,6 +127,7 @@ const TRICKY: [&str; 24] = [
 
 /// promtool compares what our YAML says with what JSON says.
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn prometheus_reads_every_text_as_it_was_meant() {
     let programs = programs();
     let annotations: std::collections::BTreeMap<String, &str> =

@@ -70,6 +70,7 @@ fn promtool_test(rendered: &Rendered, tests: &Value) {
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn the_topmost_parent_fires_first_and_outlasts_those_behind_it() {
     let home = tempfile::tempdir().unwrap();
     let facts = real(fixture::facts(), home.path(), &programs());

@@ -50,12 +50,14 @@ fn expected(signed: &str) -> BTreeMap<String, String> {
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn an_exporter_that_decodes_the_target_twice_gets_it_encoded_twice() {
     let encoded = "https://shop.example/a%252Fb?q=c%2Bd%2520e&sig=%2526";
     assert_eq!(target_parameters("0.29.1", "blackbox_exporter"), expected(encoded));
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn an_older_or_external_exporter_gets_the_target_unchanged() {
     assert_eq!(target_parameters("0.28.0-2", "blackbox_exporter"), expected(SIGNED));
     assert_eq!(target_parameters("0.29.1", "prober.example:9115"), expected(SIGNED));

@@ -89,6 +89,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: CASES, max_shrink_iters: 200, ..ProptestConfig::default() })]
 
     #[test]
+    #[ignore = "needs the real programs: run scripts/test"]
     fn amtool_finds_the_same_branches_in_random_trees(
         mut trees in prop::collection::vec(branch(), TREES),
         label_sets in prop::collection::vec(label_set(), LABEL_SETS),
@@ -115,6 +116,7 @@ proptest! {
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn amtool_finds_the_same_receivers_in_the_rendered_file() {
     let programs = programs();
     let mut state = fixture::cluster(1);

@@ -10,6 +10,7 @@ use watchkeep_model::{Kind, NodeId};
 use watchkeep_observe::templates::{Template, templates};
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn promtool_accepts_every_rule_template() {
     let programs = programs();
     let rules: Vec<_> = templates().iter().map(Template::filled).collect();

@@ -157,6 +157,7 @@ fn random_series(random: &mut Random) -> (Vec<Series>, Vec<Value>) {
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn a_series_fires_exactly_if_it_passes_the_first_threshold_that_matches_it() {
     let (mut random, mut state) = (Random(28), site());
     let (series, input) = random_series(&mut random);
@@ -215,6 +216,7 @@ fn a_threshold_that_does_not_fit_or_is_another_projects_changes_nothing() {
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn a_website_alerts_after_its_own_delay_and_others_after_the_rules() {
     let mut state = site();
     let rule = |alert: &str, job: &str| json!({"alert": alert, "expr": format!("probe_success{{job=\"{job}\"}} == 0"), "for": "2m"});
@@ -249,6 +251,7 @@ fn a_website_alerts_after_its_own_delay_and_others_after_the_rules() {
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn the_link_that_prometheus_sends_is_cut_down_to_the_rules_own_expression() {
     let mut state = site();
     let rules = json!([{"alert": "High", "expr": "(vector(7) > 9)"}]);

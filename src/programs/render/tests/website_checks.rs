@@ -135,6 +135,7 @@ fn cases(ca: &str) -> Vec<(&'static str, Value, bool)> {
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn a_site_is_up_as_its_check_says_and_a_login_follows_no_redirect() {
     let home = tempfile::tempdir().unwrap();
     let (elsewhere, redirected) = serve([127, 0, 0, 2], |_| ("200 OK".to_owned(), "elsewhere"));
@@ -164,6 +165,7 @@ fn a_site_is_up_as_its_check_says_and_a_login_follows_no_redirect() {
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
 fn a_check_is_scraped_in_its_job_and_nothing_else_can_name_its_module() {
     let (home, mut state) = (tempfile::tempdir().unwrap(), site());
     put_check(&mut state, "own", "http://own/", &json!({"interval": "5s"}));

@@ -1,5 +1,4 @@
-//! A real exim with TLS and accounts: skipped by name where Debian's `exim4-daemon-light` is not
-//! installed or the test does not run as root, which exim's daemon needs.
+//! A real Exim with TLS and accounts, as `scripts/daemons` unpacks it. Its daemon needs root.
 
 use super::scripted::{channel, message};
 use crate::mail::*;
@@ -68,6 +67,15 @@ plain:
   server_set_id = $auth@USER@
 ";
 
+/// Exim's own path and the name of its user are compiled in, so it gets a mount namespace in which both exist.
+const START: &str = r#"
+mount -t overlay overlay -o "lowerdir=$1/usr:/usr" /usr
+{ cat /etc/passwd; echo Debian-exim:x:64001:64001::/:/bin/false; } >"$2/passwd"
+{ cat /etc/group; echo Debian-exim:x:64001:; } >"$2/group"
+for file in passwd group; do chmod 644 "$2/$file"; mount --bind "$2/$file" "/etc/$file"; done
+exec /usr/sbin/exim4 -C "$2/exim.conf" -bdf -q30m
+"#;
+
 struct Exim {
     dir: TempDir,
     daemon: Child,
@@ -86,9 +94,9 @@ impl Drop for Exim {
 impl Exim {
     #[expect(clippy::disallowed_methods, reason = "a test; there is no supervisor here")]
     fn start(mechanism: &str) -> Self {
-        let program = Path::new("/usr/sbin/exim4");
-        if !program.exists() || !rustix::process::geteuid().is_root() {
-            watchkeep_base::testing::skip("root, and the package exim4-daemon-light");
+        let unpacked = watchkeep_base::testing::required_path("WATCHKEEP_TEST_DAEMONS");
+        if !rustix::process::geteuid().is_root() {
+            watchkeep_base::testing::skip("root");
         }
         let dir = tempfile::tempdir().unwrap();
         // A private loopback address, so that no other test takes the ports before the daemon binds them.
@@ -122,12 +130,10 @@ impl Exim {
             let path = dir.path().join(own);
             fs::set_permissions(&path, fs::Permissions::from_mode(0o777)).unwrap();
         }
-        let daemon = std::process::Command::new(program)
-            .arg("-C")
-            .arg(&path)
-            .args(["-bdf", "-q30m"])
+        let daemon = std::process::Command::new("unshare")
+            .args(["--mount", "sh", "-ec", START, "sh"])
+            .args([&unpacked, dir.path()])
             .stdout(Stdio::null())
-            .stderr(Stdio::null())
             .spawn()
             .unwrap();
         Self { dir, daemon, address, implicit_tls, ca }
@@ -192,6 +198,7 @@ fn certificate(dir: &Path) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs Exim: run scripts/test"]
 async fn mail_arrives_over_starttls_and_over_tls_signed_in_with_the_secret() {
     let exim = Exim::start("PLAIN");
     exim.ready().await;
@@ -210,6 +217,7 @@ async fn mail_arrives_over_starttls_and_over_tls_signed_in_with_the_secret() {
 }
 
 #[tokio::test]
+#[ignore = "needs Exim: run scripts/test"]
 async fn sign_in_works_with_a_server_that_only_offers_login() {
     let exim = Exim::start("LOGIN");
     exim.ready().await;
@@ -219,6 +227,7 @@ async fn sign_in_works_with_a_server_that_only_offers_login() {
 }
 
 #[tokio::test]
+#[ignore = "needs Exim: run scripts/test"]
 async fn a_refused_recipient_a_greylisted_one_and_a_wrong_password_are_told_apart() {
     let exim = Exim::start("PLAIN");
     exim.ready().await;
@@ -242,6 +251,7 @@ async fn a_refused_recipient_a_greylisted_one_and_a_wrong_password_are_told_apar
 }
 
 #[tokio::test]
+#[ignore = "needs Exim: run scripts/test"]
 async fn a_server_under_another_name_than_its_certificates_gets_nothing() {
     let exim = Exim::start("PLAIN");
     exim.ready().await;
@@ -255,6 +265,7 @@ async fn a_server_under_another_name_than_its_certificates_gets_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs Exim: run scripts/test"]
 async fn a_server_whose_ca_the_channel_does_not_know_gets_nothing() {
     let exim = Exim::start("PLAIN");
     exim.ready().await;

@@ -47,6 +47,7 @@ async fn upload(tenants: &Tenants, token: &str, path: &str, text: &[u8]) -> Vec<
 }
 
 #[tokio::test]
+#[ignore = "needs WATCHKEEP_TEST_CASES: run scripts/test"]
 async fn all_routes_agree_on_a_label_that_the_scope_does_not_allow() {
     let folder = folder();
     let text = std::fs::read(folder.join("rules-env-label.yml")).unwrap();
@@ -71,6 +72,7 @@ async fn all_routes_agree_on_a_label_that_the_scope_does_not_allow() {
 }
 
 #[tokio::test]
+#[ignore = "needs WATCHKEEP_TEST_CASES: run scripts/test"]
 async fn import_and_apply_report_the_same_errors() {
     let folder = folder();
     let tenants = Tenants::new().await;

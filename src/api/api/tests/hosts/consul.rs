@@ -209,6 +209,7 @@ async fn write(site: &Site, token: &str, path: &str, body: Value) {
 const REGISTER: &str = "/v1/agent/service/register";
 
 #[tokio::test]
+#[ignore = "needs WATCHKEEP_TEST_CASES: run scripts/test"]
 async fn the_consul_service_of_the_move_in_cases_is_found_and_removed() {
     let cases = watchkeep_base::testing::required_path("WATCHKEEP_TEST_CASES");
     let body = std::fs::read(cases.join("move-in/15-consul-service.json")).unwrap();

@@ -84,6 +84,7 @@ impl Server {
 }
 
 #[tokio::test]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn amtool_adds_an_alert_of_its_own_project_to_every_alertmanager() {
     let server = Server::start().await;
     for (node, response) in [(1, None), (2, Some((200, ""))), (3, Some((200, "")))] {
@@ -131,6 +132,7 @@ async fn a_posted_alert_fails_unless_an_alertmanager_accepts_it() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn amtool_prints_why_a_silence_is_invalid() {
     let server = Server::start().await;
     let operator = create_token(&server.site, "operator", RoleName::Operator, &[]).await;
@@ -140,6 +142,7 @@ async fn amtool_prints_why_a_silence_is_invalid() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn promtool_checks_readiness_and_prints_why_a_query_is_refused() {
     let server = Server::start().await;
     let viewer = server.token_for_shop("viewer", RoleName::Viewer).await;

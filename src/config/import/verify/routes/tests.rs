@@ -39,6 +39,7 @@ fn with_receivers(routes: &str) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs WATCHKEEP_TEST_CASES: run scripts/test"]
 async fn case_10_a_receiver_that_loses_its_channel_is_a_difference() {
     let (file, after) = case("10-receiver-without-channel.yml");
     let section = compared(&file, &after).await;
@@ -50,6 +51,7 @@ async fn case_10_a_receiver_that_loses_its_channel_is_a_difference() {
 }
 
 #[tokio::test]
+#[ignore = "needs WATCHKEEP_TEST_CASES: run scripts/test"]
 async fn case_19_templates_are_a_note() {
     let (file, after) = case("19-templates.yml");
     assert_eq!(file.problems, []);
@@ -63,6 +65,7 @@ async fn case_19_templates_are_a_note() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn a_tree_that_arrives_whole_is_the_same_until_it_is_changed() {
     let (file, mut after) = import(&with_receivers(
         r#"  - {matchers: ['team=~"(db|infra)-[0-9]{2}"'], receiver: pager, continue: yes}
@@ -87,6 +90,7 @@ async fn a_tree_that_arrives_whole_is_the_same_until_it_is_changed() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn a_branch_that_is_left_out_is_a_difference_for_each_of_its_routes() {
     let (file, after) =
         import(&with_receivers("  - {matchers: ['\"a.b\"=\"c\"'], receiver: dba}\n"));
@@ -97,6 +101,7 @@ async fn a_branch_that_is_left_out_is_a_difference_for_each_of_its_routes() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn a_channel_that_loses_its_proxy_is_not_the_same() {
     let (file, after) = import(
         "route: {receiver: a}\nreceivers:\n- name: a\n  telegram_configs:\n  - {bot_token: '1:x', \
@@ -107,6 +112,7 @@ async fn a_channel_that_loses_its_proxy_is_not_the_same() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real programs: run scripts/test"]
 async fn a_route_without_a_sample_alert_is_not_compared() {
     let (file, after) = import(&with_receivers("  - {matchers: [a=b, a=c], receiver: dba}\n"));
     let section = compared(&file, &after).await;

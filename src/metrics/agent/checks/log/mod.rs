@@ -272,6 +272,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs logrotate: run scripts/test"]
     fn no_match_is_lost_or_repeated_by_any_way_of_logrotate() {
         for way in [
             "create",
@@ -287,8 +288,9 @@ mod tests {
                 &format!("{} {{\nrotate 2\n{way}\n}}\n", path.display()),
             );
             let rotate = || {
+                let daemons = watchkeep_base::testing::required_path("WATCHKEEP_TEST_DAEMONS");
                 #[expect(clippy::disallowed_methods, reason = "the real program is the judge")]
-                let mut logrotate = std::process::Command::new("logrotate");
+                let mut logrotate = std::process::Command::new(daemons.join("bin/logrotate"));
                 assert!(
                     logrotate
                         .args(["-f", "-s", "state", "conf"])

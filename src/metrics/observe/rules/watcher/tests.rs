@@ -24,6 +24,8 @@ struct FakePrometheus {
     past: Mutex<Vec<(&'static str, u64, u64)>>,
     paths: Mutex<Vec<String>>,
     is_down: AtomicBool,
+    /// The nodes that respond with something that is not JSON, and the path at which they do.
+    garbled: Mutex<(&'static [u64], &'static str)>,
     /// Its nodes lose their quorum during the first query.
     is_being_cut_off: AtomicBool,
 }
@@ -52,11 +54,15 @@ impl Prometheus for FakePrometheus {
 
     fn send(
         &self,
-        _: Replica,
+        replica: Replica,
         request: &QueryRequest,
     ) -> BoxFuture<'_, Result<(u16, Bytes), RequestError>> {
         if self.is_down.load(Ordering::Relaxed) {
             return async { Err(RequestError::new("connection refused")) }.boxed();
+        }
+        let (nodes, path) = *self.garbled.lock().unwrap();
+        if nodes.contains(&replica.node.0) && request.path.starts_with(path) {
+            return async { Ok((200, Bytes::from("<html>"))) }.boxed();
         }
         self.paths.lock().unwrap().push(request.path.clone());
         let alerts = self.alerts.lock().unwrap().clone();
@@ -100,6 +106,7 @@ async fn fixture() -> Fixture {
         store,
         prometheus: prometheus.clone(),
         rounds: Rounds::default(),
+        report_fault: Box::new(drop),
     };
     Fixture { _dir: dir, prometheus, watcher, term: Term::default() }
 }
@@ -241,4 +248,35 @@ async fn an_alert_that_began_and_ended_without_a_leader_is_recorded_by_the_next(
     fixture.term = Term::default();
     fixture.round().await;
     assert_eq!(fixture.history(), expected);
+}
+
+#[tokio::test]
+async fn a_replica_that_is_ready_but_cannot_be_read_is_a_fault() {
+    let mut it = fixture().await;
+    let (report, fault) = tokio::sync::watch::channel(None::<String>);
+    it.watcher.report_fault = Box::new(move |message| drop(report.send_replace(message)));
+    it.declare().await;
+    it.prometheus.set(Some(("firing", now_unix_ms())));
+    let later = || Instant::now() + Duration::from_mins(1);
+    let cases: [(&[u64], &str); 3] =
+        [(&[1, 2], "/api/v1/rules"), (&[1, 2], "/api/v1/alerts"), (&[2], "/api/v1/alerts")];
+    for (nodes, path) in cases {
+        *it.prometheus.garbled.lock().unwrap() = (nodes, path);
+        it.round().await;
+        it.watcher.report_unreadable(&it.term, Instant::now()).unwrap();
+        assert_eq!(*fault.borrow(), None, "it may just have died");
+        let round = it.watcher.report_unreadable(&it.term, later());
+        assert_eq!(round.is_err(), nodes.len() == 2, "a twin covers for one replica");
+        let message = fault.borrow().clone().unwrap();
+        assert_eq!(
+            message.matches("cannot be read: expected value").count(),
+            nodes.len(),
+            "{message}"
+        );
+
+        *it.prometheus.garbled.lock().unwrap() = (&[], "");
+        it.round().await;
+        it.watcher.report_unreadable(&it.term, later()).unwrap();
+        assert_eq!(*fault.borrow(), None);
+    }
 }

@@ -2,9 +2,6 @@
 
 use crate::{
     blocked::{self, BlockedChannel},
-    change::{self, action_text},
-    deps::{Deps, off_runtime},
-    error::Problem,
     notified::{self, NotifiedLine},
     unrouted::{self, UnroutedLine},
 };
@@ -12,6 +9,11 @@ use serde::Serialize;
 use watchkeep_admission::{Affected, Effect, FileChange, ObjectPlan, Outcome};
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_scope::Projects;
+use watchkeep_web::{
+    change::{self, action_text},
+    deps::{Deps, off_runtime},
+    error::Problem,
+};
 
 /// What a batch does, or would do.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]

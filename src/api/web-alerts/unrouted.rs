@@ -1,10 +1,10 @@
 //! Alerts that a change sets up and that would reach nobody.
 
-use crate::deps::Deps;
 use serde::Serialize;
 use watchkeep_admission::{Action, Outcome};
 use watchkeep_health::unrouted;
 use watchkeep_replica::candidates;
+use watchkeep_web::deps::Deps;
 
 /// Alerts of one project that would reach nobody.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]

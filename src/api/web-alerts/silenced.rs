@@ -1,8 +1,7 @@
 //! Adds a comment to each alert that a new silence matches. So those who were notified see the silence in their
 //! messages and on the alert's page, whichever route created it.
 
-use super::change::Author;
-use crate::{alert_action::PendingAction, deps::Deps, language};
+use crate::alert_action::PendingAction;
 use watchkeep_admission::{Action, Outcome};
 use watchkeep_base::clock::now;
 use watchkeep_channel::format_time;
@@ -13,6 +12,7 @@ use watchkeep_notify::{
     record::handling::{Act, ActionRequest},
 };
 use watchkeep_silence::declared::{CompiledMatchers, DeclaredSilence, Phase, all_hold, prepare};
+use watchkeep_web::{change::Author, deps::Deps, language};
 
 /// A silence that matches more alerts is maintenance, and nobody needs a comment on each.
 const MAX_ALERTS: usize = 20;

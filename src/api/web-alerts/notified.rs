@@ -1,10 +1,10 @@
 //! Who is notified before and after a change, for a dry run.
 
-use crate::deps::Deps;
 use serde::Serialize;
 use watchkeep_admission::Outcome;
 use watchkeep_model::Kind;
 use watchkeep_render::routing::{Notified, Shift};
+use watchkeep_web::deps::Deps;
 
 /// Alerts whose recipients change.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]

@@ -1,29 +1,31 @@
-//! A test site: nodes, and machines that can become their hosts. Scripts stand in for `systemctl` and `ssh`, and work
-//! across namespaces.
+//! A site on simulated machines: nodes, and machines that can become their hosts. Scripts stand in for `systemctl` and
+//! `ssh`, and work across namespaces.
 
-pub use crate::harness::node::TIMEOUT;
+use super::{
+    builder::Builder,
+    program::{provide_unpacked, switched_off},
+};
 use crate::harness::{
-    SHORT_INTERVALS, bundle, copy_program,
+    bundle,
+    client::Client,
+    copy_program,
     demo::kill,
-    machine::{Machine, Running, Wire},
+    home,
+    machine::{Machine, Running, Wire, initial_data_dir},
+    node::{TIMEOUT, formation_token},
     program,
     wait::eventually,
 };
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::{
     fs::{self, File, Metadata},
     os::unix::fs::{MetadataExt as _, PermissionsExt as _},
     path::{Path, PathBuf},
-    process::Command,
     sync::Mutex,
+    thread::sleep,
     time::Duration,
 };
-
-/// For a message about a dead host: the two minutes of `HostDown`, the group wait, and a margin.
-pub const NOTIFY_TIMEOUT: Duration = Duration::from_mins(4);
-
-/// For tests without alerts: an upgrade waits until an Alertmanager knows its alerts again.
-const NO_ALERTMANAGER: &str = "[components]\noff = [\"alertmanager\"]\n";
+use watchkeep_base::timings;
 
 /// A fake `systemctl` that starts and stops the agent as systemd would.
 const SYSTEMCTL: &str = r#"#!/bin/sh
@@ -60,19 +62,21 @@ fi
 exec nsenter -t "$(cat "$machine")" -n -m -u -- sh -c "$3"
 "#;
 
-pub struct Site {
-    dir: tempfile::TempDir,
+pub struct MachineSite {
     wire: Wire,
     pub node: Machine,
     /// Further nodes.
     pub others: Vec<Machine>,
     pub programs: PathBuf,
+    /// For the first node.
+    pub client: Client,
     /// Each node, and the command that starts it.
     running: Mutex<Vec<(Running, String)>>,
-    /// The network namespaces of the hosts, by which their agents are found on drop, since those are not our
+    /// The network namespaces of the machines, by which their processes are found on drop, since most are not our
     /// children. They are held open, because a freed namespace's inode is reused, possibly by a machine of another
     /// test.
     networks: Mutex<Vec<File>>,
+    dir: tempfile::TempDir,
 }
 
 /// Identifies a network namespace.
@@ -80,7 +84,7 @@ fn identity(network: &Metadata) -> (u64, u64) {
     (network.dev(), network.ino())
 }
 
-impl Drop for Site {
+impl Drop for MachineSite {
     fn drop(&mut self) {
         let held = self.networks.lock().unwrap();
         let networks: Vec<_> = held.iter().map(|it| identity(&it.metadata().unwrap())).collect();
@@ -107,98 +111,80 @@ fn link_program(own: &Path) {
     linked.unwrap_or_else(|_| copy_program(own));
 }
 
-/// Copies the program without debug information.
-fn strip_program(own: &Path) {
-    let strip = Command::new("strip").arg("-o").arg(own).arg(program()).status();
-    if !strip.is_ok_and(|strip| strip.success()) {
-        link_program(own);
-    }
-}
-
-/// Runs `script` on the machine, asserts success, and returns its standard output.
-pub fn run(machine: &Machine, programs: &Path, script: &str) -> String {
-    let output = machine.run(programs, script);
-    let stdout = String::from_utf8_lossy(&output.stdout).into_owned();
-    assert!(output.status.success(), "{script}\n{stdout}\n{output:?}");
-    stdout
-}
-
-impl Site {
-    /// One node, without Alertmanager.
-    pub async fn up(name: &str) -> Self {
-        Self::start(name, 1, link_program, NO_ALERTMANAGER).await
-    }
-
-    /// One node, with Alertmanager.
-    pub async fn with_alertmanager(name: &str) -> Self {
-        Self::cluster(name, 1).await
-    }
-
-    /// `n_nodes` nodes with Alertmanagers, on 10.0.0.1 and up.
-    pub async fn cluster(name: &str, n_nodes: usize) -> Self {
-        Self::start(name, n_nodes, link_program, "").await
-    }
-
-    /// `n_nodes` nodes without Alertmanager and with a stripped binary, for many hosts: each host gets a copy of its
-    /// node's binary, and holds it in memory.
-    pub async fn for_many(name: &str, n_nodes: usize) -> Self {
-        Self::start(name, n_nodes, strip_program, NO_ALERTMANAGER).await
-    }
-
-    /// One such node with its Alertmanager.
-    #[allow(dead_code, reason = "for the tests of packs")]
-    pub async fn for_many_with_alertmanager(name: &str) -> Self {
-        Self::start(name, 1, strip_program, "").await
-    }
-
-    async fn start(name: &str, n_nodes: usize, put_program: fn(&Path), settings: &str) -> Self {
-        let wire = Wire::lay();
-        let dir = tempfile::Builder::new().prefix(name).tempdir().unwrap();
-        fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
+impl MachineSite {
+    pub(super) async fn start(builder: &Builder) -> Self {
+        let (wire, dir, n_nodes) = (Wire::lay(), home(), builder.n_nodes);
         let (programs, machines) = (dir.path().join("bin"), dir.path().join("machines"));
         fs::create_dir(&programs).unwrap();
         fs::create_dir(&machines).unwrap();
-        put_program(&programs.join("watchkeep"));
+        link_program(&programs.join("watchkeep"));
         script(&programs.join("systemctl"), SYSTEMCTL);
         script(&programs.join("ssh"), &SSH.replace("@MACHINES@", &machines.display().to_string()));
         let all: Vec<String> = (1..=n_nodes).map(|n| format!("10.0.0.{n}")).collect();
         let machine = |(n, address): (usize, &String)| {
-            wire.machine(dir.path(), &format!("mon{}", n + 1), address)
+            let name = format!("mon{}", n + 1);
+            provide_unpacked(&builder.programs, &initial_data_dir(dir.path(), &name));
+            wire.machine(dir.path(), &name, address)
         };
         let mut nodes: Vec<Machine> = all.iter().enumerate().map(machine).collect();
         let mut more = String::new();
         if n_nodes > 1 {
-            let token = dir.path().join("token");
-            let new = format!("(umask 077; watchkeep token new --formation > {})", token.display());
-            run(&nodes[0], &programs, &new);
+            let token = formation_token(dir.path(), "token");
             more = format!("--cluster {} --token-file {}", all.join(","), token.display());
         }
         let start = |(node, address): (&Machine, &String)| {
             let conf = node.home.join("watchkeep.toml");
-            fs::write(&conf, settings).unwrap();
+            let off = switched_off(&builder.programs);
+            fs::write(&conf, format!("[components]\noff = {off:?}\n")).unwrap();
             let (bundle, conf) = (bundle(), conf.display());
             let up = format!("watchkeep up --conf {conf} --advertise {address}");
             let from = format!("--bundle {} --allow-unsigned", bundle.display());
-            let line = format!("{up} {from} {more}");
+            let line =
+                format!("env {}={} {up} {from} {more}", timings::VARIABLE, builder.timings());
             (node.start(&programs, &line), line)
         };
         let running = Mutex::new(nodes.iter().zip(&all).map(start).collect());
         let node = nodes.remove(0);
-        eventually("the node to answer", TIMEOUT, || async {
-            match node.run(&programs, "watchkeep host list").status.success() {
-                true => Ok(()),
-                false => Err(node.log()),
-            }
+        let (client, networks) = (node.client(), Mutex::default());
+        let site = Self { wire, node, others: nodes, programs, client, running, networks, dir };
+        site.nodes().into_iter().for_each(|node| site.end_with_the_site(node));
+        eventually("the node to respond", TIMEOUT, || async {
+            site.client.get("/api/v1/hosts").await.map_err(|error| error + &site.node.log())
         })
         .await;
-        fs::write(node.home.join("quick.yaml"), SHORT_INTERVALS).unwrap();
-        eventually("the settings to be taken", TIMEOUT, || async {
-            let done = node.run(&programs, "watchkeep apply -f quick.yaml");
-            if done.status.success() { Ok(()) } else { Err(format!("{done:?}")) }
+        let settings =
+            json!({"kind": "settings", "name": "default", "spec": builder.first_settings()});
+        site.apply(&settings.to_string()).await;
+        site
+    }
+
+    /// Runs `script`, whose last command must succeed, and returns its standard output.
+    #[track_caller]
+    pub fn run(&self, machine: &Machine, script: &str) -> String {
+        let output = machine.run(&self.programs, script);
+        let stdout = String::from_utf8_lossy(&output.stdout).into_owned();
+        assert!(output.status.success(), "{script}\n{stdout}\n{output:?}");
+        stdout
+    }
+
+    #[track_caller]
+    pub fn on_node(&self, script: &str) -> String {
+        self.run(&self.node, script)
+    }
+
+    /// Repeats `script` on the first node until it succeeds.
+    pub async fn until_it_succeeds(&self, script: &str) {
+        eventually(script, TIMEOUT, || async {
+            let output = self.node.run(&self.programs, script);
+            if output.status.success() { Ok(()) } else { Err(format!("{output:?}")) }
         })
         .await;
-        let networks = Mutex::default();
-        Self { dir, wire, node, others: nodes, programs, running, networks }
+    }
+
+    /// Waits for a node that can check the documents.
+    pub async fn apply(&self, documents: &str) {
+        fs::write(self.node.home.join("site.yaml"), documents).unwrap();
+        self.until_it_succeeds("watchkeep apply -f site.yaml").await;
     }
 
     /// A machine that is no host yet, with folders of its own for what an installation changes.
@@ -206,7 +192,7 @@ impl Site {
         let machine = self.wire.machine(self.dir.path(), name, address);
         let own = "for at in /usr/local /run /dev/shm; do mount -t tmpfs none $at || exit; done; \
                    mkdir -p /run/systemd/system";
-        run(&machine, &self.programs, own);
+        self.run(&machine, own);
         fs::write(self.dir.path().join("machines").join(name), machine.pid()).unwrap();
         self.end_with_the_site(&machine);
         machine
@@ -223,7 +209,6 @@ impl Site {
 
     /// `kill -9` of the node at this position of [`Self::nodes`]; its programs run on.
     pub fn kill_node(&self, at: usize) {
-        self.end_with_the_site(self.nodes()[at]);
         self.running.lock().unwrap()[at].0.kill();
     }
 
@@ -240,16 +225,20 @@ impl Site {
     /// Kills everything that Watchkeep runs on a machine, as a power cut does.
     pub fn power_off(&self, host: &Machine) {
         // Until none is left: the agent restarts an exporter that is killed before it, and a kill takes time.
-        let end = "found=1; while [ $found ]; do found=; for p in /proc/[0-9]*; do \
-                     [ \"$(readlink $p/ns/net)\" = \"$(readlink /proc/self/ns/net)\" ] || continue; \
-                     case $(readlink $p/exe) in *watchkeep*|*exporter*) found=1; kill -9 ${p#/proc/} ;; esac; \
-                   done; done; true";
-        run(host, &self.programs, end);
+        loop {
+            let mut left = host.processes();
+            left.retain(|(_, path)| path.contains("watchkeep") || path.contains("exporter"));
+            if left.is_empty() {
+                return;
+            }
+            left.into_iter().for_each(|(pid, _)| kill(pid));
+            sleep(Duration::from_millis(10));
+        }
     }
 
     /// What the node shows of all hosts.
     pub fn hosts(&self) -> Result<Vec<Value>, String> {
-        let list = run(&self.node, &self.programs, "watchkeep host list --output json");
+        let list = self.on_node("watchkeep host list --output json");
         let list: Value = serde_json::from_str(&list).map_err(|error| error.to_string())?;
         list["items"].as_array().cloned().ok_or_else(|| list.to_string())
     }
@@ -263,17 +252,12 @@ impl Site {
 
     /// The process ids of a program on that machine.
     pub fn exporter(&self, host: &Machine, program: &str) -> Result<String, String> {
-        let debian = program.replace('_', "-");
-        let script = format!(
-            "for p in /proc/[0-9]*; do \
-               [ \"$(readlink $p/ns/net)\" = \"$(readlink /proc/self/ns/net)\" ] || continue; \
-               case $(readlink $p/exe) in */{program}|*/prometheus-{debian}) echo ${{p#/proc/}} ;; esac; \
-             done; cat /run/agent.log >&2 || true"
-        );
-        let output = host.run(&self.programs, &script);
-        match String::from_utf8_lossy(&output.stdout).trim() {
-            "" => Err(String::from_utf8_lossy(&output.stderr).into_owned()),
-            pids => Ok(pids.to_owned()),
+        let names = [format!("/{program}"), format!("/prometheus-{}", program.replace('_', "-"))];
+        let mut found = host.processes();
+        found.retain(|(_, path)| names.iter().any(|name| path.ends_with(name.as_str())));
+        if found.is_empty() {
+            return Err(fs::read_to_string(host.path("/run/agent.log")).unwrap_or_default());
         }
+        Ok(found.iter().map(|(pid, _)| pid.to_string()).collect::<Vec<_>>().join(" "))
     }
 }

@@ -1,11 +1,5 @@
 //! The scrape results and signals of all monitors from Prometheus, shared by the routes that show their state.
 
-use crate::{
-    AppState,
-    deps::{Deps, off_runtime},
-    error::Problem,
-    single_flight::{FRESH, SingleFlight, Staleness},
-};
 use std::{convert::Infallible, sync::Arc, time::Duration};
 use tokio::sync::Mutex;
 use watchkeep_health::{
@@ -13,6 +7,12 @@ use watchkeep_health::{
     targets::{ObservedScrapes, extra_timeout, observe_scrapes},
 };
 use watchkeep_model::cluster::DeclaredState;
+use watchkeep_web::{
+    AppState,
+    deps::{Deps, off_runtime},
+    error::Problem,
+    single_flight::{FRESH, SingleFlight, Staleness},
+};
 
 /// Longer than for the others, since this query reads a day of samples.
 const PAST_SIGNALS_FRESH: Duration = Duration::from_mins(1);

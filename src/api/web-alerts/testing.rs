@@ -1,6 +1,7 @@
 //! A notifier with one receipt and two alerts, which sends nothing.
+#![allow(clippy::unwrap_used, reason = "only tests use it")]
 
-use crate::deps::{IntakeResponse, Notify};
+use crate::notifier::{IntakeResponse, Notify};
 use axum::body::Bytes;
 use futures_util::{FutureExt as _, StreamExt as _, future::BoxFuture};
 use watchkeep_base::redact::Secret;
@@ -31,7 +32,7 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-pub(super) struct FakeNotify;
+pub struct FakeNotify;
 
 impl Notify for FakeNotify {
     fn accept(&self, inbound: Inbound) -> BoxFuture<'_, IntakeResponse> {

@@ -1,6 +1,5 @@
 //! Channels of a batch that nodes may not connect to, and that would therefore deliver nothing.
 
-use crate::deps::Deps;
 use serde::Serialize;
 use std::net::{Ipv4Addr, SocketAddr};
 use watchkeep_admission::{Action, Outcome};
@@ -14,6 +13,7 @@ use watchkeep_model::{
     resource::Declared,
     spec::{Channel, channel::Endpoint},
 };
+use watchkeep_web::deps::Deps;
 
 /// A channel whose address is loopback, link-local or a node's own.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]

@@ -1,10 +1,5 @@
 //! The objects in the body of a request: as JSON or YAML, to be put or deleted.
 
-use crate::{
-    error::Problem,
-    extract::{json, unsupported},
-    list::Selector,
-};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use watchkeep_admission::{
@@ -13,6 +8,11 @@ use watchkeep_admission::{
 };
 use watchkeep_base::text_file;
 use watchkeep_model::{Kind, Resource, Revision, cluster::DeclaredState, resource::Key};
+use watchkeep_web::{
+    error::Problem,
+    extract::{json, unsupported},
+    list::Selector,
+};
 
 pub const YAML: [&str; 3] = ["application/yaml", "application/x-yaml", "text/yaml"];
 

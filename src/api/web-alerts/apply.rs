@@ -6,18 +6,7 @@ mod response;
 pub use batch::{Item, YAML, read, read_json, text};
 pub use response::{Applied, applied};
 
-use super::{
-    change::{self, Author},
-    silenced,
-};
-use crate::{
-    context::INDEX,
-    deps::{Deps, off_runtime},
-    error::Problem,
-    extract::{Query, Raw, ScopedDeps, flag, media_type},
-    router::GuardedRouter,
-    routes,
-};
+use crate::silenced;
 use axum::{
     body::Bytes,
     extract::{FromRequest as _, State},
@@ -26,6 +15,15 @@ use axum::{
 use serde::Deserialize;
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::{FieldError, Request};
+use watchkeep_web::{
+    change::{self, Author},
+    context::INDEX,
+    deps::{Deps, off_runtime},
+    error::Problem,
+    extract::{Query, Raw, ScopedDeps, flag, media_type},
+    router::GuardedRouter,
+    routes,
+};
 
 /// A batch is at most this large.
 pub const BATCH_LIMIT_BYTES: usize = 16 * 1024 * 1024;
@@ -53,7 +51,7 @@ pub(crate) struct ApplyQuery {
     request_body(content((serde_json::Value = "application/json"), (String = "application/yaml"))),
     responses((status = 200, description = "Done, or what would be done", body = Applied)))]
 async fn apply(
-    State(state): State<crate::AppState>,
+    State(state): State<watchkeep_web::AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(query): Query<ApplyQuery>,
@@ -83,7 +81,7 @@ pub struct ChangeRequest {
 
 /// Reads the author and the body. Invalid headers are refused before the body is read.
 pub async fn receive(
-    state: &crate::AppState,
+    state: &watchkeep_web::AppState,
     identity: Identity,
     request: axum::extract::Request,
 ) -> Result<ChangeRequest, Problem> {

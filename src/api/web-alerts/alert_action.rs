@@ -1,10 +1,5 @@
 //! Records actions on alerts (acknowledge, assign, comment), and queues an update for those who were notified.
 
-use crate::{
-    change,
-    deps::{Deps, WRITE_DEADLINE},
-    error::Problem,
-};
 use axum::http::StatusCode;
 use watchkeep_health::alert::KnownAlert;
 use watchkeep_model::{
@@ -18,6 +13,11 @@ use watchkeep_notify::{
     sending::updates,
 };
 use watchkeep_store::WriteError;
+use watchkeep_web::{
+    change,
+    deps::{Deps, WRITE_DEADLINE},
+    error::Problem,
+};
 
 /// Attempts when concurrent writes conflict.
 const MAX_ATTEMPTS: usize = 8;
