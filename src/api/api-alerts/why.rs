@@ -89,7 +89,9 @@ async fn alert_why(
     Json(request): Json<WhyQuestion>,
 ) -> Result<axum::Json<WhyAnswer>, Problem> {
     if !deps.visible.holds_labels(&request.labels) {
-        return Err(Problem::forbidden("`labels` must name a `project` in your scope"));
+        return Err(Problem::forbidden(
+            "`labels` must name a `project` in your scope: add project=NAME",
+        ));
     }
     let now = now();
     let at = match request.at.as_deref().filter(|text| !text.is_empty()) {

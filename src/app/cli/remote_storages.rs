@@ -8,7 +8,6 @@ use serde_json::Value;
 
 const HEADINGS: [&str; 7] =
     ["remote storage", "node", "state", "behind", "pending", "lost (1h)", "last error"];
-const MAX_ERROR_CHARS: usize = 80;
 
 /// Their observed state; `null` if the user may not see it, or the node's release does not have them.
 pub(super) fn read(client: &Client) -> Value {
@@ -28,10 +27,10 @@ pub(super) fn table(storages: &Value) -> Option<String> {
                 text(&storage["name"]),
                 text(&sender["node"]),
                 text(&sender["state"]),
-                behind.map_or_else(String::new, |seconds| format!("{seconds}s")),
+                behind.map_or_else(|| "nothing sent".to_owned(), |seconds| format!("{seconds}s")),
                 count("pending").to_string(),
                 (count("failed") + count("dropped")).to_string(),
-                text(&sender["error"]["said"]).chars().take(MAX_ERROR_CHARS).collect(),
+                text(&sender["error"]["said"]),
             ]);
         }
     }

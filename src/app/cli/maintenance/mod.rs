@@ -130,7 +130,7 @@ pub(super) fn run(common: &Common, args: &MaintenanceArgs) -> Outcome {
         MaintenanceCommand::End(args) => {
             let path = format!("/api/v1/maintenances/{}/end", encode_segment(&args.name));
             client::run(client.change(Method::POST, &path, &json!({})))?;
-            output::note(&format!("{} has no open window any more", args.name));
+            output::note(&format!("maintenance {} has ended", args.name));
             return Ok(Exit::Done);
         }
     };
