@@ -75,6 +75,8 @@ async fn a_storage_that_is_slower_than_the_flush_deadline_loses_nothing() {
     site.put("scrape-jobs/load", json!({"scrape_interval": "1s", "scrape_timeout": "1s"})).await;
     site.put("targets/load", json!({"job": "load", "project": "shop", "targets": [STORAGE]})).await;
     sends_there(&site).await;
+    // So that no flag that depends on the storage is missing.
+    has_series(&site, "prometheus_remote_storage_shards").await;
     site.restart(0);
     has_series(&site, "prometheus_remote_storage_queue_highest_sent_timestamp_seconds > 0").await;
     // Prometheus reconsiders the number of its shards every ten seconds.

@@ -33,6 +33,10 @@ impl Group {
         for store in &stores[..usize::try_from(voters).unwrap()] {
             store.initialize(founders.clone()).await.unwrap();
         }
+        // A founder that votes before it is initialized learns the members only from the leader's first entries.
+        for store in &stores[..founders.len()] {
+            store.barrier(PATIENCE).await.unwrap();
+        }
         Self { dir, network, stores }
     }
 
