@@ -148,10 +148,9 @@ must_be_static() {
   case $found in *"not a dynamic executable"* | *"statically linked"*) ;; *) die "$1 is not static: ${found:0:300}" ;; esac
 }
 
-# build_release PROFILE: builds an optimised static binary, and sets RELEASE. With KEEP_SYMBOLS set, it is not stripped.
+# Builds the optimised static binary. With KEEP_SYMBOLS set, it is not stripped.
 build_release() {
   say "building the optimised binary"
-  RELEASE=$TARGET_DIR/$TRIPLE/$1/watchkeep
   local flags_var flags="" libc final=()
   flags_var=CARGO_TARGET_$(printf '%s' "$TRIPLE" | tr 'a-z-' 'A-Z_')_RUSTFLAGS
   # Packed relocations make the file nearly a megabyte smaller. The C library must know them: an
@@ -162,7 +161,7 @@ build_release() {
   # as one of the flags above it would rebuild all dependencies.
   links_with -Wl,--icf=all && final=(-C "link-arg=-Wl,--icf=all")
   env "$flags_var=$flags" \
-    cargo rustc --profile "$1" --locked -p watchkeep --bin watchkeep -- "${final[@]}" ${KEEP_SYMBOLS:+-C strip=none} >&2
+    cargo rustc --release --locked -p watchkeep --bin watchkeep -- "${final[@]}" ${KEEP_SYMBOLS:+-C strip=none} >&2
 }
 
 # Makes a bundle of real components once.
