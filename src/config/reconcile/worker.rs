@@ -184,6 +184,10 @@ impl Reconciler {
             return Ok(None);
         };
         let node = self.node;
+        // A restored node has a placeholder for its addresses, and programs that listened there could not be reached.
+        if state.members.get(&node).is_some_and(|it| it.url.is_empty()) {
+            return Ok(None);
+        }
         let from = (Arc::clone(&state), Arc::clone(&facts));
         let state = quarantine.rest(&state);
         let reports = self.deps.reports.clone();
