@@ -77,7 +77,9 @@ shared:
       title: {en: Containers that cannot be read, zh: 无法读取的容器}
       rules:
         - alert: ContainerUnreadable
-          expr: container_unreadable{job="agent_containers"} == 1
+          # The series ends when the container can be read. With a default, that is a recovery.
+          expr: &container_unreadable >-
+            (container_unreadable{job="agent_containers"} or container_running{job="agent_containers"} * 0) == 1
           for: 3m
           labels: {severity: warning}
           annotations:
@@ -174,6 +176,11 @@ updates:
         new:
           en: "Container {{ $labels.name }} on {{ $labels.instance }} keeps restarting{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}"
           zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 反复重启{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}"
+  - edition: 17
+    replaces:
+      - old: >-
+          container_unreadable{job="agent_containers"} == 1
+        new: *container_unreadable
 
 tests:
   - name: each rule fires

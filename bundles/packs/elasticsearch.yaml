@@ -85,9 +85,10 @@ shared:
             summary: {en: "The search node on {{ $labels.instance }} is down", zh: "{{ $labels.instance }} 上的搜索节点无法连接"}
         - alert: ElasticsearchNoCluster
           # Without an elected master, a node responds, but not with the cluster's health.
-          expr: >-
-            elasticsearch_scrape_success{collector="cluster-info"} == 1
-            unless on (project, instance, exporter) elasticsearch_cluster_health_status
+          # The quotient is NaN while the server is down, which is no recovery.
+          expr: &elasticsearch_no_cluster >-
+            (elasticsearch_scrape_success{collector="cluster-info"} / elasticsearch_scrape_success{collector="cluster-info"}
+            unless on (project, instance, exporter) elasticsearch_cluster_health_status) == 1
           for: 5m
           labels: {severity: critical}
           annotations:
@@ -213,6 +214,12 @@ updates:
     replaces:
       - old: "The search node on {{ $labels.instance }} cannot be reached"
         new: "The search node on {{ $labels.instance }} is down"
+  - edition: 17
+    replaces:
+      - old: >-
+          elasticsearch_scrape_success{collector="cluster-info"} == 1 unless on (project, instance, exporter)
+          elasticsearch_cluster_health_status
+        new: *elasticsearch_no_cluster
 
 tests:
   - name: a healthy node

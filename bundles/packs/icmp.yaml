@@ -44,9 +44,10 @@ shared:
             summary: {en: "{{ $labels.instance }} does not reply to ping", zh: "{{ $labels.instance }} 没有响应"}
         - alert: PingLoss
           # An outage that had its own alert stays in the average for 15 minutes, and is no news.
+          # That is a side condition: when the outage begins, the loss has not recovered.
           expr: &ping_loss >-
-            (avg_over_time(probe_success{job="blackbox-icmp"}[15m]) unless on (job, instance, project)
-            last_over_time(ALERTS{alertname=~"PingFails|DependencyDown",alertstate="firing"}[15m])) < 0.9 > 0
+            avg_over_time(probe_success{job="blackbox-icmp"}[15m]) < 0.9 > 0 unless on (job, instance, project)
+            last_over_time(ALERTS{alertname=~"PingFails|DependencyDown",alertstate="firing"}[15m])
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -82,6 +83,12 @@ updates:
         new: "{{ $labels.instance }} replies to only {{ $value | humanizePercentage }} of pings"
       - old: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to answer"
         new: "{{ $labels.instance }}: ping round trip at {{ $value | humanizeDuration }}"
+  - edition: 17
+    replaces:
+      - old: >-
+          (avg_over_time(probe_success{job="blackbox-icmp"}[15m]) unless on (job, instance, project)
+          last_over_time(ALERTS{alertname=~"PingFails|DependencyDown",alertstate="firing"}[15m])) < 0.9 > 0
+        new: *ping_loss
 
 tests:
   - name: no warning about lost pings follows an outage

@@ -67,7 +67,10 @@ shared:
             summary: {en: "MongoDB on {{ $labels.instance }} is down or refuses the login", zh: "{{ $labels.instance }} 上的 MongoDB 无法连接"}
         - alert: MongodbNotRead
           # Anybody may ping it.
-          expr: mongodb_up{job="mongodb_exporter"} == 1 unless on (project, instance, exporter) mongodb_ss_uptime
+          # The quotient is NaN while the server is down, which is no recovery.
+          expr: &mongodb_not_read >-
+            (mongodb_up{job="mongodb_exporter"} / mongodb_up{job="mongodb_exporter"}
+            unless on (project, instance, exporter) mongodb_ss_uptime) == 1
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -75,9 +78,11 @@ shared:
               en: "MongoDB on {{ $labels.instance }} gives no metrics: the exporter needs an account with the role clusterMonitor"
               zh: "{{ $labels.instance }} 上的 MongoDB 没有返回指标：采集器需要具有 clusterMonitor 角色的账号"
         - alert: MongodbNoPrimary
-          expr: >-
-            count without (member_idx, member_state, rs_state) (mongodb_rs_members_health)
+          # A member's state is a label, so an election ends its series. With a default, that is a recovery.
+          expr: &mongodb_no_primary >-
+            (count without (member_idx, member_state, rs_state) (mongodb_rs_members_health)
             unless on (project, instance, exporter) mongodb_rs_members_health{member_state="PRIMARY"} == 1
+            or max by (project, job, instance, exporter) (mongodb_up) * 0) != 0
           for: 2m
           labels: {severity: critical}
           annotations:
@@ -86,7 +91,10 @@ shared:
               zh: "{{ $labels.instance }} 上的 MongoDB 在 {{ $labels.rs_nm }} 中找不到主节点，写入将失败"
         - alert: MongodbMemberLost
           # The primary's view, so that it fires once.
-          expr: mongodb_rs_members_health{rs_state="1"} == 0
+          # It has a default for the same reason, while the server is the primary.
+          expr: &mongodb_member_lost >-
+            (mongodb_rs_members_health{rs_state="1"} or max by (project, job, instance, exporter) (mongodb_up) + 1
+            unless on (project, instance, exporter) mongodb_rs_members_health{rs_state!="1"}) == 0
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -193,6 +201,18 @@ updates:
     replaces:
       - old: "MongoDB on {{ $labels.instance }} cannot be reached"
         new: "MongoDB on {{ $labels.instance }} is down or refuses the login"
+  - edition: 17
+    replaces:
+      - old: >-
+          mongodb_up{job="mongodb_exporter"} == 1 unless on (project, instance, exporter) mongodb_ss_uptime
+        new: *mongodb_not_read
+      - old: >-
+          count without (member_idx, member_state, rs_state) (mongodb_rs_members_health) unless on (project, instance,
+          exporter) mongodb_rs_members_health{member_state="PRIMARY"} == 1
+        new: *mongodb_no_primary
+      - old: >-
+          mongodb_rs_members_health{rs_state="1"} == 0
+        new: *mongodb_member_lost
 
 tests:
   - name: a healthy primary with an arbiter, and a server without replication

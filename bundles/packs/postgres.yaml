@@ -92,9 +92,10 @@ shared:
         - alert: PostgresReplicaLost
           # A replica that gets nothing any more has no lag: only the server that it copied knows. Workers of
           # subscriptions come and go.
-          expr: >-
+          # A replica returns under another pid, and `last_over_time` needs no new sample of the old one.
+          expr: &postgres_replica_lost >-
             max without (server, slot_name, state, pid)
-            (max_over_time(pg_stat_replication_pg_wal_lsn_diff{application_name!~"pg_.+_sync_.+"}[1h]))
+            (last_over_time(pg_stat_replication_pg_wal_lsn_diff{application_name!~"pg_.+_sync_.+"}[1h]))
             unless max without (server, slot_name, state, pid) (pg_stat_replication_pg_wal_lsn_diff)
             and on (project, instance, exporter) pg_up == 1
           for: 5m
@@ -112,9 +113,10 @@ shared:
               zh: "{{ $labels.instance }} 上的数据库 {{ $labels.datname }} 发生死锁，有事务被终止"
         - alert: PostgresIdleInTransaction
           # What such a transaction has touched can be neither locked nor cleaned up by others.
-          expr: >-
-            max without (server, usename, application_name, backend_type, wait_event_type, wait_event)
-            (pg_stat_activity_max_tx_duration{state="idle in transaction"}) > 600
+          # Its series ends with it. With a default, that is a recovery.
+          expr: &postgres_idle_in_transaction >-
+            (max without (server, usename, application_name, backend_type, wait_event_type, wait_event)
+            (pg_stat_activity_max_tx_duration{state="idle in transaction"}) or pg_up * 0) > 600
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -269,6 +271,18 @@ updates:
         new: "Deadlocks in {{ $labels.datname }} on {{ $labels.instance }}"
       - old: "PostgreSQL on {{ $labels.instance }} cannot archive its log"
         new: "PostgreSQL on {{ $labels.instance }} cannot archive its WAL"
+  - edition: 17
+    replaces:
+      - old: >-
+          max without (server, slot_name, state, pid)
+          (max_over_time(pg_stat_replication_pg_wal_lsn_diff{application_name!~"pg_.+_sync_.+"}[1h])) unless max without
+          (server, slot_name, state, pid) (pg_stat_replication_pg_wal_lsn_diff) and on (project, instance, exporter)
+          pg_up == 1
+        new: *postgres_replica_lost
+      - old: >-
+          max without (server, usename, application_name, backend_type, wait_event_type, wait_event)
+          (pg_stat_activity_max_tx_duration{state="idle in transaction"}) > 600
+        new: *postgres_idle_in_transaction
 
 tests:
   - name: nothing fires where all is well

@@ -97,7 +97,9 @@ shared:
             summary: {en: "{{ $labels.instance }} does not respond to SNMP", zh: "{{ $labels.instance }} 的 SNMP 没有响应"}
         - alert: PortWentDown
           # Ports without a cable are down for good.
-          expr: ifOperStatus == 2 and ifAdminStatus == 1 and min_over_time(ifOperStatus[1h]) == 1
+          # The product is 1 for an enabled port that was up within the hour. After that, the alert no longer applies.
+          expr: &port_went_down >-
+            ifOperStatus == 2 unless min_over_time(ifOperStatus[1h]) * ifAdminStatus != 1
           for: 2m
           labels: {severity: warning}
           annotations:
@@ -296,6 +298,11 @@ updates:
         new: *memory_percent
       - old: up{job="snmp_exporter",via!=""} == 0
         new: *device_down
+  - edition: 17
+    replaces:
+      - old: >-
+          ifOperStatus == 2 and ifAdminStatus == 1 and min_over_time(ifOperStatus[1h]) == 1
+        new: *port_went_down
 
 tests:
   - name: nothing fires where all is well

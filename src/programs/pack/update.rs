@@ -61,17 +61,22 @@ impl Pack {
             updates().flat_map(|update| &update.adds).any(|name| name == it.name.as_str())
                 && state.get(it.kind, it.name.as_str()).is_none()
         });
-        for group in groups {
-            let mut spec = (*group.spec).clone();
+        let replace = |spec: &mut Value| {
             for Replacement { old, new } in updates().flat_map(|update| &update.replaces) {
                 for language in [Language::En, Language::Zh] {
                     let (old, new) = (language.localized(old), language.localized(new));
-                    edit(&mut spec, &|text| new.as_str().filter(|_| old == text).map(Into::into));
+                    edit(spec, &|text| new.as_str().filter(|_| old == text).map(Into::into));
                 }
             }
+        };
+        for group in groups {
+            let mut spec = (*group.spec).clone();
+            replace(&mut spec);
             for Patch { old, new } in updates().flat_map(|update| &update.patches) {
                 edit(&mut spec, &|text| Some(text.replace(old, new)));
             }
+            // A later edition replaces texts as an earlier one has patched them.
+            replace(&mut spec);
             if spec != *group.spec {
                 let (name, labels) = (group.name.clone(), group.labels.clone());
                 puts.push(Declared { kind: group.kind, name, labels, spec });

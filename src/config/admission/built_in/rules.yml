@@ -56,7 +56,8 @@ groups:
 
       - alert: WatchkeepTargetUnreadable
         # The scrape port gives this series instead of a failed scrape, for packs that set their own timeout.
-        expr: watchkeep_target_unreadable
+        # With a default, its end is a recovery.
+        expr: (watchkeep_target_unreadable or up{exporter!=""} * 0) != 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -77,8 +78,8 @@ groups:
             task and the error.
 
       - alert: WatchkeepListHeld
-        # All nodes know of it.
-        expr: max by (job, list) (watchkeep_list_held{job="watchkeep"}) == 1
+        # All nodes know of it. With a default, the end of the series is a recovery.
+        expr: max by (job, list) (watchkeep_list_held{job="watchkeep"} or up{job="watchkeep"} * 0) == 1
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -99,7 +100,7 @@ groups:
           or (
           ALERTS{job="watchkeep", alertname="WatchkeepRulesFailing", alertstate="firing"}
           unless on () up{job="watchkeep", component="watchkeep", project=""} == 1
-          )) == 1
+          ) or up{job="watchkeep", component="watchkeep", project=""} * 0) == 1
         for: 1m
         labels: {severity: critical}
         annotations:
