@@ -34,6 +34,14 @@ impl Spans {
         self.iter().chain(other.iter()).collect()
     }
 
+    pub(crate) fn contains(&self, at: Ms) -> bool {
+        self.iter().any(|it| it.contains(&at))
+    }
+
+    pub(crate) fn touches(&self, range: Range<Ms>) -> bool {
+        self.iter().any(|it| it.start <= range.end && range.start <= it.end)
+    }
+
     /// The parts of `range` that are not in this set.
     pub(crate) fn gaps(&self, range: Range<Ms>) -> impl Iterator<Item = Range<Ms>> {
         let starts = [0].into_iter().chain(self.iter().map(|it| it.end));

@@ -17,6 +17,8 @@ pub struct Monitor {
     pub project: Project,
     /// Its policy has a step, to [`crate::Receiver::Escalation`].
     pub escalates: bool,
+    /// It is a group of its own, with a long group interval. Only for sites that do not escalate.
+    pub is_slow: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -27,6 +29,28 @@ pub enum Kind {
     Check { agent: usize },
     /// It fails and recovers by a report to the cluster.
     Job,
+    /// A rule of its own watches it. It has no maintenances, dependencies or thresholds, and is never relabelled or
+    /// removed.
+    Rule(Shape),
+}
+
+/// How a monitor's own rule differs from a plain one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Shape {
+    /// It reads what a slower group records.
+    Recorded,
+    /// Its series comes through a relay, with the job and instance of something that is no target.
+    Federated,
+    /// Its series comes by remote write.
+    Pushed,
+    /// Its group has a query offset.
+    Offset,
+    /// It is a sum over the monitor and a bystander that is always healthy.
+    Aggregated,
+    /// `probe_success == 1`: the monitor fails by being reachable. It has no source that could stop.
+    WantedDown,
+    /// All such rules of a project have one name and one group, and differ in a label. They are never edited.
+    SharedName,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -95,6 +119,20 @@ pub enum Action {
     Remove(usize),
     /// Declares a removed monitor again, as it was.
     Restore(usize),
+    /// Gives the monitor's own rule another expression with the same meaning.
+    EditRule(usize),
+    /// The exporter, relay or sender from which the monitor's own rule has its data.
+    StopSource(usize),
+    StartSource(usize),
+    /// [`crate::Receiver::Team`] responds with an error.
+    BreakChannel(Project),
+    MendChannel(Project),
+    /// The team's receiver gets [`crate::Receiver::SecondChannel`] instead of its channel.
+    SwapChannel(Project),
+    SwapBack(Project),
+    /// The policy sends what does not escalate to [`crate::Receiver::Deputy`].
+    Reroute(Project),
+    RouteBack(Project),
     StopAgent(usize),
     StartAgent(usize),
     /// One of three, with its programs; the other two run meanwhile.
@@ -102,6 +140,13 @@ pub enum Action {
     StartNode(usize),
     StopCluster,
     StartCluster,
+    /// Two nodes stop. The third has a Prometheus, and goes on.
+    LoseQuorum,
+    RegainQuorum,
+    /// No request follows until the restore, which would undo it.
+    BackUp,
+    /// Starts the stopped cluster from the last backup, on empty disks.
+    RestoreBackup,
 }
 
 impl Action {
@@ -120,20 +165,39 @@ impl Action {
             | Self::Acknowledge(monitor)
             | Self::Relabel(monitor)
             | Self::Remove(monitor)
-            | Self::Restore(monitor) => Some(monitor),
-            Self::StopAgent(_)
+            | Self::Restore(monitor)
+            | Self::EditRule(monitor)
+            | Self::StopSource(monitor)
+            | Self::StartSource(monitor) => Some(monitor),
+            Self::BreakChannel(_)
+            | Self::MendChannel(_)
+            | Self::SwapChannel(_)
+            | Self::SwapBack(_)
+            | Self::Reroute(_)
+            | Self::RouteBack(_)
+            | Self::StopAgent(_)
             | Self::StartAgent(_)
             | Self::StopNode(_)
             | Self::StartNode(_)
             | Self::StopCluster
-            | Self::StartCluster => None,
+            | Self::StartCluster
+            | Self::LoseQuorum
+            | Self::RegainQuorum
+            | Self::BackUp
+            | Self::RestoreBackup => None,
         }
     }
 
     /// Whether it is a change that a user makes through the API.
     #[must_use]
     pub const fn is_change(self) -> bool {
-        self.monitor().is_some() && !matches!(self, Self::Fail(_) | Self::Recover(_))
+        match self {
+            Self::SwapChannel(_) | Self::SwapBack(_) | Self::Reroute(_) | Self::RouteBack(_) => {
+                true
+            }
+            Self::Fail(_) | Self::Recover(_) | Self::StopSource(_) | Self::StartSource(_) => false,
+            _ => self.monitor().is_some(),
+        }
     }
 }
 
@@ -142,6 +206,11 @@ impl Story {
     #[must_use]
     pub fn needs_cluster(&self, action: Action) -> bool {
         action.is_change() || action.monitor().is_some_and(|it| self.monitors[it].kind == Kind::Job)
+    }
+
+    #[must_use]
+    pub fn has_dependencies(&self) -> bool {
+        self.events.iter().any(|it| matches!(it.action, Action::AddDependency { .. }))
     }
 
     /// When the last event was done.

@@ -221,15 +221,30 @@ mod tests {
     }
 
     #[test]
+    fn an_end_is_left_out_beside_its_relapse() {
+        let relapse = AlertView { episode: 2, ..alert("DiskFull", "critical") };
+        let end = AlertView { episode: 1, status: Status::Resolved, ..relapse.clone() };
+        assert_eq!(line(vec![end, relapse.clone()]), line(vec![relapse]));
+    }
+
+    #[test]
     fn only_a_recovery_is_called_resolved() {
-        use watchkeep_model::firing::EndReason::{Changed, Recovered, Removed, Replaced};
+        use watchkeep_model::firing::EndReason::{
+            Changed, Gone, Recovered, Removed, Replaced, Unmatched,
+        };
         let ended = |reason| {
             let mut alert = alert("DiskFull", "critical");
             alert.labels.insert("instance".into(), "db-1".into());
             (alert.status, alert.extras.end_reason) = (Status::Resolved, Some(reason));
             alert
         };
-        for (reason, word) in [(Replaced, "REPLACED"), (Removed, "REMOVED"), (Changed, "CHANGED")] {
+        for (reason, word) in [
+            (Replaced, "REPLACED"),
+            (Removed, "REMOVED"),
+            (Changed, "CHANGED"),
+            (Gone, "GONE"),
+            (Unmatched, "UNMATCHED"),
+        ] {
             assert_eq!(line(vec![ended(reason)]), format!("{word} DiskFull on db-1"));
             assert!(words::explanation(Language::Zh, &ended(reason)).is_some());
         }

@@ -111,7 +111,7 @@ pub struct AlertExtras {
     /// Why it ended; `None` while it fires.
     #[serde(rename = "endReason", skip_serializing_if = "Option::is_none")]
     pub end_reason: Option<EndReason>,
-    /// It is still open only because its target has no data.
+    /// It is still open only because its source has no data.
     #[serde(rename = "noData", skip_serializing_if = "std::ops::Not::not")]
     pub no_data: bool,
     /// Its page in the portal.

@@ -1,11 +1,21 @@
 //! The order of alerts in a message: the worst first, then by name and host.
 
 use super::headline::place;
-use crate::{alert::Severity, message::AlertView};
+use crate::{
+    alert::{Severity, Status},
+    message::AlertView,
+};
+use std::collections::HashMap;
 
-/// Firing before resolved. Pushed messages keep their order, after the alerts of their severity.
+/// Firing before resolved. Pushed messages keep their order, after the alerts of their severity. An end is left out
+/// if its alert has fired again: it would be the last line about something that is broken.
 pub(super) fn sorted(alerts: &[AlertView]) -> Vec<&AlertView> {
-    let mut sorted: Vec<&AlertView> = alerts.iter().collect();
+    let firing = alerts.iter().filter(|it| it.status == Status::Firing);
+    let firing: HashMap<_, _> = firing.map(|it| (&it.fingerprint, it.episode)).collect();
+    let is_current = |it: &&AlertView| {
+        it.status == Status::Firing || firing.get(&it.fingerprint) <= Some(&it.episode)
+    };
+    let mut sorted: Vec<&AlertView> = alerts.iter().filter(is_current).collect();
     sorted.sort_by_cached_key(|alert| {
         let name = alert.labels.get("alertname").map_or("", String::as_str);
         let summary = alert.annotations.get("summary").map_or("", String::as_str);

@@ -51,6 +51,8 @@ pub(super) fn status(language: Language, alert: &AlertView) -> &'static str {
         (Status::Resolved, Some(EndReason::Replaced)) => ("REPLACED", "已被替代"),
         (Status::Resolved, Some(EndReason::Changed)) => ("CHANGED", "规则已改"),
         (Status::Resolved, Some(EndReason::Removed)) => ("REMOVED", "已移除"),
+        (Status::Resolved, Some(EndReason::Gone)) => ("GONE", "不再上报"),
+        (Status::Resolved, Some(EndReason::Unmatched)) => ("UNMATCHED", "不再适用"),
         (Status::Resolved, Some(EndReason::Recovered) | None) => ("RESOLVED", "已恢复"),
     };
     if language == Language::Zh { chinese } else { english }
@@ -66,7 +68,14 @@ pub(super) fn explanation(language: Language, alert: &AlertView) -> Option<&'sta
             ("its rule, threshold or monitor was changed", "规则、阈值或监控项已修改")
         }
         Some(EndReason::Removed) => ("its monitor or rule was removed", "监控项或规则已删除"),
-        _ if alert.extras.no_data => ("no data from its target", "目标没有数据"),
+        Some(EndReason::Gone) => {
+            ("no longer reported, and may still be failing", "指标不再上报，故障可能仍在")
+        }
+        Some(EndReason::Unmatched) => (
+            "its rule no longer applies, and it may still be failing",
+            "规则不再适用，故障可能仍在",
+        ),
+        _ if alert.extras.no_data => ("no data from its source", "来源没有数据"),
         _ => return None,
     };
     Some(if language == Language::Zh { chinese } else { english })

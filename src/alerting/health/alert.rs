@@ -33,7 +33,7 @@ pub struct KnownAlert {
     pub silenced_by: Vec<String>,
     /// Fingerprints of the alerts that inhibit it.
     pub inhibited_by: Vec<String>,
-    /// It stays open because its target has no data.
+    /// It stays open because its source has no data.
     pub no_data: bool,
     /// Why it has ended, if that is known.
     pub end_reason: Option<EndReason>,

@@ -1,6 +1,6 @@
 //! Corrects the alerts that the Alertmanagers hold by the table of firings, and finds who handled a firing.
 //!
-//! An Alertmanager forgets its alerts when it restarts, drops those whose target has no data, and keeps for minutes those
+//! An Alertmanager forgets its alerts when it restarts, drops those whose source has no data, and keeps for minutes those
 //! whose end it has missed.
 
 use super::{alert::KnownAlert, past_alert::of_episode};
@@ -24,7 +24,7 @@ use watchkeep_render::routing::{self, Matching, is_silenced};
 use watchkeep_store::{Store, StoreError};
 
 /// An Alertmanager drops an alert that Prometheus no longer sends within this time.
-const MAX_STALE_MS: u64 = 300_000;
+pub(crate) const MAX_STALE_MS: u64 = 300_000;
 
 /// Removes the alerts that have ended, and adds the firings that were notified or have no data. Blocking.
 ///
@@ -135,6 +135,7 @@ mod tests {
         assert!(is_listed(90_000, EndReason::Recovered));
         assert!(!is_listed(30_000, EndReason::Recovered));
         assert!(!is_listed(90_000, EndReason::Removed));
+        assert!(is_listed(90_000, EndReason::Gone) && is_listed(90_000, EndReason::Unmatched));
     }
 
     #[test]

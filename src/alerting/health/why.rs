@@ -33,12 +33,14 @@ use watchkeep_notify::{
     record::{episode::Episode, handling::ActionRecord},
 };
 use watchkeep_observe::rules::{State, Transition};
-use watchkeep_render::routing::{self, MatchedRoute};
+use watchkeep_render::routing::{self, MatchedRoute, Timing};
 
 /// The retention of receipts, and of changes of alert states.
 pub const KEPT_MS: u64 = 30 * 86_400_000;
 /// The clocks of Prometheus' node and of the leader may differ by this much.
 pub const SKEW_MS: u64 = 5_000;
+/// For an alert to pass from one program to the next. Prometheus sends it again every minute.
+pub(crate) const MARGIN_MS: u64 = 90_000;
 /// Receipts this close to the time count for a firing whose start and end are no longer known.
 const NEARBY_MS: u64 = 300_000;
 /// The most changed objects that are named.
@@ -61,7 +63,7 @@ pub struct Evidence<'a> {
     pub since: UnixMs,
     /// The first end of the alert after `at`.
     pub ended: Option<UnixMs>,
-    /// It fires now, but its target has no data.
+    /// It fires now, but its source has no data.
     pub no_data: bool,
     /// False where the site's own Alertmanager gets the alerts.
     pub has_alertmanager: bool,
@@ -171,6 +173,27 @@ fn name_or_hidden(object: Option<&Resource>) -> String {
     object.map_or_else(|| "?".to_owned(), |object| object.name.to_string())
 }
 
+/// The visible and shared groups that can raise the alert: first the one that did, then its project's, then shared ones.
+fn rule_groups<'a>(evidence: &Evidence<'a>) -> Vec<(&'a str, &'a RuleGroup)> {
+    let (own, project) = (Fingerprint::of(evidence.labels), evidence.labels.get("project"));
+    let raised_by =
+        evidence.history.iter().find(|it| it.fingerprint == own).map(|it| it.group.as_str());
+    let is_shared = |group: &&Resource| group.spec["project"].as_str().is_none_or(str::is_empty);
+    let shared = evidence.state.of(Kind::RuleGroup).filter(is_shared);
+    let objects = evidence.visible.of(Kind::RuleGroup).chain(shared);
+    let mut groups: Vec<_> =
+        objects.filter_map(|it| Some((it.name.as_str(), it.spec::<RuleGroup>()?))).collect();
+    groups.retain(|(_, it)| {
+        it.project.is_empty()
+            || it.read_all_projects
+            || project.is_none_or(|name| *name == it.project)
+    });
+    groups.sort_by_key(|(name, it)| {
+        (Some(*name) != raised_by, Some(&it.project) != project, !it.project.is_empty())
+    });
+    groups
+}
+
 fn rule(evidence: &Evidence<'_>) -> Step {
     let Some(alert) = evidence.labels.get("alertname") else {
         return Step::new("rule_unnamed", Verdict::Unknown);
@@ -179,13 +202,7 @@ fn rule(evidence: &Evidence<'_>) -> Step {
         return Step::new("rule_dependency", Verdict::Passed);
     }
     let mut disabled = None;
-    let is_shared = |group: &&Resource| group.spec["project"].as_str().is_none_or(str::is_empty);
-    for object in evidence
-        .visible
-        .of(Kind::RuleGroup)
-        .chain(evidence.state.of(Kind::RuleGroup).filter(is_shared))
-    {
-        let Some(group) = object.spec::<RuleGroup>() else { continue };
+    for (name, group) in rule_groups(evidence) {
         for rule in group.rules.iter().filter(|rule| rule.alert.as_ref() == Some(alert)) {
             // The rule's own labels must match the alert's. A template can have any value.
             let fits = |(name, value): (&String, &String)| {
@@ -194,7 +211,6 @@ fn rule(evidence: &Evidence<'_>) -> Step {
             if !rule.labels.iter().chain(&group.labels).all(fits) {
                 continue;
             }
-            let name = object.name.as_str();
             if !rule.disabled {
                 return Step::new("rule", Verdict::Passed).about(name, alert);
             }
@@ -301,14 +317,15 @@ fn acknowledged(evidence: &Evidence<'_>, since: Option<UnixMs>) -> Option<Step> 
     Some(Step::new("acknowledged", Verdict::Passed).about(&*person.name, "").since(last.at))
 }
 
+/// How long a firing can wait for its message: for the first flush of a new group, or the next one of an existing group.
+pub(crate) fn grouping_ms(timing: &Timing) -> u64 {
+    let ms = |text: &Option<String>| text.as_deref().and_then(duration_ms).unwrap_or_default();
+    ms(&timing.group_wait).max(ms(&timing.group_interval)) + MARGIN_MS
+}
+
 /// Why a firing that nothing suppressed has no notification.
 fn cause(evidence: &Evidence<'_>, since: UnixMs, routes: &[MatchedRoute<'_>]) -> Step {
-    let wait_ms = |route: &MatchedRoute<'_>| {
-        let ms = |text: &Option<String>| text.as_deref().and_then(duration_ms).unwrap_or_default();
-        // An Alertmanager that has missed the end before this firing reports it only with its next repeat.
-        ms(&route.timing.group_wait) + 2 * ms(&route.timing.group_interval) + SKEW_MS
-    };
-    let wait_ms = routes.iter().map(wait_ms).max().unwrap_or_default()
+    let wait_ms = routes.iter().map(|it| grouping_ms(&it.timing)).max().unwrap_or_default()
         + dependency::start_delay_ms(evidence.state);
     let before = UnixMs(evidence.at.0.saturating_sub(wait_ms));
     let is_recent = evidence.ended.unwrap_or(evidence.now).since(since) <= wait_ms

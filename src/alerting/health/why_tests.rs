@@ -102,6 +102,20 @@ fn a_notified_alert_is_explained_with_every_stage() {
 }
 
 #[test]
+fn of_rules_with_one_name_that_of_the_alert_is_named() {
+    let group =
+        |project: &str| json!({"project": project, "rules": [{"alert": "DiskFull", "expr": "x"}]});
+    let mut state = fixture::cluster(1);
+    put(&mut state, Kind::RuleGroup, "bank", group("bank"));
+    assert_eq!(explain_now(&state, &[], &[]).steps[0].what, "rule_missing");
+    put(&mut state, Kind::RuleGroup, "shared", group(""));
+    put(&mut state, Kind::RuleGroup, "web", group("web"));
+    assert_eq!(explain_now(&state, &[], &[]).steps[0].name, "web");
+    let fired = Transition { group: "shared".into(), ..change(&disk_full(), State::Firing, 10) };
+    assert_eq!(explain_now(&state, &[fired], &[]).steps[0].name, "shared");
+}
+
+#[test]
 fn silences_and_inhibitions_are_named() {
     let firing = [change(&disk_full(), State::Firing, 10)];
     let mut state = site();

@@ -64,5 +64,12 @@ pub(super) fn round(
     alerts: &[(Fingerprint, Status, UnixMs)],
 ) -> Round {
     let alerts = alerts.iter().map(|&(alert, status, since)| (alert, (status, since))).collect();
-    Round { at, coverage, alerts, doubtful: [].into(), recovering: [].into() }
+    Round {
+        at,
+        coverage,
+        alerts,
+        doubtful: [].into(),
+        recovering: [].into(),
+        later_firings: [].into(),
+    }
 }

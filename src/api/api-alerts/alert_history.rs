@@ -51,7 +51,7 @@ pub(crate) struct AlertChange {
     /// For `resolved`: when it began to fire, RFC 3339, if the history still has that.
     #[serde(skip_serializing_if = "Option::is_none")]
     started: Option<String>,
-    /// For `resolved`, if known: `recovered`, `replaced`, `removed` or `changed`.
+    /// For `resolved`, if known: `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`.
     #[serde(skip_serializing_if = "Option::is_none")]
     end_reason: Option<&'static str>,
     /// For `resolved`: the last person who acknowledged it or was assigned to it.

@@ -86,10 +86,10 @@ pub struct Alert {
     pub silenced_by: Vec<String>,
     /// Fingerprints of the alerts that inhibit it.
     pub inhibited_by: Vec<String>,
-    /// It stays open because its target has no data.
+    /// It stays open because its source has no data.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub no_data: bool,
-    /// Of `resolved`, where it is known: `recovered`, `replaced`, `removed` or `changed`.
+    /// Of `resolved`, where it is known: `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub end_reason: Option<String>,
     /// The maintenance that silences it, if one does.

@@ -35,6 +35,8 @@ pub struct Timings {
     pub replica_moves: Duration,
     /// By then every host that runs has fetched the CAs that the nodes trust.
     pub hosts_renew: Duration,
+    /// How long Prometheus keeps a series without new samples, and a firing waits for a series that is lost.
+    pub lookback: Duration,
 }
 
 /// An invalid entry in [`VARIABLE`].
@@ -59,6 +61,7 @@ impl Timings {
         resend_delay: Duration::from_secs(29),
         replica_moves: Duration::from_mins(15),
         hosts_renew: Duration::from_secs(90),
+        lookback: Duration::from_mins(5),
     };
 
     /// The timers of this process. A variable that cannot be parsed is ignored.
@@ -90,6 +93,7 @@ impl Timings {
                 "resend_delay" => &mut timings.resend_delay,
                 "replica_moves" => &mut timings.replica_moves,
                 "hosts_renew" => &mut timings.hosts_renew,
+                "lookback" => &mut timings.lookback,
                 _ => return Err(OverrideError::UnknownTimer(name.to_owned())),
             };
             let seconds: NonZeroU16 = seconds

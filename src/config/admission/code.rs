@@ -55,6 +55,8 @@ pub enum Code {
     LosesProject,
     /// A project's rule selects series that it cannot read: a warning.
     OutsideProject,
+    /// A label of an alert contains its value: a warning.
+    ValueInLabel,
     /// A part of an imported file that is not supported yet.
     NotSupported,
     /// A decision that an import made: a note.
@@ -93,6 +95,7 @@ impl Code {
             Self::AcrossProjects => "WK-1042",
             Self::LosesProject => "WK-1043",
             Self::OutsideProject => "WK-1046",
+            Self::ValueInLabel => "WK-1049",
             Self::NotSupported => "WK-1050",
             Self::Choice => "WK-1051",
             Self::Differs => "WK-1052",

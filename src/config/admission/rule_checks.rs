@@ -10,6 +10,7 @@ use super::{
     rules::{
         confinement, lint, project_label,
         unit_test::{self, TestNotRun, TestOutcome},
+        value_label,
     },
     settings,
 };
@@ -136,6 +137,7 @@ fn of_rules(plan: &Plan, facts: &dyn MetricFacts) -> Vec<String> {
         for (position, rule) in group.rules.iter().enumerate() {
             lint::rule(&format!("rules/{position}"), rule, &known, &mut findings);
         }
+        value_label::group(&group, &mut findings);
         project_label::group(&group, &mut findings);
         confinement::warn_of_other_projects(&group, &mut findings);
         // The rules of a pack, or of an imported set-up, come with the targets that will expose their metrics.
@@ -181,6 +183,28 @@ mod tests {
             assert_eq!(warnings.len(), expected, "{warnings:?}");
             assert!(warnings.iter().all(|warning| warning.contains("wkpub1.a")), "{warnings:?}");
         }
+    }
+
+    #[test]
+    fn a_value_in_a_label_of_an_alert_or_its_group_is_warned_of() {
+        let value = json!({"load": "{{ $value }}"});
+        let spec = json!({"labels": {"level": "{{ .Value }}"}, "rules": [
+            {"alert": "A", "expr": "up", "annotations": value},
+            {"alert": "B", "expr": "up", "labels": value},
+            {"record": "a:b", "expr": "up", "labels": value},
+        ]});
+        let declared = Declared {
+            kind: Kind::RuleGroup,
+            name: "x".parse().unwrap(),
+            labels: watchkeep_model::label::Labels::new(),
+            spec,
+        };
+        let request = Request { puts: vec![Put::new(declared)], ..Request::default() };
+        let mut found = warnings(&plan(&fixture::cluster(1), &request), &NoFacts);
+        found.retain(|it| it.contains("WK-1049"));
+        assert_eq!(found.len(), 2, "{found:?}");
+        assert!(found[0].contains("labels/level"), "{found:?}");
+        assert!(found[1].contains("rules/1/labels/load"), "{found:?}");
     }
 
     #[test]

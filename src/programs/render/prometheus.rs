@@ -132,8 +132,16 @@ fn component(
         let seconds = Timings::get().resend_delay.as_secs();
         component.process.start_args.push(format!("--rules.alert.resend-delay={seconds}s"));
     }
+    component.process.start_args.extend(lookback_flag());
     remote::limit_flush(context, &mut component);
     Ok(component)
+}
+
+/// Only tests change Prometheus' default.
+pub(crate) fn lookback_flag() -> Option<String> {
+    let lookback = Timings::get().lookback;
+    (lookback != Timings::REAL.lookback)
+        .then(|| format!("--query.lookback-delta={}s", lookback.as_secs()))
 }
 
 /// After a gap in one replica, Thanos Query skips the samples of the other for twice that gap: up to nine scrapes from

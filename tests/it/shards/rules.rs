@@ -18,6 +18,7 @@ use watchkeep_demo::inbox::Inbox;
 use watchkeep_model::{cluster::Ports, shard::Shard};
 
 const ALERTS: [&str; 2] = ["AllDown", "JobGone"];
+const FIRST_PORT: u16 = 7001;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn sums_and_absence_fire_and_resolve_once_with_a_node_or_a_shard_missing() {
@@ -31,7 +32,7 @@ async fn sums_and_absence_fire_and_resolve_once_with_a_node_or_a_shard_missing()
     });
     assert!(refusal.await.contains("Thanos lifts this"));
     add_thanos(&site, &thanos).await;
-    set_fault(&site, 0, false).await;
+    declare(&site, 0, 11, "on").await;
     site.delete_alerts_of_pack("endpoint").await;
     has_settled(&site, 3).await;
     has_scraped_all(&site, 0).await;
@@ -50,7 +51,7 @@ async fn sums_and_absence_fire_and_resolve_once_with_a_node_or_a_shard_missing()
     let last = others.find(|node| *node != dead).unwrap();
     site.power_off(dead);
 
-    set_fault(&site, n, true).await;
+    declare(&site, n, 12, "off").await;
     let mut expected: Vec<String> = ALERTS.map(|name| format!("{name} firing")).into();
     eventually("both to fire", TIMEOUT, || async { notified(&site.inbox, &expected) }).await;
     rules_are(&site, n, "ok", "firing").await;
@@ -65,7 +66,11 @@ async fn sums_and_absence_fire_and_resolve_once_with_a_node_or_a_shard_missing()
     has_fault(&site, n, None).await;
     rules_are(&site, n, "ok", "firing").await;
 
-    set_fault(&site, n, false).await;
+    // The twelfth target recovers. If it were removed, the sum would wait five minutes for its series.
+    let twelfth =
+        tokio::net::TcpListener::bind(format!("{SERVER}:{}", FIRST_PORT + 11)).await.unwrap();
+    tokio::spawn(axum::serve(twelfth, axum::Router::new().fallback(async || "")).into_future());
+    declare(&site, n, 12, "on").await;
     expected.extend(ALERTS.map(|name| format!("{name} resolved")));
     eventually("both to resolve", TIMEOUT, || async { notified(&site.inbox, &expected) }).await;
     has_history(&site, n).await;
@@ -124,14 +129,13 @@ fn notified(inbox: &Inbox, expected: &[String]) -> Result<(), String> {
     if missing.is_empty() { Ok(()) } else { Err(format!("no {missing:?}")) }
 }
 
-/// With the fault, a twelfth target is down and `batch` is off.
-async fn set_fault(site: &Site, n: usize, is_faulty: bool) {
-    let ports = 1..=11 + u16::from(is_faulty);
+async fn declare(site: &Site, n: usize, n_probes: u16, batch_state: &str) {
+    let ports = FIRST_PORT..FIRST_PORT + n_probes;
     let probes: Vec<String> = ports.map(|port| format!("{SERVER}:{port}")).collect();
     let probe = json!({"job": "probe", "project": "shop", "targets": probes});
     site.on(n).put("targets/probe", probe).await;
     let batch = json!({"job": "batch", "project": "shop", "targets": [format!("{SERVER}:99")],
-        "labels": {"state": if is_faulty { "off" } else { "on" }}, "shard": 0});
+        "labels": {"state": batch_state}, "shard": 0});
     site.on(n).put("targets/batch", batch).await;
 }
 

@@ -1,19 +1,22 @@
-//! Three nodes that stop and start, and requests to whichever of them runs.
+//! Three nodes that stop, start and are restored, and requests to whichever of them runs.
 
 use crate::harness::{
     node::{Node, NodeConfig, TIMEOUT},
     nodes::end_leftovers,
+    processes::pids,
     program,
     site::Site,
     wait::eventually,
+    write_private,
 };
 use serde_json::{Value, json};
-use std::time::Duration;
+use std::{fs, path::PathBuf, time::Duration};
 use tokio::process::Command;
 
 pub struct RunningNodes {
     pub configs: [NodeConfig; 3],
     nodes: [Option<Node>; 3],
+    dir: PathBuf,
     token: String,
     http: reqwest::Client,
     /// Orderly stops and power cuts alternate.
@@ -26,7 +29,7 @@ impl RunningNodes {
         let configs = nodes.each_ref().map(|node| node.config.clone());
         let token = site.token.clone();
         let http = crate::harness::http().timeout(Duration::from_secs(30)).build().unwrap();
-        Self { configs, nodes: nodes.map(Some), token, http, stops: 0 }
+        Self { configs, nodes: nodes.map(Some), dir: site.dir().to_owned(), token, http, stops: 0 }
     }
 
     /// Stops these nodes with their programs.
@@ -59,6 +62,60 @@ impl RunningNodes {
             })
             .await;
         }
+    }
+
+    /// Leaves one node running that has a Prometheus.
+    pub async fn lose_quorum(&mut self) {
+        let survivor = eventually("a node with a Prometheus", TIMEOUT, || async {
+            let found = self.configs.iter().position(|it| !pids(&it.home, "prometheus").is_empty());
+            found.ok_or_else(|| "none runs".to_owned())
+        })
+        .await;
+        self.stop(&[(survivor + 1) % 3, (survivor + 2) % 3]).await;
+    }
+
+    pub async fn start_stopped(&mut self) {
+        let stopped: Vec<usize> = (0..3).filter(|it| self.nodes[*it].is_none()).collect();
+        self.start(&stopped).await;
+    }
+
+    /// The arguments that name the backup and its passphrase.
+    fn backup(&self) -> String {
+        let passphrase = write_private(&self.dir.join("passphrase"), "correct horse battery\n");
+        format!("{}/story.wkbackup --passphrase-file {}", self.dir.display(), passphrase.display())
+    }
+
+    pub async fn back_up(&self) {
+        self.cli(&format!("snapshot save {}", self.backup())).await;
+    }
+
+    /// As the manual says: the first node is restored, and the others join it. All keep their addresses.
+    pub async fn restore(&mut self) {
+        for config in &mut self.configs {
+            fs::rename(config.data(), config.home.join(format!("lost-{}", self.stops))).unwrap();
+            fs::remove_file(config.home.join("secret.key")).unwrap();
+            config.conf.clear();
+        }
+        let key = self.configs[0].home.join("secret.key");
+        self.cli(&format!("snapshot restore {} --key-file {}", self.backup(), key.display())).await;
+        self.configs.iter_mut().for_each(NodeConfig::add_unpacked_programs);
+        self.start(&[0]).await;
+
+        let token = self.cli("token new --role node --uses 2").await;
+        let token = write_private(&self.dir.join("node.token"), token);
+        let [first, others @ ..] = &mut self.configs;
+        for config in others {
+            let cluster = [&first.address, &config.address];
+            config.conf = format!("cluster = {cluster:?}\ntoken_file = {token:?}\n");
+        }
+        self.start_stopped().await;
+        eventually("three voters", TIMEOUT, || async {
+            let members = self.get("members").await;
+            let voters =
+                members["items"].as_array().unwrap().iter().filter(|it| it["voter"] == true);
+            if voters.count() == 3 { Ok(()) } else { Err(members.to_string()) }
+        })
+        .await;
     }
 
     async fn send(

@@ -1,30 +1,30 @@
 //! The monitors of a story as objects of the cluster, and its actions as requests.
 
-use super::{agent, cluster::RunningNodes, inbox};
+use super::{agent, cluster::RunningNodes, inbox, rules};
 use crate::harness::{node::TIMEOUT, wait::eventually};
 use serde_json::{Value, json};
 use watchkeep_base::clock::now;
-use watchkeep_demo::inbox::Inbox;
 use watchkeep_model::{UnixMs, wall_clock};
-use watchkeep_story::{Action, Kind, Ms, Project, Story, Suppression};
+use watchkeep_story::{Action, Kind, Monitor, Ms, Story, Suppression};
 
 /// The `for` of a check's alert. It is longer than a Prometheus that starts takes to scrape, so that one forgets
 /// what it has fired. Sites have none, so that it fires them from old samples.
 pub const CHECK_DELAY: Ms = 8_000;
-/// The shortest that a policy accepts.
-pub const STEP: Ms = 60_000;
-pub const GROUP_WAIT: Ms = 1_000;
-pub const GROUP_INTERVAL: Ms = 7_000;
 
-/// The policies escalate what ends in `-step`.
+/// The policies choose their line by its end.
 pub fn name(story: &Story, monitor: usize) -> String {
-    format!("m{monitor}{}", if story.monitors[monitor].escalates { "-step" } else { "" })
+    match story.monitors[monitor] {
+        Monitor { escalates: true, .. } => format!("m{monitor}-step"),
+        Monitor { is_slow: true, .. } => format!("m{monitor}-slow"),
+        _ => format!("m{monitor}"),
+    }
 }
 
 pub struct Estate<'a> {
     story: &'a Story,
     /// The server of all sites.
     sites: String,
+    /// Empty for those with rules of their own, which [`rules`] declares.
     ids: Vec<String>,
     revisions: Vec<usize>,
     is_declared: Vec<bool>,
@@ -32,39 +32,8 @@ pub struct Estate<'a> {
     pings: Vec<String>,
 }
 
-fn duration(ms: Ms) -> String {
+pub fn duration(ms: Ms) -> String {
     format!("{}s", ms / 1_000)
-}
-
-pub async fn declare_routing(cluster: &RunningNodes, inbox: &Inbox, interval: Ms) {
-    let interval = duration(interval);
-    let mut settings = json!({
-        "outgoing": {"allow": [inbox.addr.to_string()]},
-        "prometheus": {
-            "scrape_interval": interval, "scrape_timeout": interval, "evaluation_interval": interval,
-        },
-        "alertmanager": {
-            "group_wait": duration(GROUP_WAIT), "group_interval": duration(GROUP_INTERVAL),
-            "default_receiver": null,
-        },
-    });
-    cluster.put("settings/default", settings.clone()).await;
-    for (name, _) in inbox::receivers() {
-        let hook = json!({"type": "webhook", "url": format!("{}/hook/{name}", inbox.url())});
-        cluster.put(&format!("channels/{name}"), hook).await;
-        cluster.put(&format!("receivers/{name}"), json!({"channels": [name]})).await;
-    }
-    settings["alertmanager"]["default_receiver"] = "admins".into();
-    cluster.put("settings/default", settings).await;
-    for project in Project::ALL.map(Project::name) {
-        let steps = json!([{"after": duration(STEP), "receiver": format!("{project}-step")}]);
-        let lines = ["instance", "exporter"].map(|label| {
-            json!({"matchers": [format!("{label}=~\".*-step\"")], "receiver": project, "steps": steps})
-        });
-        cluster.put(&format!("projects/{project}"), json!({})).await;
-        let policy = json!({"projects": [project], "receiver": project, "lines": lines});
-        cluster.put(&format!("policies/{project}"), policy).await;
-    }
 }
 
 impl<'a> Estate<'a> {
@@ -113,7 +82,10 @@ impl<'a> Estate<'a> {
 
     async fn ids(&self, cluster: &RunningNodes) -> Result<Vec<String>, String> {
         let list = cluster.get("monitors?limit=1000").await;
-        let id = |monitor| {
+        let id = |monitor: usize| {
+            if matches!(self.story.monitors[monitor].kind, Kind::Rule(_)) {
+                return Ok(String::new());
+            }
             let name = name(self.story, monitor);
             let is_match =
                 |it: &&Value| it["id"].as_str().unwrap().split(':').nth(1) == Some(&name);
@@ -136,6 +108,7 @@ impl<'a> Estate<'a> {
             Kind::Site => "targets",
             Kind::Check { .. } => "exporters",
             Kind::Job => "jobs",
+            Kind::Rule(_) => unreachable!("it is never removed"),
         };
         format!("{plural}/{}", name(self.story, monitor))
     }
@@ -147,6 +120,7 @@ impl<'a> Estate<'a> {
             Kind::Site => ("WebsiteDown", "instance", format!("{}/{name}", self.sites)),
             Kind::Check { .. } => ("CheckCritical", "exporter", name),
             Kind::Job => ("JobFailed", "instance", name),
+            Kind::Rule(shape) => (rules::alert_name(shape), rules::LABEL, name),
         }
     }
 
@@ -162,6 +136,7 @@ impl<'a> Estate<'a> {
                 "parameters": {"check": name},
             }),
             Kind::Job => json!({"project": project, "schedule": "1d"}),
+            Kind::Rule(_) => return,
         };
         if self.is_declared[monitor] {
             cluster.put(&self.path(monitor), spec).await;

@@ -7,7 +7,11 @@ mod cluster;
 mod estate;
 mod inbox;
 mod player;
+mod routing;
+mod rules;
 mod scripted;
+mod sources;
+mod tolerances;
 
 use watchkeep_story::{Feature, Options, generate};
 
@@ -20,8 +24,15 @@ fn setting(name: &str) -> Option<u64> {
 async fn a_random_story_is_notified_truthfully() {
     let (seed, interval) = (setting("SEED").unwrap_or(1), setting("INTERVAL").unwrap_or(2) * 1_000);
     let minutes = setting("MINUTES").unwrap_or(3);
-    // A dependency's timers take minutes, in which a short story could demand little.
-    let fits = |feature: &Feature| *feature != Feature::Dependencies || minutes >= 6;
+    let fits = |feature: &Feature| match feature {
+        // A dependency's timers take minutes, in which a short story could demand little.
+        Feature::Dependencies => minutes >= 6,
+        // The first sender restarts each Prometheus, and the story has to wait for that.
+        Feature::PushedSeries => minutes >= 4,
+        Feature::QuorumLoss => minutes >= 8,
+        Feature::Restore => minutes >= 15,
+        _ => true,
+    };
     let options = Options {
         length: minutes * 60_000,
         monitors: 48,

@@ -3,11 +3,12 @@
 use super::player::play;
 use watchkeep_story::{
     Action::{self, *},
-    Event, Kind, Monitor, Project, Story,
+    Event, Kind, Monitor, Project, Shape, Story,
     Suppression::Maintenance,
 };
 
-const SITE: Monitor = Monitor { kind: Kind::Site, project: Project::Shop, escalates: false };
+const SITE: Monitor =
+    Monitor { kind: Kind::Site, project: Project::Shop, escalates: false, is_slow: false };
 
 fn story(monitors: Vec<Monitor>, mut events: Vec<(u64, Action)>) -> Story {
     events.sort_by_key(|(at, _)| *at);
@@ -84,4 +85,75 @@ async fn a_node_that_returns_pages_for_nothing_that_is_over() {
         events.extend([(stop, StopNode(node)), (stop + 40, StartNode(node))]);
     }
     assert_eq!(play(&story(own.repeat(3), events), 15_000).await, 30);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn relapses_indirect_rules_and_a_failing_channel_leave_a_true_last_message() {
+    let rule = |shape| Monitor { kind: Kind::Rule(shape), ..SITE };
+    let bank_site = Monitor { project: Project::Bank, ..SITE };
+    let (slow, exposed, overtaken, latecomer, checkout, search) = (0, 1, 2, 3, 4, 5);
+    let mut monitors = vec![
+        Monitor { is_slow: true, ..SITE },
+        rule(Shape::WantedDown),
+        bank_site,
+        bank_site,
+        rule(Shape::SharedName),
+        rule(Shape::SharedName),
+    ];
+    let mut events = vec![
+        // It recovers and fails between two flushes, so Alertmanager sees no change.
+        (5, Fail(slow)),
+        (17, Recover(slow)),
+        (32, Fail(slow)),
+        (0, Fail(exposed)),
+        (30, Recover(exposed)),
+        (60, Fail(exposed)),
+        // The end's retries are far apart by the time that the new start is sent.
+        (0, Fail(overtaken)),
+        (24, BreakChannel(Project::Bank)),
+        (25, Recover(overtaken)),
+        (77, Fail(overtaken)),
+        (80, MendChannel(Project::Bank)),
+        // Its message makes those retries due.
+        (88, Fail(latecomer)),
+        (0, Fail(checkout)),
+        (0, Fail(search)),
+        (30, Recover(checkout)),
+        (60, Fail(checkout)),
+    ];
+    for shape in
+        [Shape::Recorded, Shape::Federated, Shape::Pushed, Shape::Offset, Shape::Aggregated]
+    {
+        let it = monitors.len();
+        monitors.push(rule(shape));
+        // The source is back when the rule with the offset reads the gap.
+        events.extend([(0, Fail(it)), (40, StopSource(it)), (55, StartSource(it))]);
+    }
+    events.extend((0..monitors.len()).map(|it| (120, Recover(it))));
+    assert!(play(&story(monitors, events), 2_000).await >= 12);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn episodes_without_quorum_end_and_what_fires_after_a_restore_is_new() {
+    let (relapsing, new, acknowledged, mended) = (0, 1, 2, 3);
+    let events = vec![
+        (24, LoseQuorum),
+        (85, RegainQuorum),
+        (120, BackUp),
+        (135, StopCluster),
+        (140, RestoreBackup),
+        (0, Fail(relapsing)),
+        (32, Recover(relapsing)),
+        (60, Fail(relapsing)),
+        (105, Recover(relapsing)),
+        (40, Fail(new)),
+        (105, Recover(new)),
+        (0, Fail(acknowledged)),
+        (22, Acknowledge(acknowledged)),
+        (124, Recover(acknowledged)),
+        (139, Fail(acknowledged)),
+        (0, Fail(mended)),
+        (139, Recover(mended)),
+    ];
+    assert!(play(&story(vec![SITE; 4], events), 2_000).await >= 4);
 }

@@ -1,20 +1,16 @@
 //! What the story says about one alert: when its cause existed, and what may have kept it from being notified.
 
-use super::{RuleTimes, Tolerances};
+use super::{RuleTimes, Tolerances, reader::Reader};
 use crate::{
-    Action, EndReason, Event, Kind, Ms, Story, Subject, Suppression,
+    Action, EndReason, Event, Kind, Monitor, Ms, Subject, Suppression,
     spans::{NEVER, Period, Spans, overlaps},
 };
 use std::ops::Range;
 
-/// A story, read with tolerances.
-#[derive(Clone, Copy)]
-pub(super) struct Reader<'a> {
-    pub(super) story: &'a Story,
-    pub(super) tolerances: &'a Tolerances,
-}
-
 pub(super) struct Facts {
+    pub(super) monitor: Monitor,
+    /// How much longer than usual a start may wait for its group.
+    pub(super) grouping: Ms,
     pub(super) rule: RuleTimes,
     /// When the rule's condition held, in order.
     pub(super) outages: Vec<Period>,
@@ -22,19 +18,30 @@ pub(super) struct Facts {
     pub(super) episodes: Vec<Range<Ms>>,
     /// When the cluster may have been unable to see the monitor.
     pub(super) blind: Spans,
-    /// When it was blind, or a maintenance, silence or dependency may have held the alert back.
-    pub(super) excused: Spans,
+    /// When a maintenance, silence or dependency may have held the alert back.
+    pub(super) muted: Spans,
     /// Its own maintenances and silences.
     pub(super) suppressions: Vec<Period>,
-    /// From each acknowledgement to the end of its episode.
+    /// From each acknowledgement to the end of its episode, or to a restore.
     pub(super) acknowledged: Spans,
     /// What could end it, and when (earliest, latest).
     pub(super) endings: Vec<(EndReason, (Ms, Ms))>,
     /// When a failover may have delayed everything.
     pub(super) paused: Spans,
+    /// When a node went on without quorum.
+    pub(super) alone: Vec<Period>,
+    /// The same, with the hand-over.
+    pub(super) unsettled: Spans,
+    /// From each backup to its restore.
+    pub(super) forgotten: Vec<Range<Ms>>,
 }
 
 impl Facts {
+    /// When the cluster that runs at `at` began: at 0, or with a restore.
+    pub(super) fn origin(&self, at: Ms) -> Ms {
+        self.forgotten.iter().rfind(|it| it.end <= at).map_or(0, |it| it.end)
+    }
+
     /// When `need` has passed after `from` in one stretch between `obstacles`, not counting failovers.
     pub(super) fn due(&self, from: Ms, need: Ms, obstacles: &Spans) -> Ms {
         obstacles.gaps(from..NEVER).find_map(|it| self.due_within(it, need)).unwrap_or(NEVER)
@@ -56,25 +63,34 @@ impl Reader<'_> {
     /// `None` for what the story does not have.
     pub(super) fn facts(self, subject: &Subject) -> Option<Facts> {
         let monitor = subject.monitor()?;
-        let kind = self.story.monitors.get(monitor)?.kind;
+        let own = *self.story.monitors.get(monitor)?;
         let (rule, outages, inhibited) = match *subject {
-            Subject::Monitor { revision, .. } => {
-                (self.rule(kind), self.outages(monitor, revision), self.inhibited(monitor))
-            }
+            Subject::Monitor { revision, .. } => (
+                self.tolerances.rule(own.kind),
+                self.outages(monitor, revision),
+                self.inhibited(monitor),
+            ),
             _ => (self.tolerances.dependency, self.parent_outages(monitor), Spans::default()),
         };
-        let (blind, suppressions) = (self.blind(kind), self.suppressions(monitor));
+        let (blind, suppressions) = (self.blind(monitor), self.suppressions(monitor));
         let suppressed: Spans = suppressions.iter().map(|it| it.possible()).collect();
+        // Dependencies reload Alertmanager at many events, and a reload begins the group interval again.
+        let intervals = if self.story.has_dependencies() { 2 } else { 1 };
         let mut facts = Facts {
+            monitor: own,
+            grouping: if own.is_slow { intervals * self.tolerances.slow } else { 0 },
             rule,
             outages,
             episodes: Vec::new(),
-            excused: blind.union(&suppressed).union(&inhibited),
+            muted: suppressed.union(&inhibited),
             blind,
             suppressions,
             acknowledged: Spans::default(),
             endings: self.endings(subject),
             paused: self.paused(),
+            alone: self.alone(),
+            unsettled: self.unsettled(),
+            forgotten: self.forgotten(),
         };
         facts.episodes = self.episodes(&facts);
         facts.acknowledged = self.acknowledged(monitor, &facts.episodes);
@@ -90,63 +106,6 @@ impl Reader<'_> {
             own.chain(is_parent.then_some(Subject::Dependency { parent: monitor }))
         };
         (0..self.story.monitors.len()).flat_map(of_monitor).collect()
-    }
-
-    /// When a part of Watchkeep was stopped.
-    pub(super) fn stops(self) -> Vec<Period> {
-        let stop = |(index, event): (usize, &Event)| {
-            let start = match event.action {
-                Action::StopAgent(agent) => Action::StartAgent(agent),
-                Action::StopNode(node) => Action::StartNode(node),
-                Action::StopCluster => Action::StartCluster,
-                _ => return None,
-            };
-            let start = self.story.events[index..].iter().find(|it| it.action == start);
-            let end = start.map_or((NEVER, NEVER), |it| self.time(it));
-            Some(Period { start: self.time(event), end })
-        };
-        self.story.events.iter().enumerate().filter_map(stop).collect()
-    }
-
-    const fn rule(self, kind: Kind) -> RuleTimes {
-        match kind {
-            Kind::Site => self.tolerances.site,
-            Kind::Check { .. } => self.tolerances.check,
-            Kind::Job => self.tolerances.job,
-        }
-    }
-
-    /// When an event took effect (earliest, latest).
-    const fn time(self, event: &Event) -> (Ms, Ms) {
-        (event.at, event.done + if event.action.is_change() { self.tolerances.apply } else { 0 })
-    }
-
-    fn times(self, action: Action) -> impl Iterator<Item = (Ms, Ms)> {
-        self.story.events.iter().filter(move |it| it.action == action).map(move |it| self.time(it))
-    }
-
-    /// When more had begun than ended. `change` is 1 for a beginning and -1 for an end.
-    fn periods(self, mut open: i32, change: impl Fn(Action) -> i32) -> Vec<Period> {
-        let from = |start| Period { start, end: (NEVER, NEVER) };
-        let mut periods: Vec<Period> = (open > 0).then(|| from((0, 0))).into_iter().collect();
-        for event in &self.story.events {
-            let was_open = open > 0;
-            open += change(event.action);
-            match periods.last_mut() {
-                Some(last) if was_open && open <= 0 => last.end = self.time(event),
-                _ if !was_open && open > 0 => periods.push(from(self.time(event))),
-                _ => {}
-            }
-        }
-        periods
-    }
-
-    fn between(self, begin: Action, end: Action) -> Vec<Period> {
-        self.periods(0, |it| i32::from(it == begin) - i32::from(it == end))
-    }
-
-    fn outside(self, begin: Action, end: Action) -> Vec<Period> {
-        self.periods(1, |it| i32::from(it == end) - i32::from(it == begin))
     }
 
     fn failing(self, monitor: usize) -> Vec<Period> {
@@ -170,7 +129,7 @@ impl Reader<'_> {
         let mut failing = self.failing(monitor);
         let Tolerances { job, notice, failover, .. } = *self.tolerances;
         if self.story.monitors[monitor].kind == Kind::Job && job.hold > 0 {
-            for blind in self.blind(Kind::Job).iter() {
+            for blind in self.blind(monitor).iter() {
                 let near = blind.start.saturating_sub(job.hold + failover)..blind.end;
                 for period in failing.iter_mut().filter(|it| near.contains(&it.start.0)) {
                     period.end.1 = period.end.1.max(blind.end + notice);
@@ -234,7 +193,7 @@ impl Reader<'_> {
     /// When the alert of a dependency may have fired.
     fn parent_fires(self, parent: usize) -> Vec<Period> {
         let Tolerances { dependency, resolve, notice, .. } = *self.tolerances;
-        let blind = self.blind(Kind::Site);
+        let blind = self.blind(parent);
         let possible = self.parent_outages(parent).into_iter().map(|it| {
             let seen = blind.gaps(it.end.1..NEVER).find(|gap| gap.end - gap.start >= notice);
             it.start.0..seen.map_or(NEVER, |gap| gap.start + dependency.hold + resolve)
@@ -245,28 +204,6 @@ impl Reader<'_> {
             end: (0, it.end),
         };
         possible.iter().map(fires).collect()
-    }
-
-    fn blind(self, kind: Kind) -> Spans {
-        let stopped = |stop, start, warm_up: Ms| {
-            self.between(stop, start).into_iter().map(move |it| it.start.0..it.end.1 + warm_up)
-        };
-        let Tolerances { cluster_start, agent_start, .. } = *self.tolerances;
-        let agent = match kind {
-            Kind::Check { agent } => {
-                Some(stopped(Action::StopAgent(agent), Action::StartAgent(agent), agent_start))
-            }
-            Kind::Site | Kind::Job => None,
-        };
-        let cluster = stopped(Action::StopCluster, Action::StartCluster, cluster_start);
-        cluster.chain(agent.into_iter().flatten()).collect()
-    }
-
-    fn paused(self) -> Spans {
-        (self.story.events.iter())
-            .filter(|it| matches!(it.action, Action::StopNode(_) | Action::StartNode(_)))
-            .map(|it| it.at..it.done + self.tolerances.failover)
-            .collect()
     }
 
     fn episodes(self, facts: &Facts) -> Vec<Range<Ms>> {
@@ -289,7 +226,9 @@ impl Reader<'_> {
         events
             .flat_map(|event| {
                 let begun = episodes.iter().filter(|it| it.start <= event.done);
-                begun.map(|episode| event.at..episode.end)
+                let restore = self.times(Action::RestoreBackup).find(|it| it.0 > event.at);
+                let void = restore.map_or(NEVER, |it| it.0);
+                begun.map(move |episode| event.at..episode.end.min(void))
             })
             .collect()
     }
@@ -301,14 +240,18 @@ impl Reader<'_> {
             Action::Recover(it) if is_it(it) => &[EndReason::Recovered][..],
             Action::Relabel(it) if is_it(it) => &[EndReason::Replaced],
             Action::Remove(it) if is_it(it) => &[EndReason::Removed],
-            Action::SetThreshold(it) if is_it(it) => &[EndReason::Changed],
+            Action::SetThreshold(it) | Action::EditRule(it) if is_it(it) => &[EndReason::Changed],
             Action::RemoveDependency { parent, .. } if !is_own && is_it(parent) => {
                 &[EndReason::Removed, EndReason::Changed]
             }
             _ => &[],
         };
+        let time = move |event: &Event| match (event.action, self.time(event)) {
+            (Action::EditRule(_), (earliest, latest)) => (earliest, latest + self.tolerances.edit),
+            (_, time) => time,
+        };
         (self.story.events.iter())
-            .flat_map(|event| reasons(event.action).iter().map(move |it| (*it, self.time(event))))
+            .flat_map(|event| reasons(event.action).iter().map(move |it| (*it, time(event))))
             .collect()
     }
 }

@@ -1,6 +1,11 @@
 //! Compares an inbox with a story. Wherever the times leave a doubt, the product gets the benefit of it.
 
+mod channel;
+mod demands;
+mod downtime;
 mod facts;
+mod order;
+mod reader;
 #[cfg(test)]
 mod tests;
 mod thread;
@@ -9,7 +14,7 @@ mod tolerances;
 pub use tolerances::{RuleTimes, Tolerances};
 
 use crate::{Message, Ms, Receiver, Status, Story, Subject, seconds};
-use facts::Reader;
+use reader::Reader;
 use std::{collections::BTreeMap, fmt};
 use thread::Thread;
 
@@ -21,13 +26,19 @@ pub enum Fault {
     NoEnd,
     /// "Resolved" came for something that was still broken.
     EarlyEnd,
+    /// The channel's last message says "resolved", and the outage goes on.
+    FalseLastMessage,
+    /// A message came after one about a later episode.
+    OutOfOrder,
+    /// The channel got the start of an episode, then another episode, and never the end of the first.
+    Abandoned,
     /// The reason of an end names something that did not happen.
     WrongReason,
     /// "Firing" came for something that was over, or that never happened.
     FalseAlarm,
     /// An alert was notified in the middle of its maintenance or silence.
     NotSuppressed,
-    /// The receiver has nothing to do with this alert.
+    /// The receiver has nothing to do with this alert, or not at this time.
     WrongReceiver,
     /// An alert about Watchkeep itself, of which no part had been stopped for long.
     SelfAlert,
@@ -60,20 +71,19 @@ pub fn judge(story: &Story, inbox: &[Message], tolerances: &Tolerances) -> Verdi
     }
     let (subjects, mut verdict) = (reader.subjects(), Verdict::default());
     for subject in &subjects {
-        let (Some(facts), Some(monitor)) = (reader.facts(subject), subject.monitor()) else {
-            continue;
-        };
-        let monitor = story.monitors[monitor];
-        let step = monitor.escalates.then_some(Receiver::Escalation(monitor.project));
-        for receiver in [Receiver::Team(monitor.project)].into_iter().chain(step) {
+        let Some(facts) = reader.facts(subject) else { continue };
+        for receiver in Receiver::of(facts.monitor.project) {
+            let Some(unrouted) = reader.unrouted(facts.monitor, receiver) else { continue };
+            let broken = reader.broken(receiver, inbox);
             let messages = unread.remove(&(subject, receiver)).unwrap_or_default();
-            let thread = Thread { subject, receiver, messages, facts: &facts, tolerances };
+            let thread =
+                Thread { subject, receiver, messages, unrouted, broken, facts: &facts, tolerances };
             thread.judge(&mut verdict);
         }
     }
     for message in unread.into_values().flatten().filter(|it| it.status == Status::Firing) {
         let fault = match &message.subject {
-            Subject::Watchkeep(_) if has_cause(reader, message.at) => continue,
+            Subject::Watchkeep(_) if has_cause(reader, inbox, message.at) => continue,
             Subject::Watchkeep(_) => Fault::SelfAlert,
             subject if subjects.contains(subject) => Fault::WrongReceiver,
             _ => Fault::FalseAlarm,
@@ -86,9 +96,11 @@ pub fn judge(story: &Story, inbox: &[Message], tolerances: &Tolerances) -> Verdi
 }
 
 /// Whether an alert about Watchkeep itself is justified at this time.
-fn has_cause(reader: Reader<'_>, at: Ms) -> bool {
+fn has_cause(reader: Reader<'_>, inbox: &[Message], at: Ms) -> bool {
     let Tolerances { self_alert, cluster_start, resolve, .. } = *reader.tolerances;
-    reader.stops().iter().map(|it| it.possible()).any(|stopped| {
+    let channels: Vec<_> = Receiver::all().map(|it| reader.broken(it, inbox)).collect();
+    let stops = reader.stops().map(|(_, it)| it.possible());
+    stops.chain(channels.iter().flat_map(|it| it.iter())).any(|stopped| {
         let long_enough = stopped.start + self_alert;
         long_enough <= stopped.end
             && (long_enough..stopped.end + cluster_start + resolve).contains(&at)

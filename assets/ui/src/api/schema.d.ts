@@ -4405,7 +4405,7 @@ export interface components {
             annotations: {
                 [key: string]: string;
             };
-            /** @description Of `resolved`, where it is known: `recovered`, `replaced`, `removed` or `changed`. */
+            /** @description Of `resolved`, where it is known: `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`. */
             end_reason?: string | null;
             /** @description Alertmanager's fingerprint of its labels. */
             fingerprint: string;
@@ -4419,7 +4419,7 @@ export interface components {
             monitor?: components["schemas"]["AlertMonitor"] | null;
             /** @description The label `alertname`. */
             name: string;
-            /** @description It stays open because its target has no data. */
+            /** @description It stays open because its source has no data. */
             no_data?: boolean;
             /** @description The label `project`; may be empty. */
             project: string;
@@ -4449,7 +4449,7 @@ export interface components {
             alert: string;
             /** @description RFC 3339: the evaluation that caused it. */
             at: string;
-            /** @description For `resolved`, if known: `recovered`, `replaced`, `removed` or `changed`. */
+            /** @description For `resolved`, if known: `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`. */
             end_reason?: string | null;
             /** @description As in Alertmanager. */
             fingerprint: string;
@@ -6350,7 +6350,7 @@ export interface components {
                 annotations: {
                     [key: string]: string;
                 };
-                /** @description Of `resolved`, where it is known: `recovered`, `replaced`, `removed` or `changed`. */
+                /** @description Of `resolved`, where it is known: `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`. */
                 end_reason?: string | null;
                 /** @description Alertmanager's fingerprint of its labels. */
                 fingerprint: string;
@@ -6364,7 +6364,7 @@ export interface components {
                 monitor?: components["schemas"]["AlertMonitor"] | null;
                 /** @description The label `alertname`. */
                 name: string;
-                /** @description It stays open because its target has no data. */
+                /** @description It stays open because its source has no data. */
                 no_data?: boolean;
                 /** @description The label `project`; may be empty. */
                 project: string;
@@ -7923,7 +7923,7 @@ export interface components {
             channel?: string | null;
             /**
              * @description Of `delivered`: `delivered`, `accepted` (queued by the service) or `merged` (into another message). Of `resolved`:
-             *     `recovered`, `replaced`, `removed` or `changed`.
+             *     `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`.
              */
             end?: string | null;
             /** @description The receiver that was to be notified. */

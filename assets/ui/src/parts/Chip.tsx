@@ -79,7 +79,7 @@ interface AlertStatus {
   end_reason?: string | null;
 }
 
-const otherEnds = ["replaced", "removed", "changed"] as const;
+const otherEnds = ["replaced", "removed", "changed", "gone", "unmatched"] as const;
 
 /** The reason of an end that was no recovery. */
 export function otherEnd(reason: string | null | undefined) {

@@ -166,7 +166,7 @@ impl Rules {
     }
 
     fn alert_labels(&self, status: &Status<'_>, group: &RuleGroup, rule: &Rule) -> Labels {
-        let mut labels = ExternalLabels::of(&self.state).0;
+        let mut labels = ExternalLabels::of(&self.state).add(Labels::new());
         labels.extend(status.labels().clone());
         labels.extend(crate::receivers::alert_labels(group, rule).unwrap_or_default());
         labels

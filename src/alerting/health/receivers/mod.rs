@@ -70,12 +70,12 @@ impl AlertingRule {
         series: &[Labels],
     ) -> Vec<Audience> {
         let (project_labels, external) =
-            (state.project_labels(&self.project), ExternalLabels::of(state));
+            (state.project_labels(&self.project), ExternalLabels::of(state).add(Labels::new()));
         let is_project_unknown = series.is_empty() && self.project.is_empty();
         let no_series = [Labels::new()];
         let mut found = BTreeMap::new();
         for series in if series.is_empty() { &no_series } else { series } {
-            let mut labels = external.0.clone();
+            let mut labels = external.clone();
             labels.extend(series.clone());
             let is_own_series =
                 series.get("project").is_none_or(|project| *project == self.project);

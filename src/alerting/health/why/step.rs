@@ -77,7 +77,7 @@ impl Step {
             "grouping" => "Alertmanager is still collecting alerts for its next message".to_owned(),
             "too_short" => "it ended before Alertmanager's next message".to_owned(),
             "unwatched" => "it began and ended while the cluster was restarting or had no quorum".to_owned(),
-            "no_data" => "its target has no data, so it is not known whether it still fires".to_owned(),
+            "no_data" => "its source has no data, so it is not known whether it still fires".to_owned(),
             "outside_alertmanager" => "an Alertmanager outside of the cluster decides who is notified".to_owned(),
             "unexplained" => "no cause is known: unless a silence or maintenance was deleted since, this is a fault".to_owned(),
             "nothing_sent" => "no notification was created".to_owned(),

@@ -42,17 +42,31 @@ pub enum OnCallChoice {
     OnCall,
     /// It reaches a person who was on call, and who gets the resolutions of the alerts they were notified of.
     WasOnCall,
+    /// Likewise a channel that the receiver no longer has, or a fallback.
+    FormerChannel,
 }
 
 impl Destination {
     /// The contact it reaches because they are, or were, on call.
     #[must_use]
     pub fn on_call(&self) -> Option<&str> {
-        let person = self.person.as_deref().filter(|_| self.chosen != OnCallChoice::Always)?;
+        let is_chosen = matches!(self.chosen, OnCallChoice::OnCall | OnCallChoice::WasOnCall);
+        let person = self.person.as_deref().filter(|_| is_chosen)?;
         Some(&person.contact)
     }
 
-    /// Selects the `items` to notify it of. A person who is or was on call gets only the resolutions of alerts that they got.
+    /// Whether it gets what fires, and not only ends.
+    pub(crate) const fn is_current(&self) -> bool {
+        matches!(self.chosen, OnCallChoice::Always | OnCallChoice::OnCall)
+    }
+
+    /// Whether it is a channel that the receiver has gained since it was notified of `episode`.
+    pub(crate) fn is_added(&self, receiver: &str, episode: &Episode) -> bool {
+        self.chosen == OnCallChoice::Always
+            && episode.has_channel(receiver, &self.channel) == Some(false)
+    }
+
+    /// Selects the `items` to notify it of. It gets only the ends of alerts whose start it got.
     pub(crate) fn select<'e>(
         &self,
         kind: NotificationKind,
@@ -61,11 +75,13 @@ impl Destination {
         episode: impl Fn(Item) -> Option<&'e Episode>,
     ) -> Vec<Item> {
         let is_notified = |item: &Item| match (kind, self.on_call()) {
-            (_, None) => true,
+            (NotificationKind::Resolved, None) => episode(*item)
+                .and_then(|it| it.has_channel(receiver, &self.channel))
+                .unwrap_or(self.is_current()),
             (NotificationKind::Resolved, Some(contact)) => {
                 episode(*item).is_some_and(|it| it.has_contact(receiver, contact))
             }
-            (_, Some(_)) => self.chosen == OnCallChoice::OnCall,
+            _ => self.is_current(),
         };
         items.iter().copied().filter(is_notified).collect()
     }
@@ -151,6 +167,22 @@ impl Destination {
             changes: None,
         }
     }
+}
+
+/// Records who is notified that `episode` fires, so that the same people and channels get its end.
+pub(crate) fn record_start<'a>(
+    episode: &mut Episode,
+    receiver: &str,
+    destinations: impl IntoIterator<Item = &'a Destination>,
+) {
+    let mut channels = Vec::new();
+    for destination in destinations.into_iter().filter(|it| it.is_current()) {
+        match destination.on_call() {
+            Some(contact) => episode.add_contact(receiver, contact),
+            None => channels.push(destination.channel.clone()),
+        }
+    }
+    episode.channels.entry(receiver.to_owned()).or_default().extend(channels);
 }
 
 /// One delivery to `destination`, or several where its messages cannot name so many alerts.

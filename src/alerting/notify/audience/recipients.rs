@@ -5,7 +5,7 @@ use super::{
     destination::{Destination, OnCallChoice},
     on_call,
 };
-use crate::record::person::InPerson;
+use crate::record::{episode::Episode, person::InPerson};
 use std::collections::BTreeSet;
 use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec};
 use watchkeep_scope::Owner;
@@ -49,6 +49,27 @@ pub(crate) fn destinations(state: &DeclaredState, receiver: &str, at: UnixMs) ->
     limit_for_fallback(state, receiver, &mut destinations);
     destinations.extend(on_call);
     destinations
+}
+
+/// The people and channels that got the start of one of `episodes`, and are not among the receiver's `current` ones.
+pub(crate) fn former(
+    state: &DeclaredState,
+    receiver: &str,
+    episodes: &[&Episode],
+    current: &[Destination],
+    at: UnixMs,
+) -> Vec<Destination> {
+    let mut channels: BTreeSet<_> =
+        episodes.iter().filter_map(|it| it.channels.get(receiver)).flatten().collect();
+    channels
+        .retain(|name| !current.iter().any(|it| it.channel == **name && it.on_call().is_none()));
+    if let Some(owner) = Owner::of_declared(state, Kind::Receiver, receiver) {
+        channels.retain(|name| owner.may_use(state, Kind::Channel, name));
+    }
+    let channels = channels.into_iter().flat_map(|name| channel_destinations(state, name, at));
+    let mut former = on_call::former(state, receiver, episodes.iter().copied(), current, at);
+    former.extend(channels.map(|it| Destination { chosen: OnCallChoice::FormerChannel, ..it }));
+    former
 }
 
 /// One destination per recipient; none if there is no such channel.

@@ -8,10 +8,10 @@ use crate::{
         episode::Episode,
     },
 };
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 use watchkeep_channel::{
     alert::{Alert, Status},
-    message::{AlertExtras, AlertView, Escalation, Item, Message, Notification},
+    message::{AlertExtras, AlertView, Escalation, Message, Notification},
 };
 use watchkeep_model::{UnixMs, firing::EndReason};
 
@@ -22,8 +22,15 @@ const MAX_BODY_BYTES: usize = 1 << 20;
 #[must_use]
 pub fn compose(delivery: &Delivery, episodes: &[Episode], cluster: &str) -> Option<Message> {
     let mut alerts: Vec<AlertView> = episodes.iter().map(alert_view).collect();
-    alerts.sort_by_key(|alert| (alert.status, alert.starts_at));
-    let status = alerts.first()?.status;
+    // An alert's episodes stay together and in order, in the place of its last one.
+    alerts.sort_by_key(|alert| alert.episode);
+    let places = alerts
+        .iter()
+        .enumerate()
+        .map(|(n, it)| (it.fingerprint.clone(), (it.status, it.starts_at, n)));
+    let places: HashMap<_, _> = places.collect();
+    alerts.sort_by_key(|alert| places[&alert.fingerprint]);
+    let status = alerts.iter().map(|alert| alert.status).min()?;
     let all = alerts.len();
     let mut bytes = 0;
     alerts.retain(|alert| {
@@ -56,11 +63,6 @@ pub fn compose(delivery: &Delivery, episodes: &[Episode], cluster: &str) -> Opti
         escalation: escalation(delivery, episodes),
     };
     Some(Message { kind, timestamp: delivery.created, data })
-}
-
-/// The episodes that a message would report as resolved.
-pub(crate) fn resolved_items(episodes: &[Episode]) -> impl Iterator<Item = Item> {
-    episodes.iter().filter(|episode| episode.span.ends_at.is_some()).map(Episode::item)
 }
 
 /// Services drop a message whose id they have seen, so an id must always mean the same alerts in the same states. It is

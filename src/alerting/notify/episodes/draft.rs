@@ -9,7 +9,7 @@ use super::{
     timing,
 };
 use crate::{
-    audience::{destination::Destination, on_call, recipients},
+    audience::{destination::Destination, recipients},
     cluster::{Rows, Writes, encode},
     receipt::{Receipt, State},
     record::{delivery::Delivery, episode::latest_episode, handling},
@@ -19,7 +19,7 @@ use watchkeep_channel::{
     alert::{Alert, Fingerprint, Status},
     message::NotificationKind,
 };
-use watchkeep_model::{cluster::DeclaredState, maintenance::OpenWindows};
+use watchkeep_model::{UnixMs, cluster::DeclaredState, maintenance::OpenWindows};
 use watchkeep_render::routing::{self, Matching};
 use watchkeep_store::{
     StoreError,
@@ -49,6 +49,8 @@ impl Draft {
         let matching = LazyCell::new(|| Matching::of(tree.as_ref()?).ok());
         // Who is on call, and who has quiet hours, changes with the minute.
         let mut known: HashMap<(&str, u64), Vec<Destination>> = HashMap::new();
+        let restored = rows.row(Space::Cluster, b"restored")?;
+        let restored = restored.and_then(|(_, at)| UnixMs::parse(str::from_utf8(&at).ok()?).ok());
         let mut draft = Self::default();
         for (submission, authority) in submissions {
             let (receiver, now) = (&submission.receiver, submission.received);
@@ -61,7 +63,8 @@ impl Draft {
                 current.or_insert_with(|| recipients::destinations(state, receiver, now)).clone();
             let episodes =
                 alerts.iter().filter_map(|alert| draft.episodes.latest(alert.fingerprint));
-            destinations.extend(on_call::former(state, receiver, episodes, &destinations, now));
+            let episodes: Vec<_> = episodes.collect();
+            destinations.extend(recipients::former(state, receiver, &episodes, &destinations, now));
             let windows = LazyCell::new(|| OpenWindows::at(state, now));
             let input = PlanInput {
                 submission,
@@ -69,6 +72,8 @@ impl Draft {
                 authority,
                 destinations: &destinations,
                 limits,
+                // After the clock was set back, every new episode would seem older than the restore.
+                restored: restored.filter(|it| *it <= now),
                 is_repeat_due: &|alert: &Alert, since_ms| {
                     since_ms >= earliest_ms
                         && timing::is_repeat_due(
@@ -104,7 +109,8 @@ impl Draft {
             let owed = resolved.flat_map(|it| {
                 messages::take_owed_ends(&mut draft.episodes, it.fingerprint, true, now)
             });
-            let (owed, ends) = (owed.collect(), (NotificationKind::Resolved, now));
+            let (owed, ends) =
+                (owed.chain(plan.owed_ends).collect(), (NotificationKind::Resolved, now));
             draft.deliveries.extend(messages::deliveries(
                 state,
                 None,

@@ -4,8 +4,8 @@
 use super::{batch::EpisodeBatch, timing::routes_to};
 use crate::{
     audience::{
-        destination::{Destination, OnCallChoice, in_parts},
-        on_call, recipients,
+        destination::{Destination, in_parts, record_start},
+        recipients,
     },
     record::{
         delivery::Delivery,
@@ -17,11 +17,14 @@ use watchkeep_channel::{
     alert::{Fingerprint, Severity},
     message::{Item, MAX_ITEMS, NotificationKind},
 };
-use watchkeep_model::{UnixMs, cluster::DeclaredState, label::Labels};
+use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, label::Labels};
 use watchkeep_render::routing::{Matching, notifies_at};
 
 /// An end waits for the muted hours of its route to pass, if they do within this many minutes.
 const LONGEST_MUTE: u64 = 7 * 24 * 60;
+
+/// Each receiver with an episode of which it is to be notified.
+pub(super) type Recipients = Vec<(String, Item)>;
 
 /// Marks the receivers that still lack the end of a closed episode as notified, and returns them.
 pub(super) fn take_owed_ends(
@@ -29,7 +32,7 @@ pub(super) fn take_owed_ends(
     alert: Fingerprint,
     only_steps: bool,
     now: UnixMs,
-) -> Vec<(String, Fingerprint)> {
+) -> Recipients {
     let Some(episode) = episodes.latest(alert).filter(|it| it.span.ends_at.is_some()) else {
         return Vec::new();
     };
@@ -37,7 +40,7 @@ pub(super) fn take_owed_ends(
         .notified
         .iter()
         .filter(|(_, it)| it.resolved.is_none() && (it.by_step || !only_steps));
-    let owed: Vec<_> = owed.map(|(receiver, _)| (receiver.clone(), alert)).collect();
+    let owed: Vec<_> = owed.map(|(receiver, _)| (receiver.clone(), episode.item())).collect();
     for (receiver, _) in &owed {
         episodes.update(alert, |episode| {
             episode.notified.entry(receiver.clone()).and_modify(|it| it.resolved = Some(now));
@@ -46,18 +49,18 @@ pub(super) fn take_owed_ends(
     owed
 }
 
-/// The deliveries of one kind about the latest episodes of alerts, each to a receiver.
+/// The deliveries of one kind about episodes, each to a receiver.
 pub(super) fn deliveries(
     state: &DeclaredState,
     matching: Option<&Matching<'_>>,
     episodes: &mut EpisodeBatch,
     (kind, now): (NotificationKind, UnixMs),
-    wanted: Vec<(String, Fingerprint)>,
+    wanted: Recipients,
 ) -> Vec<Delivery> {
     let mut unmuted = HashMap::new();
     let mut groups: BTreeMap<(String, Labels, UnixMs), Vec<(Severity, Item)>> = BTreeMap::new();
-    for (receiver, alert) in wanted {
-        let Some(episode) = episodes.latest(alert) else { continue };
+    for (receiver, item) in wanted {
+        let Some(episode) = episodes.get(item) else { continue };
         let labels = &episode.alert.labels;
         let routes = routes_to(matching, &receiver, labels);
         let group_by =
@@ -86,17 +89,20 @@ pub(super) fn deliveries(
         let current = current
             .entry(receiver.clone())
             .or_insert_with(|| recipients::destinations(state, &receiver, now));
-        let on_call = current
-            .iter()
-            .filter(|it| it.chosen == OnCallChoice::OnCall && kind != NotificationKind::Resolved);
-        for contact in on_call.filter_map(Destination::on_call) {
-            items.iter().for_each(|it| {
-                episodes.update(it.fingerprint, |it| it.add_contact(&receiver, contact))
+        // A deleted channel may have been renamed, so the present ones get its end.
+        let is_deleted = |name: &String| state.get(Kind::Channel, name).is_none();
+        for item in &items {
+            episodes.update(item.fingerprint, |it| {
+                if kind != NotificationKind::Resolved {
+                    record_start(it, &receiver, &*current);
+                } else if it.channels.get(&receiver).is_some_and(|all| all.iter().any(is_deleted)) {
+                    record_start(it, &receiver, current.iter().filter(|it| it.on_call().is_none()));
+                }
             });
         }
         let own: Vec<&Episode> = items.iter().filter_map(|item| episodes.get(*item)).collect();
         let expires_at = own.iter().map(|it| expiry(&it.alert, at)).max().unwrap_or(at);
-        let former = on_call::former(state, &receiver, own.into_iter(), current, now);
+        let former = recipients::former(state, &receiver, &own, current, now);
         let destinations = current.iter().chain(&former);
         for destination in
             destinations.filter(|it| it.send_resolved || kind != NotificationKind::Resolved)

@@ -7,6 +7,7 @@
 //! | the clock | escalation steps | `steps` |
 
 pub(crate) mod batch;
+mod covering;
 pub(crate) mod draft;
 pub(crate) mod external;
 pub(crate) mod firings;

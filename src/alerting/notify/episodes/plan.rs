@@ -3,24 +3,27 @@
 //! A receiver is notified once that an episode fires, whatever the order, number and origin of the webhooks, and again
 //! whenever its repeat interval has passed.
 
+mod deliveries;
+
 use super::{
     batch::EpisodeBatch,
     external::{self, Limits},
     firings::{Arrival, Table, Verdict},
+    messages::{Recipients, take_owed_ends},
     submission::Submission,
 };
 use crate::{
-    audience::destination::{Destination, OnCallChoice, in_parts},
+    audience::destination::Destination,
     record::{
         delivery::Delivery,
-        episode::{Notified, Span, expiry},
+        episode::{Notified, Span},
     },
 };
 use watchkeep_channel::{
-    alert::{Alert, Fingerprint, Severity, Status},
+    alert::{Alert, Fingerprint, Status},
     message::{Item, NotificationKind},
 };
-use watchkeep_model::{UnixMs, cluster::DeclaredState};
+use watchkeep_model::{UnixMs, cluster::DeclaredState, firing::EndReason};
 
 /// The source of truth for whether the cluster's own alerts fire.
 #[derive(Debug, Clone, Copy)]
@@ -39,6 +42,8 @@ pub(crate) struct PlanInput<'a> {
     /// The receiver's destinations; none if it does not exist.
     pub(crate) destinations: &'a [Destination],
     pub(crate) limits: Limits,
+    /// When the cluster was made from a backup.
+    pub(crate) restored: Option<UnixMs>,
     /// Whether a repeat of the alert is due, given the milliseconds since the receiver's last notification.
     pub(crate) is_repeat_due: &'a dyn Fn(&Alert, u64) -> bool,
     /// Whether a silence or maintenance covers an alert now.
@@ -55,6 +60,8 @@ pub(crate) struct Plan {
     pub(crate) held: Vec<Fingerprint>,
     /// Episodes that the receiver is notified of for the first time.
     pub(crate) begun: Vec<Item>,
+    /// Who lacks the end of an episode that a new one has replaced.
+    pub(crate) owed_ends: Recipients,
 }
 
 /// Which of a receiver's destinations get a notification.
@@ -64,6 +71,10 @@ enum Audience {
     All,
     /// Only those to which a node without quorum has sent the opposite status.
     Misled,
+    /// All: what a node without quorum has sent is followed by the end of the episode before.
+    Overtaken,
+    /// Only the channels that the receiver has gained since it was notified.
+    Added,
 }
 
 /// One alert in a notification.
@@ -135,32 +146,57 @@ impl<'a> Planner<'a, '_> {
         });
     }
 
-    /// The kind of notification that a firing alert of an open episode causes; `None` for a duplicate.
-    fn notification_kind(
+    /// The notification that a firing alert of an open episode causes; `None` for a duplicate.
+    fn notification(
         &self,
         alert: &Alert,
         notified: Option<Notified>,
-    ) -> Option<NotificationKind> {
+    ) -> Option<(NotificationKind, Audience)> {
+        let PlanInput { submission, destinations, is_repeat_due, .. } = self.input;
         match notified.filter(|it| it.resolved.is_none()) {
-            None => Some(NotificationKind::Firing),
-            Some(it) => (self.input.is_repeat_due)(alert, self.now().since(it.firing))
-                .then_some(NotificationKind::Repeat),
+            None => Some((NotificationKind::Firing, Audience::All)),
+            Some(it) if is_repeat_due(alert, self.now().since(it.firing)) => {
+                Some((NotificationKind::Repeat, Audience::All))
+            }
+            Some(_) => {
+                let episode = self.episodes.latest(alert.fingerprint)?;
+                let has_added =
+                    destinations.iter().any(|it| it.is_added(&submission.receiver, episode));
+                has_added.then_some((NotificationKind::Firing, Audience::Added))
+            }
         }
     }
 
-    fn notify_firing(&mut self, alert: &'a Alert, kind: NotificationKind) {
-        let by_step = self.notified(alert).is_some_and(|it| it.by_step);
-        self.notify(
-            alert,
-            Notified { by_step, ..Notified::at(self.now()) },
-            Audience::All,
-            &[kind],
-        );
+    fn notify_firing(&mut self, alert: &'a Alert, kind: NotificationKind, audience: Audience) {
+        let before = self.notified(alert);
+        let now =
+            Notified { by_step: before.is_some_and(|it| it.by_step), ..Notified::at(self.now()) };
+        let notified = before.filter(|_| audience == Audience::Added).unwrap_or(now);
+        self.notify(alert, notified, audience, &[kind]);
+    }
+
+    /// Whether people may have got more than the cluster knows of: after the backup that it was restored from, or from
+    /// a node without quorum, which has begun a later episode.
+    fn is_outdated(&self, alert: &Alert, span: &Span) -> bool {
+        Some(span.seen_at) < self.input.restored
+            || Some(span.number) < self.input.submission.sent_episode(alert.fingerprint)
+    }
+
+    /// Opens the next episode, under the number that people have got if they have. It replaces one that is open.
+    fn begin(&mut self, alert: &Alert, starts_at: UnixMs) {
+        let (fingerprint, now) = (alert.fingerprint, self.now());
+        if self.span(alert).is_some_and(|it| it.closed_at.is_none()) {
+            self.episodes.update(fingerprint, |it| it.close(now, Some(EndReason::Replaced), now));
+            self.plan.owed_ends.extend(take_owed_ends(self.episodes, fingerprint, false, now));
+        }
+        let span = Span::after(self.span(alert).as_ref(), starts_at, now);
+        let number = self.input.submission.sent_episode(fingerprint).unwrap_or(0).max(span.number);
+        self.episodes.put_span(Span { number, ..span }, alert);
     }
 
     fn own_firing(&mut self, alert: &'a Alert, table: &Table, is_retry: bool) {
         let (submission, now, latest) = (self.input.submission, self.now(), self.span(alert));
-        let open = latest.filter(|span| span.closed_at.is_none());
+        let open = latest.filter(|span| span.closed_at.is_none() && !self.is_outdated(alert, span));
         if let Some(open) = open {
             self.episodes.put_span(external::seen(open, now, self.input.limits), alert);
             if self
@@ -171,7 +207,8 @@ impl<'a> Planner<'a, '_> {
                 self.episodes.update(alert.fingerprint, |it| it.alert = alert.clone());
             }
         }
-        let Some(kind) = self.notification_kind(alert, open.and(self.notified(alert))) else {
+        let Some((kind, mut audience)) = self.notification(alert, open.and(self.notified(alert)))
+        else {
             return;
         };
         let was_sent = submission.was_sent(Status::Firing);
@@ -190,22 +227,30 @@ impl<'a> Planner<'a, '_> {
             Verdict::Notify => {}
         }
         if open.is_none() {
-            let starts_at = table.confirmed_since(alert).unwrap_or(alert.starts_at);
-            self.episodes.put_span(Span::after(latest.as_ref(), starts_at, now), alert);
+            if was_sent
+                && self.notified(alert).is_some_and(|it| it.resolved.is_none_or(|at| at > now))
+            {
+                audience = Audience::Overtaken;
+            }
+            // The table has not seen the end of an outdated episode.
+            let since = table
+                .confirmed_since(alert)
+                .filter(|_| latest.is_none_or(|it| it.closed_at.is_some()));
+            self.begin(alert, since.unwrap_or(alert.starts_at));
         }
-        self.notify_firing(alert, kind);
+        self.notify_firing(alert, kind, audience);
     }
 
     /// Sends a resolution for a false alarm to the destinations that a node without quorum has notified of it.
     fn retract(&mut self, alert: &'a Alert) {
         let (now, latest) = (self.now(), self.span(alert));
-        if latest.and_then(|it| it.ends_at).is_none_or(|end| alert.starts_at > end) {
-            self.episodes.put_span(
-                Span::after(latest.as_ref(), alert.starts_at, now).closed(now, now),
-                alert,
-            );
+        if latest
+            .is_none_or(|it| Some(alert.starts_at) > it.ends_at || self.is_outdated(alert, &it))
+        {
+            self.begin(alert, alert.starts_at);
+            self.episodes.update(alert.fingerprint, |it| it.span = it.span.closed(now, now));
         }
-        if self.notified(alert).is_none() {
+        if self.notified(alert).is_none_or(|it| it.resolved < Some(now)) {
             let notified = Notified { resolved: Some(now), ..Notified::at(now) };
             self.notify(alert, notified, Audience::Misled, &[NotificationKind::Resolved]);
         }
@@ -225,7 +270,9 @@ impl<'a> Planner<'a, '_> {
             return;
         };
         let mut want_resolved = self.input.destinations.iter().filter(|it| it.send_resolved);
-        if table.confirmed_since(alert).is_some() {
+        if table.confirmed_since(alert).is_some()
+            && !submission.relapsed.contains(&alert.fingerprint)
+        {
             let notified = Notified { firing: now, ..notified };
             self.notify(alert, notified, Audience::Misled, &[NotificationKind::Repeat]);
         } else if want_resolved.all(|it| submission.was_sent_to(it, Status::Resolved)) {
@@ -237,6 +284,13 @@ impl<'a> Planner<'a, '_> {
         use NotificationKind::{Firing, Resolved};
         let (submission, now) = (self.input.submission, self.now());
         let ends_at = (alert.status == Status::Resolved).then(|| alert.ends_at.unwrap_or(now));
+        if ends_at.is_none()
+            && self
+                .span(alert)
+                .is_some_and(|it| it.closed_at.is_none() && self.is_outdated(alert, &it))
+        {
+            self.begin(alert, alert.starts_at);
+        }
         let merged = external::merge(
             self.span(alert).as_ref(),
             alert.starts_at,
@@ -250,8 +304,8 @@ impl<'a> Planner<'a, '_> {
         let ended = |it: Notified| Notified { resolved: Some(now), ..it };
         match (merged.span.ends_at.is_some(), self.notified(alert), alert.status) {
             (false, notified, Status::Firing) => {
-                if let Some(kind) = self.notification_kind(alert, notified) {
-                    self.notify_firing(alert, kind);
+                if let Some((kind, audience)) = self.notification(alert, notified) {
+                    self.notify_firing(alert, kind, audience);
                 }
             }
             (true, Some(notified), _) if notified.resolved.is_none() => {
@@ -265,79 +319,6 @@ impl<'a> Planner<'a, '_> {
                 self.notify(alert, ended(Notified::at(now)), Audience::All, kinds);
             }
             _ => {}
-        }
-    }
-
-    fn finish(mut self) -> Plan {
-        use NotificationKind::{Firing, Repeat, Resolved};
-        let receiver = &self.input.submission.receiver;
-        let entries = std::mem::take(&mut self.entries);
-        for audience in [Audience::All, Audience::Misled] {
-            let of_audience = entries.iter().filter(|it| it.audience == audience);
-            let (ended, firing): (Vec<_>, Vec<_>) = of_audience.partition(|it| it.kind == Resolved);
-            let begun = firing.iter().filter(|it| it.kind == Firing).map(|it| it.item);
-            let begun: Vec<Item> = begun.collect();
-            let on_call =
-                self.input.destinations.iter().filter(|it| it.chosen == OnCallChoice::OnCall);
-            for contact in on_call.filter_map(Destination::on_call) {
-                for entry in &firing {
-                    self.episodes
-                        .update(entry.item.fingerprint, |it| it.add_contact(receiver, contact));
-                }
-            }
-            self.queue(if begun.is_empty() { Repeat } else { Firing }, audience, &firing);
-            self.queue(Resolved, audience, &ended);
-            self.plan.begun.extend(begun);
-        }
-        self.plan
-    }
-
-    /// One delivery for each destination, or several where its messages cannot name so many alerts: the worst first.
-    fn queue(&mut self, kind: NotificationKind, audience: Audience, entries: &[&Entry<'_>]) {
-        let (PlanInput { submission, destinations, .. }, now) = (self.input, self.now());
-        let mut items: Vec<_> =
-            entries.iter().map(|it| (Severity::of(&it.alert.labels), it.item)).collect();
-        items.sort_unstable();
-        items.dedup();
-        let Some(&(worst, _)) = items.first() else { return };
-        let items: Vec<Item> = items.into_iter().map(|(_, item)| item).collect();
-        let expires_at = entries.iter().map(|it| expiry(it.alert, now)).max().unwrap_or(now);
-        let delivery = |destination: &Destination, items| Delivery {
-            about: kind,
-            group_labels: submission.webhook.group_labels.clone(),
-            truncated_alerts: submission.webhook.truncated_alerts,
-            expires_at,
-            ..destination.delivery(&submission.receiver, items, now)
-        };
-        let is_end = kind == NotificationKind::Resolved;
-        if destinations.iter().all(|it| !is_end && it.chosen == OnCallChoice::WasOnCall) {
-            return self.plan.unreachable.push(delivery(&Destination::default(), items));
-        }
-        for destination in destinations.iter().filter(|it| !is_end || it.send_resolved) {
-            let was_sent = |status| submission.was_sent_to(destination, status);
-            let selected = match (audience, is_end) {
-                (Audience::All, _)
-                    if was_sent(if is_end { Status::Resolved } else { Status::Firing }) =>
-                {
-                    continue;
-                }
-                (Audience::All, _) => {
-                    destination
-                        .select(kind, &submission.receiver, &items, |it| self.episodes.get(it))
-                }
-                (Audience::Misled, true)
-                    if was_sent(Status::Firing) && !was_sent(Status::Resolved) =>
-                {
-                    items.clone()
-                }
-                (Audience::Misled, false) if was_sent(Status::Resolved) => items.clone(),
-                (Audience::Misled, _) => continue,
-            };
-            self.plan.deliveries.extend(in_parts(
-                destination,
-                &delivery(destination, selected),
-                worst,
-            ));
         }
     }
 }

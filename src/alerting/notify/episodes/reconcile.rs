@@ -4,8 +4,9 @@
 
 use super::{
     batch::EpisodeBatch,
+    covering::Covering,
     firings::{Firings, Table, has_own_link},
-    messages,
+    messages::{self, Recipients},
     timing::{earliest_repeat_ms, is_repeat_due, is_suppressed, routes_to},
     worker::Submitter,
 };
@@ -65,9 +66,6 @@ pub(super) type LastEnds<'a> = &'a dyn Fn(
     &BTreeSet<Fingerprint>,
     UnixMs,
 ) -> Result<BTreeMap<Fingerprint, FiringEnd>, StoreError>;
-
-/// Each receiver with an alert of which it is to be notified.
-type Recipients = Vec<(String, Fingerprint)>;
 
 /// The open episodes, so that a round reads only those that it changes.
 #[derive(Debug, Default)]
@@ -160,12 +158,7 @@ impl OpenEpisodes {
             if !self.load_open(&mut episodes, rows, alert)? {
                 continue;
             }
-            episodes.update(alert, |episode| {
-                episode.span = episode.span.closed(end.at, now);
-                (episode.alert.status, episode.alert.ends_at) =
-                    (AlertStatus::Resolved, episode.span.ends_at);
-                (episode.end_reason, episode.no_data) = (end.reason, false);
-            });
+            episodes.update(alert, |episode| episode.close(end.at, end.reason, now));
             // After an end that 0.3.0 has missed, an all-clear would be false if the alert has come back.
             let is_outdated = end.reason.is_none()
                 && (now.since(end.at) > OLD_END_MS
@@ -187,9 +180,10 @@ impl OpenEpisodes {
     ) -> Result<(EpisodeBatch, Recipients), StoreError> {
         let earliest_ms = LazyCell::new(|| earliest_repeat_ms(state));
         let windows = LazyCell::new(|| OpenWindows::at(state, now));
+        let covering = Covering::new(rows, state, Some(round), now);
         let (mut episodes, mut due) = (EpisodeBatch::default(), Vec::new());
         for (&alert, open) in &self.0 {
-            if round.status(alert) != Some(Status::NoData { is_reported: false })
+            if round.status(alert) != Some(Status::NoData)
                 || now.since(open.notified.0) < *earliest_ms
                 || !self.load_open(&mut episodes, rows, alert)?
                 || handling::is_held(rows, alert)
@@ -197,15 +191,20 @@ impl OpenEpisodes {
                 continue;
             }
             let Some(episode) = episodes.latest(alert) else { continue };
-            if is_suppressed(state, &windows, &episode.alert.labels, now) {
+            let (item, receivers) =
+                (episode.item(), due_receivers(state, matching(), episode, now));
+            if receivers.is_empty()
+                || is_suppressed(state, &windows, &episode.alert.labels, now)
+                || covering.covers(episode)
+            {
                 continue;
             }
-            for receiver in due_receivers(state, matching(), episode, now) {
+            for receiver in receivers {
                 episodes.update(alert, |episode| {
                     episode.no_data = true;
                     episode.notified.entry(receiver.clone()).and_modify(|it| it.firing = now);
                 });
-                due.push((receiver, alert));
+                due.push((receiver, item));
             }
         }
         Ok((episodes, due))

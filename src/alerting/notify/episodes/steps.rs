@@ -4,15 +4,16 @@
 //! step, so no step is lost or repeated when the leader changes. Alerts that were notified together stay together.
 
 use super::{
+    covering::Covering,
     firings::{Firings, Table},
     timing,
 };
 use crate::{
     audience::{
-        destination::{Destination, in_parts},
+        destination::{Destination, in_parts, record_start},
         recipients,
     },
-    cluster::{Cluster, decode, encode},
+    cluster::{Cluster, Writes, decode, encode},
     receipt::{Receipt, State},
     record::{
         delivery::Delivery,
@@ -34,11 +35,11 @@ use watchkeep_channel::{
     message::{Item, NotificationKind},
 };
 use watchkeep_model::{
-    Kind, Resource, Revision, UnixMs, cluster::DeclaredState, duration::duration_ms, label::Labels,
+    Kind, Resource, Revision, UnixMs, cluster::DeclaredState, duration::duration_ms,
     maintenance::OpenWindows,
 };
 use watchkeep_observe::rules::round::Status;
-use watchkeep_render::routing::{Matching, notifies_at};
+use watchkeep_render::routing::{self, Branch, Matching, notifies_at};
 use watchkeep_store::{
     StoreError, WriteError,
     command::{Change, Precondition, Space},
@@ -74,6 +75,15 @@ pub(crate) struct Row {
 }
 
 impl Row {
+    /// All steps of a line, without alerts.
+    fn of(line: &Branch) -> Self {
+        let steps = line.steps.iter().filter_map(|step| {
+            Some(Next { after_ms: duration_ms(&step.after)?, receiver: step.addressee() })
+        });
+        let (active, mute) = (line.active_time_intervals.clone(), line.mute_time_intervals.clone());
+        Self { v: 1, items: Vec::new(), steps: steps.collect(), active, mute }
+    }
+
     /// The write that has its first step due at `at`. The same row has the same key.
     fn put(&self, at: UnixMs) -> Change {
         let row = encode(self);
@@ -108,19 +118,8 @@ pub(crate) fn begin(
         let lines = paths.iter().filter_map(|path| path.last());
         let own = lines.filter(|line| line.receiver.as_deref() == Some(receiver));
         for line in own.filter(|line| !line.steps.is_empty()) {
-            let steps = line.steps.iter().filter_map(|step| {
-                let after_ms = duration_ms(&step.after)?;
-                Some(Next { after_ms, receiver: step.addressee() })
-            });
-            let row = Row {
-                v: 1,
-                items: Vec::new(),
-                steps: steps.collect(),
-                active: line.active_time_intervals.clone(),
-                mute: line.mute_time_intervals.clone(),
-            };
             let items = begun.iter().filter(|item| item.fingerprint == alert.fingerprint);
-            rows.entry(row).or_default().extend(items);
+            rows.entry(Row::of(line)).or_default().extend(items);
         }
     }
     let rows = rows.into_iter().filter(|(row, items)| !row.steps.is_empty() && !items.is_empty());
@@ -156,10 +155,20 @@ impl Task for Escalation {
 }
 
 pub(super) async fn take_due(cluster: &dyn Cluster, table: &Table, now: UnixMs) -> RoundResult {
-    let mut result = Ok(());
-    for step in due(cluster, now)? {
+    let (due, state, mut result) =
+        (due(cluster, now)?, cluster.state(), Ok::<_, EscalationError>(()));
+    let tree = due.first().and_then(|_| routing::tree(&state).ok());
+    let matching = tree.as_ref().and_then(|it| Matching::of(it).ok());
+    let covering = Covering::new(cluster, &state, table.round.as_deref(), now);
+    for step in due {
+        let take = async {
+            let (conditions, changes) =
+                plan(cluster, table, (&state, matching.as_ref(), &covering), step, now)?;
+            cluster.write("nobody took an alert", conditions, changes, DEADLINE).await?;
+            Ok(())
+        };
         // One that fails does not hold up the others.
-        result = result.and(take(cluster, table, step, now).await);
+        result = result.and(take.await);
     }
     Ok(result?)
 }
@@ -188,46 +197,76 @@ enum EscalationError {
     Write(#[from] WriteError),
 }
 
-/// Executes the first step of a row, in one write.
-async fn take(
+/// The write that executes the first step of a row.
+fn plan(
     cluster: &dyn Cluster,
     table: &Table,
+    (state, matching, covering): (&DeclaredState, Option<&Matching<'_>>, &Covering<'_>),
     (key, revision, row): DueStep,
     now: UnixMs,
-) -> Result<(), EscalationError> {
+) -> Result<Writes, StoreError> {
     let mut conditions = vec![Precondition::Row(Space::Step, key.clone(), Some(revision))];
     let mut changes = vec![Change::DeleteRow(Space::Step, key)];
-    let state = cluster.state();
     if let Some((row, step)) = row.and_then(|row| row.steps.first().cloned().map(|it| (row, it))) {
-        let (mut notified, mut waiting) = (Vec::new(), BTreeMap::<UnixMs, Vec<Item>>::new());
-        let is_muted = !notifies_at(&state, &row.active, &row.mute, now);
-        let maintenance = OpenWindows::at(&state, now);
-        let is_suppressed =
-            |labels: &Labels| is_muted || timing::is_suppressed(&state, &maintenance, labels, now);
+        let (mut notified, mut waiting) = (Vec::new(), BTreeMap::<(UnixMs, Row), Vec<Item>>::new());
+        let is_muted = !notifies_at(state, &row.active, &row.mute, now);
+        let maintenance = OpenWindows::at(state, now);
+        let is_suppressed = |it: &Episode| {
+            is_muted
+                || timing::is_suppressed(state, &maintenance, &it.alert.labels, now)
+                || covering.covers(it)
+        };
+        let same = Row { items: Vec::new(), ..row.clone() };
         for item in &row.items {
             match decide(cluster, table, *item, &step, &is_suppressed, now)? {
-                StepResult::Notify(revision, episode) => notified.push((revision, *episode)),
-                StepResult::Wait(until) => waiting.entry(until).or_default().push(*item),
+                StepResult::Notify(revision, episode) => match matching
+                    .and_then(|it| replacements(it, &step, &episode))
+                {
+                    None => notified.push((revision, *episode)),
+                    Some(rows) => {
+                        for row in rows {
+                            let at =
+                                UnixMs(now.0 + row.steps[0].after_ms.saturating_sub(step.after_ms));
+                            waiting.entry((at, row)).or_default().push(*item);
+                        }
+                    }
+                },
+                StepResult::Wait(until) => {
+                    waiting.entry((until, same.clone())).or_default().push(*item)
+                }
                 StepResult::Over => {}
             }
         }
-        for (until, items) in waiting {
-            changes.push(Row { items, ..row.clone() }.put(until));
+        for ((until, row), items) in waiting {
+            changes.push(Row { items, ..row }.put(until));
         }
         if let (Some(next), false) = (row.steps.get(1), notified.is_empty()) {
             let items = notified.iter().map(|(_, episode)| episode.item()).collect();
             let at = UnixMs(now.0.saturating_add(next.after_ms));
             changes.push(Row { items, steps: row.steps[1..].to_vec(), ..row.clone() }.put(at));
         }
-        changes.extend(notify(&state, &step.receiver, &mut notified, now));
+        changes.extend(notify(state, &step.receiver, &mut notified, now));
         for (revision, episode) in &notified {
             let key = episode_key(episode.item());
             conditions.push(Precondition::Row(Space::Episode, key.clone(), Some(*revision)));
             changes.push(Change::PutRow(Space::Episode, key, encode(episode)));
         }
     }
-    cluster.write("nobody took an alert", conditions, changes, DEADLINE).await?;
-    Ok(())
+    Ok((conditions, changes))
+}
+
+/// If the alert's lines no longer have `step`, their present steps to those who have not been notified yet.
+fn replacements(matching: &Matching<'_>, step: &Next, episode: &Episode) -> Option<Vec<Row>> {
+    let paths = matching.paths(&episode.alert.labels);
+    let mut rows: Vec<Row> = paths.iter().filter_map(|path| Some(Row::of(path.last()?))).collect();
+    if rows.iter().flat_map(|it| &it.steps).any(|it| it.receiver == step.receiver) {
+        return None;
+    }
+    rows.retain_mut(|row| {
+        row.steps.retain(|it| !episode.notified.contains_key(&it.receiver));
+        !row.steps.is_empty()
+    });
+    Some(rows)
 }
 
 fn decide(
@@ -235,7 +274,7 @@ fn decide(
     table: &Table,
     item: Item,
     step: &Next,
-    is_suppressed: &impl Fn(&Labels) -> bool,
+    is_suppressed: &impl Fn(&Episode) -> bool,
     now: UnixMs,
 ) -> Result<StepResult, StoreError> {
     let found = cluster.row(Space::Episode, &episode_key(item))?;
@@ -251,8 +290,7 @@ fn decide(
             Some(Status::Confirmed) if !table.is_recovering(&episode.alert) => {
                 episode.no_data = false
             }
-            Some(Status::NoData { is_reported: false }) => episode.no_data = true,
-            Some(Status::NoData { is_reported: true }) => return Ok(StepResult::Wait(again(now))),
+            Some(Status::NoData) => episode.no_data = true,
             Some(Status::Pending | Status::Unconfirmed | Status::Confirmed) | None => {
                 return Ok(StepResult::Wait(UnixMs(now.0 + RECHECK_MS)));
             }
@@ -260,7 +298,7 @@ fn decide(
     }
     let firing = handling::began(&episode.span);
     let is_held = handling::holder(cluster, item.fingerprint, firing)?.is_some();
-    if is_held || is_suppressed(&episode.alert.labels) {
+    if is_held || is_suppressed(&episode) {
         return Ok(StepResult::Wait(again(now)));
     }
     // The wait begins anew when an acknowledgement is taken back.
@@ -301,11 +339,7 @@ fn notify(
             .insert(receiver.to_owned(), Notified { firing: now, resolved: None, by_step });
     }
     let destinations = recipients::destinations(state, receiver, now);
-    for contact in destinations.iter().filter_map(Destination::on_call) {
-        for (_, episode) in episodes.iter_mut() {
-            episode.add_contact(receiver, contact);
-        }
-    }
+    episodes.iter_mut().for_each(|(_, episode)| record_start(episode, receiver, &destinations));
     let worst = worst(episodes.iter().map(|(_, episode)| episode));
     let mut changes = Vec::new();
     for (about, items) in &items {

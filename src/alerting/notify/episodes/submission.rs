@@ -5,7 +5,7 @@ use crate::{audience::destination::Destination, receipt::Receipt};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use watchkeep_channel::{
-    alert::{Alert, Status},
+    alert::{Alert, Fingerprint, Status},
     message::MAX_ITEMS,
 };
 use watchkeep_model::{NodeId, UnixMs, label::Labels};
@@ -80,12 +80,22 @@ pub struct Submission {
     /// It comes from a node that was without quorum.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub doubt: Option<Doubt>,
+    /// Its resolved alerts that fire again later in the spool. Older nodes ignore it. Level 7.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub relapsed: BTreeSet<Fingerprint>,
 }
 
 impl Submission {
     /// Whether a node without quorum has sent a message with this status.
     pub(super) fn was_sent(&self, status: Status) -> bool {
         self.notified.iter().any(|it| it.status == status)
+    }
+
+    /// The number of the episode under which a node without quorum has sent that the alert fires.
+    pub(super) fn sent_episode(&self, alert: Fingerprint) -> Option<u32> {
+        let named =
+            self.receipts.iter().flat_map(|it| &it.alerts).find(|it| it.fingerprint == alert);
+        named.map(|it| it.episode).filter(|_| self.was_sent(Status::Firing))
     }
 
     pub(super) fn was_sent_to(&self, destination: &Destination, status: Status) -> bool {
@@ -109,6 +119,7 @@ pub fn split(receiver: &str, mut webhook: Webhook, received: UnixMs) -> Vec<Subm
         notified: BTreeSet::new(),
         receipts: Vec::new(),
         doubt: None,
+        relapsed: BTreeSet::new(),
     };
     let mut parts = Vec::new();
     let (mut alerts, mut bytes) = (Vec::new(), 0);

@@ -161,11 +161,11 @@ impl Worker {
 
     fn hold(&self, held: &Mutex<HeldAlerts>, batch: &[Job], by_job: &HeldByJob) {
         let (table, state) = (self.firings.table(), self.cluster.state());
-        // A short firing would be gone before the next regular round, and the reason of its end unknown.
-        let is_new = |alert: &Alert| {
-            alert.status == Status::Firing
-                && table.status(alert).is_none()
-                && has_own_link(alert, &state)
+        let is_new = |alert: &Alert| match alert.status {
+            // A short firing would be gone before the next regular round, and the reason of its end unknown.
+            Status::Firing => table.status(alert).is_none() && has_own_link(alert, &state),
+            // With thousands of alerts, the next regular round may be twenty seconds away.
+            Status::Resolved => table.confirmed_since(alert).is_some(),
         };
         for (job, alerts) in batch.iter().zip(by_job) {
             lock(held).replace(&job.submission, alerts, now());

@@ -113,17 +113,22 @@ fn prepared(spool: &Spool) -> Result<Option<Prepared>, StoreError> {
         (number, entry, submission)
     };
     let mut prepared: Prepared = entries.into_iter().map(prepare).collect();
-    add_later_ends(&mut prepared);
+    add_later_events(&mut prepared);
     Ok(Some(prepared))
 }
 
-/// Tells the leader with each firing whether its end was sent from here, too. It would send that end again otherwise.
-fn add_later_ends(prepared: &mut Prepared) {
+/// Notes with each firing whether its end was sent from here, and with each end whether the alert has fired again.
+/// Otherwise the leader would repeat that end, or take it back.
+fn add_later_events(prepared: &mut Prepared) {
     let mut ends: BTreeMap<_, BTreeSet<NotifiedLocally>> = BTreeMap::new();
+    let mut firings = BTreeSet::new();
     for (.., submission) in prepared.iter_mut().rev() {
         let key = |alert: &Alert| (submission.receiver.clone(), alert.fingerprint);
         let (firing, resolved): (Vec<_>, Vec<_>) =
             submission.webhook.alerts.iter().partition(|alert| alert.status == Status::Firing);
+        let relapsed = resolved.iter().filter(|it| firings.contains(&key(it)));
+        submission.relapsed = relapsed.map(|it| it.fingerprint).collect();
+        firings.extend(firing.iter().map(|it| key(it)));
         let later =
             firing.into_iter().map(|alert| ends.get(&key(alert)).cloned().unwrap_or_default());
         let for_all = later.reduce(|a, b| &a & &b).filter(|_| resolved.is_empty());

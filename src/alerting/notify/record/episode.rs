@@ -5,7 +5,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_channel::{
-    alert::{Alert, Fingerprint},
+    alert::{Alert, Fingerprint, Status},
     message::Item,
 };
 use watchkeep_model::{UnixMs, firing::EndReason};
@@ -76,10 +76,14 @@ pub struct Episode {
     /// By receiver, the contacts who were notified because they were on call. Level 3.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub people: BTreeMap<String, BTreeSet<String>>,
+    /// By receiver, the channels that got the start. Without an entry, its present ones count. Older nodes ignore it.
+    /// Level 7.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub channels: BTreeMap<String, BTreeSet<String>>,
     /// Without it, an episode that has ended has recovered. Older nodes ignore it. Level 5.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub end_reason: Option<EndReason>,
-    /// Its target had no data when it was last notified. Older nodes ignore it. Level 5.
+    /// Its source had no data when it was last notified. Older nodes ignore it. Level 5.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub no_data: bool,
 }
@@ -88,8 +92,8 @@ impl Episode {
     /// An episode of which no receiver has been notified yet.
     #[must_use]
     pub fn new(span: Span, alert: Alert) -> Self {
-        let (notified, people) = (BTreeMap::new(), BTreeMap::new());
-        Self { v: 1, span, alert, notified, people, end_reason: None, no_data: false }
+        let (notified, people, channels) = Default::default();
+        Self { v: 1, span, alert, notified, people, channels, end_reason: None, no_data: false }
     }
 
     #[must_use]
@@ -105,6 +109,17 @@ impl Episode {
     #[must_use]
     pub fn has_contact(&self, receiver: &str, contact: &str) -> bool {
         self.people.get(receiver).is_some_and(|people| people.contains(contact))
+    }
+
+    /// `None` if the receiver's channels were not recorded.
+    pub(crate) fn has_channel(&self, receiver: &str, channel: &str) -> Option<bool> {
+        self.channels.get(receiver).map(|it| it.contains(channel))
+    }
+
+    pub(crate) fn close(&mut self, end: UnixMs, reason: Option<EndReason>, now: UnixMs) {
+        self.span = self.span.closed(end, now);
+        (self.alert.status, self.alert.ends_at) = (Status::Resolved, self.span.ends_at);
+        (self.end_reason, self.no_data) = (reason, false);
     }
 
     /// Whether it is a message of a program and no alert: closed, and without an end.

@@ -7,14 +7,13 @@ use crate::{
         on_call,
     },
     cluster::{decode, encode},
-    content::compose::resolved_items,
     receipt::{Receipt, State},
     record::{
         delivery::{Attempt, Delivery, DeliveryId},
         episode::{Episode, episode_key},
     },
 };
-use std::{collections::HashSet, time::Duration};
+use std::time::Duration;
 use tokio::time::Instant;
 use watchkeep_base::{backoff::Backoff, clock::now_unix_ms};
 use watchkeep_channel::{
@@ -115,7 +114,8 @@ async fn fail_over(
     let passed_on = pass_on(sending, &mut guard, failed, episodes).await;
     let has_fallback = passed_on.is_some();
     let mut next = passed_on.unwrap_or_default();
-    let mut recorded = next.first().map_or(Ok(()), |next| record_contact(sending, next, &mut full));
+    let mut recorded =
+        next.first().map_or(Ok(()), |next| record_substitute(sending, next, &mut full));
     // A fallback that adds no delivery may already have failed too.
     if let Some(reason) = final_reason.filter(|_| next.is_empty() && failed.receiver != ADMINS) {
         let (cluster, now) = (&*sending.cluster, UnixMs(now_unix_ms()));
@@ -196,20 +196,28 @@ async fn pass_on(
     Some(fallback::pass_on(&state, others, failed, episodes, now))
 }
 
-/// Records the substitute contact in the episodes, so that they get the resolution too.
-fn record_contact(
+/// Records the substitute contact or fallback channel in the episodes, so that it gets the resolution too.
+fn record_substitute(
     sending: &SendingTerm,
     next: &Delivery,
     write: &mut Write,
 ) -> Result<(), StoreError> {
     // Episodes belong to the cluster; without quorum, it learns of the contact at the hand-over.
-    let Some(person) = next.person.as_deref().filter(|_| !next.local) else { return Ok(()) };
-    for item in &next.items {
+    for item in next.items.iter().filter(|_| !next.local) {
         let key = episode_key(*item);
         let Some((revision, bytes)) = sending.cluster.row(Space::Episode, &key)? else { continue };
         let Some(mut episode) = decode::<Episode>(&bytes, "episode") else { continue };
-        if !episode.has_contact(&next.receiver, &person.contact) {
-            episode.add_contact(&next.receiver, &person.contact);
+        let before = episode.clone();
+        match next.person.as_deref().filter(|it| !it.rotation.is_empty()) {
+            Some(person) => episode.add_contact(&next.receiver, &person.contact),
+            None => {
+                _ = episode
+                    .channels
+                    .get_mut(&next.receiver)
+                    .map(|it| it.insert(next.channel.clone()))
+            }
+        }
+        if episode != before {
             write.conditions.push(Precondition::Row(Space::Episode, key.clone(), Some(revision)));
             write.changes.push(Change::PutRow(Space::Episode, key, encode(&episode)));
         }
@@ -217,19 +225,23 @@ fn record_contact(
     Ok(())
 }
 
-/// Removes the alerts that were just reported as resolved from the waiting deliveries.
+/// Removes from the waiting deliveries the episodes that were just reported as resolved, and those before the ones that
+/// were sent: an old end would be the channel's last message about an alert that fires.
 fn shorten_others(
     sending: &SendingTerm,
     sent: &Delivery,
     episodes: &[Episode],
     write: &mut Write,
 ) -> Result<(), StoreError> {
-    let resolved: HashSet<Item> = resolved_items(episodes).collect();
-    if resolved.is_empty() {
-        return Ok(());
-    }
-    let others = sending.queue().sharing(sent, &resolved);
-    for id in others {
+    let next = |it: &Episode| Item {
+        episode: it.span.number.saturating_add(it.span.ends_at.is_some().into()),
+        ..it.item()
+    };
+    let others =
+        sending.queue().before(sent, episodes.iter().filter(|it| !it.is_message()).map(next));
+    for (id, mut outdated) in others {
+        // PagerDuty has an incident for each episode, and needs every end.
+        outdated.retain(|it| sent.kind != "pagerduty" || sent.items.contains(it));
         let Some((revision, bytes)) = sending.cluster.row(Space::Delivery, &id.key())? else {
             continue;
         };
@@ -239,7 +251,7 @@ fn shorten_others(
         if sending.withdraw(&mut other).is_some() {
             write.withdrawn.push(id);
         }
-        other.items.retain(|item| !resolved.contains(item));
+        other.items.retain(|item| !outdated.contains(item));
         if other.items.is_empty() {
             write.changes.push(Change::DeleteRow(Space::Delivery, id.key()));
             write.changes.push(merged_into(&other, &before, sent.id));

@@ -2,7 +2,7 @@
 //! store are durable.
 //!
 //! Each channel, or each recipient of a channel with several, has its own lane, so that one that hangs delays no other.
-//! Two deliveries in a lane that share an episode are never sent concurrently, because their order matters.
+//! Two deliveries in a lane that share an alert are never sent concurrently, and the earlier episode is tried first.
 //!
 //! Lanes that lead to one robot or account share its rate limit. When more is due there than can go singly in this
 //! minute, it goes as digests, the worst first; the last few messages of a minute are kept for them. What has waited
@@ -18,7 +18,7 @@ use super::schedule::Tuning;
 use crate::record::delivery::{Delivery, DeliveryId};
 use budget::{Budget, BudgetKey};
 use lane::Lane;
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap};
 use watchkeep_channel::{
     Account,
     alert::Severity,
@@ -38,6 +38,8 @@ struct Entry {
     severity: Severity,
     /// See [`Queue::gather`].
     gathers: bool,
+    /// The earlier episodes' deliveries that it has let go first since its last attempt.
+    yielded_to: Vec<DeliveryId>,
 }
 
 /// All deliveries that are not finished.
@@ -136,7 +138,14 @@ impl Queue {
         self.n_new += usize::from(delivery.changes.is_none());
         self.entries.insert(
             delivery.id,
-            Entry { delivery, revision, busy: false, severity, gathers: false },
+            Entry {
+                delivery,
+                revision,
+                busy: false,
+                severity,
+                gathers: false,
+                yielded_to: Vec::new(),
+            },
         );
     }
 
@@ -198,7 +207,9 @@ impl Queue {
         let lane = self.lanes.get_mut(&lane_of(&entry.delivery))?;
         entry.busy = true;
         lane.take_out(&entry.delivery);
-        lane.held.extend(&entry.delivery.items);
+        for item in &entry.delivery.items {
+            *lane.held.entry(item.fingerprint).or_default() += 1;
+        }
         lane.busy += 1;
         self.busy += 1;
         Some((entry.delivery.clone(), entry.revision))
@@ -214,7 +225,8 @@ impl Queue {
         if let Some(lane) = self.lanes.get_mut(&key) {
             lane.busy -= 1;
             for item in &items {
-                lane.held.remove(item);
+                let others = lane.held.remove(&item.fingerprint).filter(|n| *n > 1);
+                lane.held.extend(others.map(|n| (item.fingerprint, n - 1)));
             }
             if let Some(class) = ended {
                 let was_failing = lane.failing;
@@ -243,15 +255,19 @@ impl Queue {
         has_room
     }
 
-    /// Waiting deliveries of the same lane that contain some of `items`.
-    pub(crate) fn sharing(&self, of: &Delivery, items: &HashSet<Item>) -> Vec<DeliveryId> {
-        let Some(lane) = self.lanes.get(&lane_of(of)) else { return Vec::new() };
-        let waiting = lane.due.iter().filter_map(|(_, id)| self.entries.get(id));
-        waiting
-            .filter(|entry| entry.delivery.changes.is_none())
-            .filter(|entry| entry.delivery.items.iter().any(|item| items.contains(item)))
-            .map(|entry| entry.delivery.id)
-            .collect()
+    /// The waiting deliveries of the same lane, each with its episodes that come before one of `items`.
+    pub(crate) fn before(
+        &self,
+        of: &Delivery,
+        items: impl Iterator<Item = Item>,
+    ) -> BTreeMap<DeliveryId, Vec<Item>> {
+        let mut found = BTreeMap::<_, Vec<_>>::new();
+        if let Some(lane) = self.lanes.get(&lane_of(of)) {
+            items
+                .flat_map(|it| lane.before(it))
+                .for_each(|(item, id)| found.entry(id).or_default().push(item));
+        }
+        found
     }
 
     /// When something may become due; `None` = nothing waits.

@@ -98,8 +98,11 @@ fn build(deps: &Deps, dry_run: bool, index: Option<String>, outcome: &Outcome) -
         diff: object.diff(),
     };
     // Most warnings name metrics and objects of other projects, so a confined client does not get them.
+    let about_own_text = format!(" ({})", watchkeep_admission::Code::ValueInLabel.as_str());
     let is_visible = |warning: &&String| {
-        deps.visible.is_all() || outcome.narrowings.iter().any(|it| it.warning == **warning)
+        deps.visible.is_all()
+            || warning.ends_with(&about_own_text)
+            || outcome.narrowings.iter().any(|it| it.warning == **warning)
     };
     let blocked = blocked::lines(deps, outcome);
     let warnings = outcome.warnings.iter().filter(is_visible).cloned();

@@ -380,13 +380,13 @@ pub(super) const PAGES: &[Page] = &[
     p(
         "WK-3080",
         "An outage was not notified",
-        "These monitors have been down for longer than their alerts wait. Nobody was notified, and no maintenance, silence, inhibition, dependency, threshold or route explains that. The admins get one message about all of them.",
-        "Take care of the monitors first. `watchkeep alert why instance=NAME` shows how far an alert has come. If it has not fired, check its rule under *Rules*. Otherwise this is a fault of Watchkeep: keep the file of `watchkeep support` for the report.",
+        "These monitors have been down for longer than their alerts wait, or these alerts have been firing for longer than grouping takes. Nobody was notified, and no maintenance, silence, inhibition, dependency, threshold or route explains that. The admins get one message about all of them.",
+        "Take care of the outages first. `watchkeep alert why instance=NAME`, or `alertname=NAME`, shows how far an alert has come. If it has not fired, check its rule under *Rules*. If *Alerts* shows it as inhibited, look for an alert that was posted from outside. Otherwise this is a fault of Watchkeep: keep the file of `watchkeep support` for the report.",
     )
     .zh(
         "有故障未被通知",
-        "这些监控项的故障时间已超过其告警的等待时间，但没有通知任何人，也没有维护、静默、抑制、依赖、阈值或路由可以解释。管理员会收到一条汇总消息。",
-        "请先处理这些监控项。`watchkeep alert why instance=NAME` 会显示告警走到了哪一步。如果告警没有触发，请在 *规则* 页面检查规则；否则这是 Watchkeep 的缺陷，请保留 `watchkeep support` 生成的文件以便报告。",
+        "这些监控项的故障时间已超过其告警的等待时间，或这些告警的触发时间已超过分组所需的时间，但没有通知任何人，也没有维护、静默、抑制、依赖、阈值或路由可以解释。管理员会收到一条汇总消息。",
+        "请先处理这些故障。`watchkeep alert why instance=NAME`（或 `alertname=NAME`）会显示告警走到了哪一步。如果告警没有触发，请在 *规则* 页面检查规则；如果 *告警* 页面显示它被抑制，请查找从外部提交的告警；否则这是 Watchkeep 的缺陷，请保留 `watchkeep support` 生成的文件以便报告。",
     ),
     p(
         "WK-3081",

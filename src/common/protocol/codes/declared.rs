@@ -323,6 +323,17 @@ pub(super) const PAGES: &[Page] = &[
         "提示中有 Prometheus 的错误信息。请在 *规则* 页面修正或停用该规则。常见原因是关联运算中有多条序列匹配到同一条。",
     ),
     p(
+        "WK-1049",
+        "A label contains the alert's value",
+        "Labels identify an alert. With `$value` or `.Value` in one, each new value ends the alert and begins another. That is notified again, is not acknowledged and never escalates; with `for`, it may never fire. This is a warning: it is saved.",
+        "Move the value to an annotation, such as `summary`. A label may still choose among fixed texts with `if`.",
+    )
+    .zh(
+        "标签中含有告警的数值",
+        "标签决定告警的身份。标签中含有 `$value` 或 `.Value` 时，数值每变一次，原告警就结束并产生一条新告警：它会再次通知，处于未确认状态，也不会升级；设置了 `for` 时可能永远不会触发。这只是警告，修改会保存。",
+        "请把数值移到 `summary` 等注解中。标签仍然可以用 `if` 在几个固定文本中选择。",
+    ),
+    p(
         "WK-1050",
         "Not supported yet",
         "The imported file has a part that Watchkeep does not support. It is left out; the rest can be imported.",

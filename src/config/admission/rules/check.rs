@@ -1,6 +1,6 @@
 //! Checks a single rule before it is saved.
 
-use super::lint;
+use super::{lint, value_label};
 use crate::{
     code::Code,
     field_error::{FieldError, Findings},
@@ -42,6 +42,7 @@ pub fn check(
     let mut warnings = Findings::alone();
     let known = lint::MetricIndex::of(state, facts);
     lint::rule("", &rule, &known, &mut warnings);
+    value_label::rule("", &rule, &mut warnings);
     let mut errors = findings.into_errors();
     errors.iter_mut().filter(|error| error.code == Code::PromQl).for_each(|error| {
         if let Err(Fault { place: Some((line, column)), reason }) = promql::check(&rule.expr) {

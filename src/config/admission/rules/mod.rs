@@ -12,6 +12,7 @@ pub mod unit_test;
 pub mod home;
 pub(super) mod lint;
 pub(super) mod project_label;
+pub(super) mod value_label;
 
 mod group_name;
 mod reach;

@@ -40,6 +40,7 @@ pub use storage::check_storage;
 pub use target::probes;
 pub use target::steers_scrape;
 pub use template::may_query as template_may_query;
+pub(super) use template::prints_value;
 pub(super) use threshold::unknown_monitors as unknown_threshold_monitors;
 
 use super::{Code, FieldError, field_error::Findings};

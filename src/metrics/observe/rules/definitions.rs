@@ -1,9 +1,14 @@
 //! Looks up the declarations behind an alert: its monitor, its rule and its threshold. Pure.
 
+use super::cause::lookback_ms;
 use serde_json::{Value, json};
-use std::{cell::OnceCell, collections::HashMap, sync::Arc};
+use std::{
+    cell::OnceCell,
+    collections::{HashMap, HashSet},
+    sync::Arc,
+};
 use watchkeep_model::{
-    Kind,
+    Kind, UnixMs,
     cluster::DeclaredState,
     fingerprint::Fingerprint,
     label::Labels,
@@ -11,9 +16,35 @@ use watchkeep_model::{
 };
 use watchkeep_render::{scrape_timing, thresholds::Thresholds};
 
+/// The monitors that were removed a moment ago, by instance. Their last samples can still raise an alert. The leader
+/// keeps them between rounds.
+#[derive(Default)]
+pub struct RemovedMonitors {
+    declared: Option<Arc<Monitors>>,
+    by_instance: HashMap<String, (Vec<Arc<Monitor>>, UnixMs)>,
+}
+
+impl RemovedMonitors {
+    pub fn update(&mut self, state: &DeclaredState, now: UnixMs) {
+        self.by_instance.retain(|_, (_, at)| now.since(*at) < lookback_ms());
+        let declared = monitor::all(state);
+        let before = self.declared.replace(declared.clone());
+        let Some(before) = before.filter(|it| !Arc::ptr_eq(it, &declared)) else { return };
+        let ids: HashSet<&String> = declared.shared().iter().map(|it| &it.id).collect();
+        for monitor in before.shared().iter().filter(|it| !ids.contains(&it.id)) {
+            let (all, at) =
+                self.by_instance.entry(monitor.label("instance").to_owned()).or_default();
+            all.retain(|it| it.id != monitor.id);
+            all.push(monitor.clone());
+            *at = now;
+        }
+    }
+}
+
 /// Reads a state only as far as it is needed: most rounds need nothing.
 pub struct Definitions<'s> {
     state: &'s DeclaredState,
+    removed: Option<&'s RemovedMonitors>,
     monitors: OnceCell<Arc<Monitors>>,
     by_id: OnceCell<HashMap<String, Arc<Monitor>>>,
     thresholds: OnceCell<Arc<Thresholds>>,
@@ -23,7 +54,29 @@ impl<'s> Definitions<'s> {
     #[must_use]
     pub fn new(state: &'s DeclaredState) -> Self {
         let (monitors, by_id, thresholds) = Default::default();
-        Self { state, monitors, by_id, thresholds }
+        Self { state, removed: None, monitors, by_id, thresholds }
+    }
+
+    #[must_use]
+    pub fn with_removed(self, removed: &'s RemovedMonitors) -> Self {
+        Self { removed: Some(removed), ..self }
+    }
+
+    /// The id of the monitor that owns an alert with these labels, or did until a moment ago.
+    pub(super) fn owner_id(&self, labels: &Labels) -> Option<String> {
+        let removed = || {
+            self.removed?
+                .by_instance
+                .get(labels.get("instance")?)?
+                .0
+                .iter()
+                .find(|it| it.owns(labels))
+        };
+        self.owner(labels).or_else(|| removed().map(|it| &**it)).map(|it| it.id.clone())
+    }
+
+    pub(super) fn feature_level(&self) -> u32 {
+        self.state.meta.feature_level
     }
 
     fn monitors(&self) -> &Monitors {

@@ -1,17 +1,16 @@
 //! Whether a firing that the replicas no longer have is over, and why. Pure.
 //!
-//! An alert also disappears when its target has no data, its labels change or its rule is not evaluated. So its absence
-//! counts only at an evaluation that succeeded, on a replica that had data of its target.
+//! Its absence counts only at an evaluation that succeeded. Then a change of the declarations decides, or else the data.
 
 use super::{
+    cause::{Finding, MAX_WAIT_MS, Verdict},
     definitions::Definitions,
     observed::{SeenAlert, SeenRule, SeenRules, State},
     snapshot::Snapshot,
-    targets::{Evaluation, TargetState, Targets},
     track::TrackedAlert,
 };
 use crate::prometheus::Replica;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use watchkeep_model::{
     UnixMs,
     fingerprint::Fingerprint,
@@ -23,13 +22,16 @@ use watchkeep_model::{
 /// Alerts whose names differ only in one of these are one problem at several severities.
 const SEVERITIES: [&str; 3] = ["Critical", "Warning", "Unknown"];
 
+/// One problem may change these labels. The last is that of a check's own delay, whose rule is a copy of the pack's.
+const SAME_PROBLEM: [&str; 3] = ["alertname", "severity", "alert_after"];
+
 /// The rules of one replica that has caught up.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ReplicaRules {
     pub replica: Replica,
     pub rules: SeenRules,
-    /// The targets that [`super::track::needed_targets`] names. A query that failed has no entry.
-    pub targets: BTreeMap<Evaluation, Targets>,
+    /// About the firings that [`super::track::departures`] names.
+    pub findings: BTreeMap<Fingerprint, Finding>,
 }
 
 /// The decision about a firing whose alert has disappeared.
@@ -48,7 +50,7 @@ pub(super) enum RuleState {
     NotEvaluated,
     Failed,
     Active,
-    Inactive { at: UnixMs, interval_ms: u64 },
+    Inactive { at: UnixMs },
 }
 
 pub(super) fn name(labels: &Labels) -> &str {
@@ -67,49 +69,72 @@ pub(super) fn family(name: &str) -> Vec<String> {
     }
 }
 
-fn is_template(value: &str) -> bool {
+pub(super) fn is_template(value: &str) -> bool {
     value.contains("{{")
 }
 
-/// Whether `rule` can have raised an alert with these labels.
+/// Whether `rule` can have raised an alert with these labels. Thanos Rule lists its external labels with each rule.
 fn fits(rule: &SeenRule, labels: &Labels) -> bool {
     let agrees = |(name, value): (&String, &String)| {
-        is_template(value) || labels.get(name).is_none_or(|it| it == value)
+        is_template(value)
+            || name == "replica"
+            || name.starts_with("watchkeep_")
+            || labels.get(name).map_or("", String::as_str) == value
     };
     rule.labels.iter().all(agrees)
 }
 
 impl ReplicaRules {
-    /// The rules with the alert's name, and their interval. If its group has none, the rule may have moved.
-    fn rules_of(&self, alert: &TrackedAlert) -> Vec<(&SeenRule, u64)> {
+    /// The rules with the alert's name, and their groups. If its group has none, the rule may have moved.
+    fn rules_of(&self, alert: &TrackedAlert) -> Vec<(&str, &SeenRule)> {
         let name = name(&alert.labels);
         let named = self.rules.groups.iter().flat_map(|(group, seen)| {
-            let rules = seen.rules.iter().filter(move |rule| rule.name == name);
-            rules.map(move |rule| (*group == alert.group, (rule, seen.interval_ms)))
+            seen.rules
+                .iter()
+                .filter(move |rule| rule.name == name)
+                .map(|rule| (group.as_str(), rule))
         });
-        let (own, others): (Vec<_>, Vec<_>) = named.partition(|(is_own, _)| *is_own);
-        let moved =
-            others.into_iter().filter(|(_, (rule, _))| own.is_empty() && fits(rule, &alert.labels));
-        moved.chain(own.iter().copied()).map(|(_, rule)| rule).collect()
+        let (own, mut moved): (Vec<_>, Vec<_>) =
+            named.partition(|(group, _)| *group == alert.group);
+        moved.retain(|(_, rule)| fits(rule, &alert.labels));
+        if own.is_empty() { moved } else { own }
+    }
+
+    /// The group and the rules that can have raised the alert: those that explain the most of its labels.
+    pub(super) fn origin(&self, alert: &TrackedAlert) -> Option<(&str, Vec<&SeenRule>)> {
+        let mut rules = self.rules_of(alert);
+        rules.retain(|(_, rule)| fits(rule, &alert.labels));
+        let (group, best) = *rules.iter().max_by_key(|(_, rule)| rule.labels.len())?;
+        Some((
+            group,
+            rules.into_iter().map(|it| it.1).filter(|it| it.labels == best.labels).collect(),
+        ))
     }
 
     pub(super) fn state(&self, fingerprint: Fingerprint, alert: &TrackedAlert) -> RuleState {
         let rules = self.rules_of(alert);
-        if rules.iter().any(|(rule, _)| rule.active.contains_key(&fingerprint)) {
+        if rules.iter().any(|(_, rule)| rule.active.contains_key(&fingerprint)) {
             return RuleState::Active;
         }
-        let evaluations = rules.iter().map(|&(rule, interval_ms)| {
-            let at = rule.last_evaluation.filter(|_| rule.health == "ok")?;
-            Some((at, interval_ms))
-        });
-        match evaluations.min() {
+        // A failing rule of the same name says nothing about this alert.
+        let rules =
+            self.origin(alert).map_or_else(|| rules.iter().map(|it| it.1).collect(), |it| it.1);
+        match rules.iter().map(|rule| rule.last_evaluation.filter(|_| rule.health == "ok")).min() {
             None => RuleState::NotLoaded,
-            Some(None) if rules.iter().any(|(rule, _)| rule.health == "err") => RuleState::Failed,
+            Some(None) if rules.iter().any(|rule| rule.health == "err") => RuleState::Failed,
             Some(None) => RuleState::NotEvaluated,
-            Some(Some((at, interval_ms))) => RuleState::Inactive { at, interval_ms },
+            Some(Some(at)) => RuleState::Inactive { at },
         }
     }
 }
+
+pub(super) fn verdict(fingerprint: Fingerprint, evaluations: &Evaluations<'_>) -> Verdict {
+    let findings = evaluations.iter().map(|(it, _)| it.findings.get(&fingerprint));
+    Finding::combine(findings.map(|it| it.copied().unwrap_or(Finding::UNKNOWN)))
+}
+
+/// The replicas that did not have an alert, each with the time of that evaluation.
+pub(super) type Evaluations<'a> = Vec<(&'a ReplicaRules, UnixMs)>;
 
 /// All that one round knows.
 pub struct Evidence<'a> {
@@ -149,32 +174,21 @@ impl Evidence<'_> {
         self.definitions.owner(&alert.labels).or_else(by_id)
     }
 
-    pub(super) fn evaluation(
-        &self,
-        alert: &TrackedAlert,
-        at: UnixMs,
-        interval_ms: u64,
-    ) -> Evaluation {
-        let scrape_ms = self.definitions.scrape_interval_ms(self.monitor(alert));
-        Evaluation { at, interval_ms, scrape_ms }
+    /// The labels of the alert's monitor that the alert lacks, or has with another value.
+    pub(super) fn relabelled(&self, alert: &TrackedAlert) -> BTreeSet<String> {
+        let differs = |(name, value): &(&String, &String)| {
+            let is_plain = || !IDENTITY.contains(&name.as_str()) && !name.starts_with("__");
+            alert.labels.get(*name).map_or_else(is_plain, |it| it != *value)
+        };
+        let labels = self.monitor(alert).into_iter().flat_map(|it| &it.labels);
+        labels.filter(differs).map(|(name, _)| name.clone()).collect()
     }
 
-    /// The best state of the alert's target at these evaluations. The outer `None`: some shard did not respond.
-    pub(super) fn target(
-        &self,
-        alert: &TrackedAlert,
-        evaluations: &[(&ReplicaRules, Evaluation)],
-    ) -> Option<Option<TargetState>> {
-        let labels = self.monitor(alert).map_or(&alert.labels, |monitor| &monitor.labels);
-        if !labels.contains_key("instance") {
-            return Some(None);
-        }
-        let mut shards: BTreeMap<&str, Option<Option<TargetState>>> = BTreeMap::new();
-        for (replica, evaluation) in evaluations {
-            let best = shards.entry(replica.replica.component).or_default();
-            *best = (*best).max(replica.targets.get(evaluation).map(|it| it.state(labels)));
-        }
-        shards.into_values().try_fold(None, |best, state| Some(best.max(state?)))
+    /// Replicas scrape at different moments. So a twin may find nothing within one scrape interval of a firing's start,
+    /// and raise the same alert after the first replica has ended it.
+    pub(super) fn may_precede_scrape(&self, alert: &TrackedAlert, at: UnixMs) -> bool {
+        self.replicas.len() > 1
+            && at.since(alert.since) < self.definitions.scrape_interval_ms(self.monitor(alert))
     }
 
     /// The evaluations that found the alert inactive; `None` while some shard has not evaluated its rule.
@@ -182,7 +196,7 @@ impl Evidence<'_> {
         &self,
         fingerprint: Fingerprint,
         alert: &TrackedAlert,
-    ) -> Option<Vec<(&ReplicaRules, Evaluation)>> {
+    ) -> Option<Evaluations<'_>> {
         let (mut found, mut failing) = (Vec::new(), Vec::new());
         for replica in self.replicas {
             match replica.state(fingerprint, alert) {
@@ -191,9 +205,7 @@ impl Evidence<'_> {
                 RuleState::NotEvaluated | RuleState::Failed => {
                     failing.push(replica.replica.component)
                 }
-                RuleState::Inactive { at, interval_ms } => {
-                    found.push((replica, self.evaluation(alert, at, interval_ms)))
-                }
+                RuleState::Inactive { at } => found.push((replica, at)),
             }
         }
         let has_twin = |shard: &&str| found.iter().any(|(it, _)| it.replica.component == *shard);
@@ -216,20 +228,26 @@ impl Evidence<'_> {
             let is_failing = has(RuleState::Failed) && !has(RuleState::Active);
             return if is_failing { Outcome::NoData } else { Outcome::Wait };
         };
-        let at = evaluations.iter().map(|(_, it)| it.at).max().unwrap_or(self.now);
-        let end = |reason| Outcome::End(at.min(self.now).max(alert.since), reason);
+        let at = evaluations.iter().map(|(_, at)| *at).max().unwrap_or(self.now);
+        let level = self.definitions.feature_level();
+        let end = |reason: EndReason| {
+            Outcome::End(at.min(self.now).max(alert.since), reason.at_level(level))
+        };
         let rules: Vec<&SeenRule> =
-            self.replicas.iter().flat_map(|it| it.rules_of(alert)).map(|(rule, _)| rule).collect();
+            self.replicas.iter().flat_map(|it| it.rules_of(alert)).map(|(_, rule)| rule).collect();
         let monitor = self.monitor(alert);
 
         let key = (stem(name(&alert.labels)), alert.labels.get("instance"));
         let candidates = successors.0.get(&key).into_iter().flatten();
         let successor = candidates
-            .filter(|(_, other)| succeeds(&alert.labels, &other.labels, monitor, &rules))
+            .filter(|(_, other)| succeeds(alert, other, monitor, &rules))
             .map(|(fingerprint, other)| self.snapshot.state(*fingerprint, other))
             .max();
         match successor {
             Some(State::Firing) => return end(EndReason::Replaced),
+            Some(_) if alert.last_seen.is_some_and(|it| at.since(it) >= MAX_WAIT_MS) => {
+                return end(EndReason::Replaced);
+            }
             // If it recovers before it fires, those who were notified of this alert get the true all-clear.
             Some(_) => return Outcome::Wait,
             None => {}
@@ -251,35 +269,46 @@ impl Evidence<'_> {
         if !has_moved && (alert.definition.is_some_and(is_changed) || is_off()) {
             return end(EndReason::Changed);
         }
-        let is_too_early = evaluations.len() > 1
-            && evaluations.iter().any(|(_, it)| it.may_precede_scrape(alert.since));
-        match self.target(alert, &evaluations) {
-            None | Some(Some(TargetState::Flapping)) => Outcome::Wait,
-            Some(Some(TargetState::Down)) => Outcome::NoData,
-            Some(Some(TargetState::Gone)) if monitor.is_some() => Outcome::NoData,
-            Some(Some(TargetState::Gone)) => end(EndReason::Removed),
-            Some(None) if has_moved || alert.no_data && monitor.is_some() => Outcome::NoData,
-            Some(_) if has_moved => end(EndReason::Changed),
-            Some(_) if is_too_early => Outcome::Wait,
-            Some(Some(TargetState::Up) | None) => end(EndReason::Recovered),
+        let is_too_early = evaluations.iter().any(|(_, at)| self.may_precede_scrape(alert, *at));
+        match verdict(fingerprint, &evaluations) {
+            Verdict::Holds | Verdict::Wait => Outcome::Wait,
+            Verdict::NoData => Outcome::NoData,
+            _ if has_moved => end(EndReason::Changed),
+            _ if is_too_early => Outcome::Wait,
+            Verdict::Gone => end(EndReason::Gone),
+            Verdict::Unmatched => end(EndReason::Unmatched),
+            Verdict::Recovered => end(EndReason::Recovered),
         }
     }
 }
 
-/// Whether `new` is the same problem as `old`: they differ only in labels that the monitor or the rule gives them.
-fn succeeds(old: &Labels, new: &Labels, monitor: Option<&Monitor>, rules: &[&SeenRule]) -> bool {
+/// Whether `other` is the same problem: it differs only in severity, or in labels whose declaration has changed.
+fn succeeds(
+    alert: &TrackedAlert,
+    other: &SeenAlert,
+    monitor: Option<&Monitor>,
+    rules: &[&SeenRule],
+) -> bool {
+    let (old, new) = (&alert.labels, &other.labels);
+    let is_newer = other.active_at > alert.since;
+    let is_rule_changed = is_newer && !rules.iter().any(|rule| fits(rule, old));
     let is_explained = |(name, value): (&String, &String)| {
-        let by_rule = |rule: &&SeenRule| {
-            rule.labels.get(name).is_some_and(|it| it == value || is_template(it))
-        };
         old.get(name) == Some(value)
-            || ["alertname", "severity"].contains(&name.as_str())
+            || SAME_PROBLEM.contains(&name.as_str())
             || monitor.is_some_and(|monitor| monitor.label(name) == value)
-            || rules.iter().any(by_rule)
+            || is_rule_changed && rules.iter().any(|rule| rule.labels.get(name) == Some(value))
+            // An exporter's label appears when the feature level becomes 7.
+            || name == "replica" && !old.contains_key(name)
+    };
+    // A label that a rule of the old alert still sets has not been removed.
+    let is_kept_or_removed = |name: &String| {
+        new.contains_key(name)
+            || is_newer && !rules.iter().any(|it| fits(it, old) && it.labels.contains_key(name))
+            || SAME_PROBLEM.contains(&name.as_str())
     };
     let has_same_subject = match monitor {
         Some(monitor) => monitor.owns(new),
         None => IDENTITY.iter().all(|name| new.contains_key(*name) || !old.contains_key(*name)),
     };
-    has_same_subject && new.iter().all(is_explained)
+    has_same_subject && new.iter().all(is_explained) && old.keys().all(is_kept_or_removed)
 }

@@ -18,14 +18,11 @@ mod row;
 
 pub use entry::{Entry, EntryId, Filter};
 pub use fired::{Fired, FiredByRule};
-pub use firings::{Firing, FiringEnd, last_ends, tracked};
+pub use firings::{Firing, FiringEnd, last_ends, table, tracked};
 
 use super::track::{Active, TrackedAlert, Transition, apply};
 use bytes::Bytes;
-use key::{
-    DAY_MS, after, count_key, count_prefix, day, day_of_count, fingerprint_of, rule_of_count,
-    state_key,
-};
+use key::{DAY_MS, after, count_key, count_prefix, day, day_of_count, rule_of_count, state_key};
 use row::{Row, decode, entry, fitting, is_of, put};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -175,16 +172,8 @@ impl AlertLog {
             LogState { revision: head.as_ref().map(|(at, _)| *at), ..LogState::default() };
         book.head = head.and_then(|(_, value)| decode(&value)).unwrap_or_default();
         book.stored_watched = book.head.watched;
-        let mut start = b"s".to_vec();
-        loop {
-            let rows = self.store.rows(Space::AlertState, &start, STRIDE)?;
-            let Some((last, ..)) = rows.last() else { return Ok(book) };
-            start = after(last);
-            for (key, _, value) in &rows {
-                let known = fingerprint_of(key).zip(decode::<TrackedAlert>(value));
-                book.active.extend(known);
-            }
-        }
+        book.active = table(|space, start, limit| self.store.rows(space, start, limit))?;
+        Ok(book)
     }
 
     /// The state after `transitions`, and the changes that store it. `updates` replace rows of the table afterwards.

@@ -226,7 +226,7 @@ fn n_samples(series: &[Series]) -> usize {
     series.iter().map(|series| series.values.len()).sum()
 }
 
-fn evaluations(series: Vec<Series>, external: &ExternalLabels) -> Evaluations {
+pub(super) fn evaluations(series: Vec<Series>, external: &ExternalLabels) -> Evaluations {
     let mut evaluations = Evaluations::new();
     for Series { mut metric, values } in series {
         metric.remove("__name__");

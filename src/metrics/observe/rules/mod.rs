@@ -3,9 +3,10 @@
 //!
 //! ```text
 //! replicas ─► snapshot ─► track: table + snapshot → changes ─► log (table and history) ─► round ─► notifier
-//!                           ▲ ending: whether a firing that is gone is over, and why
+//!                           ▲ ending: whether a firing that is gone is over, and why ◄─ cause: the replicas' data
 //! ```
 
+pub mod cause;
 pub mod definitions;
 pub mod ending;
 pub mod log;
@@ -16,7 +17,6 @@ mod queries;
 mod response;
 pub mod round;
 pub mod snapshot;
-pub mod targets;
 pub mod track;
 mod unreadable;
 mod watcher;

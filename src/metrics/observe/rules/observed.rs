@@ -8,8 +8,8 @@ use crate::prometheus::{Prometheus, QueryRequest, all_shards_responded, each};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, time::Duration};
 use watchkeep_model::{
-    NodeId, UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, heartbeat, label::Labels,
-    spec,
+    NodeId, UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, firing::own_replica_labels,
+    heartbeat, label::Labels, spec,
 };
 
 /// The state of a rule or of one of its alerts, ordered by severity.
@@ -60,6 +60,10 @@ pub struct SeenAlert {
 pub struct SeenRule {
     /// Name of the alert or of the recorded series.
     pub name: String,
+    /// Its expression as it runs, with thresholds.
+    pub query: String,
+    /// Its `keep_firing_for`.
+    pub keep_firing_ms: u64,
     /// As the evaluating program reports them.
     pub labels: Labels,
     /// Whether it is an alerting rule.
@@ -107,23 +111,26 @@ pub struct SeenRules {
 
 /// Labels that Prometheus adds when it sends an alert. They are part of its identity in Alertmanager.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct ExternalLabels(pub Labels);
+pub struct ExternalLabels {
+    cluster: String,
+    level: u32,
+}
 
 impl ExternalLabels {
     /// Those that all replicas of the cluster share, that is, without `replica`.
     #[must_use]
     pub fn of(state: &DeclaredState) -> Self {
-        Self([("cluster".to_owned(), state.meta.name.clone())].into())
+        Self { cluster: state.meta.name.clone(), level: state.meta.feature_level }
     }
 
-    /// The labels of an alert as Alertmanager receives them. `replica` is removed from every alert, also if an
-    /// exporter has set it.
-    pub(super) fn add(&self, mut labels: Labels) -> Labels {
-        labels.remove("replica");
-        for (name, value) in &self.0 {
-            if !value.is_empty() && !labels.contains_key(name) {
-                labels.insert(name.clone(), value.clone());
-            }
+    /// The labels of an alert as Alertmanager receives them.
+    #[must_use]
+    pub fn add(&self, mut labels: Labels) -> Labels {
+        let is_own =
+            |value: &str| own_replica_labels(self.level).is_none_or(|it| it.contains(&value));
+        labels.retain(|name, value| name != "replica" || !is_own(value));
+        if !self.cluster.is_empty() {
+            labels.entry("cluster".to_owned()).or_insert_with(|| self.cluster.clone());
         }
         labels
     }
@@ -235,6 +242,8 @@ impl SeenRules {
 fn blank(rule: &Rule) -> SeenRule {
     SeenRule {
         name: rule.name.clone(),
+        query: rule.query.clone(),
+        keep_firing_ms: milliseconds(rule.keep_firing_for),
         labels: rule.labels.clone(),
         alerting: rule.kind == "alerting",
         for_ms: milliseconds(rule.duration),
@@ -342,7 +351,7 @@ mod tests {
             let response = responses[usize::try_from(node).unwrap() - 1].as_ref().ok_or("down")?;
             Ok((200, json!({"status": "success", "data": {"groups": [response]}}).to_string()))
         });
-        let external = ExternalLabels([("cluster".to_owned(), "demo".to_owned())].into());
+        let external = ExternalLabels { cluster: "demo".to_owned(), level: 6 };
         rules(&prometheus, "", &external, TIMEOUT).await
     }
 

@@ -4,11 +4,7 @@
 //! evaluating the last samples for five minutes, and fires alerts about something that it no longer watches. If the target
 //! is added again, they go on until it has been scraped, and the rules have been evaluated after that.
 
-use super::{
-    missed::UnixSeconds,
-    snapshot::LOOKBACK_MS,
-    targets::{self, TargetState},
-};
+use super::{cause::plan::instance_matcher, missed::UnixSeconds, snapshot::LOOKBACK_MS};
 use crate::prometheus::QueryRequest;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -125,7 +121,7 @@ impl Search {
     /// scrape. They only get fewer, so `instances` are those of the last result. Pushed series have no target.
     pub(super) fn request(self, instances: Option<&BTreeSet<String>>) -> QueryRequest {
         let Self { since, now, lag_ms, .. } = self;
-        let selector = instances.map(targets::instance_selector).unwrap_or_default();
+        let selector = instances.map(instance_matcher).unwrap_or_default();
         let (up, at) = (format!("up{{sender=\"\", {selector}}}"), UnixSeconds(since));
         let range = now.since(since).saturating_sub(lag_ms).max(1);
         let query = format!(
@@ -166,19 +162,6 @@ impl Orphans {
             }
         }
         Self(all)
-    }
-
-    /// The state of a target, given the one that its samples show. A sample from before the start proves no recovery.
-    pub(super) fn state(&self, labels: &Labels, sampled: TargetState) -> TargetState {
-        let mut targets =
-            labels.get("instance").and_then(|it| self.0.get(it)).into_iter().flatten();
-        if self.owns(labels) {
-            TargetState::Gone
-        } else if targets.any(|(target, is_unscraped)| *is_unscraped && target == labels) {
-            sampled.min(TargetState::Flapping)
-        } else {
-            sampled
-        }
     }
 
     /// Whether a series or alert comes from an orphan: of the targets whose labels it has, the one with the most.
@@ -274,11 +257,6 @@ mod tests {
         assert!(owns("restored", &[]), "its samples are from before it was removed");
         assert!(owns("failed, then removed", &[]) && owns("failed, then restored", &[]));
         assert!(!owns("failing slowly", &[]));
-        let state = |instance| orphans.state(&labels(instance, &[]), TargetState::Up);
-        assert_eq!(
-            ["restored", "slow", "scraped"].map(state),
-            [TargetState::Gone, TargetState::Flapping, TargetState::Up]
-        );
         assert!(!owns("removed", &[]), "an aggregate may have other sources");
     }
 }

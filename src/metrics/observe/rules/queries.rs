@@ -1,20 +1,20 @@
 //! What one round reads from the replicas.
 //!
 //! It reads the active alerts of each replica, which costs next to nothing while there are few, however many rules
-//! there are. Rules and targets are read only for alerts that have changed.
+//! there are. Rules and series are read only for alerts that have changed.
 
 use super::{
     ending::ReplicaRules,
+    missed::UnixSeconds,
     observed::{ExternalLabels, SeenRules, merge_alert},
     orphans::{self, Orphans, Search, Suspects, SuspectsByReplica},
     response,
     snapshot::{Alerts, Coverage, Gaps, Snapshot},
-    targets::{self, Evaluation, TargetState, Targets},
     unreadable::ReadFailures,
 };
 use crate::{
-    preview::samples::Instant as Vector,
-    prometheus::{Prometheus, QueryError, QueryRequest, Replica, data, form},
+    preview::samples::{Instant as Vector, Series},
+    prometheus::{Prometheus, QueryError, QueryRequest, Replica, data, first, form},
 };
 use futures_util::future::join_all;
 use std::{
@@ -37,8 +37,8 @@ const MAX_NAMED: usize = 30;
 
 pub(super) struct RoundQueries<'a> {
     prometheus: &'a dyn Prometheus,
-    state: &'a DeclaredState,
-    external: &'a ExternalLabels,
+    pub(super) state: &'a DeclaredState,
+    pub(super) external: &'a ExternalLabels,
     /// By node and component.
     orphans: BTreeMap<(NodeId, &'static str), Orphans>,
     failures: Mutex<ReadFailures>,
@@ -148,7 +148,7 @@ impl<'a> RoundQueries<'a> {
         if names.is_empty() {
             return Vec::new();
         }
-        let request = QueryRequest::get(format!("/api/v1/rules{}", rule_filter(names)));
+        let request = QueryRequest::get(format!("/api/v1/rules{}", rule_filter("alert", names)));
         let read = async |replica: Replica| {
             let response = self.query::<response::Rules>(replica, &request).await;
             let response = response.map_err(|error| self.record_failure(replica, error)).ok()?;
@@ -159,7 +159,7 @@ impl<'a> RoundQueries<'a> {
                 }
                 rules.add(group, self.external);
             }
-            Some(ReplicaRules { replica, rules, targets: BTreeMap::new() })
+            Some(ReplicaRules { replica, rules, findings: BTreeMap::new() })
         };
         let responses = join_all(snapshot.replicas.iter().copied().map(read)).await;
         let found: Vec<ReplicaRules> = responses.into_iter().flatten().collect();
@@ -171,40 +171,40 @@ impl<'a> RoundQueries<'a> {
         found
     }
 
-    pub(super) async fn targets(
+    /// The recording rules with these names whose results the replica's rules read.
+    pub(super) async fn recordings(
         &self,
-        replica: &mut ReplicaRules,
-        needed: BTreeMap<Evaluation, BTreeSet<String>>,
-    ) {
-        for (evaluation, instances) in needed {
-            // Thanos Rule has no series to query, and its rules have no single target.
-            if replica.replica.component == shard::RULE {
-                replica.targets.insert(evaluation, Targets::default());
-                continue;
-            }
-            let request = targets::request(self.state, evaluation, &instances);
-            let targets = match self.query::<Vector>(replica.replica, &request).await {
-                Ok(vector) => {
-                    let orphans =
-                        self.orphans.get(&(replica.replica.node, replica.replica.component));
-                    let series = vector.result.into_iter().map(|mut it| {
-                        it.metric.remove("__name__");
-                        let sampled = TargetState::of(it.value.value);
-                        let state =
-                            orphans.map_or(sampled, |orphans| orphans.state(&it.metric, sampled));
-                        (it.metric, state)
-                    });
-                    series.collect()
-                }
-                // A refusal would come again in every round, and no alert would ever end.
-                Err(QueryError::Refused(error)) => {
-                    tracing::warn!(error, "alerts end without a check of their targets");
-                    Targets::default()
-                }
-                Err(error) => return self.record_failure(replica.replica, error),
-            };
-            replica.targets.insert(evaluation, targets);
+        replica: Replica,
+        names: &BTreeSet<String>,
+    ) -> Result<SeenRules, QueryError> {
+        let request = QueryRequest::get(format!("/api/v1/rules{}", rule_filter("record", names)));
+        let mut groups = self.query::<response::Rules>(replica, &request).await?.groups;
+        // Thanos Rule also reads what the shards record, and they all have the same rules.
+        let is_shard = |it: &Replica| it.has_caught_up && it.component != shard::RULE;
+        if replica.component == shard::RULE
+            && let Some(shard) = self.prometheus.replicas().into_iter().find(is_shard)
+        {
+            groups.extend(self.query::<response::Rules>(shard, &request).await?.groups);
         }
+        let mut rules = SeenRules::default();
+        groups.into_iter().for_each(|group| rules.add(group, self.external));
+        Ok(rules)
+    }
+
+    /// Evaluates a query over the series that the replica's rules read. For Thanos Rule, those are all.
+    pub(super) async fn series(
+        &self,
+        replica: Replica,
+        query: &str,
+        at: UnixMs,
+    ) -> Result<Vec<Series>, QueryError> {
+        let time = UnixSeconds(at).to_string();
+        let request = QueryRequest::post("/api/v1/query", &[("query", query), ("time", &time)]);
+        let response: Option<response::QueryResult> = match replica.component {
+            shard::RULE => first(self.prometheus, &request, QUERY_TIMEOUT).await?.1.data,
+            _ => Some(self.query(replica, &request).await?),
+        };
+        Ok(response.map(|it| it.result).unwrap_or_default())
     }
 
     pub(super) fn into_failures(self) -> ReadFailures {
@@ -227,11 +227,11 @@ impl<'a> RoundQueries<'a> {
     }
 }
 
-pub(super) fn rule_filter(names: &BTreeSet<String>) -> String {
+pub(super) fn rule_filter(kind: &str, names: &BTreeSet<String>) -> String {
     if names.len() > MAX_NAMED {
-        return "?type=alert".to_owned();
+        return format!("?type={kind}");
     }
     let fields: Vec<(&str, &str)> =
         names.iter().map(|name| ("rule_name[]", name.as_str())).collect();
-    format!("?type=alert&{}", form(&fields))
+    format!("?type={kind}&{}", form(&fields))
 }

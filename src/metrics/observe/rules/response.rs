@@ -1,5 +1,6 @@
-//! `/api/v1/rules` and `/api/v1/alerts` of Prometheus and Thanos Rule.
+//! The responses of Prometheus and Thanos Rule.
 
+use crate::preview::samples::Series;
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeMap;
 use watchkeep_model::{UnixMs, label::Labels};
@@ -26,6 +27,11 @@ pub(super) struct Group {
 pub(super) struct Rule {
     pub(super) name: String,
     #[serde(default)]
+    pub(super) query: String,
+    /// Seconds.
+    #[serde(default)]
+    pub(super) keep_firing_for: f64,
+    #[serde(default)]
     pub(super) labels: Labels,
     #[serde(rename = "type")]
     pub(super) kind: String,
@@ -51,6 +57,12 @@ pub(super) struct Rule {
 pub(super) struct Alerts {
     #[serde(default, alias = "Alerts", deserialize_with = "list")]
     pub(super) alerts: Vec<ActiveAlert>,
+}
+
+/// `data` of `/api/v1/query`. The series of a vector are without their value.
+#[derive(Debug, Deserialize)]
+pub(super) struct QueryResult {
+    pub(super) result: Vec<Series>,
 }
 
 /// One pending or firing alert.

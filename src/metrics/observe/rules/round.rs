@@ -20,11 +20,8 @@ pub enum Status {
     Confirmed,
     /// It fires until it is known whether it has ended.
     Unconfirmed,
-    /// Its target has no data.
-    NoData {
-        /// Another alert about that target has begun since.
-        is_reported: bool,
-    },
+    /// Its source has no data.
+    NoData,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -38,25 +35,18 @@ pub struct Round {
     pub doubtful: BTreeSet<Fingerprint>,
     /// Alerts of parents that are up again, and go on firing only for the monitors behind them.
     pub recovering: BTreeSet<Fingerprint>,
+    /// For each alert without data, the firings about its instance that have begun since. They may report the cause.
+    pub later_firings: HashMap<Fingerprint, Vec<Fingerprint>>,
 }
 
 impl Round {
     #[must_use]
     pub fn new(table: &Active, snapshot: Snapshot) -> Self {
-        let mut latest: HashMap<&String, UnixMs> = HashMap::new();
-        if table.values().any(|alert| alert.no_data) {
-            for alert in table.values().filter(|alert| !alert.no_data) {
-                let Some(instance) = alert.labels.get("instance") else { continue };
-                let since = latest.entry(instance).or_default();
-                *since = alert.since.max(*since);
-            }
-        }
         let alerts = table.iter().map(|(fingerprint, alert)| {
             let status = if alert.state != State::Firing {
                 Status::Pending
             } else if alert.no_data {
-                let other = alert.labels.get("instance").and_then(|it| latest.get(it));
-                Status::NoData { is_reported: other.is_some_and(|since| *since > alert.since) }
+                Status::NoData
             } else if snapshot.alerts.contains_key(fingerprint) {
                 Status::Confirmed
             } else {
@@ -71,13 +61,34 @@ impl Round {
             .filter(|(_, it)| it.is_kept && it.labels.contains_key(PARENT_LABEL));
         let recovering = kept.map(|(fingerprint, _)| *fingerprint).collect();
         let Snapshot { at, coverage, doubtful, .. } = snapshot;
-        Self { at, coverage, alerts, doubtful, recovering }
+        Self { at, coverage, alerts, doubtful, recovering, later_firings: later_firings(table) }
     }
 
     #[must_use]
     pub fn status(&self, alert: Fingerprint) -> Option<Status> {
         self.alerts.get(&alert).map(|(status, _)| *status)
     }
+}
+
+fn later_firings(table: &Active) -> HashMap<Fingerprint, Vec<Fingerprint>> {
+    let mut without_data: HashMap<_, Vec<_>> = HashMap::new();
+    for (fingerprint, alert) in table.iter().filter(|(_, it)| it.no_data) {
+        without_data
+            .entry(alert.labels.get("instance"))
+            .or_default()
+            .push((*fingerprint, alert.since));
+    }
+    without_data.remove(&None);
+    let mut later: HashMap<_, Vec<_>> = HashMap::new();
+    for (fingerprint, alert) in
+        table.iter().filter(|(_, it)| it.state == State::Firing && !it.no_data)
+    {
+        let earlier = without_data.get(&alert.labels.get("instance")).into_iter().flatten();
+        for (other, _) in earlier.filter(|(_, since)| *since < alert.since) {
+            later.entry(*other).or_default().push(*fingerprint);
+        }
+    }
+    later
 }
 
 /// Connects the watcher with the notifier. Cheap to clone.

@@ -12,10 +12,10 @@
 //! pending, as after a restart or a time without data.
 
 use super::{
-    ending::{Evidence, Outcome, ReplicaRules, Successors, family, name},
+    cause::{Departures, Verdict},
+    ending::{Evaluations, Evidence, Outcome, ReplicaRules, Successors, family, name, verdict},
     observed::{SeenAlert, SeenRule, State},
     snapshot::{Coverage, Snapshot},
-    targets::{Evaluation, TargetState},
 };
 use serde::{Deserialize, Serialize};
 use std::{
@@ -34,7 +34,7 @@ pub struct TrackedAlert {
     pub state: State,
     /// The time of its last transition.
     pub since: UnixMs,
-    /// No replica has it, because its target has no data. Older nodes ignore it. Level 5.
+    /// No replica has it, because its source has no data. Older nodes ignore it. Level 5.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub no_data: bool,
     /// Id of the monitor that it is about. Older nodes ignore it. Level 5.
@@ -43,12 +43,28 @@ pub struct TrackedAlert {
     /// Hash of the expression and threshold under which it fires. Older nodes ignore it. Level 5.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub definition: Option<Fingerprint>,
+    /// The last round that had it, while no replica does. Older nodes ignore it. Level 7.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_seen: Option<UnixMs>,
 }
 
 impl TrackedAlert {
     #[must_use]
     pub const fn new(labels: Labels, group: String, state: State, since: UnixMs) -> Self {
-        Self { labels, group, state, since, no_data: false, monitor: None, definition: None }
+        Self {
+            labels,
+            group,
+            state,
+            since,
+            no_data: false,
+            monitor: None,
+            definition: None,
+            last_seen: None,
+        }
+    }
+
+    fn last_seen_or(&self, watched: UnixMs) -> UnixMs {
+        self.last_seen.unwrap_or(watched).max(self.since)
     }
 
     /// As far as the row knows it.
@@ -112,30 +128,37 @@ pub fn needed_rules(table: &Active, snapshot: &Snapshot, watched: UnixMs) -> BTr
     gone.into_iter().flat_map(family).chain(moved.into_iter().map(str::to_owned)).collect()
 }
 
-/// For each of the evidence's replicas, the instances whose targets a round has to query, by evaluation.
+/// For each of `replicas`, which are those of the evidence, the firings whose data a round has to read.
 #[must_use]
-pub fn needed_targets(
-    table: &Active,
+pub fn departures<'a>(
+    table: &'a Active,
+    replicas: &'a [ReplicaRules],
     evidence: &Evidence<'_>,
-) -> Vec<BTreeMap<Evaluation, BTreeSet<String>>> {
-    let mut needed = vec![BTreeMap::<_, BTreeSet<_>>::new(); evidence.replicas.len()];
-    let source_rules = source_rules(evidence.replicas);
+) -> Vec<Vec<Departures<'a>>> {
+    let mut all: Vec<_> = replicas.iter().map(|_| BTreeMap::new()).collect();
+    let source_rules = source_rules(replicas);
     for (fingerprint, known) in table.iter().filter(|(_, known)| known.state == State::Firing) {
         let evaluations =
             match (evidence.snapshot.alerts.get(fingerprint), source_rules.get(fingerprint)) {
                 (None, _) => evidence.evaluations(*fingerprint, known).unwrap_or_default(),
-                (Some(alert), Some(source)) => interruption(known, alert, source, evidence),
-                (Some(_), None) => Vec::new(),
+                (Some(alert), Some(source)) if !known.no_data => {
+                    interruption(known, alert, source, evidence)
+                }
+                (Some(_), _) => continue,
             };
-        for (replica, evaluation) in evaluations {
-            let labels = evidence.monitor(known).map_or(&known.labels, |monitor| &monitor.labels);
-            let position = evidence.replicas.iter().position(|it| it.replica == replica.replica);
-            if let (Some(position), Some(instance)) = (position, labels.get("instance")) {
-                needed[position].entry(evaluation).or_default().insert(instance.clone());
-            }
+        for (replica, by_rule) in replicas.iter().zip(&mut all) {
+            let evaluation = evaluations.iter().find(|(it, _)| it.replica == replica.replica);
+            let Some(&(_, at)) = evaluation else { continue };
+            let Some((group, rules)) = replica.origin(known) else { continue };
+            let (last_seen, relabelled) =
+                (known.last_seen_or(evidence.watched), evidence.relabelled(known));
+            let key = (group, &rules[0].name, &rules[0].labels, at, last_seen, relabelled.clone());
+            let (interval_ms, firings) = (replica.rules.groups[group].interval_ms, Vec::new());
+            let new = Departures { group, interval_ms, rules, at, last_seen, relabelled, firings };
+            by_rule.entry(key).or_insert(new).firings.push((*fingerprint, known));
         }
     }
-    needed
+    all.into_iter().map(|it| it.into_values().collect()).collect()
 }
 
 /// All changes since the last round. With `adopt`, firings that go on take the present definition as theirs.
@@ -158,14 +181,17 @@ pub fn changes(table: &Active, evidence: &Evidence<'_>, adopt: bool) -> Vec<Aler
             None => Vec::new(),
         };
         let is_outdated = |it: &&TrackedAlert| {
-            it.state == State::Firing && (adopt || it.no_data || it.definition.is_none())
+            it.state == State::Firing
+                && (adopt || it.no_data || it.last_seen.is_some() || it.definition.is_none())
         };
         let row = match (transitions.last(), known.filter(is_outdated)) {
             (Some(last), _) => row_after(last),
-            (None, Some(known)) => Some(TrackedAlert { no_data: false, ..known.clone() }),
+            (None, Some(known)) => {
+                Some(TrackedAlert { no_data: false, last_seen: None, ..known.clone() })
+            }
             (None, None) => continue,
         };
-        let row = row.map(|row| with_origin(row, evidence, adopt));
+        let row = row.map(|row| with_origin(row, known, evidence, adopt));
         if !transitions.is_empty() || row.as_ref() != known {
             changes.push(AlertChange { fingerprint: *fingerprint, transitions, row });
         }
@@ -174,10 +200,14 @@ pub fn changes(table: &Active, evidence: &Evidence<'_>, adopt: bool) -> Vec<Aler
 }
 
 /// Records the definitions that a firing depends on, so that a recovery can be distinguished from a change of them.
-fn with_origin(mut row: TrackedAlert, evidence: &Evidence<'_>, adopt: bool) -> TrackedAlert {
+fn with_origin(
+    mut row: TrackedAlert,
+    known: Option<&TrackedAlert>,
+    evidence: &Evidence<'_>,
+    adopt: bool,
+) -> TrackedAlert {
+    row.monitor = evidence.definitions.owner_id(&row.labels).or_else(|| known?.monitor.clone());
     if row.state == State::Firing && (adopt || row.definition.is_none()) {
-        let owner = evidence.definitions.owner(&row.labels).map(|monitor| monitor.id.clone());
-        row.monitor = owner.or(row.monitor);
         row.definition = Some(evidence.definitions.hash(&row.group, &row.labels));
     }
     row
@@ -223,16 +253,21 @@ fn gone<'e>(
     };
     if known.state != State::Firing {
         let evaluations = evidence.evaluations(fingerprint, known)?;
-        let at = evaluations.iter().map(|(_, it)| it.at).max().unwrap_or(evidence.now);
+        let at = evaluations.iter().map(|(_, at)| *at).max().unwrap_or(evidence.now);
         return ended(at.min(evidence.now).max(known.since), None);
     }
     match evidence.outcome(fingerprint, known, successors) {
         Outcome::End(at, reason) => ended(at, Some(reason)),
-        Outcome::NoData if !known.no_data => {
-            let row = Some(TrackedAlert { no_data: true, ..known.clone() });
-            Some(AlertChange { fingerprint, transitions: Vec::new(), row })
+        outcome => {
+            let no_data = known.no_data || outcome == Outcome::NoData;
+            let last_seen = Some(known.last_seen_or(evidence.watched));
+            let row = TrackedAlert { no_data, last_seen, ..known.clone() };
+            (row != *known).then(|| AlertChange {
+                fingerprint,
+                transitions: Vec::new(),
+                row: Some(row),
+            })
         }
-        Outcome::NoData | Outcome::Wait => None,
     }
 }
 
@@ -261,24 +296,24 @@ fn interruption<'e>(
     alert: &SeenAlert,
     source: &SourceRule<'_>,
     evidence: &Evidence<'e>,
-) -> Vec<(&'e ReplicaRules, Evaluation)> {
+) -> Evaluations<'e> {
     let interval_ms = source.interval_ms;
     let at = UnixMs(alert.active_at.0.saturating_sub(interval_ms));
-    if !has_restarted(known, alert, evidence.watched) || at <= known.since {
-        return Vec::new();
-    }
-    let evaluation = evidence.evaluation(known, at, interval_ms);
-    if evidence.replicas.len() > 1 && evaluation.may_precede_scrape(known.since) {
+    if !has_restarted(known, alert, evidence.watched)
+        || at <= known.since
+        || evidence.may_precede_scrape(known, at)
+    {
         return Vec::new();
     }
     let has_run =
         |it: &&ReplicaRules| it.replica.ready_since.is_some_and(|it| it <= evidence.watched);
     let witnesses = evidence.replicas.iter().filter(has_run);
-    witnesses.map(|replica| (replica, evaluation)).collect()
+    witnesses.map(|replica| (replica, at)).collect()
 }
 
 /// Whether an alert that is active has ended and begun again since the last round.
 fn was_interrupted(
+    fingerprint: Fingerprint,
     known: &TrackedAlert,
     alert: &SeenAlert,
     source: &SourceRule<'_>,
@@ -294,8 +329,7 @@ fn was_interrupted(
             .is_none_or(|it| it == evidence.definitions.hash(&known.group, &known.labels))
     };
     known.state != State::Firing
-        || is_same_rule()
-            && matches!(evidence.target(known, &evaluations), Some(None | Some(TargetState::Up)))
+        || is_same_rule() && verdict(fingerprint, &evaluations) == Verdict::Recovered
 }
 
 /// The transitions of an alert that is active.
@@ -309,7 +343,9 @@ fn advance(
     let mut transitions = Vec::new();
     let (mut state, mut since) =
         known.map_or((State::Inactive, UnixMs(0)), |it| (it.state, it.since));
-    if let Some(known) = known.filter(|known| was_interrupted(known, alert, source, evidence)) {
+    if let Some(known) =
+        known.filter(|known| was_interrupted(fingerprint, known, alert, source, evidence))
+    {
         let at = UnixMs(alert.active_at.0.saturating_sub(source.interval_ms));
         (state, since) = (State::Inactive, at.min(evidence.now).max(since));
         let reason = (known.state == State::Firing).then_some(EndReason::Recovered);

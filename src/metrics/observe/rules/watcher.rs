@@ -2,14 +2,15 @@
 
 use super::{
     AlertLog,
-    definitions::Definitions,
+    cause::{reader::Reader, readings::Readings},
+    definitions::{Definitions, RemovedMonitors},
     ending::{Evidence, ReplicaRules},
     log::{Draft, LogState},
     missed::{self, Gap},
     observed::{self, ExternalLabels},
     orphans::SuspectsByReplica,
     queries::{QUERY_TIMEOUT, RoundQueries, rule_filter},
-    round::{Round, Rounds, Status},
+    round::{Round, Rounds},
     snapshot::{Coverage, Gaps, Snapshot},
     track::{self, AlertChange},
     unreadable::UnreadableReplicas,
@@ -17,7 +18,7 @@ use super::{
 use crate::prometheus::Prometheus;
 use futures_util::future::join_all;
 use std::{
-    collections::BTreeSet,
+    collections::{BTreeMap, BTreeSet},
     sync::Arc,
     time::{Duration, Instant},
 };
@@ -26,7 +27,7 @@ use watchkeep_model::{Kind, NodeId, Revision, UnixMs, cluster::DeclaredState};
 use watchkeep_store::{Store, StoreError, WriteError, command::Command};
 use watchkeep_task::{RoundResult, Task, async_trait};
 
-/// Between two rounds: twenty times as long as the last one took, or four times while an end is being confirmed, within
+/// Between two rounds: twenty times as long as the last one took, or four times while alerts are leaving, within
 /// these limits.
 const PAUSE: [Duration; 2] = [Duration::from_secs(2), Duration::from_secs(20)];
 /// For a write.
@@ -65,11 +66,16 @@ enum RoundError {
 pub struct Term {
     /// The duration of the last round.
     took: Duration,
+    /// Ends are being confirmed, or more are likely to follow.
+    is_ending: bool,
     swept: Option<Instant>,
     /// `None` at first and after a failure, when it is not known what was written.
     log: Option<LogState>,
     gaps: Gaps,
+    removed: RemovedMonitors,
     suspects: SuspectsByReplica,
+    /// By node and component.
+    readings: BTreeMap<(NodeId, &'static str), Readings>,
     unreadable: UnreadableReplicas,
     /// The last round had complete coverage, so nothing was missed since.
     is_watching: bool,
@@ -102,11 +108,11 @@ impl Task for FiringTracker {
     const STARTS_AT_ONCE: bool = true;
 
     async fn wait(&mut self, term: &mut Term) {
-        let is_ending = |round: Arc<Round>| {
-            round.coverage >= Coverage::Complete
-                && round.alerts.values().any(|(status, _)| *status == Status::Unconfirmed)
+        let factor = match term.readings.values().any(|it| it.has_backlog) {
+            true => 0,
+            false if term.is_ending => 4,
+            false => 20,
         };
-        let factor = if self.rounds.latest().is_some_and(is_ending) { 4 } else { 20 };
         let pause = (term.took * factor).clamp(PAUSE[0], PAUSE[1]);
         // Requests start a round early, but rounds never take more than half of the time.
         tokio::time::sleep(term.took.min(PAUSE[0])).await;
@@ -142,6 +148,7 @@ impl FiringTracker {
         };
         let state = self.store.state();
         let (external, watched) = (ExternalLabels::of(&state), log.head.watched);
+        term.removed.update(&state, now());
         let listed = self.prometheus.replicas();
         let queries =
             RoundQueries::begin(&*self.prometheus, &state, &external, &listed, &mut term.suspects)
@@ -155,17 +162,33 @@ impl FiringTracker {
         }
         term.is_watching = is_complete;
 
-        let needed = with_evidence(&state, &snapshot, &replicas, watched, |evidence| {
-            track::needed_targets(&log.active, evidence)
-        });
-        join_all(replicas.iter_mut().zip(needed).map(|(it, needed)| queries.targets(it, needed)))
-            .await;
+        let departures =
+            with_evidence(&state, &term.removed, &snapshot, &replicas, watched, |evidence| {
+                track::departures(&log.active, &replicas, evidence)
+            });
+        let findings = term.readings.values().flat_map(Readings::findings);
+        let known = findings.filter(|(_, it)| it.has_history).map(|it| it.0).collect();
+        let (mut previous, mut reads) = (std::mem::take(&mut term.readings), Vec::new());
+        for (&ReplicaRules { replica, .. }, departures) in replicas.iter().zip(departures) {
+            let previous = previous.remove(&(replica.node, replica.component)).unwrap_or_default();
+            reads.push(previous.renew(Reader { queries: &queries, replica }, departures, &known));
+        }
+        for (readings, it) in join_all(reads).await.into_iter().zip(&mut replicas) {
+            it.findings = readings.findings().collect();
+            term.readings.insert((it.replica.node, it.replica.component), readings);
+        }
         term.unreadable.update(queries.into_failures(), Instant::now());
         let adopt = term.adopts(&state);
-        let changes = with_evidence(&state, &snapshot, &replicas, watched, |evidence| {
-            track::changes(&log.active, evidence, adopt)
-        });
+        let changes =
+            with_evidence(&state, &term.removed, &snapshot, &replicas, watched, |evidence| {
+                track::changes(&log.active, evidence, adopt)
+            });
 
+        term.is_ending = is_complete
+            && log
+                .active
+                .iter()
+                .any(|(alert, row)| !row.no_data && !snapshot.alerts.contains_key(alert));
         let watched = if is_complete { snapshot.at } else { watched };
         for batch in changes.chunks(BATCH) {
             log = self.write(log, batch, watched).await?;
@@ -210,8 +233,13 @@ impl FiringTracker {
         if names.is_empty() {
             return Ok(log);
         }
-        let rules =
-            observed::rules(&*self.prometheus, &rule_filter(&names), external, QUERY_TIMEOUT).await;
+        let rules = observed::rules(
+            &*self.prometheus,
+            &rule_filter("alert", &names),
+            external,
+            QUERY_TIMEOUT,
+        )
+        .await;
         let found =
             gap.transitions(&evaluations, &log.active, &rules, &self.store.state(), snapshot);
         for batch in found.chunks(BATCH) {
@@ -261,6 +289,7 @@ impl FiringTracker {
 
 fn with_evidence<T>(
     state: &DeclaredState,
+    removed: &RemovedMonitors,
     snapshot: &Snapshot,
     replicas: &[ReplicaRules],
     watched: UnixMs,
@@ -269,7 +298,7 @@ fn with_evidence<T>(
     decide(&Evidence {
         snapshot,
         replicas,
-        definitions: &Definitions::new(state),
+        definitions: &Definitions::new(state).with_removed(removed),
         watched,
         now: now(),
     })

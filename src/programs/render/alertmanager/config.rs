@@ -3,18 +3,19 @@
 
 use super::CONFIG;
 use crate::{
-    Context, RenderError, dependencies, heartbeat,
+    Context, RenderError, heartbeat,
     process::socket,
-    routing::{self, NOBODY, Timing},
+    routing::{self, InhibitRule, NOBODY, Timing, inhibit_rules},
     spec, yaml,
 };
 use serde::Serialize;
 use serde_json::{Value, json};
 use watchkeep_model::{
     Kind,
+    duration::duration_ms,
     heartbeat::RECEIVER,
     matcher::{Matcher, Op},
-    spec::{Inhibition, TimeInterval},
+    spec::TimeInterval,
 };
 
 #[derive(Serialize)]
@@ -50,14 +51,6 @@ pub(crate) struct Branch<'a> {
     routes: Vec<Self>,
 }
 
-#[derive(Serialize)]
-struct InhibitRule {
-    source_matchers: Vec<String>,
-    target_matchers: Vec<String>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    equal: Vec<String>,
-}
-
 pub(super) fn file(context: &Context<'_>) -> Result<Vec<u8>, RenderError> {
     let mut tree = routing::tree(context.state)?;
     let own = own_branch(context, tree.receiver.clone(), std::mem::take(&mut tree.children));
@@ -72,7 +65,7 @@ pub(super) fn file(context: &Context<'_>) -> Result<Vec<u8>, RenderError> {
     }));
     let config = Config {
         route: branch(&tree),
-        inhibit_rules: inhibit_rules(context)?,
+        inhibit_rules: inhibit_rules(context.state, &context.facts.muted_parents)?,
         receivers,
         time_intervals: time_intervals(context)?,
     };
@@ -121,26 +114,14 @@ fn with_inherited_timing<'a>(branch: &'a routing::Branch, inherited: &Timing) ->
 
 /// Alertmanager repeats a group at every flush, so the notifier always knows who may be notified now. The notifier
 /// decides for each alert whether it is new, or due for a repeat.
+///
+/// It counts from the end of the last notification, so a whole group interval would skip every second flush. It forgets
+/// a notification after twice this time, so less than half would lose the ends of alerts from outside.
 fn repeat_interval(timing: &Timing) -> Option<String> {
-    let intervals = [&timing.repeat_interval, &timing.group_interval].into_iter().flatten();
-    intervals.min_by_key(|text| watchkeep_model::duration::duration_ms(text)).cloned()
-}
-
-fn inhibit_rules(context: &Context<'_>) -> Result<Vec<InhibitRule>, RenderError> {
-    let rules = context.state.of(Kind::Inhibition).map(|resource| {
-        let declared: &Inhibition = spec(resource)?;
-        let equal = routing::equal(declared);
-        let Inhibition { mut source_matchers, mut target_matchers, .. } = declared.clone();
-        source_matchers.push(heartbeat::exclusion_matcher());
-        target_matchers.push(heartbeat::exclusion_matcher());
-        Ok(InhibitRule { source_matchers, target_matchers, equal })
-    });
-    let of_dependencies = dependencies::inhibitions(context.state, &context.facts.muted_parents)
-        .into_iter()
-        .map(|(source_matchers, target_matchers)| {
-            Ok(InhibitRule { source_matchers, target_matchers, equal: Vec::new() })
-        });
-    rules.chain(of_dependencies).collect()
+    let group_ms = timing.group_interval.as_deref().and_then(duration_ms);
+    group_ms
+        .map(|ms| format!("{}ms", (ms * 2).div_ceil(3)))
+        .or_else(|| timing.repeat_interval.clone())
 }
 
 fn time_intervals(context: &Context<'_>) -> Result<Vec<Value>, RenderError> {

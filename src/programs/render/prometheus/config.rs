@@ -64,7 +64,7 @@ pub(super) fn file(
                 alert_relabel_configs: if thanos::has_own_labels(context) {
                     thanos::alert_relabeling(context)
                 } else {
-                    vec![json!({"action": "labeldrop", "regex": "replica"})]
+                    thanos::drop_from_alerts(context, &[])
                 },
                 alertmanagers: alertmanagers(context),
             },

@@ -26,7 +26,8 @@ pub use describe::{describe_matchers, phrase};
 pub use explain::{
     Explanation, MatchedInhibition, MatchedRoute, explain, is_silenced, notifies_at,
 };
-pub use inhibition::equal;
+pub use inhibition::{ActiveInhibitions, equal};
+pub(crate) use inhibition::{InhibitRule, inhibit_rules};
 pub use matching::Matching;
 pub use shift::{Notified, Shift, shifts};
 

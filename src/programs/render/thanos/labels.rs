@@ -13,7 +13,10 @@ use super::bucket;
 use crate::{Context, Replica};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use watchkeep_model::shard::{LABEL as SHARD, OF_RULE, Shard};
+use watchkeep_model::{
+    firing::own_replica_labels,
+    shard::{LABEL as SHARD, OF_RULE, Shard},
+};
 
 const REPLICA: &str = "watchkeep_replica";
 /// Cluster and node, as `CLUSTER/NODE`.
@@ -67,10 +70,18 @@ pub(super) fn of_rule(context: &Context<'_>, replica: Replica) -> BTreeMap<&'sta
 
 /// Sets `cluster` on alerts that have none, as an external label would, and drops our own external labels.
 pub(crate) fn alert_relabeling(context: &Context<'_>) -> Vec<Value> {
-    vec![
-        cluster(context),
-        json!({"action": "labeldrop", "regex": format!("replica|{}", names(context).join("|"))}),
-    ]
+    [vec![cluster(context)], drop_from_alerts(context, &names(context))].concat()
+}
+
+/// Drops `names`, and `replica` where it may be ours. An alert has the same labels with and without Thanos.
+pub(crate) fn drop_from_alerts(context: &Context<'_>, names: &[&str]) -> Vec<Value> {
+    let drop = |names: &[&str]| json!({"action": "labeldrop", "regex": names.join("|")});
+    let Some(own) = own_replica_labels(context.state.meta.feature_level) else {
+        return vec![drop(&[&["replica"], names].concat())];
+    };
+    let clear = json!({"source_labels": ["replica"], "regex": own.join("|"), "target_label": "replica",
+        "replacement": ""});
+    [clear].into_iter().chain((!names.is_empty()).then(|| drop(names))).collect()
 }
 
 /// Gives series for a remote storage the labels that they would have without Thanos. The shard's label stays, since two

@@ -27,7 +27,8 @@ pub(super) mod store;
 pub use bucket::list_of_uploaded;
 pub use labels::ORIGIN;
 pub(super) use labels::{
-    alert_relabeling, empty_labels, external_labels, has_own_labels, sent_relabeling, with_cluster,
+    alert_relabeling, drop_from_alerts, empty_labels, external_labels, has_own_labels,
+    sent_relabeling, with_cluster,
 };
 
 use super::{Context, Placement, cross_target, known::ControlRequest};

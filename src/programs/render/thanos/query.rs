@@ -73,6 +73,7 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
         "--log.format=json".to_owned(),
     ]);
     args.extend(server_tls(context));
+    args.extend(crate::prometheus::lookback_flag());
     let mut component = frame.component(Process {
         program: "thanos",
         args,

@@ -73,6 +73,7 @@ impl Rehearsal {
             authority: Authority::Table { table: &self.table, is_retry: self.is_retry },
             destinations: &self.destinations,
             limits: LIMITS,
+            restored: None,
             is_repeat_due: &|_, since_ms| since_ms >= 14_400_000,
             is_suppressed: &|_| self.is_suppressed,
         };

@@ -132,19 +132,18 @@ async fn open_episodes_of_an_older_release_are_closed_and_only_a_recent_end_is_s
 }
 
 #[tokio::test]
-async fn an_alert_without_data_repeats_unless_another_reports_its_target_or_it_is_acknowledged() {
-    let no_data = |is_reported| Some((Status::NoData { is_reported }, 0));
+async fn an_alert_without_data_repeats_unless_it_is_acknowledged() {
+    let no_data = Some((Status::NoData, 0));
     let mut case = Case::new(|_| {}).await;
-    assert_eq!(case.round(59, no_data(false), None).await, []);
-    assert_eq!(case.round(61, no_data(true), None).await, []);
-    let sent = case.round(62, no_data(false), None).await;
+    assert_eq!(case.round(59, no_data, None).await, []);
+    let sent = case.round(62, no_data, None).await;
     assert_eq!(
         (sent.len(), sent[0].about, case.episode().no_data),
         (1, NotificationKind::Repeat, true)
     );
-    assert_eq!(case.round(63, no_data(false), None).await, []);
+    assert_eq!(case.round(63, no_data, None).await, []);
     case.decisions.act(act("ann", 64, TAKE), 0).await;
-    assert_eq!(case.round(200, no_data(false), None).await, []);
+    assert_eq!(case.round(200, no_data, None).await, []);
 }
 
 #[tokio::test]
@@ -164,4 +163,25 @@ async fn an_outside_alertmanager_has_to_report_the_end_too() {
         "another replica still fires"
     );
     assert_eq!(case.round(8, None, end).await.len(), 1);
+}
+
+#[tokio::test]
+async fn the_end_goes_to_the_channel_that_got_the_start_unless_that_was_deleted() {
+    for (is_deleted, expected) in [(false, "hook"), (true, "new")] {
+        let mut case = Case::new(|_| {}).await;
+        {
+            let mut declared = case.decisions.0.shared.declared.lock().unwrap();
+            declared.put(
+                Kind::Channel,
+                "new",
+                json!({"type": "webhook", "url": "http://127.0.0.1:1/"}),
+            );
+            declared.put(Kind::Receiver, "ops", json!({"channels": ["new"]}));
+            if is_deleted {
+                declared.remove(Kind::Channel, "hook");
+            }
+        }
+        let sent = case.round(5, None, Some((4, Some(EndReason::Recovered)))).await;
+        assert_eq!(sent.iter().map(|it| &it.channel).collect::<Vec<_>>(), [expected]);
+    }
 }

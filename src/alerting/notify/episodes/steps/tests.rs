@@ -1,10 +1,10 @@
 use super::*;
 use crate::{
     flow_tests::{Node, declared, within},
-    record::handling::ActionRequest,
+    record::{episode::latest_episode, handling::ActionRequest},
     testing::{
         Shared,
-        decisions::{Decisions, TAKE, act, at},
+        decisions::{Decisions, TAKE, act, at, x},
         round,
     },
 };
@@ -31,9 +31,7 @@ fn escalation_policy(url: &str, after: &str) -> Declared {
 impl Decisions {
     /// Runs the steps that are due at `minute`. Returns the receiver and kind of everything queued so far.
     async fn escalate_at(&self, minute: u64) -> Vec<(String, NotificationKind)> {
-        for step in due(&*self.0, at(minute)).unwrap() {
-            take(&*self.0, &Table::default(), step, at(minute)).await.unwrap();
-        }
+        take_due(&*self.0, &Table::default(), at(minute)).await.unwrap();
         self.queued()
     }
 }
@@ -168,4 +166,44 @@ async fn no_step_is_lost_or_repeated_when_the_leader_dies_at_each() {
     let mut all: Vec<String> = inbox.messages(0).into_iter().map(|it| it.receiver).collect();
     all.sort();
     assert_eq!(all, ["boss", "boss", "lead", "lead", "ops", "ops"]);
+}
+
+#[tokio::test]
+async fn a_step_that_the_policy_has_replaced_goes_to_the_new_receiver() {
+    use NotificationKind::Firing;
+    let decisions = Decisions::new(escalation_policy("http://127.0.0.1:1", "10m"));
+    decisions.post("firing", 0, 1).await;
+    let line = json!({"receiver": "ops", "steps": [{"after": "15m", "receiver": "boss"}]});
+    let policy = json!({"receiver": "ops", "lines": [line]});
+    decisions.0.shared.declared.lock().unwrap().put(Kind::Policy, "all", policy);
+    assert_eq!(decisions.escalate_at(11).await, expected(&[("ops", Firing)]));
+    assert_eq!(decisions.escalate_at(16).await, expected(&[("boss", Firing), ("ops", Firing)]));
+}
+
+#[tokio::test]
+async fn only_a_notified_alert_that_is_as_severe_takes_over_from_one_without_data() {
+    for (severity, project, receiver, takes_over) in [
+        ("critical", "bank", Some("ops"), true),
+        ("critical", "bank", Some("boss"), false),
+        ("critical", "", None, false),
+        ("info", "", Some("ops"), false),
+    ] {
+        let decisions = Decisions::new(escalation_policy("http://127.0.0.1:1", "10m"));
+        decisions.post("firing", 0, 1).await;
+        let mut other = latest_episode(&*decisions.0, x()).unwrap().unwrap();
+        other.alert.fingerprint.0 += 1;
+        other
+            .alert
+            .labels
+            .extend([("severity".into(), severity.into()), ("project".into(), project.into())]);
+        other.notified =
+            receiver.map(|it| (it.to_owned(), Notified::at(at(5)))).into_iter().collect();
+        let row = Change::PutRow(Space::Episode, episode_key(other.item()), encode(&other));
+        decisions.0.write("test", Vec::new(), vec![row], DEADLINE).await.unwrap();
+        let mut round = round(at(11), Coverage::Steady, &[(x(), Status::NoData, at(0))]);
+        round.later_firings.insert(x(), vec![other.alert.fingerprint]);
+        let table = Table { round: Some(Arc::new(round)), ..Table::default() };
+        take_due(&*decisions.0, &table, at(11)).await.unwrap();
+        assert_eq!(decisions.queued().len() == 1, takes_over, "{severity} {receiver:?}");
+    }
 }

@@ -1,28 +1,43 @@
 //! A model of one Alertmanager: it has the last word on each alert, and sends no end of a silenced one.
 
 use super::{
-    GROUP_INTERVAL, GROUP_WAIT, clock,
+    GROUP_INTERVAL, GROUP_WAIT, LONG_GROUP_INTERVAL, clock,
     world::{World, monitor_of},
 };
 use crate::episodes::submission::{Submission, Webhook, split};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_channel::alert::{Alert, Fingerprint, Status};
+use watchkeep_story::{Monitor, Project, Receiver};
+
+/// Each Alertmanager waits so long for every peer before it.
+const PEER_TIMEOUT: u64 = 2_000;
+
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct GroupKey {
+    project: Project,
+    alert_name: &'static str,
+    escalates: bool,
+    /// A monitor with the long interval is a group of its own.
+    slow: Option<usize>,
+}
 
 #[derive(Debug, Default)]
 struct Group {
     alerts: BTreeMap<Fingerprint, Alert>,
     next_flush: u64,
-    /// The last notification: when, and what fired in it.
-    logged: (u64, BTreeSet<Fingerprint>),
+    /// The last notification of each receiver: when, and what fired in it.
+    logged: BTreeMap<Receiver, (u64, BTreeSet<Fingerprint>)>,
 }
 
-/// By project, which is also the receiver, and alert name.
 #[derive(Debug, Default)]
-pub(super) struct Alertmanager(BTreeMap<(String, String), Group>);
+pub(super) struct Alertmanager(BTreeMap<GroupKey, Group>);
 
 impl Alertmanager {
-    pub(super) fn receive(&mut self, mut alert: Alert, now: u64) {
-        let key = (alert.label("project").to_owned(), alert.label("alertname").to_owned());
+    pub(super) fn receive(&mut self, world: &World<'_>, mut alert: Alert, now: u64) {
+        let monitor = monitor_of(&alert.labels);
+        let Monitor { project, escalates, is_slow, .. } = world.story.monitors[monitor];
+        let (alert_name, slow) = (world.rule(monitor).0, is_slow.then_some(monitor));
+        let key = GroupKey { project, alert_name, escalates, slow };
         let group = self.0.entry(key).or_default();
         if group.alerts.is_empty() {
             group.next_flush = now + GROUP_WAIT;
@@ -35,10 +50,21 @@ impl Alertmanager {
         group.alerts.insert(alert.fingerprint, alert);
     }
 
-    pub(super) fn flush(&mut self, world: &World<'_>, now: u64) -> Vec<Submission> {
+    /// It makes its groups anew, and keeps its log.
+    pub(super) fn reload(&mut self, now: u64) {
+        self.0.values_mut().for_each(|group| group.next_flush = now);
+    }
+
+    pub(super) fn flush(&mut self, world: &World<'_>, position: u64, now: u64) -> Vec<Submission> {
         let mut webhooks = Vec::new();
-        for ((receiver, _), group) in self.0.iter_mut().filter(|(_, it)| it.next_flush <= now) {
-            group.next_flush = now + GROUP_INTERVAL;
+        for (key, group) in self.0.iter_mut().filter(|(_, it)| it.next_flush <= now) {
+            let interval = if key.slow.is_some() { LONG_GROUP_INTERVAL } else { GROUP_INTERVAL };
+            let receiver = if key.escalates {
+                Receiver::Team(key.project)
+            } else {
+                world.receiver(key.project)
+            };
+            group.next_flush = now + interval;
             let fires = |alert: &Alert| alert.ends_at > Some(clock(now));
             let open = group
                 .alerts
@@ -55,12 +81,12 @@ impl Alertmanager {
                 .filter(|it| it.status == Status::Firing)
                 .map(|it| it.fingerprint)
                 .collect();
-            let (logged_at, logged) = &group.logged;
+            let (logged_at, logged) = group.logged.entry(receiver).or_default();
             let has_changed = !firing.is_subset(logged) || firing.len() < alerts.len();
-            if !alerts.is_empty() && (has_changed || now > logged_at + GROUP_INTERVAL) {
-                group.logged = (now, firing);
+            if !alerts.is_empty() && (has_changed || now > *logged_at + interval * 2 / 3) {
+                (*logged_at, *logged) = (now + position * PEER_TIMEOUT, firing);
                 webhooks.extend(split(
-                    receiver,
+                    &receiver.name(),
                     Webhook { alerts, ..Webhook::default() },
                     clock(now),
                 ));

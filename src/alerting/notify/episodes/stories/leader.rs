@@ -34,7 +34,7 @@ use watchkeep_channel::{alert::Fingerprint, message::AlertView};
 use watchkeep_model::UnixMs;
 use watchkeep_observe::rules::{
     State,
-    definitions::Definitions,
+    definitions::{Definitions, RemovedMonitors},
     ending::{Evidence, ReplicaRules},
     log::FiringEnd,
     round::Round,
@@ -42,12 +42,13 @@ use watchkeep_observe::rules::{
     track::{self, Active},
 };
 use watchkeep_store::command::{Change, Space};
-use watchkeep_story::{EndReason, Message, Project, Receiver, Status, Subject};
+use watchkeep_story::{EndReason, Message, Receiver, Status, Subject};
 
 /// The in-memory state that is lost when the leader changes.
 #[derive(Default)]
 struct Term {
     gaps: Gaps,
+    removed: RemovedMonitors,
     held: HeldAlerts,
     open: OpenEpisodes,
     table: Table,
@@ -94,20 +95,17 @@ impl Leader {
         let read = |it: &&Prometheus| ReplicaRules {
             replica: it.replica(),
             rules: it.rules(&names),
-            targets: BTreeMap::new(),
+            findings: BTreeMap::new(),
         };
         let mut replicas: Vec<_> = sources.iter().map(read).collect();
-        let definitions = &Definitions::new(&state);
-        let needed = track::needed_targets(
-            &self.active,
-            &Evidence { snapshot, replicas: &replicas, definitions, watched, now: at },
-        );
-        for ((replica, source), needed) in replicas.iter_mut().zip(sources).zip(needed) {
-            replica.targets = needed
-                .iter()
-                .map(|(it, instances)| (*it, source.targets(world, *it, instances)))
-                .collect();
-        }
+        self.term.removed.update(&state, at);
+        let definitions = &Definitions::new(&state).with_removed(&self.term.removed);
+        let evidence = Evidence { snapshot, replicas: &replicas, definitions, watched, now: at };
+        let departures =
+            track::departures(&self.active, &replicas, &evidence).into_iter().zip(sources);
+        let findings: Vec<_> =
+            departures.map(|(all, source)| source.findings(world, &all)).collect();
+        replicas.iter_mut().zip(findings).for_each(|(it, findings)| it.findings = findings);
         for change in track::changes(
             &self.active,
             &Evidence { snapshot, replicas: &replicas, definitions, watched, now: at },
@@ -184,7 +182,7 @@ impl Leader {
             let message =
                 compose(&delivery, &episodes(&*self.cluster, &delivery).unwrap(), "").unwrap();
             inbox.extend(
-                message.data.alerts.iter().map(|alert| read(&delivery.receiver, alert, now)),
+                message.data.alerts.iter().map(|alert| read(&delivery.channel, alert, now)),
             );
         }
         self.write((
@@ -196,20 +194,16 @@ impl Leader {
     }
 }
 
-fn read(receiver: &str, alert: &AlertView, at: u64) -> Message {
-    let project = Project::ALL.into_iter().find(|it| receiver.starts_with(it.name())).unwrap();
+fn read(channel: &str, alert: &AlertView, at: u64) -> Message {
     let reason = alert.extras.end_reason.and_then(|it| EndReason::parse(it.as_str()));
     Message {
         at,
-        receiver: if receiver == project.name() {
-            Receiver::Team(project)
-        } else {
-            Receiver::Escalation(project)
-        },
+        receiver: Receiver::named(channel).unwrap(),
         subject: Subject::Monitor {
             monitor: monitor_of(&alert.labels),
             revision: alert.labels["revision"].parse().unwrap(),
         },
+        episode: alert.episode.into(),
         status: reason.map_or(Status::Firing, Status::Resolved),
     }
 }

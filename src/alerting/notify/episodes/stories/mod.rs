@@ -20,17 +20,42 @@ const TICK: u64 = 5_000;
 const INTERVAL: u64 = 10_000;
 const GROUP_WAIT: u64 = 10_000;
 const GROUP_INTERVAL: u64 = 20_000;
+const LONG_GROUP_INTERVAL: u64 = 180_000;
 /// The `for` of sites and checks. Jobs have none.
 const DELAY: u64 = 20_000;
 const STEP: u64 = 60_000;
 /// Time 0 of a story.
 const START: u64 = 1_800_000_000_000;
 
+/// What only real nodes play. The models have no inhibitions and no PromQL, and the leader no sender, spool or backup.
+const NOT_MODELLED: [Feature; 13] = [
+    Feature::Dependencies,
+    Feature::RecordedSeries,
+    Feature::FederatedSeries,
+    Feature::PushedSeries,
+    Feature::QueryOffsets,
+    Feature::Aggregations,
+    Feature::WantedDown,
+    Feature::SharedNames,
+    Feature::SourceOutages,
+    Feature::RuleEdits,
+    Feature::ChannelFailures,
+    Feature::QuorumLoss,
+    Feature::Restore,
+];
+
 const TOLERANCES: Tolerances = Tolerances {
     site: RuleTimes { delay: DELAY, hold: 0 },
     check: RuleTimes { delay: DELAY, hold: 0 },
     job: RuleTimes { delay: 0, hold: 0 },
     dependency: RuleTimes { delay: 0, hold: 0 },
+    recording: 0,
+    offset: 0,
+    slow: LONG_GROUP_INTERVAL - GROUP_INTERVAL,
+    edit: 0,
+    retry: 0,
+    alone: 0,
+    restore: 0,
     step: STEP,
     // A removed target is stale after two scrapes.
     apply: 3 * INTERVAL,
@@ -70,6 +95,9 @@ async fn play(story: &Story, seed: u64) -> Vec<Message> {
                 }
                 action => {
                     world.apply(action);
+                    if matches!(action, Action::Reroute(_) | Action::RouteBack(_)) {
+                        alertmanagers.iter_mut().flatten().for_each(|it| it.reload(now));
+                    }
                     continue;
                 }
             };
@@ -80,7 +108,10 @@ async fn play(story: &Story, seed: u64) -> Vec<Message> {
         }
         for replica in &mut replicas {
             for alert in replica.tick(&world, now) {
-                alertmanagers.iter_mut().flatten().for_each(|it| it.receive(alert.clone(), now));
+                alertmanagers
+                    .iter_mut()
+                    .flatten()
+                    .for_each(|it| it.receive(&world, alert.clone(), now));
             }
         }
         if !leader.elect(&alertmanagers.each_ref().map(Option::is_some)) {
@@ -91,7 +122,8 @@ async fn play(story: &Story, seed: u64) -> Vec<Message> {
         if is_round_first {
             leader.round(&world, &replicas, now).await;
         }
-        for webhook in alertmanagers.iter_mut().flatten().flat_map(|it| it.flush(&world, now)) {
+        let peers = alertmanagers.iter_mut().flatten().zip(0..);
+        for webhook in peers.flat_map(|(it, position)| it.flush(&world, position, now)) {
             leader.submit(webhook, false, now + 1).await;
         }
         if !is_round_first {
@@ -107,7 +139,7 @@ async fn every_outage_is_notified_and_every_end_is_true() {
     let number = |name: &str| std::env::var(name).ok().and_then(|it| it.parse::<u64>().ok());
     let first = number("WATCHKEEP_TEST_SEED").unwrap_or(1);
     let n_stories = if number("WATCHKEEP_TEST_LONG").is_some() { 2_000 } else { 100 };
-    let features = Feature::ALL.into_iter().filter(|it| *it != Feature::Dependencies).collect();
+    let features = Feature::ALL.into_iter().filter(|it| !NOT_MODELLED.contains(it)).collect();
     let options = Options {
         length: 1_200_000,
         monitors: 8,

@@ -11,8 +11,8 @@ use watchkeep_observe::{
     prometheus::Replica,
     rules::{
         SeenAlert, SeenGroup, SeenRule, SeenRules, State,
+        cause::{Departures, Finding, Verdict},
         snapshot::Alerts,
-        targets::{Evaluation, TargetState, Targets},
     },
 };
 use watchkeep_story::Kind;
@@ -186,38 +186,28 @@ impl Prometheus {
         SeenRules { groups, responders: Vec::new() }
     }
 
-    /// As the query of `observe::rules::targets`. Jobs have no target.
-    pub(super) fn targets(
+    /// What `observe::rules::cause` reads for a rule over one gauge. `tests/it/ends` has the real queries.
+    pub(super) fn findings(
         &self,
         world: &World<'_>,
-        evaluation: Evaluation,
-        instances: &BTreeSet<String>,
-    ) -> Targets {
-        let at = evaluation.at.since(clock(0));
-        let state = |key: (usize, usize)| {
-            let before = self.sample(world, key, at.saturating_sub(INTERVAL));
-            let after = self.sample(world, key, at + INTERVAL).or(before);
-            let sample = self.sample(world, key, at)?;
-            Some(match sample.is_failing {
-                None | Some(true) => TargetState::Down,
-                // As `Orphans::state`.
-                _ if self.started.is_some_and(|it| sample.at < it) => TargetState::Flapping,
-                _ if [before, after]
-                    .iter()
-                    .all(|it| it.is_some_and(|it| it.is_failing.is_some())) =>
-                {
-                    TargetState::Up
-                }
-                _ => TargetState::Flapping,
-            })
+        all: &[Departures<'_>],
+    ) -> BTreeMap<Fingerprint, Finding> {
+        let verdict = |monitor: usize, at: u64| {
+            let revisions = self.series.range((monitor, 0)..(monitor + 1, 0));
+            let samples = revisions.filter_map(|(key, _)| self.sample(world, *key, at));
+            let verdicts = samples.map(|sample| match sample.is_failing {
+                Some(true) => Verdict::Holds,
+                None => Verdict::NoData,
+                _ if self.started.is_some_and(|it| sample.at < it) => Verdict::Wait,
+                _ => Verdict::Recovered,
+            });
+            verdicts.max().unwrap_or(Verdict::Wait)
         };
-        let target = |instance: &String| {
-            let monitor = monitor_of(&[("instance".to_owned(), instance.clone())].into());
-            let keys = self.series.range((monitor, 0)..(monitor + 1, 0)).map(|(key, _)| *key);
-            let worst = keys.filter_map(state).min().unwrap_or(TargetState::Gone);
-            (world.story.monitors[monitor].kind != Kind::Job)
-                .then(|| (world.labels(monitor, 0), worst))
-        };
-        instances.iter().filter_map(target).collect()
+        let firings = all.iter().flat_map(|it| it.firings.iter().map(|firing| (firing, it.at)));
+        let findings = firings.map(|((alert, row), at)| {
+            let verdict = verdict(monitor_of(&row.labels), at.since(clock(0)));
+            (*alert, Finding { verdict, has_history: true })
+        });
+        findings.collect()
     }
 }

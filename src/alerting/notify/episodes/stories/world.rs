@@ -1,12 +1,12 @@
 //! The simulated site on which a story runs. A story is a test scenario: a sequence of actions such as failing,
 //! silencing or removing a monitor. This file tracks each monitor's state and keeps the declared objects in step.
 
-use super::{DELAY, GROUP_INTERVAL, GROUP_WAIT, STEP};
+use super::{DELAY, GROUP_INTERVAL, GROUP_WAIT, LONG_GROUP_INTERVAL, STEP};
 use crate::testing::Shared;
 use serde_json::{Value, json};
 use std::{collections::BTreeSet, sync::Arc};
 use watchkeep_model::{Kind, fixture::Declared, label::Labels};
-use watchkeep_story::{self as story, Action, Project, Story, Suppression};
+use watchkeep_story::{self as story, Action, Project, Receiver, Story, Suppression};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct MonitorState {
@@ -21,6 +21,8 @@ pub(super) struct World<'s> {
     pub(super) story: &'s Story,
     pub(super) monitors: Vec<MonitorState>,
     pub(super) stopped_agents: BTreeSet<usize>,
+    swapped: BTreeSet<Project>,
+    rerouted: BTreeSet<Project>,
     pub(super) shared: Arc<Shared>,
 }
 
@@ -33,47 +35,77 @@ pub(super) fn monitor_of(labels: &Labels) -> usize {
     labels["instance"].trim_start_matches('m').parse().unwrap()
 }
 
+fn seconds(ms: u64) -> String {
+    format!("{}s", ms / 1_000)
+}
+
 impl<'s> World<'s> {
     pub(super) fn new(story: &'s Story) -> Self {
         let mut declared = Declared::new();
         declared.members(3);
-        let seconds = |ms: u64| format!("{}s", ms / 1_000);
         let timing =
             json!({"group_wait": seconds(GROUP_WAIT), "group_interval": seconds(GROUP_INTERVAL)});
         declared.put(Kind::Settings, "default", json!({"alertmanager": timing}));
-        declared.put(
-            Kind::Channel,
-            "hook",
-            json!({"type": "webhook", "url": "http://127.0.0.1:1/"}),
-        );
+        for name in Receiver::all().map(Receiver::name) {
+            declared.put(
+                Kind::Channel,
+                &name,
+                json!({"type": "webhook", "url": "http://127.0.0.1:1/"}),
+            );
+            declared.put(Kind::Receiver, &name, json!({"channels": [name]}));
+        }
         declared.put(
             Kind::RuleGroup,
             "g",
             json!({"rules": RULES.map(|(name, _)| json!({"alert": name, "expr": "ok == 0"}))}),
         );
         for project in Project::ALL.map(Project::name) {
-            let step = format!("{project}-step");
             declared.put(Kind::Project, project, json!({}));
-            declared.put(Kind::Receiver, project, json!({"channels": ["hook"]}));
-            declared.put(Kind::Receiver, &step, json!({"channels": ["hook"]}));
-            let steps = json!([{"after": seconds(STEP), "receiver": step}]);
-            let escalation_rule =
-                json!({"matchers": ["escalates=\"true\""], "receiver": project, "steps": steps});
-            declared.put(
-                Kind::Policy,
-                project,
-                json!({"projects": [project], "receiver": project, "lines": [escalation_rule]}),
-            );
         }
         let monitors = vec![MonitorState::default(); story.monitors.len()];
         let world = Self {
             story,
             monitors,
             stopped_agents: BTreeSet::new(),
+            swapped: BTreeSet::new(),
+            rerouted: BTreeSet::new(),
             shared: Shared::new(declared),
         };
         (0..story.monitors.len()).for_each(|monitor| world.declare(monitor));
+        world.declare_routing();
         world
+    }
+
+    /// Who gets the project's alerts that do not escalate.
+    pub(super) fn receiver(&self, project: Project) -> Receiver {
+        if self.rerouted.contains(&project) {
+            Receiver::Deputy(project)
+        } else {
+            Receiver::Team(project)
+        }
+    }
+
+    fn declare_routing(&self) {
+        let mut declared = self.shared.declared.lock().unwrap();
+        for project in Project::ALL {
+            let (team, receiver) = (Receiver::Team(project).name(), self.receiver(project).name());
+            let channel = if self.swapped.contains(&project) {
+                Receiver::SecondChannel(project)
+            } else {
+                Receiver::Team(project)
+            };
+            declared.put(Kind::Receiver, &team, json!({"channels": [channel.name()]}));
+            let step =
+                json!({"after": seconds(STEP), "receiver": Receiver::Escalation(project).name()});
+            let lines = json!([
+                {"matchers": ["escalates=\"true\""], "receiver": team, "steps": [step]},
+                {"matchers": ["slow=\"true\""], "receiver": receiver, "group_by": ["instance"],
+                    "group_interval": seconds(LONG_GROUP_INTERVAL)},
+            ]);
+            let policy =
+                json!({"projects": [project.name()], "receiver": receiver, "lines": lines});
+            declared.put(Kind::Policy, project.name(), policy);
+        }
     }
 
     pub(super) fn rule(&self, monitor: usize) -> (&'static str, u64) {
@@ -81,14 +113,16 @@ impl<'s> World<'s> {
             story::Kind::Site => RULES[0],
             story::Kind::Check { .. } => RULES[1],
             story::Kind::Job => RULES[2],
+            story::Kind::Rule(shape) => unreachable!("{shape:?} is not modelled"),
         }
     }
 
     /// The labels of a monitor's alert.
     pub(super) fn labels(&self, monitor: usize, revision: usize) -> Labels {
-        let story::Monitor { project, escalates, .. } = self.story.monitors[monitor];
+        let story::Monitor { project, escalates, is_slow, .. } = self.story.monitors[monitor];
         let labels = json!({"alertname": self.rule(monitor).0, "instance": format!("m{monitor}"), "job": "story",
-            "project": project.name(), "revision": revision.to_string(), "escalates": escalates.to_string()});
+            "project": project.name(), "revision": revision.to_string(), "escalates": escalates.to_string(),
+            "slow": is_slow.to_string()});
         serde_json::from_value(labels).unwrap()
     }
 
@@ -97,8 +131,15 @@ impl<'s> World<'s> {
             match action {
                 Action::StopAgent(agent) => self.stopped_agents.insert(agent),
                 Action::StartAgent(agent) => self.stopped_agents.remove(&agent),
+                Action::SwapChannel(project) => self.swapped.insert(project),
+                Action::SwapBack(project) => self.swapped.remove(&project),
+                Action::Reroute(project) => self.rerouted.insert(project),
+                Action::RouteBack(project) => self.rerouted.remove(&project),
                 other => unreachable!("{other:?}"),
             };
+            if action.is_change() {
+                self.declare_routing();
+            }
             return;
         };
         let state = &mut self.monitors[monitor];
@@ -126,8 +167,8 @@ impl<'s> World<'s> {
             true => declared.put(kind, &name, spec),
             false => declared.remove(kind, &name),
         };
-        let target_labels =
-            json!({"revision": labels["revision"], "escalates": labels["escalates"]});
+        let target_labels = json!({"revision": labels["revision"], "escalates": labels["escalates"],
+            "slow": labels["slow"]});
         set(
             Kind::Target,
             !state.is_removed,

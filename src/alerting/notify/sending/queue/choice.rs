@@ -47,7 +47,8 @@ impl Queue {
         if chosen.len() > 1 {
             return Some(Task::Merge(chosen.into_iter().filter_map(|id| self.start(id)).collect()));
         }
-        let (delivery, revision) = self.start(*chosen.first()?)?;
+        let next = self.in_order(key, *chosen.first()?)?;
+        let (delivery, revision) = self.start(next)?;
         let lane = self.lanes.get_mut(key)?;
         self.n_served += 1;
         lane.served = self.n_served;
@@ -57,7 +58,19 @@ impl Queue {
         Some(Task::Send(Box::new(delivery), revision))
     }
 
-    /// The lane's next deliveries: several for a digest, or one. None if each shares an episode with a message in
+    /// `id`, or first a delivery with an earlier episode of one of its alerts, due or not. That gets one attempt, so a
+    /// message that the service refuses holds up no new outage. `None` while it has to wait for a message in flight.
+    fn in_order(&mut self, key: &LaneKey, id: DeliveryId) -> Option<DeliveryId> {
+        let (lane, entry) = (self.lanes.get(key)?, self.entries.get(&id)?);
+        let earlier = entry.delivery.items.iter().flat_map(|it| lane.before(*it));
+        let untried = earlier.filter(|(_, it)| *it != id && !entry.yielded_to.contains(it));
+        let Some((_, first)) = untried.min() else { return Some(id) };
+        lane.is_free_for(&self.entries.get(&first)?.delivery).then_some(())?;
+        self.entries.get_mut(&id)?.yielded_to.push(first);
+        Some(first)
+    }
+
+    /// The lane's next deliveries: several for a digest, or one. None if each shares an alert with a message in
     /// flight. `left` is the service's rate limit and the messages that remain this minute.
     fn choose(
         &self,
@@ -100,10 +113,8 @@ impl Queue {
         if digest.len() > 1 {
             return digest;
         }
-        let is_free = |id: &DeliveryId| {
-            let items = self.entries.get(id).map(|entry| &entry.delivery.items);
-            items.is_some_and(|items| items.iter().all(|item| !lane.held.contains(item)))
-        };
+        let is_free =
+            |id: &DeliveryId| self.entries.get(id).is_some_and(|it| lane.is_free_for(&it.delivery));
         first.into_iter().take(MAX_SCANNED).find(is_free).into_iter().collect()
     }
 

@@ -207,9 +207,9 @@ fn deliveries_that_share_an_alert_are_found() {
     for (id, channel, alerts) in [(1, "a", &[1, 2][..]), (2, "a", &[3]), (3, "b", &[1])] {
         queue.put(delivery(id, channel, alerts), Revision(1), Severity::Warning);
     }
-    let item = Item { fingerprint: Fingerprint(1), episode: 1 };
-    let found = queue.sharing(&delivery(9, "a", &[]), &HashSet::from([item]));
-    assert_eq!(found, [DeliveryId(1)]);
+    let item = Item { fingerprint: Fingerprint(1), episode: 2 };
+    let found = queue.before(&delivery(9, "a", &[]), [item].into_iter());
+    assert_eq!(found.into_keys().collect::<Vec<_>>(), [DeliveryId(1)]);
 }
 
 #[test]
@@ -272,4 +272,23 @@ fn the_counters_match_the_entries() {
         counted(&queue);
     }
     assert_eq!(queue.depth(), (0, None));
+}
+
+#[test]
+fn an_earlier_episode_gets_one_attempt_before_a_later_one() {
+    let (tuning, mut queue) = (Tuning::default(), Queue::default());
+    let end = Delivery {
+        about: NotificationKind::Resolved,
+        next_at: UnixMs(600_000),
+        ..delivery(1, "a", &[1])
+    };
+    let mut relapse = delivery(2, "a", &[1]);
+    relapse.items[0].episode = 2;
+    queue.put(end.clone(), Revision(1), Severity::Warning);
+    queue.put(relapse.clone(), Revision(1), Severity::Warning);
+    assert_eq!([(); 2].map(|()| sent(queue.take(NOW, &tuning))), [Some(1), None]);
+    queue.release(end.id, Some(Class::Retry));
+    queue.put(end.clone(), Revision(2), Severity::Warning);
+    assert_eq!(sent(queue.take(NOW, &tuning)), Some(2));
+    assert_eq!(queue.before(&relapse, relapse.items.iter().copied()), [(end.id, end.items)].into());
 }

@@ -136,3 +136,12 @@ async fn a_source_keeps_updating_a_group_that_was_confined() {
         assert_eq!(stored_expr(&site), format!(r#"up{{project=~"shop"}} == {limit}"#));
     }
 }
+
+#[tokio::test]
+async fn a_confined_developer_is_warned_of_a_value_in_a_label() {
+    let (site, _) = shop().await;
+    let token = create_token(&site, "developer", RoleName::Developer, &["project=\"shop\""]).await;
+    let group = with("labels", json!({"load": "{{ $value }}"}));
+    let done = site.bearer(&token, "POST", "/api/v1/apply", json!([group])).await.json();
+    assert!(has_warning(&done, "WK-1049"), "{done}");
+}

@@ -247,6 +247,6 @@ fn trims(rest: &str, end: bool) -> bool {
     }
 }
 
-fn is_word(c: char) -> bool {
+pub(super) fn is_word(c: char) -> bool {
     c == '_' || c.is_alphanumeric()
 }

@@ -8,6 +8,9 @@ mod go_string;
 mod lex;
 mod number;
 mod parse;
+mod value;
+
+pub(crate) use value::prints_value;
 
 /// Checks one template; the message says what is wrong, and in which line where there are several.
 pub(super) fn check(text: &str) -> Result<(), String> {

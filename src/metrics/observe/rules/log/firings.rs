@@ -2,10 +2,13 @@
 
 use super::{
     AlertLog, Filter, STRIDE,
-    key::{after, state_key},
+    key::{after, fingerprint_of, state_key},
     row::{decode, entry},
 };
-use crate::rules::{observed::State, track::TrackedAlert};
+use crate::rules::{
+    observed::State,
+    track::{Active, TrackedAlert},
+};
 use bytes::Bytes;
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_model::{
@@ -30,6 +33,22 @@ pub fn tracked(
     fingerprint: Fingerprint,
 ) -> Result<Option<TrackedAlert>, StoreError> {
     Ok(read(Space::AlertState, &state_key(fingerprint))?.and_then(|(_, row)| decode(&row)))
+}
+
+/// The whole table. `read` is [`watchkeep_store::Store::rows`].
+///
+/// # Errors
+/// Those of `read`.
+pub fn table(
+    read: impl Fn(Space, &[u8], usize) -> Result<Vec<(Bytes, Revision, Bytes)>, StoreError>,
+) -> Result<Active, StoreError> {
+    let (mut table, mut start) = (Active::new(), b"s".to_vec());
+    loop {
+        let rows = read(Space::AlertState, &start, STRIDE)?;
+        let Some((last, ..)) = rows.last() else { return Ok(table) };
+        start = after(last);
+        table.extend(rows.iter().filter_map(|(key, _, row)| fingerprint_of(key).zip(decode(row))));
+    }
 }
 
 /// The latest end of each of `alerts`, back to `since`. `read` is [`watchkeep_store::Store::rows`].

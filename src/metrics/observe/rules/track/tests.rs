@@ -3,7 +3,7 @@
 use super::*;
 use crate::{
     prometheus::Replica,
-    rules::{SeenGroup, SeenRules, definitions::Definitions, snapshot::Gaps},
+    rules::{SeenGroup, SeenRules, cause::Finding, definitions::Definitions, snapshot::Gaps},
 };
 use proptest::prelude::*;
 use watchkeep_model::{NodeId, fixture};
@@ -20,6 +20,10 @@ fn labels() -> Labels {
 
 fn at(seconds: u64) -> UnixMs {
     UnixMs(seconds * 1000)
+}
+
+fn found(alert: &Labels, verdict: Verdict) -> BTreeMap<Fingerprint, Finding> {
+    [(Fingerprint::of(alert), Finding { verdict, has_history: true })].into()
 }
 
 /// One rule, tracked over several rounds.
@@ -67,6 +71,7 @@ impl TrackedRule {
             last_evaluation: Some(at(now / INTERVAL * INTERVAL)),
             evaluation_seconds: 0.0,
             active: seen.clone(),
+            ..SeenRule::default()
         };
         let group = SeenGroup { interval_ms: INTERVAL * 1000, rules: vec![rule] };
         let groups = [("g".to_owned(), group)].into();
@@ -80,7 +85,8 @@ impl TrackedRule {
         let responses = vec![(replica, Some(seen))];
         let snapshot = &Snapshot::new(at(now), &["prometheus"], responses, &mut Gaps::default());
         let (state, watched) = (fixture::empty(), at(self.last));
-        let replicas = &[ReplicaRules { replica, rules, targets: BTreeMap::new() }];
+        let replicas =
+            &[ReplicaRules { replica, rules, findings: found(&labels(), Verdict::Recovered) }];
         let definitions = &Definitions::new(&state);
         let evidence = Evidence { snapshot, replicas, definitions, watched, now: at(now) };
         let found = changes(&self.known, &evidence, false);

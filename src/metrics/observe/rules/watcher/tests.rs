@@ -69,7 +69,7 @@ impl Prometheus for FakePrometheus {
         let data = if request.path.starts_with("/api/v1/rules") {
             let evaluated = UnixMs(now_unix_ms()).to_string();
             json!({"groups": [{"name": "g", "interval": 1, "rules": [
-                {"name": "Down", "type": "alerting", "duration": 5, "health": "ok",
+                {"name": "Down", "type": "alerting", "query": "absent(up)", "duration": 5, "health": "ok",
                  "lastEvaluation": evaluated, "evaluationTime": 0, "alerts": alerts}]}]})
         } else if request.path == "/api/v1/query" {
             let series = self.past.lock().unwrap().iter().map(series).collect::<Vec<_>>();

@@ -5,9 +5,6 @@ use crate::rules::round::{Round, Status};
 use serde_json::{Value, json};
 use watchkeep_model::{Kind, cluster::DeclaredState};
 
-const EVALUATION: Evaluation =
-    Evaluation { at: UnixMs(200_000), interval_ms: 10_000, scrape_ms: 15_000 };
-
 fn labels(changes: Value) -> Labels {
     let mut labels: Labels = serde_json::from_value(json!({"alertname": "DiskCritical",
         "instance": "db:1", "job": "disks", "project": "shop", "mountpoint": "/"}))
@@ -23,7 +20,7 @@ struct Site {
     active: Vec<(Labels, State)>,
     /// The health of the rule `DiskCritical`; `None` if it is not loaded.
     health: Option<&'static str>,
-    target: Option<(Labels, TargetState)>,
+    verdict: Verdict,
     shards: Vec<&'static str>,
 }
 
@@ -35,7 +32,7 @@ impl Site {
             table: Active::new(),
             active: vec![(labels(json!({})), State::Firing)],
             health: Some("ok"),
-            target: Some((labels(json!({})), TargetState::Up)),
+            verdict: Verdict::Recovered,
             shards: vec!["prometheus"],
         };
         site.put_target("shop", json!({}));
@@ -86,7 +83,7 @@ impl Site {
         let rule = |rule: &str, health: &str| SeenRule {
             name: rule.to_owned(),
             health: health.to_owned(),
-            last_evaluation: Some(EVALUATION.at),
+            last_evaluation: Some(at(200)),
             active: self.active.iter().filter(|(it, _)| name(it) == rule).map(seen).collect(),
             ..SeenRule::default()
         };
@@ -101,11 +98,11 @@ impl Site {
         };
         let responses = vec![(replica, Some(self.active.iter().map(seen).collect()))];
         let snapshot = Snapshot::new(at(201), &self.shards, responses, &mut Gaps::default());
-        let targets = [(EVALUATION, self.target.clone().into_iter().collect())].into();
+        let findings = found(&labels(json!({})), self.verdict);
         let rules = SeenRules { groups, responders: Vec::new() };
         let evidence = Evidence {
             snapshot: &snapshot,
-            replicas: &[ReplicaRules { replica, rules, targets }],
+            replicas: &[ReplicaRules { replica, rules, findings }],
             definitions: &Definitions::new(&self.state),
             watched: at(199),
             now: at(201),
@@ -125,31 +122,38 @@ impl Site {
         )
     }
 
-    fn with_target(mut self, state: Option<TargetState>) -> Self {
-        self.target = state.map(|state| (labels(json!({})), state));
-        self
+    fn with_data(self, verdict: Verdict) -> Self {
+        Self { verdict, ..self }
     }
 }
 
 #[test]
-fn only_a_target_with_data_recovers() {
-    let outcome = |state| Site::new().with_target(state).round(false);
-    assert_eq!(outcome(Some(TargetState::Up)), "recovered");
-    assert_eq!(outcome(Some(TargetState::Flapping)), "Unconfirmed");
-    assert_eq!(outcome(Some(TargetState::Down)), "NoData { is_reported: false }");
-    assert_eq!(outcome(Some(TargetState::Gone)), "NoData { is_reported: false }");
-    assert_eq!(outcome(None), "recovered", "pushed series have no target, and follow their rule");
+fn the_data_decides_and_new_reasons_wait_for_level_7() {
+    use Verdict::{Gone, Holds, NoData, Recovered, Unmatched, Wait};
+    let outcome = |level, verdict| {
+        let mut site = Site::new().with_data(verdict);
+        site.state.meta.feature_level = level;
+        site.round(false)
+    };
+    assert_eq!(
+        [Holds, Wait, NoData].map(|it| outcome(7, it)),
+        ["Unconfirmed", "Unconfirmed", "NoData"]
+    );
+    assert_eq!(
+        [Gone, Unmatched, Recovered].map(|it| outcome(7, it)),
+        ["gone", "unmatched", "recovered"]
+    );
+    assert_eq!([Gone, Unmatched].map(|it| outcome(6, it)), ["removed", "changed"]);
 }
 
 #[test]
 fn a_firing_without_data_continues_when_the_data_is_back() {
-    let mut site = Site::new().with_target(Some(TargetState::Down));
+    let mut site = Site::new().with_data(Verdict::NoData);
     site.round(false);
     let since = site.table.values().next().unwrap().since;
     site.active = vec![(labels(json!({"alertname": "Down"})), State::Firing)];
     site.round(false);
-    site.table.values_mut().filter(|it| !it.no_data).for_each(|it| it.since = at(150));
-    assert_eq!(site.round(false), "NoData { is_reported: true }");
+    assert_eq!(site.round(false), "NoData");
     site.active = vec![(labels(json!({})), State::Pending)];
     assert_eq!(site.round(false), "Confirmed");
     assert_eq!(site.table[&Fingerprint::of(&labels(json!({})))].since, since);
@@ -172,15 +176,15 @@ fn a_missing_shard_and_a_rule_that_is_not_evaluated_end_nothing() {
 fn a_rule_that_fails_after_a_restart_has_no_data() {
     let mut site = Site::new();
     site.health = Some("err");
-    assert_eq!(site.round(false), "NoData { is_reported: false }");
+    assert_eq!(site.round(false), "NoData");
 }
 
 #[test]
 fn a_monitor_that_has_moved_waits_for_its_first_scrape() {
-    let mut site = Site::new().with_target(None);
+    let mut site = Site::new().with_data(Verdict::NoData);
     site.put_target("bank", json!({}));
-    assert_eq!(site.round(false), "NoData { is_reported: false }");
-    site.target = Some((labels(json!({"project": "bank"})), TargetState::Up));
+    assert_eq!(site.round(false), "NoData");
+    site.verdict = Verdict::Recovered;
     assert_eq!(site.round(false), "changed");
 }
 
@@ -223,8 +227,8 @@ fn a_check_that_moves_to_a_host_is_replaced() {
         json!({"agent": "1", "address": "10.0.0.1"}),
     );
     fixture::put(&mut site.state, Kind::Exporter, "db", exporter);
-    site.target = None;
-    assert_eq!(site.round(false), "NoData { is_reported: false }");
+    site.verdict = Verdict::NoData;
+    assert_eq!(site.round(false), "NoData");
     site.active = vec![(labels(json!({"via": "db", "host": "office"})), State::Firing)];
     assert_eq!(site.round(false), "replaced");
 }
@@ -242,7 +246,7 @@ fn another_disk_another_project_and_another_rule_are_no_successors() {
 
 #[test]
 fn a_removed_target_or_rule_ends_as_removed() {
-    let mut site = Site::new().with_target(Some(TargetState::Down));
+    let mut site = Site::new().with_data(Verdict::NoData);
     site.round(false);
     site.remove(Kind::Target);
     assert_eq!(site.round(false), "removed");
@@ -255,7 +259,7 @@ fn a_removed_target_or_rule_ends_as_removed() {
 #[test]
 fn a_service_with_a_new_address_was_changed_and_not_removed() {
     for (labels, expected) in [(json!({"service": "db"}), "changed"), (json!({}), "removed")] {
-        let mut site = Site::new().with_target(Some(TargetState::Down));
+        let mut site = Site::new().with_data(Verdict::NoData);
         site.round(false);
         let spec = json!({"job": "disks", "project": "shop", "targets": ["db:2"]});
         let target = json!({"kind": "target", "name": "db", "labels": labels, "spec": spec});
@@ -266,7 +270,7 @@ fn a_service_with_a_new_address_was_changed_and_not_removed() {
 
 #[test]
 fn a_change_is_the_cause_of_an_end_unless_the_firing_has_outlived_it() {
-    let mut site = Site::new().with_target(Some(TargetState::Down));
+    let mut site = Site::new().with_data(Verdict::NoData);
     let never =
         json!({"alert": "DiskCritical", "project": "shop", "monitors": ["db:1"], "never": true});
     fixture::put(&mut site.state, Kind::Threshold, "db", never);
@@ -283,7 +287,7 @@ fn a_change_is_the_cause_of_an_end_unless_the_firing_has_outlived_it() {
 
 #[test]
 fn an_alert_that_fired_as_it_was_switched_off_ends_as_changed() {
-    let mut site = Site::new().with_target(Some(TargetState::Down));
+    let mut site = Site::new().with_data(Verdict::NoData);
     let never =
         json!({"alert": "DiskCritical", "project": "shop", "monitors": ["db:1"], "never": true});
     fixture::put(&mut site.state, Kind::Threshold, "db", never);

@@ -45,7 +45,7 @@ proptest! {
                 responses.push((replica, Some(rule.active.clone())));
                 let groups = [("g".to_owned(), SeenGroup { interval_ms: INTERVAL_MS, rules: vec![rule] })].into();
                 let rules = SeenRules { groups, responders: vec![node] };
-                replicas.push(ReplicaRules { replica, rules, targets: BTreeMap::new() });
+                replicas.push(ReplicaRules { replica, rules, findings: found(&labels(), Verdict::Recovered) });
             }
             let now = UnixMs(now);
             let snapshot = &Snapshot::new(now, &["prometheus"], responses, &mut Gaps::default());

@@ -6,7 +6,7 @@ route:
   - project
   group_wait: 10s
   group_interval: 1m
-  repeat_interval: 1m
+  repeat_interval: 40000ms
   routes:
   - receiver: _heartbeat_1
     matchers:
@@ -15,7 +15,7 @@ route:
     - alertname
     group_wait: 0s
     group_interval: 10s
-    repeat_interval: 10s
+    repeat_interval: 6667ms
   - receiver: _nobody
     matchers:
     - __alertmanager__!="1"

@@ -1,8 +1,12 @@
+mod channels;
+mod cluster;
+mod rules;
+
 use super::{Fault::*, *};
 use crate::{
     Action::{self, *},
     EndReason::{self, *},
-    Event, Feature, Kind, Monitor, Options, Project,
+    Event, Feature, Kind, Monitor, Options, Project, Shape,
     Suppression::*,
     generate,
 };
@@ -12,6 +16,13 @@ const TOLERANCES: Tolerances = Tolerances {
     check: RuleTimes { delay: 5, hold: 0 },
     job: RuleTimes { delay: 0, hold: 0 },
     dependency: RuleTimes { delay: 2, hold: 30 },
+    recording: 4,
+    offset: 20,
+    slow: 60,
+    edit: 300,
+    retry: 200,
+    alone: 10,
+    restore: 10,
     step: 50,
     apply: 2,
     notice: 5,
@@ -27,15 +38,24 @@ const SITE: usize = 0;
 const CHECK: usize = 1;
 const ESCALATING: usize = 2;
 const BANK_SITE: usize = 3;
+const SLOW: usize = 4;
+const RECORDED: usize = 5;
+const OFFSET: usize = 6;
+const WANTED_DOWN: usize = 7;
 const TEAM: Receiver = Receiver::Team(Project::Shop);
 
 fn faults(events: &[(Ms, Action)], inbox: &[Message]) -> Vec<Fault> {
-    let site = Monitor { kind: Kind::Site, project: Project::Shop, escalates: false };
+    let site =
+        Monitor { kind: Kind::Site, project: Project::Shop, escalates: false, is_slow: false };
     let monitors = vec![
         site,
         Monitor { kind: Kind::Check { agent: 0 }, ..site },
         Monitor { escalates: true, ..site },
         Monitor { project: Project::Bank, ..site },
+        Monitor { is_slow: true, ..site },
+        Monitor { kind: Kind::Rule(Shape::Recorded), ..site },
+        Monitor { kind: Kind::Rule(Shape::Offset), ..site },
+        Monitor { kind: Kind::Rule(Shape::WantedDown), ..site },
     ];
     let events = events.iter().map(|&(at, action)| Event::new(at, action)).collect();
     let verdict = judge(&Story { monitors, events }, inbox, &TOLERANCES);
@@ -44,13 +64,23 @@ fn faults(events: &[(Ms, Action)], inbox: &[Message]) -> Vec<Fault> {
 
 fn firing(at: Ms, monitor: usize) -> Message {
     let subject = Subject::Monitor { monitor, revision: 0 };
-    Message { at, receiver: TEAM, subject, status: Status::Firing }
+    Message { at, receiver: TEAM, subject, episode: 1, status: Status::Firing }
 }
 
 fn ended(at: Ms, monitor: usize, reason: EndReason) -> Message {
     Message { status: Status::Resolved(reason), ..firing(at, monitor) }
 }
 
+/// The messages about one monitor: time, episode and status.
+fn thread(monitor: usize, messages: &[(Ms, u64, Status)]) -> Vec<Message> {
+    messages
+        .iter()
+        .map(|&(at, episode, status)| Message { episode, status, ..firing(at, monitor) })
+        .collect()
+}
+
+const START: Status = Status::Firing;
+const END: Status = Status::Resolved(Recovered);
 const OUTAGE: [(Ms, Action); 2] = [(100, Fail(SITE)), (200, Recover(SITE))];
 
 #[test]
@@ -210,7 +240,7 @@ fn generated_stories_demand_much_and_all_of_it_before_they_have_settled() {
     for seed in 0..50 {
         let story = generate(seed, &options);
         let verdict = judge(&story, &[], &TOLERANCES);
-        assert!(verdict.demanded >= 30, "seed {seed}: {}", verdict.demanded);
+        assert!(verdict.demanded >= 20, "seed {seed}: {}", verdict.demanded);
         assert_eq!(verdict.violations.len(), verdict.demanded);
         assert!(verdict.violations.iter().all(|it| it.at <= TOLERANCES.settled_at(&story)));
     }

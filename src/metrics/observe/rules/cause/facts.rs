@@ -1,0 +1,146 @@
+//! What the results of a rule's queries say about one of its firings.
+
+use super::{
+    lookback_ms,
+    plan::Input,
+    scope::{Scope, SeriesIndex},
+    verdict::{DeadSource, Facts},
+};
+use std::collections::BTreeMap;
+use watchkeep_model::{job::SENDER_POOL, label::Labels};
+
+/// The sources of the series that an input has lost. The targets are indexed by instance.
+#[derive(Debug, Default)]
+pub(super) struct Sources {
+    pub(super) dead: SeriesIndex,
+    pub(super) live: SeriesIndex,
+    pub(super) dead_relays: Vec<Labels>,
+}
+
+/// Two probes of one address, or two programs of a node, differ only in further labels.
+fn target_of<'a>(targets: &'a SeriesIndex, series: &Labels) -> Option<&'a Labels> {
+    targets.matching(series).find(|target| {
+        target.iter().all(|(name, value)| series.get(name).is_none_or(|it| it == value))
+    })
+}
+
+impl Sources {
+    fn dead_source_of(&self, series: &Labels) -> Option<&Labels> {
+        target_of(&self.dead, series).or_else(|| match series.get("sender") {
+            Some(sender) => {
+                let target = [("job", SENDER_POOL), ("instance", sender)];
+                target_of(
+                    &self.dead,
+                    &target.map(|(name, it)| (name.to_owned(), it.to_owned())).into(),
+                )
+            }
+            None if target_of(&self.live, series).is_some() => None,
+            // Nothing in a series names its relay.
+            None => self.dead_relays.iter().find(|relay| {
+                let agrees = |name| relay.get(name).is_none_or(|it| series.get(name) == Some(it));
+                agrees("project") && agrees("region")
+            }),
+        })
+    }
+}
+
+/// The results of one input's queries.
+pub(super) struct InputResults {
+    pub(super) present: SeriesIndex,
+    pub(super) lost: SeriesIndex,
+    pub(super) thin: SeriesIndex,
+}
+
+/// One input, for all firings that have the same labels within its scope. Thousands may share a sum of thousands.
+pub(super) struct InputState {
+    /// It has had no series. So it is on a replica without history, where the firing's labels stand in for them.
+    is_unknown: bool,
+    pub(super) is_lost: bool,
+    is_empty: bool,
+    is_thin: bool,
+    are_targets_up: bool,
+    dead_source: Option<Labels>,
+}
+
+impl InputResults {
+    /// The series whose sources matter. Beside the firing's series, there may be one that only lacks some labels.
+    pub(super) fn missing<'a>(&'a self, key: &'a Labels) -> Vec<&'a Labels> {
+        match (self.lost.closeness(key), self.present.closeness(key)) {
+            (None, None) => vec![key],
+            (lost, present) if lost >= present => self.lost.matching(key).collect(),
+            _ => Vec::new(),
+        }
+    }
+
+    pub(super) fn state(&self, key: &Labels, sources: &Sources) -> InputState {
+        let (lost, present, missing) =
+            (self.lost.closeness(key), self.present.closeness(key), self.missing(key));
+        InputState {
+            is_unknown: lost.or(present).is_none(),
+            is_lost: lost.is_some() && lost >= present,
+            is_empty: present.is_none() || lost > present,
+            is_thin: self.thin.matches(key),
+            are_targets_up: missing.iter().all(|it| target_of(&sources.live, it).is_some()),
+            dead_source: missing.iter().find_map(|it| sources.dead_source_of(it)).cloned(),
+        }
+    }
+}
+
+pub(super) struct Results {
+    pub(super) inputs: Vec<(Input, BTreeMap<Labels, InputState>)>,
+    pub(super) tests_absence: bool,
+    /// The result of the rule's expression.
+    pub(super) holding: SeriesIndex,
+    /// The rule's alerts. Where it overwrites a label, they explain series that match the firing, too.
+    pub(super) active: SeriesIndex,
+    /// The labels that the rule overwrites by a template.
+    pub(super) templated: Scope,
+    /// `None` if it is the whole expression.
+    pub(super) core: Option<SeriesIndex>,
+    /// `None` if the rule compares nothing, or no series is lost.
+    pub(super) values: Option<SeriesIndex>,
+    pub(super) not_a_number: SeriesIndex,
+}
+
+impl Results {
+    pub(super) fn facts(&self, firing: &Labels, has_history: bool) -> Facts {
+        let n_active = self.active.matching(firing).count();
+        let core = || self.core.as_ref().unwrap_or(&self.holding).matching(firing);
+        let inputs = self.inputs.iter().filter(|(it, _)| it.path.leads_to(firing));
+        let inputs: Vec<_> =
+            inputs.map(|(it, states)| (it, &states[&it.usage.scope.select(firing)])).collect();
+        let are_all_unknown = inputs.iter().all(|(_, it)| it.is_unknown);
+        let has_no_value = self.values.as_ref().is_some_and(|it| !it.matches(firing));
+        let mut facts = Facts {
+            holds: self.holding.matching(firing).count() > n_active,
+            is_unmatched: self.not_a_number.matches(firing)
+                || core().count() > n_active
+                || core().next().is_some_and(|it| self.templated.select(it).is_empty()),
+            ..Facts::default()
+        };
+        for (input, state) in inputs {
+            let (usage, delay_ms) = (&input.usage, input.path.delay_ms);
+            facts.refill_ms =
+                facts.refill_ms.max(usage.window_ms.min(lookback_ms()) + 2 * delay_ms);
+            facts.recording_ms = facts.recording_ms.max(delay_ms);
+            if state.is_thin {
+                facts.thin_ms = facts.thin_ms.max(usage.window_ms);
+            }
+            let is_empty = has_no_value || state.is_empty;
+            let may_be_lost = state.is_lost || are_all_unknown || state.is_unknown && !has_history;
+            if may_be_lost && (state.dead_source.is_some() || input.is_recording_failing) {
+                let is_own =
+                    is_empty || usage.scope.has("instance") && firing.contains_key("instance");
+                let source = DeadSource { is_own, series: state.dead_source.clone() };
+                facts.dead_source = facts.dead_source.max(Some(source));
+            }
+            let is_default =
+                usage.has_default && usage.window_ms == 0 && state.are_targets_up && !has_no_value;
+            if state.is_lost && !is_default || are_all_unknown && !self.tests_absence {
+                facts.is_lost = true;
+                facts.is_empty |= is_empty;
+            }
+        }
+        facts
+    }
+}

@@ -1,0 +1,58 @@
+//! What happens to nodes and agents.
+
+use super::{Feature, Writer};
+use crate::Action;
+
+const NODES: usize = 3;
+
+impl Writer<'_> {
+    /// One thing at a time. A loss of quorum and a restore take long, so each comes once, at every second turn.
+    pub(super) fn restart_nodes(&mut self) {
+        let (nodes, cluster) =
+            (self.has(Feature::NodeRestarts), self.has(Feature::ClusterRestarts));
+        let mut once = vec![Feature::Restore, Feature::QuorumLoss];
+        once.retain(|it| self.has(*it));
+        let mut at = self.duration(100..200);
+        while at + self.options.period < self.options.length {
+            let (begin, node) = (at, self.rng.index(NODES));
+            let is_their_turn = self.restarts.len().is_multiple_of(2) || !(nodes || cluster);
+            let (stop, start, down, rest) = match once.pop_if(|_| is_their_turn) {
+                Some(Feature::QuorumLoss) => {
+                    (Action::LoseQuorum, Action::RegainQuorum, 150..250, 200..300)
+                }
+                Some(_) => {
+                    self.push(at, Action::BackUp);
+                    at += self.duration(50..100);
+                    (Action::StopCluster, Action::RestoreBackup, 5..30, 400..600)
+                }
+                None if cluster && (!nodes || self.rng.chance(35)) => {
+                    (Action::StopCluster, Action::StartCluster, 5..30, 300..500)
+                }
+                None if nodes => {
+                    (Action::StopNode(node), Action::StartNode(node), 10..100, 100..300)
+                }
+                None => return,
+            };
+            let end = at + self.duration(down);
+            self.push(at, stop);
+            self.push(end, start);
+            self.restarts.push(begin..end);
+            at = end + self.duration(rest);
+        }
+    }
+
+    pub(super) fn restart_agents(&mut self) {
+        if !self.has(Feature::AgentRestarts) {
+            return;
+        }
+        for agent in 0..self.options.agents {
+            let mut at = self.duration(100..300);
+            while at < self.options.length {
+                let end = at + self.duration(10..100);
+                self.push(at, Action::StopAgent(agent));
+                self.push(end, Action::StartAgent(agent));
+                at = end + self.duration(300..600);
+            }
+        }
+    }
+}
