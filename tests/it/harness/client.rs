@@ -122,6 +122,18 @@ impl Client {
         .await;
     }
 
+    /// Deletes an object: `projects/shop`.
+    pub async fn delete(&self, name: &str) {
+        let path = format!("/api/v1/{name}");
+        eventually(&path, TIMEOUT, || async {
+            let (status, response) = self.call("DELETE", &path, Value::Null).await?;
+            // 404 if an earlier attempt was stored without a response.
+            assert!(matches!(status, 200..=299 | 404 | 503), "{path}: {status} {response}");
+            if status == 503 { Err(response.to_string()) } else { Ok(()) }
+        })
+        .await;
+    }
+
     pub async fn put_secret(&self, name: &str, value: &str) {
         self.put(&format!("secrets/{name}"), json!({})).await;
         let path = format!("/api/v1/secrets/{name}/value");
@@ -142,6 +154,15 @@ impl Client {
     pub async fn query(&self, query: &str) -> Result<Vec<Value>, String> {
         let response = self.get(&format!("/prometheus{}", query_path(query))).await?;
         response["data"]["result"].as_array().cloned().ok_or_else(|| response.to_string())
+    }
+
+    /// Waits until an instant query returns at least so many series.
+    pub async fn wait_for_series(&self, query: &str, count: usize) {
+        eventually(query, TIMEOUT, || async {
+            let found = self.query(query).await?.len();
+            if found >= count { Ok(()) } else { Err(format!("{found} of {count}")) }
+        })
+        .await;
     }
 
     pub async fn faults(&self, code: &str) -> Result<Vec<Value>, String> {

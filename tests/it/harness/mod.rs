@@ -1,5 +1,6 @@
 //! Shared code for the tests that run real nodes and programs.
 
+pub mod app;
 pub mod client;
 pub mod clock;
 pub mod component;

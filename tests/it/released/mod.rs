@@ -5,6 +5,7 @@
 
 pub mod beside;
 mod open_alerts;
+mod true_ends;
 
 use crate::harness::{
     self,

@@ -59,6 +59,14 @@ impl Site {
         self.nodes[0].config.cli(args)
     }
 
+    /// Declares several [`object`]s in one change, as soon as the first node can check them.
+    pub async fn apply(&self, objects: &[Value]) {
+        let documents: Vec<String> = objects.iter().map(Value::to_string).collect();
+        let file = write_private(&self.dir().join("objects.yaml"), documents.join("\n---\n"));
+        let args = ["apply", "-f", file.to_str().unwrap()];
+        eventually("the objects to be accepted", TIMEOUT, || async { self.cli(&args) }).await;
+    }
+
     /// Merges `changes` into the settings of the builder and of earlier calls.
     pub async fn change_settings(&self, changes: Value) {
         let before = self.settings.lock().unwrap().clone();
@@ -174,6 +182,11 @@ impl Drop for Site {
         // A node may have started a program just before it was killed.
         end_leftovers(self.dir());
     }
+}
+
+/// A document for [`Site::apply`].
+pub fn object(kind: &str, name: &str, spec: Value) -> Value {
+    json!({"kind": kind, "name": name, "spec": spec})
 }
 
 fn merge(into: &mut Value, changes: Value) {
