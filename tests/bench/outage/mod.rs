@@ -32,8 +32,10 @@ type Processes = BTreeMap<&'static str, Vec<u32>>;
 pub async fn outage() {
     watchkeep().await;
     let (dir, site) = (home(), Site::start().await);
-    let _programs = peer::Peer::start(dir.path(), &site);
+    let (_programs, started) = (peer::Peer::start(dir.path(), &site), Instant::now());
     site.wait_until_scraped().await;
+    // The memory of a Prometheus grows with its samples, so both sides are measured at the same age.
+    sleep_until(started + AFTER_A_START).await;
     measure("Prometheus and Alertmanager", &site, &programs(dir.path())).await;
 }
 
