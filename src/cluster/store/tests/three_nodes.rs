@@ -31,6 +31,10 @@ impl Cluster {
         for initialized in futures_util::future::join_all(all).await {
             initialized.unwrap();
         }
+        // A follower drops its own first entry for the leader's, and knows no voters in between.
+        for store in &stores {
+            store.barrier(DEADLINE).await.unwrap();
+        }
         Self { dir, network, stores }
     }
 
@@ -370,12 +374,13 @@ async fn a_node_that_was_rolled_back_elects_no_leader_that_lacks_what_it_acknowl
         n = cluster.leader(Some(leader)) => panic!("node {n} leads without the write"),
     }
 
-    mute.close().await.unwrap();
+    // Without a gap: while no node that has the write responds, the others may elect a leader without it.
     let dir = cluster.snapshot(leader);
     cluster.start_from(leader, dir.path()).await;
     for store in &cluster.stores {
         assert!(store.wait_applied(index, PATIENCE).await);
         assert_eq!(title(store, "a").as_deref(), Some("new"));
     }
+    mute.close().await.unwrap();
     cluster.close().await;
 }
