@@ -49,8 +49,7 @@ impl Draft {
         let matching = LazyCell::new(|| Matching::of(tree.as_ref()?).ok());
         // Who is on call, and who has quiet hours, changes with the minute.
         let mut known: HashMap<(&str, u64), Vec<Destination>> = HashMap::new();
-        let restored = rows.row(Space::Cluster, b"restored")?;
-        let restored = restored.and_then(|(_, at)| UnixMs::parse(str::from_utf8(&at).ok()?).ok());
+        let restored = restored_at(rows)?;
         let mut draft = Self::default();
         for (submission, authority) in submissions {
             let (receiver, now) = (&submission.receiver, submission.received);
@@ -59,12 +58,8 @@ impl Draft {
                 draft.episodes.load(rows, alert.fingerprint)?;
             }
             let current = known.entry((receiver, now.0 / 60_000));
-            let mut destinations =
-                current.or_insert_with(|| recipients::destinations(state, receiver, now)).clone();
-            let episodes =
-                alerts.iter().filter_map(|alert| draft.episodes.latest(alert.fingerprint));
-            let episodes: Vec<_> = episodes.collect();
-            destinations.extend(recipients::former(state, receiver, &episodes, &destinations, now));
+            let current = current.or_insert_with(|| recipients::destinations(state, receiver, now));
+            let destinations = draft.destinations(state, submission, current);
             let windows = LazyCell::new(|| OpenWindows::at(state, now));
             let input = PlanInput {
                 submission,
@@ -104,22 +99,39 @@ impl Draft {
             {
                 draft.steps.extend(steps::begin(matching, receiver, &plan.begun, alerts, now));
             }
-            // Alertmanager does not know the receivers of steps, and sends no webhook for them.
-            let resolved = alerts.iter().filter(|alert| alert.status == Status::Resolved);
-            let owed = resolved.flat_map(|it| {
-                messages::take_owed_ends(&mut draft.episodes, it.fingerprint, true, now)
-            });
-            let (owed, ends) =
-                (owed.chain(plan.owed_ends).collect(), (NotificationKind::Resolved, now));
-            draft.deliveries.extend(messages::deliveries(
-                state,
-                None,
-                &mut draft.episodes,
-                ends,
-                owed,
-            ));
+            draft.add_owed_ends(state, submission, plan.owed_ends);
         }
         Ok(draft)
+    }
+
+    /// The receiver's `current` destinations, and the former ones that were notified of the submission's alerts.
+    fn destinations(
+        &self,
+        state: &DeclaredState,
+        submission: &Submission,
+        current: &[Destination],
+    ) -> Vec<Destination> {
+        let (receiver, now) = (&submission.receiver, submission.received);
+        let alerts = submission.webhook.alerts.iter();
+        let episodes: Vec<_> =
+            alerts.filter_map(|it| self.episodes.latest(it.fingerprint)).collect();
+        let former = recipients::former(state, receiver, &episodes, current, now);
+        current.iter().cloned().chain(former).collect()
+    }
+
+    fn add_owed_ends(
+        &mut self,
+        state: &DeclaredState,
+        submission: &Submission,
+        planned: messages::Recipients,
+    ) {
+        let (episodes, now) = (&mut self.episodes, submission.received);
+        // Alertmanager does not know the receivers of steps, and sends no webhook for them.
+        let resolved = submission.webhook.alerts.iter().filter(|it| it.status == Status::Resolved);
+        let owed =
+            resolved.flat_map(|it| messages::take_owed_ends(episodes, it.fingerprint, true, now));
+        let (owed, ends) = (owed.chain(planned).collect(), (NotificationKind::Resolved, now));
+        self.deliveries.extend(messages::deliveries(state, None, episodes, ends, owed));
     }
 
     fn add_failure(&mut self, delivery: &Delivery, reason: String) {
@@ -142,6 +154,11 @@ impl Draft {
         }));
         (conditions, changes)
     }
+}
+
+fn restored_at(rows: &dyn Rows) -> Result<Option<UnixMs>, StoreError> {
+    let row = rows.row(Space::Cluster, b"restored")?;
+    Ok(row.and_then(|(_, at)| UnixMs::parse(str::from_utf8(&at).ok()?).ok()))
 }
 
 /// Whether a repeat of any alert in `submission` is due. The leader of the first release repeats whenever Alertmanager does.
