@@ -70,10 +70,11 @@ shared:
               en: "Redis on {{ $labels.instance }} is down or refuses the login"
               zh: "{{ $labels.instance }} 上的 Redis 无法连接"
         - alert: RedisMemoryFull
-          # A cache that makes room by itself is full by design.
-          expr: >-
+          # A cache that makes room by itself is full by design. The info series changes its labels with a restart, and
+          # after `and`, the end of the alert would wait five minutes for the old one.
+          expr: &redis_memory_full >-
             redis_memory_used_bytes / (redis_memory_max_bytes > 0) > 0.9
-            and on (project, instance, exporter) redis_instance_info{maxmemory_policy="noeviction"}
+            unless on (project, instance, exporter) redis_instance_info{maxmemory_policy!="noeviction"}
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -223,6 +224,12 @@ updates:
         new: "Redis on {{ $labels.instance }} is down or refuses the login"
       - old: "Redis on {{ $labels.instance }} rejects clients: it has as many as it may"
         new: "Redis on {{ $labels.instance }} rejects clients: maxclients is reached"
+  - edition: 17
+    replaces:
+      - old: >-
+          redis_memory_used_bytes / (redis_memory_max_bytes > 0) > 0.9
+          and on (project, instance, exporter) redis_instance_info{maxmemory_policy="noeviction"}
+        new: *redis_memory_full
 
 tests:
   - name: nothing fires where all is well
