@@ -8,28 +8,26 @@
 //! were changed since are named.
 
 mod monitors;
+mod receipts;
 mod step;
 
 pub use step::{Step, Verdict};
 
-use std::{
-    collections::{BTreeMap, HashSet},
-    ops::RangeInclusive,
-};
-use watchkeep_channel::{message::NotificationKind, outcome::Class};
+use std::collections::HashSet;
 use watchkeep_model::{
     Kind, Resource, UnixMs,
     cluster::DeclaredState,
     dependency,
     duration::duration_ms,
     fingerprint::Fingerprint,
+    firing::EndReason,
     label::Labels,
     maintenance::OpenWindows,
     matcher::{Matcher, MatcherError, all_hold},
     spec::{Inhibition, RuleGroup},
 };
 use watchkeep_notify::{
-    receipt::{Receipt, State as Sent},
+    receipt::Receipt,
     record::{episode::Episode, handling::ActionRecord},
 };
 use watchkeep_observe::rules::{State, Transition};
@@ -63,13 +61,15 @@ pub struct Evidence<'a> {
     pub since: UnixMs,
     /// The first end of the alert after `at`.
     pub ended: Option<UnixMs>,
+    /// The reason of that end, where it is known.
+    pub end_reason: Option<EndReason>,
     /// It fires now, but its source has no data.
     pub no_data: bool,
     /// False where the site's own Alertmanager gets the alerts.
     pub has_alertmanager: bool,
     /// The notifier's records of the alert's firings.
     pub episodes: &'a [Episode],
-    /// The outcomes of its notifications.
+    /// The outcomes of its notifications, and of those that they were merged into.
     pub receipts: &'a [Receipt],
     /// Acknowledgements, assignments and comments.
     pub actions: &'a [ActionRecord],
@@ -139,6 +139,7 @@ pub fn explain(evidence: &Evidence<'_>) -> Result<Explanation, MatcherError> {
         None => None,
     };
     steps.push(fired);
+    steps.extend(ending(evidence, since.is_some()));
     let tree = routing::tree(evidence.state).unwrap_or_default();
     let explained = routing::explain(evidence.state, &tree, evidence.labels, evidence.at)?;
     for name in &explained.silences {
@@ -152,7 +153,7 @@ pub fn explain(evidence: &Evidence<'_>) -> Result<Explanation, MatcherError> {
     steps.extend(monitors::parent_down(evidence));
     steps.extend(explained.routes.iter().map(|route| route_step(evidence, route)));
     steps.extend(acknowledged(evidence, since));
-    let sent = sent(evidence, of_receipts.as_ref());
+    let sent = receipts::sent(evidence, of_receipts.as_ref());
     let has_cause = steps
         .iter()
         .any(|step| step.verdict == Verdict::Stopped && !matches!(step.what, "muted" | "outside"))
@@ -242,6 +243,30 @@ fn fired(evidence: &Evidence<'_>) -> Step {
         None if evidence.at < evidence.since => Step::new("forgotten", Verdict::Unknown),
         None => Step::new("quiet", Verdict::Stopped),
     }
+}
+
+/// Why the firing ended, or that only a lack of data keeps it open.
+fn ending(evidence: &Evidence<'_>, was_firing: bool) -> Option<Step> {
+    let (at, reason) = match (was_firing, evidence.ended) {
+        (true, None) => {
+            return evidence.no_data.then(|| Step::new("open_no_data", Verdict::Passed));
+        }
+        (true, Some(at)) => (at, evidence.end_reason?),
+        (false, _) => {
+            let own = Fingerprint::of(evidence.labels);
+            let last = evidence.history.iter().find(|it| it.fingerprint == own)?;
+            (last.at, last.reason?)
+        }
+    };
+    let what = match reason {
+        EndReason::Recovered => "ended_recovered",
+        EndReason::Gone => "ended_gone",
+        EndReason::Unmatched => "ended_unmatched",
+        EndReason::Removed => "ended_removed",
+        EndReason::Changed => "ended_changed",
+        EndReason::Replaced => "ended_replaced",
+    };
+    Some(Step::new(what, Verdict::Passed).since(at))
 }
 
 /// Inhibitions whose source fired then.
@@ -347,60 +372,6 @@ fn cause(evidence: &Evidence<'_>, since: UnixMs, routes: &[MatchedRoute<'_>]) ->
         _ => return Step::new("unexplained", Verdict::Unknown),
     };
     Step::new(what, Verdict::Stopped)
-}
-
-/// The outcomes of the notifications during `firing`: one step for each receiver, channel and address.
-fn sent(evidence: &Evidence<'_>, firing: Option<&RangeInclusive<u64>>) -> Vec<Step> {
-    let is_of_firing = |at: UnixMs| {
-        firing.is_some_and(|it| {
-            at.0 + SKEW_MS >= *it.start() && at.0 <= it.end().saturating_add(SKEW_MS)
-        })
-    };
-    let own = evidence.receipts.iter().filter(|receipt| {
-        !receipt.test
-            && receipt.about != NotificationKind::Resolved
-            && is_of_firing(receipt.created)
-    });
-    let mut steps: BTreeMap<(&str, &str, &str), Step> = BTreeMap::new();
-    for receipt in own {
-        let step = of_receipt(receipt).since(receipt.created);
-        let key = (&*receipt.receiver, &*receipt.channel, &*receipt.to);
-        let best = steps.entry(key).or_insert_with(|| step.clone());
-        // A successful delivery outweighs failures before and after it.
-        if best.verdict != Verdict::Passed && step.verdict == Verdict::Passed {
-            *best = step;
-        }
-    }
-    if !steps.is_empty() {
-        return steps.into_values().collect();
-    }
-    if evidence.now.since(evidence.at) >= KEPT_MS {
-        return vec![Step::new("sent_forgotten", Verdict::Unknown)];
-    }
-    vec![Step::new("nothing_sent", Verdict::Stopped)]
-}
-
-fn of_receipt(receipt: &Receipt) -> Step {
-    let channel_text = match (receipt.channel.as_str(), receipt.to.as_str()) {
-        (channel, "") => channel.to_owned(),
-        (channel, to) => format!("{channel} ({to})"),
-    };
-    let last = receipt.attempts.last().and_then(|attempt| attempt.outcome.as_ref());
-    let is_limited = last.is_some_and(|outcome| outcome.class == Class::Limited);
-    let is_deferred = receipt.state == Sent::Pending && receipt.n_attempts == 0;
-    let person = receipt.person.as_deref().filter(|_| is_deferred);
-    if let Some(person) = person.filter(|person| person.quiet_until.is_some()) {
-        return Step::new("quiet_hours", Verdict::Stopped).about(&*person.contact, channel_text);
-    }
-    let (what, verdict) = match receipt.state {
-        Sent::Delivered | Sent::Accepted => ("delivered", Verdict::Passed),
-        Sent::Merged => ("merged", Verdict::Passed),
-        Sent::Failed => ("failed", Verdict::Stopped),
-        Sent::Pending if is_limited => ("limited", Verdict::Stopped),
-        Sent::Pending => ("waiting", Verdict::Stopped),
-    };
-    let detail = if receipt.state == Sent::Failed { receipt.reason.clone() } else { channel_text };
-    Step::new(what, verdict).about(receipt.receiver.as_str(), detail)
 }
 
 /// Names the objects that affect notifications and were changed after the time in question.

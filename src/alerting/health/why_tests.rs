@@ -3,8 +3,9 @@
 use super::*;
 use proptest::prelude::*;
 use serde_json::{Value, json};
+use watchkeep_channel::{message::NotificationKind, outcome::Class};
 use watchkeep_model::{NodeId, fixture};
-use watchkeep_notify::record::person::InPerson;
+use watchkeep_notify::record::{delivery::DeliveryId, person::InPerson};
 
 const AT: UnixMs = UnixMs(1_800_000_000_000);
 
@@ -75,6 +76,7 @@ fn explain_with<'a>(
         history,
         since: minutes(1_000),
         ended: None,
+        end_reason: None,
         no_data: false,
         has_alertmanager: true,
         episodes: &[],
@@ -99,6 +101,33 @@ fn a_notified_alert_is_explained_with_every_stage() {
     assert_eq!(why.steps[4].text(), "receiver on-call was notified over inbox");
     let ended = explain_with(&site(), &firing, &[], |it| it.ended = Some(AT));
     assert!(ended.steps[1].text().contains(", and ended at 2027-01-15T08:00:00"), "{ended:?}");
+}
+
+#[test]
+fn the_reason_of_an_end_is_named_during_the_firing_and_after_it() {
+    use EndReason::{Changed, Gone, Recovered, Removed, Replaced, Unmatched};
+    let (state, firing) = (site(), [change(&disk_full(), State::Firing, 10)]);
+    for reason in [Recovered, Gone, Unmatched, Removed, Changed, Replaced] {
+        let during = explain_with(&state, &firing, &[], |it| {
+            (it.ended, it.end_reason) = (Some(AT), Some(reason));
+        });
+        let step = &during.steps[2];
+        assert_eq!(step.what.strip_prefix("ended_"), Some(reason.as_str()));
+        assert_ne!(step.text(), step.what);
+        let end = Transition { reason: Some(reason), ..change(&disk_full(), State::Resolved, 0) };
+        assert_eq!(explain_now(&state, &[end], &[]).steps[2], *step);
+    }
+}
+
+#[test]
+fn no_data_is_named_only_for_the_firing_that_is_open() {
+    let (state, firing) = (site(), [change(&disk_full(), State::Firing, 10)]);
+    for (ended, what) in [(None, "open_no_data"), (Some(AT), "route")] {
+        let why = explain_with(&state, &firing, &[receipt("delivered", 9)], |it| {
+            (it.ended, it.no_data) = (ended, true);
+        });
+        assert_eq!((why.steps[2].what, why.notified), (what, Some(true)));
+    }
 }
 
 #[test]
@@ -216,6 +245,7 @@ fn a_maintenance_and_a_parent_that_was_down_are_named() {
             history: &history,
             since: minutes(1_000),
             ended: None,
+            end_reason: None,
             no_data: false,
             has_alertmanager: true,
             episodes: &[],
@@ -248,6 +278,7 @@ fn an_alert_that_did_not_fire_differs_from_one_beyond_retention() {
         history: &[],
         since: UnixMs(AT.0 + 1),
         ended: None,
+        end_reason: None,
         no_data: false,
         has_alertmanager: true,
         episodes: &[],
@@ -272,6 +303,32 @@ fn a_failure_is_reported_unless_the_same_channel_also_delivered() {
     }
     let of_before = explain_now(&site(), &firing, &[receipt("delivered", 90)]);
     assert_eq!(steps(&of_before).last(), Some(&"nothing_sent"));
+}
+
+#[test]
+fn a_merge_does_not_hide_a_failing_channel() {
+    let (state, firing) = (site(), [change(&disk_full(), State::Firing, 10)]);
+    let tried = |outcome: &str, before: u64| {
+        let attempts = json!([{"n": 1, "at": AT, "node": NodeId(1), "term": 1,
+            "outcome": {"class": Class::Retry, "reason": "HTTP 503"}}]);
+        Receipt { attempts: serde_json::from_value(attempts).unwrap(), ..receipt(outcome, before) }
+    };
+    let merge = |from: Receipt, into: Receipt| {
+        let from = Receipt { id: DeliveryId(8), merged_into: Some(into.id), ..from };
+        explain_now(&state, &firing, &[from, into])
+    };
+    // The other message was queued before this firing began.
+    let waiting = merge(receipt("merged", 9), tried("pending", 20));
+    assert_eq!(steps(&waiting)[4..], ["attempt_failed", "waiting"]);
+    assert_eq!(waiting.steps[4].text(), "an attempt to send over inbox failed: HTTP 503");
+    let failed = merge(receipt("merged", 9), tried("failed", 20));
+    assert_eq!(steps(&failed)[4..], ["failed"]);
+    assert_eq!([waiting.notified, failed.notified], [Some(false); 2]);
+
+    let end = Receipt { about: NotificationKind::Resolved, ..receipt("delivered", 0) };
+    let late = merge(tried("merged", 9), end);
+    assert_eq!(steps(&late)[4..], ["attempt_failed", "merged"]);
+    assert_eq!(late.notified, Some(true));
 }
 
 #[test]

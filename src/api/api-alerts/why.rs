@@ -37,6 +37,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[serde(deny_unknown_fields)]
 pub(crate) struct WhyQuestion {
     /// Enough of the alert's labels to tell it from others. If several match, the one that was firing is meant.
+    /// A scope of several projects needs `project`.
     #[serde(default)]
     labels: Labels,
     /// RFC 3339; none = now.
@@ -63,8 +64,9 @@ pub(crate) struct WhyAnswer {
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct WhyStep {
     /// `rule`, `rule_dependency`, `rule_disabled`, `rule_missing`, `rule_unnamed`; `fired`, `pending`, `over`, `quiet`,
-    /// `forgotten`; `silenced`, `maintenance`, `inhibited`, `parent_down`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
-    /// `delivered`, `merged`, `failed`, `limited`, `quiet_hours`, `waiting`; `grouping`, `too_short`,
+    /// `forgotten`; `ended_recovered`, `ended_gone`, `ended_unmatched`, `ended_removed`, `ended_changed`, `ended_replaced`,
+    /// `open_no_data`; `silenced`, `maintenance`, `inhibited`, `parent_down`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
+    /// `delivered`, `merged`, `attempt_failed`, `failed`, `limited`, `quiet_hours`, `waiting`; `grouping`, `too_short`,
     /// `unwatched`, `no_data`, `outside_alertmanager`, `unexplained`; `nothing_sent`,
     /// `sent_forgotten`; `changed`.
     what: &'static str,
@@ -86,8 +88,12 @@ pub(crate) struct WhyStep {
     responses((status = 200, description = "One explanation, in order", body = WhyAnswer)))]
 async fn alert_why(
     ScopedDeps(deps): ScopedDeps,
-    Json(request): Json<WhyQuestion>,
+    Json(mut request): Json<WhyQuestion>,
 ) -> Result<axum::Json<WhyAnswer>, Problem> {
+    let only = deps.visible.names().filter(|names| names.len() == 1);
+    if let Some(project) = only.and_then(|names| names.first().cloned()) {
+        request.labels.entry("project".to_owned()).or_insert(project);
+    }
     if !deps.visible.holds_labels(&request.labels) {
         return Err(Problem::forbidden(
             "`labels` must name a `project` in your scope: add project=NAME",
@@ -140,14 +146,12 @@ fn explain(
     let labels = (matched.or(episode.map(|it| it.alert.labels)))
         .unwrap_or_else(|| as_prometheus_sends(&state, requested));
     let fingerprint = fingerprint.unwrap_or_else(|| Fingerprint::of(&labels));
-    let filter = receipt::Filter { fingerprint: Some(fingerprint), ..receipt::Filter::default() };
     let episodes = notifier::of(deps).episodes(fingerprint)?;
-    let of_episodes =
-        || episodes.iter().filter_map(|it| it.span.ends_at).filter(|end| *end >= at).min();
-    let ended = next_end(&log, fingerprint, at)?.or_else(|| of_episodes().filter(|_| !is_known));
-    let before = ended.map(|end| DeliveryId::new(UnixMs(end.0.saturating_add(SKEW_MS)), u128::MAX));
-    let receipts = notifier::of(deps).receipts(&filter, before, MAX_RECEIPTS);
-    let receipts = receipts?.receipts;
+    let of_episodes = episodes.iter().filter_map(|it| Some((it.span.ends_at?, it.end_reason)));
+    let of_episodes = of_episodes.filter(|(end, _)| !is_known && *end >= at).min();
+    let end = next_end(&log, fingerprint, at)?.map(|it| (it.at, it.reason)).or(of_episodes);
+    let ended = end.map(|(at, _)| at);
+    let receipts = receipts_until(deps, fingerprint, ended)?;
     let actions = handling::read(&deps.store, fingerprint)?.map(|(_, handling)| handling.done);
     let evidence = Evidence {
         labels: &labels,
@@ -158,6 +162,7 @@ fn explain(
         history: &history,
         since,
         ended,
+        end_reason: end.and_then(|(_, reason)| reason),
         no_data: table.get(&fingerprint).is_some_and(|it| it.no_data),
         has_alertmanager: !replica::candidates(&deps.replicas(), "alertmanager").is_empty(),
         episodes: &episodes,
@@ -175,6 +180,27 @@ fn explain(
     })
 }
 
+/// The alert's receipts, and those that they were merged into, which may be later or may not name the alert.
+fn receipts_until(
+    deps: &Deps,
+    alert: Fingerprint,
+    end: Option<UnixMs>,
+) -> Result<Vec<receipt::Receipt>, Problem> {
+    let filter = receipt::Filter { fingerprint: Some(alert), ..receipt::Filter::default() };
+    let before = end.map(|end| DeliveryId::new(UnixMs(end.0.saturating_add(SKEW_MS)), u128::MAX));
+    let mut receipts = notifier::of(deps).receipts(&filter, before, MAX_RECEIPTS)?.receipts;
+    let mut wanted: Vec<_> = receipts.iter().filter_map(|it| it.merged_into).collect();
+    while let Some(id) = wanted.pop() {
+        if receipts.iter().all(|it| it.id != id)
+            && let Some(other) = notifier::of(deps).receipt(id)?
+        {
+            wanted.extend(other.merged_into);
+            receipts.push(other);
+        }
+    }
+    Ok(receipts)
+}
+
 /// The labels that an alert would have, if it fired.
 fn as_prometheus_sends(state: &DeclaredState, mut labels: Labels) -> Labels {
     let project = labels.get("project").cloned().unwrap_or_default();
@@ -186,14 +212,19 @@ fn as_prometheus_sends(state: &DeclaredState, mut labels: Labels) -> Labels {
 }
 
 /// The first end of this alert after `at`.
-fn next_end(log: &AlertLog, alert: Fingerprint, at: UnixMs) -> Result<Option<UnixMs>, Problem> {
+fn next_end(log: &AlertLog, alert: Fingerprint, at: UnixMs) -> Result<Option<Transition>, Problem> {
     let later = Filter {
         from: Some(UnixMs(at.0.saturating_add(1))),
         fingerprint: Some(alert),
         states: vec![State::Resolved],
         ..Filter::default()
     };
-    Ok(log.page(&later, None, usize::MAX)?.0.into_iter().map(|it| it.transition.at).min())
+    Ok(log
+        .page(&later, None, usize::MAX)?
+        .0
+        .into_iter()
+        .map(|it| it.transition)
+        .min_by_key(|it| it.at))
 }
 
 /// The latest episode of the last notified alert with these labels. It finds alerts from outside, which the history lacks.

@@ -195,6 +195,18 @@ async fn a_role_held_in_one_project_shows_nothing_of_the_next() {
 }
 
 #[tokio::test]
+async fn why_needs_no_project_in_a_scope_of_one() {
+    let Tenants { site, developer } = Tenants::new().await;
+    let why = async |labels: Value| {
+        site.bearer(&developer, "POST", "/api/v1/alerts/why", json!({ "labels": labels })).await
+    };
+    let own = why(json!({"alertname": "A"})).await.json();
+    assert_eq!(own["labels"]["project"], "shop", "{own}");
+    let other = why(json!({"alertname": "A", "project": "bank"})).await;
+    assert_eq!(other.status, StatusCode::FORBIDDEN);
+}
+
+#[tokio::test]
 async fn post_requests_reveal_nothing_of_the_other_tenant() {
     let tenants = Tenants::new().await;
     let dimensions = json!({"project": "", "department": "", "owner": "", "system": ""});
