@@ -12,6 +12,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::sync::watch;
+use watchkeep_base::timings::Timings;
 use watchkeep_model::{
     heartbeat::{AT, SOURCE},
     label::Labels,
@@ -50,7 +51,9 @@ pub(super) struct Arrivals {
 struct LastArrival {
     /// When Alertmanager last sent a heartbeat.
     last: Option<Instant>,
-    /// Its process id then.
+    /// When it last sent one after a silence.
+    resumed: Option<Instant>,
+    /// Its process id at the last heartbeat.
     pid: Option<u32>,
     /// By source: its latest evaluation time, and when that value first arrived.
     beats: BTreeMap<String, (u64, Instant)>,
@@ -59,7 +62,7 @@ struct LastArrival {
 /// The heartbeats that one node has received. Times are ages in milliseconds.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub(super) struct Report {
-    /// For how long the node has been receiving heartbeats.
+    /// For how long the node has been receiving heartbeats, since its start or the end of a silence.
     pub(super) listened_ms: u64,
     /// Since its Alertmanager's last heartbeat; `None` = never.
     pub(super) silent_ms: Option<u64>,
@@ -108,7 +111,11 @@ impl Arrivals {
             }
         }
         let mut latest = self.latest.lock().unwrap_or_else(PoisonError::into_inner);
-        latest.last = Some(now);
+        let silence = now.saturating_duration_since(latest.last.replace(now).unwrap_or(now));
+        // An Alertmanager that was stalled first sends the heartbeats that it had before. They say nothing of Prometheus.
+        if silence >= Timings::get().alertmanager_silent {
+            latest.resumed = Some(now);
+        }
         latest.pid = self.alertmanager_pid();
         for (source, at) in newest {
             match latest.beats.get_mut(&source) {
@@ -151,7 +158,7 @@ impl Arrivals {
         let latest = self.latest.lock().unwrap_or_else(PoisonError::into_inner);
         let beats = latest.beats.iter();
         Report {
-            listened_ms: age(self.began),
+            listened_ms: age(latest.resumed.unwrap_or(self.began)),
             silent_ms: latest.last.map(age),
             beats: beats.map(|(source, (_, since))| (source.clone(), age(*since))).collect(),
             restarting: self.programs.get().map(restarting).unwrap_or_default(),
@@ -174,7 +181,7 @@ pub(super) fn millis(time: Duration) -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use super::{super::evaluate::Pipeline, *};
     use serde_json::json;
 
     fn webhook(beats: &[(&str, &str)]) -> Vec<u8> {
@@ -210,6 +217,23 @@ mod tests {
         assert_eq!(arrivals.report(at(30)).beats["1/prometheus"], 0);
         take(86_500, &[]);
         assert_eq!(arrivals.report(at(86_500)).beats.len(), 0);
+    }
+
+    #[test]
+    fn old_heartbeats_of_a_resumed_alertmanager_do_not_blame_prometheus() {
+        let arrivals = Arrivals::default();
+        let n_stopped_after_webhook = |seconds| {
+            let now = arrivals.began + Duration::from_secs(seconds);
+            arrivals.take(&webhook(&[("1/prometheus", "1")]), now).unwrap();
+            let pipeline = Pipeline {
+                reports: vec![arrivals.report(now)],
+                expected: [("prometheus".to_owned(), Vec::new())].into(),
+                known: ["prometheus".to_owned()].into(),
+                ..Pipeline::default()
+            };
+            pipeline.evaluate().stopped.len()
+        };
+        assert_eq!([10, 80, 100, 120, 140].map(n_stopped_after_webhook), [0, 0, 0, 0, 1]);
     }
 
     #[test]
