@@ -19,7 +19,9 @@ use tokio::time::{Instant, sleep, sleep_until};
 
 /// For five minutes after a Prometheus has caught up, its new alerts wait for a confirmation.
 const AFTER_A_START: Duration = Duration::from_secs(330);
-const STEADY: Duration = Duration::from_secs(30);
+/// The last part of that wait. It must span several garbage collections: each costs a Prometheus about a second, and
+/// between two of them its memory varies by half.
+const STEADY: Duration = Duration::from_secs(180);
 /// The recovery comes at a fixed time, so that it has the same phase in the group interval on both sides.
 const OUTAGE: Duration = Duration::from_secs(45);
 /// From the failure on. Both sides are measured for the same time.
@@ -35,7 +37,7 @@ pub async fn outage() {
     let (_programs, started) = (peer::Peer::start(dir.path(), &site), Instant::now());
     site.wait_until_scraped().await;
     // The memory of a Prometheus grows with its samples, so both sides are measured at the same age.
-    sleep_until(started + AFTER_A_START).await;
+    sleep_until(started + AFTER_A_START - STEADY).await;
     measure("Prometheus and Alertmanager", &site, &programs(dir.path())).await;
 }
 
@@ -69,7 +71,7 @@ async fn watchkeep() {
     let started = Instant::now();
     declare(&nodes[0], &admin_token(&nodes.each_ref()).await, &site).await;
     site.wait_until_scraped().await;
-    sleep_until(started + AFTER_A_START).await;
+    sleep_until(started + AFTER_A_START - STEADY).await;
     let mut processes = programs(dir.path());
     let pid = |node: &Node| node.pid().as_raw_nonzero().get().unsigned_abs();
     processes.insert("watchkeep", nodes.iter().map(pid).collect());
@@ -109,15 +111,15 @@ fn programs(home: &Path) -> Processes {
 
 async fn measure(of: &str, site: &Site, processes: &Processes) {
     let seconds = || totals(processes, |pid| processor(pid).as_secs_f64());
-    let idle = seconds();
-    sleep(STEADY).await;
-    let (before, failed_at) = (seconds(), Instant::now());
-    let firing = site.fail().await;
-    sleep_until(failed_at + OUTAGE).await;
-    #[expect(clippy::cast_precision_loss, reason = "far below 2^52")]
-    let megabytes = totals(processes, |pid| resident(pid) as f64 / 1e6);
-    let resolved = site.recover().await;
-    sleep_until(failed_at + WINDOW).await;
+    let (idle, failed_at) = (seconds(), Instant::now() + STEADY);
+    let outage = async {
+        sleep_until(failed_at).await;
+        let (before, firing) = (seconds(), site.fail().await);
+        sleep_until(failed_at + OUTAGE).await;
+        (before, firing, site.recover().await)
+    };
+    let ((before, firing, resolved), megabytes) =
+        tokio::join!(outage, mean_megabytes(processes, failed_at + WINDOW));
     let percent = |from: &[f64], to: &[f64], span: Duration| {
         let shares = from.iter().zip(to).map(|(from, to)| (to - from) * 100.0 / span.as_secs_f64());
         by_program(processes, &shares.collect::<Vec<_>>())
@@ -128,6 +130,17 @@ async fn measure(of: &str, site: &Site, processes: &Processes) {
         "outage_percent_of_a_core": percent(&before, &seconds(), failed_at.elapsed()),
         "resident_megabytes": by_program(processes, &megabytes),
     }));
+}
+
+#[expect(clippy::cast_precision_loss, reason = "far below 2^52")]
+async fn mean_megabytes(processes: &Processes, until: Instant) -> Vec<f64> {
+    let mut samples = Vec::new();
+    while Instant::now() < until {
+        samples.push(totals(processes, |pid| resident(pid) as f64 / 1e6));
+        sleep(Duration::from_secs(1)).await;
+    }
+    let mean = |n: usize| samples.iter().map(|it| it[n]).sum::<f64>() / samples.len() as f64;
+    (0..processes.len()).map(mean).collect()
 }
 
 fn totals(processes: &Processes, of: impl Fn(u32) -> f64) -> Vec<f64> {
