@@ -117,7 +117,7 @@ fn maintenance_is_quiet_and_a_router_with_ten_hosts_behind_it_is_one_message() {
 /// Two alerts of one machine in one group: one is notified before the window, the other begins in it.
 async fn maintenance(site: &MachineSite, chat: &Inbox) {
     let fire = |name: &str| {
-        let rule = json!({"alert": name, "expr": r#"up{instance="10.0.1.11:9100"} == 1"#,
+        let rule = json!({"alert": name, "expr": r#"up{instance="10.0.1.11:9100"}"#,
             "labels": {"severity": "warning"}, "annotations": {"summary": name}});
         let group = json!({"kind": "rule-group", "name": name.to_lowercase(), "spec": {"project": "shop", "rules": [rule]}});
         fs::write(site.node.home.join("rule.yaml"), group.to_string()).unwrap();
@@ -132,7 +132,7 @@ async fn maintenance(site: &MachineSite, chat: &Inbox) {
         .await;
     site.on_node("watchkeep maintenance end deploy");
     receives(chat, 2).await;
-    // They would end with the machine's outage.
+    // They go on during the machine's outage.
     site.on_node(
         "watchkeep alert silence add 'alertname=~\"Before|During\"' --for 1h --comment done",
     );
