@@ -153,7 +153,7 @@ fn command(formed: &FormedNode, name: Name, password_hash: &str) -> Result<Comma
     if let Some(token) = &formed.first_token {
         changes.push(row(Space::JoinToken, FORMATION_TOKEN_ID, token.clone()));
     }
-    changes.push(put_user);
+    changes.extend([put_user, first::initial_settings(formed.record.level)]);
     changes.push(row(Space::Credential, name.as_str(), password_hash.as_bytes().to_vec()));
     let at = UnixMs(now_unix_ms());
     let formed_by = Note { why: "formation".into(), ..Note::done(at, "system", Verb::Form) };

@@ -4,7 +4,7 @@
 //!
 //! ```text
 //! before formation: read and checked, so that a mistake stops the start and no cluster is formed
-//! with the first rows: the first account
+//! with the first rows: the first account, and the settings of every new cluster
 //! after them: settings and resources, by the node that wrote the rows
 //! ```
 //!
@@ -29,7 +29,7 @@ use watchkeep_access::password;
 use watchkeep_admission::{self as admission, Admission, Put, Request, SubmitError, document};
 use watchkeep_base::{atomic_file, clock::now_unix_ms, random, shutdown::Shutdown, text_file};
 use watchkeep_cli::{apply, check};
-use watchkeep_model::{Kind, Name, Revision, UnixMs, cluster::DeclaredState, resource::Declared};
+use watchkeep_model::{Kind, Name, Revision, UnixMs, cluster::DeclaredState, resource::Declared, spec::Settings};
 use watchkeep_provision::upstream::OPTIONAL;
 use watchkeep_render::NodeFacts;
 use watchkeep_store::{
@@ -100,6 +100,16 @@ impl First {
             true => Ok(()),
             false => atomic_file::write(&data_dir.join(PENDING), mark.as_bytes(), 0o600),
         }
+    }
+}
+
+/// They are among the first rows, so that no client or program sees the cluster without them.
+pub(super) fn initial_settings(feature_level: u32) -> Change {
+    Change::Put {
+        kind: Kind::Settings,
+        name: SETTINGS.parse().expect("it is a name"),
+        labels: Default::default(),
+        spec: Settings::of_new_cluster(feature_level),
     }
 }
 

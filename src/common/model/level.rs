@@ -143,6 +143,7 @@ pub const LATER: &[Later] = &[
     Later { since: 6, kind: Kind::PackDefinition, path: "checks" },
     Later { since: 6, kind: Kind::PackDefinition, path: "monitor/scrape" },
     Later { since: 6, kind: Kind::PackDefinition, path: "own/*/unless" },
+    Later { since: 7, kind: Kind::Settings, path: "developers_edit_targets" },
 ];
 
 impl fmt::Display for Later {

@@ -142,15 +142,20 @@ pub fn parse(text: &str) -> Result<Matcher, ScopeError> {
 
 /// Resolves a grant. An unknown or forbidden role gives nothing.
 fn resolve(state: &DeclaredState, role: &RoleRef, scope: &[String]) -> Option<ScopedRole> {
-    let projects = projects(state, scope);
-    if let Some(role) = role.built_in() {
-        return Some(ScopedRole { role, kinds: Vec::new(), projects });
-    }
-    let declared: &Role = state.spec(role.name().as_str())?;
-    let mut kinds = declared.write.clone();
+    let (role, mut kinds) = match role.built_in() {
+        Some(role) => (role, Vec::new()),
+        None => {
+            // Admission refuses a role based on admin. Check again in case it was bypassed.
+            let declared = state.spec::<Role>(role.name().as_str());
+            let declared = declared.filter(|it| it.base < RoleName::Admin)?;
+            (declared.base, declared.write.clone())
+        }
+    };
     kinds.retain(|kind| Role::may_give(*kind));
-    // Admission refuses a role based on admin. Check again in case it was bypassed.
-    (declared.base < RoleName::Admin).then_some(ScopedRole { role: declared.base, kinds, projects })
+    if role == RoleName::Developer && state.settings().developers_edit_targets {
+        kinds.push(Kind::Target);
+    }
+    Some(ScopedRole { role, kinds, projects: projects(state, scope) })
 }
 
 /// The declared projects that a scope selects; none if it cannot be parsed.
@@ -184,6 +189,19 @@ mod tests {
             ("project/till", r#"{"department": "retail"}"#),
             ("project/bank", r#"{"department": "finance"}"#),
         ])
+    }
+
+    #[test]
+    fn developers_edit_targets_only_where_the_settings_say_so() {
+        let targets = |role, settings| {
+            let site = [("project/shop", "{}"), ("project/bank", "{}"), ("settings/default", settings)];
+            let access = Access::of_user(&state(&site), &user(role, &[r#"project="shop""#], &[]));
+            access.changing(Kind::Target, RoleName::Operator)
+        };
+        let (on, none) = (r#"{"developers_edit_targets": true}"#, Projects::only::<&str>([]));
+        assert_eq!(targets(RoleName::Developer, on), Projects::only(["shop"]));
+        assert_eq!(targets(RoleName::Developer, "{}"), none);
+        assert_eq!(targets(RoleName::Viewer, on), none);
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! Completes a change of the settings, and warns of its consequences. Pure.
 //!
 //! The settings are one object, so a file with a few of them replaces all. Those in [`KEPT`] are
-//! usually not set by that file, and losing them stops uploads, programs, backups or notifications.
+//! usually not set by that file, and losing them deletes metrics, or stops uploads, programs, backups or notifications.
 
 use super::{
     plan::{Action, Plan},
@@ -13,6 +13,7 @@ use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     resource::{Declared, Key},
+    spec::Settings,
 };
 
 const NAME: &str = "default";
@@ -21,13 +22,15 @@ const TRUSTED_KEYS: &str = "/bundles/trusted_keys";
 const DEFAULT_RECEIVER: &str = "/alertmanager/default_receiver";
 
 /// Settings that stay when a write leaves them out, and how each is removed.
-const KEPT: [(&str, &str); 6] = [
+const KEPT: [(&str, &str); 8] = [
     (STORAGE, "`watchkeep storage remove`"),
     (TRUSTED_KEYS, "`trusted_keys: []`"),
     (DEFAULT_RECEIVER, "`default_receiver: null`"),
     ("/backups", "`backups: null`"),
     ("/bundles/online", "`online: false`"),
     ("/bundles/download", "`download: []`"),
+    ("/prometheus/retention_time", "`watchkeep settings unset`"),
+    ("/developers_edit_targets", "`watchkeep settings unset`"),
 ];
 
 /// Completes settings that are written without a revision, whose author may not know the stored
@@ -41,9 +44,10 @@ pub(super) fn keep_omitted(state: &DeclaredState, put: &mut Put) -> Vec<String> 
     put.expect = Expect::Revision(stored.revision);
     let spec = &mut put.declared.spec;
     let mut warnings = Vec::new();
+    let initial = Settings::of_new_cluster(state.meta.feature_level);
     for (pointer, removal) in KEPT {
         let value = stored.spec.pointer(pointer).filter(|value| is_set(value));
-        if value.is_some_and(|value| insert(spec, pointer, value)) {
+        if value.is_some_and(|it| insert(spec, pointer, it)) && value != initial.pointer(pointer) {
             let name = dotted(pointer);
             warnings
                 .push(format!("{key}: `{name}` was left out and is kept; {removal} removes it"));

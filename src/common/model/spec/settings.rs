@@ -60,6 +60,22 @@ pub struct Settings {
     pub audit: AuditSettings,
     /// Who may sign in besides the accounts of this site. Only an admin can change it.
     pub sign_in: SignInSettings,
+    /// Developers may add and edit the websites and metrics endpoints of their projects. New clusters have it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub developers_edit_targets: bool,
+}
+
+impl Settings {
+    /// The spec that a cluster is formed with. These are not defaults, since an upgrade must neither widen rights nor
+    /// fill disks. The retention covers last month's report on any day of this month.
+    #[must_use]
+    pub fn of_new_cluster(feature_level: u32) -> serde_json::Value {
+        let mut spec = serde_json::json!({"prometheus": {"retention_time": "63d"}});
+        if feature_level >= 7 {
+            spec["developers_edit_targets"] = true.into();
+        }
+        spec
+    }
 }
 
 /// Part of [`Settings`].
