@@ -1,9 +1,9 @@
-//! Which channels share a rate limit. Services count per robot or account, however many channels use it.
+//! Which channels share a rate limit and a callback. Services count per robot or account, however many channels use it.
 
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
 use watchkeep_egress::outgoing::SecretValue;
-use watchkeep_model::spec::ChannelKind;
+use watchkeep_model::{Kind, cluster::DeclaredState, spec::ChannelKind};
 
 /// The fields of any channel type that identify its robot or account.
 const FIELDS: [&str; 10] = [
@@ -32,8 +32,7 @@ impl Account {
         for name in SECRETS.iter().filter_map(|field| spec[field].as_str()) {
             let secret = secrets(name).ok();
             let value = secret.as_ref().map_or(name, |secret| secret.expose().trim());
-            // A DingTalk robot is given by its token, or by the address that ends with it.
-            hash.update(value.rsplit("access_token=").next().unwrap_or(value));
+            hash.update(bare_token(value));
         }
         // A mail provider limits the account that signs in; a site's own relay does not.
         let is_mail_account = spec["type"] == ChannelKind::Mail.as_str()
@@ -42,6 +41,35 @@ impl Account {
             hash.finalize().iter().take(16).fold(0_u128, |id, byte| id << 8 | u128::from(*byte));
         Self { id: format!("{id:x}"), per_recipient: !is_mail_account }
     }
+
+    /// The names of all channels on the account of the channel `name`, including that one. They must hold the same
+    /// credentials, since any project can write the ID of another's account into a channel.
+    #[must_use]
+    pub fn channels<'s>(
+        state: &'s DeclaredState,
+        name: &str,
+        secrets: &SecretValue,
+    ) -> Vec<&'s str> {
+        let Some(own) = state.get(Kind::Channel, name) else { return Vec::new() };
+        let identity = |spec: &Value| {
+            let secret = spec["app_secret"].as_str().or_else(|| spec["key_secret"].as_str())?;
+            let digest = Sha256::digest(secrets(secret).ok()?.expose().trim());
+            Some((Self::of(spec, secrets), digest))
+        };
+        let wanted = identity(&own.spec);
+        state
+            .of(Kind::Channel)
+            .filter(|it| it.spec["type"] == own.spec["type"])
+            .filter(|it| it.name == own.name || wanted.is_some() && identity(&it.spec) == wanted)
+            .map(|it| it.name.as_str())
+            .collect()
+    }
+}
+
+/// A DingTalk robot is given by its token, or by its whole address.
+pub(super) fn bare_token(secret: &str) -> &str {
+    let Some((_, rest)) = secret.split_once("access_token=") else { return secret };
+    rest.split_once('&').map_or(rest, |(token, _)| token)
 }
 
 #[cfg(test)]
@@ -78,5 +106,26 @@ mod tests {
         let relay = json!({"type": "mail", "host": "mail.example"});
         let provider = json!({"type": "mail", "host": "mail.example", "username": "alerts"});
         assert!(account(&relay).per_recipient && !account(&provider).per_recipient);
+    }
+
+    #[test]
+    fn a_callback_covers_only_channels_with_the_credentials_of_its_account() {
+        let mut declared = watchkeep_model::fixture::Declared::new();
+        for secret in ["app", "app2", "guess"] {
+            declared.put(Kind::Secret, secret, json!({}));
+        }
+        for (name, app, secret) in [
+            ("ann", "wx1", "app"),
+            ("bo", "wx1", "app2"),
+            ("eve", "wx1", "guess"),
+            ("far", "wx2", "app"),
+        ] {
+            let spec = json!({"type": "wechat", "app_id": app, "app_secret": secret, "template": "t", "to": ["o-1"]});
+            declared.put(Kind::Channel, name, spec);
+        }
+        let secrets: SecretValue = Arc::new(|name| Ok(Secret::new(name.replace('2', ""))));
+        let state = declared.state();
+        assert_eq!(Account::channels(&state, "ann", &secrets), ["ann", "bo"]);
+        assert_eq!(Account::channels(&state, "eve", &secrets), ["eve"]);
     }
 }

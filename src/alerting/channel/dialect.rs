@@ -91,7 +91,7 @@ pub(super) trait Dialect: Send + Sync + 'static {
     }
 
     /// The request that obtains an access token; `None` if requests carry the secret itself. `refused` means that
-    /// the service rejected the latest token before its expiry. The error is for people.
+    /// the service rejects the token that it still issues. The error is for people.
     fn sign_in(&self, secrets: &OpenSecrets, refused: bool) -> Result<Option<Call>, String> {
         let _ = (secrets, refused);
         Ok(None)
@@ -158,9 +158,12 @@ pub(super) struct SendOptions {
 }
 
 impl SendOptions {
-    /// Whom of the channel's `mention` list to mention. Only firing messages mention people.
+    /// Whom of the channel's `mention` list to mention. Only firing messages mention people, and no mere update.
     pub(super) fn mentions<'a>(&self, mention: &'a [String], message: &Message) -> &'a [String] {
-        if message.data.status == Status::Firing && !self.no_mentions { mention } else { &[] }
+        let mut alerts = message.data.alerts.iter();
+        let needs_attention = message.data.status == Status::Firing
+            && alerts.any(|it| it.status == Status::Firing && !it.is_update());
+        if needs_attention && !self.no_mentions { mention } else { &[] }
     }
 }
 
@@ -212,5 +215,20 @@ impl SendResult {
             | Self::Expired(outcome)
             | Self::Moved(_, outcome) => outcome,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::messages::{message, pushed};
+
+    #[test]
+    fn an_update_mentions_nobody() {
+        let (everybody, options) = (["all".to_owned()], SendOptions::default());
+        let mut message = message(vec![pushed("Ann is handling DiskFull", "")]);
+        assert_eq!(options.mentions(&everybody, &message).len(), 1);
+        message.data.alerts[0].labels.remove("sender");
+        assert!(options.mentions(&everybody, &message).is_empty());
     }
 }

@@ -192,11 +192,17 @@ impl JsonChannel {
             return Ok(None);
         };
         let cache_key = Secret::new(format!("{} {}", usual.url, usual.body));
-        let call = match refused {
-            Some(_) => self.dialect.sign_in(secrets, true).map_err(unusable)?.unwrap_or(usual),
-            None => usual,
+        let forced = self.dialect.sign_in(secrets, refused.is_some()).map_err(unusable)?;
+        let forced = forced.filter(|forced| forced.body != usual.body);
+        // A forced refresh revokes the token for the whole account, and another channel may just have renewed it.
+        let request = async {
+            let grant = self.request_token(usual).await?;
+            match forced {
+                Some(call) if grant.token == secrets.token() => self.request_token(call).await,
+                _ => Ok(grant),
+            }
         };
-        let access = self.tokens.get(cache_key, refused, self.request_token(call)).await?;
+        let access = self.tokens.get(cache_key, refused, request).await?;
         secrets.set_token(access.token);
         Ok(Some(access.generation))
     }

@@ -1,6 +1,6 @@
 //! The content of a notification at the time of the attempt that sends it.
 
-use super::alert::{Fingerprint, Status};
+use super::alert::{Fingerprint, Severity, Status};
 use bytes::Bytes;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
@@ -149,6 +149,13 @@ pub struct AlertMonitor {
 }
 
 impl AlertView {
+    /// Whether it reports what a person did about an alert. A program's message has a sender.
+    pub(crate) fn is_update(&self) -> bool {
+        self.extras.is_message
+            && !self.labels.contains_key("sender")
+            && Severity::of(&self.labels) == Severity::Info
+    }
+
     /// Why it ended, unless it recovered.
     #[must_use]
     pub fn ended_without_recovery(&self) -> Option<EndReason> {

@@ -25,7 +25,7 @@ pub(super) const ON_ITS_WAY: &str = "on its way to the operator";
 /// How often to call a person who does not answer. Notifying someone else is up to the steps of a policy.
 const MAX_TRIES: u32 = 3;
 
-/// The minimum delay before calling again.
+/// The minimum delay after an unanswered call has ended. The gap of [`CALLS`] applies too, and usually ends later.
 const RETRY_DELAY_MS: u64 = 120_000;
 
 /// The outcome of an unanswered call. `detail` is the service's description.

@@ -104,7 +104,7 @@ fn fill_with(
         TemplateWord::Summary => clean(summary(alert).unwrap_or_else(|| name(alert, language))),
         TemplateWord::Count => n_alerts.to_string(),
         TemplateWord::Time => {
-            let time = times::minute_in_china(alert.starts_at);
+            let time = times::bare_minute(alert.starts_at, alert.extras.time_zone.as_ref());
             // With the year, without it, or without the date.
             let mut forms = [0, 5, 11].into_iter().filter_map(|from| time.get(from..));
             forms.find(|form| form.len() <= room).unwrap_or_default().to_owned()

@@ -31,9 +31,9 @@ pub(super) fn millisecond(at: UnixMs, language: Language) -> String {
     zoned(at, offset(at, language, None), "%Y-%m-%d %H:%M:%S%.3f")
 }
 
-/// `2023-11-15 06:13`, in China's time: templates that services have approved take no zone.
-pub(super) fn minute_in_china(at: UnixMs) -> String {
-    local(at, CHINA).strftime("%Y-%m-%d %H:%M").to_string()
+/// `2023-11-15 06:13`, by default in China's time. Templates that services have approved take no name of a zone.
+pub(super) fn bare_minute(at: UnixMs, time_zone: Option<&TimeZone>) -> String {
+    local(at, offset(at, Language::Zh, time_zone)).strftime("%Y-%m-%d %H:%M").to_string()
 }
 
 fn offset(at: UnixMs, language: Language, time_zone: Option<&TimeZone>) -> Offset {
@@ -75,6 +75,7 @@ mod tests {
         let summer = UnixMs(1_690_000_000_000);
         assert_eq!(second(summer, Language::En, Some(&berlin)), "2023-07-22 06:26:40 UTC+2");
         assert_eq!(millisecond(at, Language::Zh), "2023-11-15 06:13:20.007 UTC+8");
-        assert_eq!(minute_in_china(at), "2023-11-15 06:13");
+        assert_eq!(bare_minute(at, None), "2023-11-15 06:13");
+        assert_eq!(bare_minute(at, Some(&berlin)), "2023-11-14 23:13");
     }
 }

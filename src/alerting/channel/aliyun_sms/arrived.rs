@@ -1,6 +1,12 @@
 //! Queries Aliyun for the carrier's delivery report of an SMS.
 
-use super::super::{aliyun::Key, caller::Call, http::Reply, phone::ON_ITS_WAY, reply::outcome};
+use super::super::{
+    aliyun::Key,
+    caller::Call,
+    http::Reply,
+    phone::{ON_ITS_WAY, local},
+    reply::outcome,
+};
 use crate::{
     cause::Cause,
     outcome::{Class, Outcome},
@@ -29,7 +35,7 @@ pub(super) fn request(key: &Key<'_>, number: &str, queued: &Reply, now: UnixMs) 
         ("BizId", id.as_str()),
         ("CurrentPage", "1"),
         ("PageSize", "1"),
-        ("PhoneNumber", number.trim_start_matches('+')),
+        ("PhoneNumber", local(number)),
         ("SendDate", day.as_str()),
     ];
     key.call("QuerySendDetails", &query).ok()

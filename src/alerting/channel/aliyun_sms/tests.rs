@@ -64,7 +64,7 @@ async fn a_refusal_says_what_to_do_and_never_the_key() {
 #[tokio::test]
 async fn a_failed_delivery_report_is_picked_up() {
     let service = aliyun::start().await;
-    let message = to(GONE, message(vec![alert("DiskFull", "critical")]));
+    let message = to(&format!("+86{GONE}"), message(vec![alert("DiskFull", "critical")]));
     let outcome = channel(&service, SECRET, json!({})).send(&message).await;
     assert_eq!((outcome.class, outcome.cause), (Class::Retry, Some(Cause::Recipient)));
     assert!(outcome.reason.contains("MOBILE_NOT_ON_SERVICE, BizId 9006"), "{outcome:?}");

@@ -1,7 +1,7 @@
 //! The signed URL and the body of a request.
 
 use super::super::{dingtalk_markdown::markdown, links::Link, text::MessageText};
-use crate::{message::Notification, phone::split_mentions};
+use crate::{account::bare_token, message::Notification, phone::split_mentions};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use reqwest::Url;
@@ -18,7 +18,7 @@ const MAX_BUTTONS: usize = 5;
 pub(super) fn url(base: &Url, token: &str, secret: Option<&str>, now_ms: u64) -> Url {
     let mut url = base.clone();
     let mut query = url.query_pairs_mut();
-    query.append_pair("access_token", token);
+    query.append_pair("access_token", bare_token(token));
     if let Some(secret) = secret {
         query.append_pair("timestamp", &now_ms.to_string());
         query.append_pair("sign", &sign(secret, now_ms));
@@ -98,6 +98,8 @@ mod tests {
         // The signature that DingTalk itself would put on a request.
         let theirs = "Nv4l2rlNTSd81Mm/fBcLC5x0ntm/qb/xcaHp0kqmnI8=";
         assert_eq!(sign("appsecret1", 1_700_000_000_000), theirs);
+        let pasted = format!("{base}?access_token=abc&sign=old");
+        assert_eq!(url(&base, &pasted, None, 1).query(), Some("access_token=abc"));
         assert_eq!(url(&base, "a b&c", None, 1).query(), Some("access_token=a+b%26c"));
     }
 }

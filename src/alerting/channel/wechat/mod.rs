@@ -2,6 +2,7 @@
 //! field's name determines its limit. WeChat drops a message whose ID it has seen in the last ten minutes.
 
 mod callback;
+mod field;
 mod response;
 
 pub(super) use callback::parse_callback;
@@ -11,15 +12,12 @@ use super::{
     dialect::{Dialect, SendOptions, SendResult},
     http::{Reply, join_url},
     links,
-    template::{ALERTS_AT_ONCE, fill, worst},
+    template::{ALERTS_AT_ONCE, worst},
     token::TokenGrant,
 };
 use crate::{message::Message, outcome::Outcome, rate_limit::RateLimit};
 use serde_json::{Map, Value, json};
-use watchkeep_model::{
-    language::Language,
-    spec::channel::{TemplateWord, Wechat},
-};
+use watchkeep_model::spec::channel::Wechat;
 
 /// Per follower.
 pub(super) const RATE_LIMIT: RateLimit =
@@ -28,24 +26,6 @@ pub(super) const RATE_LIMIT: RateLimit =
 /// The ID of a message in its receipt. The callback finds the receipt by it.
 fn tracking_id(id: &str) -> String {
     format!("msgid {id}")
-}
-
-/// The most characters of a field, by its name without the trailing number.
-const fn room(field_type: &str) -> usize {
-    match field_type.as_bytes() {
-        b"character_string" => 32,
-        b"phone_number" => 17,
-        b"car_number" => 8,
-        b"phrase" => 5,
-        _ => 20,
-    }
-}
-
-/// A field of this type takes Chinese characters only. The status stands in for a text that has others.
-fn phrase(word: TemplateWord, message: &Message, options: &SendOptions) -> String {
-    let text = |word| fill(word, message, Language::Zh, room("phrase"), options);
-    let is_chinese = |text: &String| text.chars().all(|c| ('\u{4e00}'..='\u{9fff}').contains(&c));
-    Some(text(word)).filter(is_chinese).unwrap_or_else(|| text(TemplateWord::Status))
 }
 
 impl Dialect for Wechat {
@@ -57,8 +37,7 @@ impl Dialect for Wechat {
         vec![self.app_secret.as_str()]
     }
 
-    /// WeChat returns the same token until it expires. A refresh is forced only after a rejection, since just a few
-    /// are allowed a day.
+    /// All channels of an account get the same token until it expires. Only 20 refreshes a day may be forced.
     fn sign_in(&self, secrets: &OpenSecrets, refused: bool) -> Result<Option<Call>, String> {
         let body = json!({
             "grant_type": "client_credential",
@@ -84,19 +63,8 @@ impl Dialect for Wechat {
         }
         let mut url = join_url(&self.url, &["cgi-bin", "message", "template", "send"])?;
         url.query_pairs_mut().append_pair("access_token", secrets.token());
-        let fields = self.params.iter().map(|(field, word)| {
-            let field_type = field.trim_end_matches(|c: char| c.is_ascii_digit());
-            let mut text = match field_type {
-                "phrase" => phrase(*word, message, options),
-                _ => fill(*word, message, self.language, room(field_type), options),
-            };
-            if field_type == "character_string" {
-                text.retain(|c| c.is_ascii());
-            }
-            if text.is_empty() {
-                text.push('-');
-            }
-            (field.clone(), json!({"value": text}))
+        let fields = self.params.iter().map(|(name, word)| {
+            (name.clone(), json!({"value": field::value(self, name, *word, message, options)}))
         });
         let mut body = json!({
             "touser": message.data.to,

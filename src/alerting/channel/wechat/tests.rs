@@ -2,11 +2,12 @@
 
 use crate::{
     OpenChannel,
+    alert::Status,
     cause::Cause,
     message::Message,
     outcome::Class,
     testing::{
-        messages::{alert, hostile, long, message},
+        messages::{alert, hostile, long, message, pushed},
         services::{
             StandIn,
             wechat::{self, APP, FOLLOWER, SECRET, TEMPLATE},
@@ -15,6 +16,7 @@ use crate::{
     tests::open_channel,
 };
 use serde_json::{Value, json};
+use watchkeep_model::firing::EndReason;
 
 fn channel(service: &StandIn, more: Value) -> OpenChannel {
     let mut spec = json!({"type": "wechat", "url": service.url(""), "app_id": APP,
@@ -58,7 +60,7 @@ async fn a_revoked_token_is_renewed_and_a_message_is_shown_once() {
         assert_eq!(outcome.reason, "delivered (msgid 200163836)");
         tokens.revoke();
     }
-    assert_eq!((service.shown().len(), tokens.n_requests()), (2, 3));
+    assert_eq!((service.shown().len(), tokens.n_requests()), (2, 5));
     for (open, recipient, cause) in [
         (&open, "o-another", Cause::Recipient),
         (&channel(&service, json!({"params": {}})), FOLLOWER, Cause::Template),
@@ -80,5 +82,41 @@ async fn a_phrase_is_chinese_in_every_language() {
             open.send(&to(FOLLOWER, word, message(vec![alert("DiskFull", "critical")]))).await;
         assert_eq!(outcome.class, Class::Delivered, "{outcome:?}");
         assert_eq!(service.shown().pop().unwrap()["data"]["phrase4"]["value"], expected);
+    }
+}
+
+#[tokio::test]
+async fn channels_of_one_account_force_one_refresh_between_them() {
+    let (service, tokens) = wechat::start().await;
+    let channels = [channel(&service, json!({})), channel(&service, json!({}))];
+    let message = to(FOLLOWER, "msg_1", message(vec![alert("DiskFull", "critical")]));
+    for (n, open) in channels.iter().cycle().take(6).enumerate() {
+        if n == 2 {
+            tokens.revoke();
+        }
+        assert_eq!(open.send(&message).await.class, Class::Delivered);
+    }
+    assert_eq!(tokens.n_requests(), 5, "each channel requests it twice, and one forces it");
+}
+
+#[tokio::test]
+async fn a_const_field_gets_only_the_two_registered_values() {
+    let (service, _) = wechat::start().await;
+    let params = json!({"thing1": "name", "time2": "time", "character_string3": "instance", "const4": "status"});
+    let open = channel(&service, json!({"params": params}));
+    let ended = |reason| {
+        let mut alert = alert("DiskFull", "critical");
+        (alert.status, alert.extras.end_reason) = (Status::Resolved, Some(reason));
+        alert
+    };
+    for (alert, status, name) in [
+        (ended(EndReason::Recovered), "已恢复", "DiskFull"),
+        (ended(EndReason::Gone), "告警中", "不再上报 DiskFull"),
+        (pushed("Backup done", ""), "告警中", "消息 Backup done"),
+    ] {
+        open.send(&to(FOLLOWER, name, message(vec![alert]))).await;
+        let shown = service.shown().pop().unwrap();
+        assert_eq!(shown["data"]["const4"]["value"], status);
+        assert_eq!(shown["data"]["thing1"]["value"], name);
     }
 }

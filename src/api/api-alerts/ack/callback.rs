@@ -15,6 +15,7 @@ use std::{sync::Arc, time::Duration};
 use watchkeep_access::{Origin, Policy, audit::sanitize};
 use watchkeep_base::clock::now;
 use watchkeep_base::redact::Secret;
+use watchkeep_channel::Account;
 use watchkeep_channel::callback::{
     self, Acknowledgement, AlertRef, CallbackError, CallbackEvent, CallbackRequest,
     CallbackResponse, send_response,
@@ -71,7 +72,8 @@ async fn call_back(
         CallbackEvent::Other => return Ok(StatusCode::OK.into_response()),
         CallbackEvent::RespondOnly(response) => return Ok(callback_response(response)),
         CallbackEvent::Undelivered { tracking_id, reason, response } => {
-            requeue(&deps, &name, &tracking_id, &reason).await?;
+            let channels = Account::channels(&state, &name, &deps.secret_value);
+            requeue(&deps, &channels, &tracking_id, &reason).await?;
             return Ok(callback_response(response));
         }
         CallbackEvent::Acknowledged(acknowledgement) => acknowledgement,
@@ -129,10 +131,11 @@ fn callback_response(CallbackResponse { kind, body }: CallbackResponse) -> Respo
     ([(header::CONTENT_TYPE, kind)], body).into_response()
 }
 
-/// Requeues a message that was not delivered, so that the next destination is tried.
-async fn requeue(deps: &Deps, channel: &str, number: &str, why: &str) -> Result<(), Problem> {
+/// Requeues a message that was not delivered, so that the next destination is tried. A service has one callback address
+/// for all `channels` of an account.
+async fn requeue(deps: &Deps, channels: &[&str], number: &str, why: &str) -> Result<(), Problem> {
     for _ in 0..MAX_LOOKUPS {
-        if let Some((conditions, changes)) = put_back(&deps.store, channel, number, why)? {
+        if let Some((conditions, changes)) = put_back(&deps.store, channels, number, why)? {
             match deps.write("notify", "a message did not arrive", conditions, changes).await {
                 Ok(_) => return Ok(()),
                 Err(WriteError::Precondition(_)) => {}
@@ -141,7 +144,7 @@ async fn requeue(deps: &Deps, channel: &str, number: &str, why: &str) -> Result<
         }
         tokio::time::sleep(LOOKUP_INTERVAL).await;
     }
-    tracing::warn!(channel, number, why, "a message did not arrive that is not known");
+    tracing::warn!(?channels, number, why, "a message did not arrive that is not known");
     Ok(())
 }
 

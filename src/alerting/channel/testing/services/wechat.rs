@@ -38,7 +38,11 @@ fn token(request: &FakeRequest, tokens: &Tokens) -> Reply {
     if body["secret"] != SECRET {
         return refuse(40_001, "invalid credential");
     }
-    let token = tokens.give(body["force_refresh"] == true);
+    let is_forced = body["force_refresh"] == true;
+    if is_forced {
+        tokens.revoke();
+    }
+    let token = tokens.give(is_forced);
     Reply::not_shown(200, json!({"access_token": token, "expires_in": 7_200}))
 }
 
