@@ -5,7 +5,7 @@
 use super::prometheus::{Prometheus, QueryRequest, each};
 use serde::Deserialize;
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     sync::{Arc, PoisonError, RwLock},
     time::Duration,
 };
@@ -104,12 +104,20 @@ pub fn union(
     names: Vec<Vec<String>>,
 ) -> BTreeMap<String, Metric> {
     let mut metrics: BTreeMap<String, Metric> = BTreeMap::new();
-    for (name, mut entries) in with_metadata.into_iter().flatten() {
+    let names: BTreeSet<String> = names.into_iter().flatten().collect();
+    for (family, mut entries) in with_metadata.into_iter().flatten() {
+        // OpenMetrics names these families without the suffix of their series.
+        let series = match entries.first().map(|it| it.kind.as_str()) {
+            Some("counter") => names.get(&format!("{family}_total")),
+            Some("info") => names.get(&format!("{family}_info")),
+            _ => None,
+        };
+        let name = series.filter(|_| !names.contains(&family)).cloned().unwrap_or(family);
         if metrics.len() < MAX_METRICS && !entries.is_empty() {
             metrics.entry(name).or_insert_with(|| entries.swap_remove(0).into());
         }
     }
-    for name in names.into_iter().flatten() {
+    for name in names {
         if metrics.len() < MAX_METRICS {
             metrics.entry(name).or_default();
         }
@@ -189,6 +197,10 @@ mod tests {
         assert_eq!(metadata.kind("h"), Some(MetricKind::Histogram));
         assert_eq!(metadata.kind("h_bucket"), Some(MetricKind::Unknown));
         assert_eq!(metadata.kind("recorded:x"), Some(MetricKind::Unknown));
+        assert_eq!(
+            (metadata.kind("c_total"), metadata.kind("c")),
+            (Some(MetricKind::Counter), None)
+        );
         assert_eq!(metadata.kind("nothing"), None);
         down.store(true, std::sync::atomic::Ordering::SeqCst);
         assert_eq!(metadata.refresh(&prometheus).await, RefreshOutcome::NoResponse);
