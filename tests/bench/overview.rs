@@ -13,7 +13,7 @@ const REQUESTS: usize = 30;
 const CHANGES: usize = 15;
 const PAUSE: Duration = Duration::from_secs(1);
 const COLD_REQUESTS: usize = 2;
-const COLD_PAUSE: Duration = Duration::from_secs(20);
+const COLD_PAUSE: Duration = Duration::from_secs(25);
 const BATCH: usize = 500;
 const TIMEOUT: Duration = Duration::from_secs(300);
 

@@ -140,8 +140,7 @@ fn add(
     if own.critical == 0 {
         return;
     }
-    let earlier = counts.critical_since.take().filter(|since| *since < alert.starts_at);
-    counts.critical_since = Some(earlier.unwrap_or_else(|| alert.starts_at.clone()));
+    counts.critical_since = counts.critical_since.take().into_iter().chain([alert.since()]).min();
     counts.unnotified.extend(unnotified(alert, observed, notified_before));
 }
 

@@ -2,7 +2,10 @@
 //! silences that apply to it. Pure.
 
 use super::receivers::AlertingRule;
-use std::collections::{BTreeMap, HashMap};
+use std::{
+    collections::{BTreeMap, HashMap},
+    sync::Arc,
+};
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
@@ -28,7 +31,6 @@ pub struct TitledName {
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Project {
     pub name: String,
-    pub title: String,
     pub department: Option<TitledName>,
     pub owner: Option<TitledName>,
     pub team: Option<TitledName>,
@@ -39,6 +41,14 @@ pub struct Project {
     pub silences: Vec<Silence>,
     /// Alerting rules whose own labels lead to no receiver. The labels of their series still may.
     pub unrouted_rules: Vec<AlertingRule>,
+}
+
+impl Project {
+    /// May be empty. It is not cached, so that a new title recomputes nothing.
+    #[must_use]
+    pub fn title(&self, state: &DeclaredState) -> String {
+        title(state, Kind::Project, &self.name)
+    }
 }
 
 /// One declared rule group.
@@ -69,12 +79,8 @@ pub struct DeclaredProjects {
 
 impl DeclaredProjects {
     /// Objects that cannot be parsed are left out; admission refuses them anyway.
-    pub fn of(state: &DeclaredState) -> Self {
-        let mut all = Self::clone(&state.cached(Kind::ALL, |_| Self::read(state)));
-        for project in &mut all.projects {
-            project.title = titled(state, Kind::Project, project.name.clone()).title;
-        }
-        all
+    pub fn of(state: &DeclaredState) -> Arc<Self> {
+        state.cached(Kind::ALL, |_| Self::read(state))
     }
 
     fn read(state: &DeclaredState) -> Self {
@@ -102,7 +108,6 @@ impl DeclaredProjects {
 fn project(state: &DeclaredState, name: &str, spec: spec::Project) -> Project {
     Project {
         name: name.to_owned(),
-        title: spec.title,
         department: spec.department.map(|name| titled(state, Kind::Department, name)),
         owner: spec.owner.map(|name| titled(state, Kind::Contact, name)),
         team: spec.team.map(|name| titled(state, Kind::Team, name)),
@@ -112,9 +117,12 @@ fn project(state: &DeclaredState, name: &str, spec: spec::Project) -> Project {
 }
 
 fn titled(state: &DeclaredState, kind: Kind, name: String) -> TitledName {
-    let object = state.get(kind, &name);
-    let title = object.and_then(|object| object.spec.get("title")?.as_str()).unwrap_or_default();
-    TitledName { title: title.to_owned(), name }
+    TitledName { title: title(state, kind, &name), name }
+}
+
+fn title(state: &DeclaredState, kind: Kind, name: &str) -> String {
+    let object = state.get(kind, name);
+    object.and_then(|object| object.spec.get("title")?.as_str()).unwrap_or_default().to_owned()
 }
 
 fn rules(state: &DeclaredState, positions: &HashMap<String, usize>, projects: &mut [Project]) {

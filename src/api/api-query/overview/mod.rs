@@ -1,6 +1,6 @@
 //! `/api/v1/overview`: every project with its state and why, and the sums of departments.
 //!
-//! It sends no queries of its own: targets, rules and alerts come from the caches of their lists, at most a second old.
+//! It sends no queries of its own: targets, rules and alerts come from the caches of their lists.
 //! Notifications and firings of past days are counted at most every ten seconds. The declared objects are read once for
 //! each state, the counts are computed once for each set of inputs, and a request only picks what its client may see.
 
@@ -27,7 +27,9 @@ use watchkeep_health::{
     monitor::Observation,
     receivers::AudienceCache,
 };
-use watchkeep_model::{UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, spec::RoleName};
+use watchkeep_model::{
+    Kind, UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, spec::RoleName,
+};
 use watchkeep_notify::{RedundancyGap, receipt::tally::Tally, redundancy_gap};
 use watchkeep_observe::rules::AlertLog;
 use watchkeep_web::{
@@ -40,7 +42,7 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
-use watchkeep_web_alerts::notifier;
+use watchkeep_web_alerts::{notifier, observation::site_staleness};
 
 /// The period over which notifications are counted.
 const NOTIFIED_PERIOD_MS: u64 = 86_400_000;
@@ -87,13 +89,9 @@ struct Inputs {
 
 impl Inputs {
     fn is_same(&self, other: &Self) -> bool {
-        let same_alerts = match (&self.alerts, &other.alerts) {
-            (Some(one), Some(other)) => Arc::ptr_eq(one, other),
-            (None, None) => true,
-            _ => false,
-        };
-        same_alerts
-            && Arc::ptr_eq(&self.state, &other.state)
+        // Alerts are fetched for each request, and every write makes a new state, so their pointers always differ.
+        self.alerts == other.alerts
+            && self.state.shares(&other.state, Kind::ALL)
             && Arc::ptr_eq(&self.monitors.scrapes, &other.monitors.scrapes)
             && Arc::ptr_eq(&self.monitors.signals, &other.monitors.signals)
             && Arc::ptr_eq(&self.monitors.catalog, &other.monitors.catalog)
@@ -138,6 +136,7 @@ fn build(
     window: (usize, usize),
 ) -> Result<Overview, Problem> {
     let Snapshot { inputs, declared, counts, elsewhere } = snapshot;
+    let state = deps.unconfined_state();
     let (scope, is_unconfined) = (query.scope(), deps.visible.is_all());
     let responded = Responders {
         prometheus: inputs.monitors.scrapes.as_of.is_some(),
@@ -149,7 +148,9 @@ fn build(
         .collect::<Vec<_>>();
     let all: Vec<ProjectHealth> = visible
         .iter()
-        .map(|(project, counts)| view::health(project, counts, responded, is_unconfined))
+        .map(|(project, counts)| {
+            view::health(project, project.title(&state), counts, responded, is_unconfined)
+        })
         .collect();
     let mut unnotified: Vec<&count::UnnotifiedAlert> =
         visible.iter().flat_map(|(_, counts)| &counts.unnotified).collect();
@@ -178,7 +179,7 @@ fn build(
         missing: missing.map(ToString::to_string).collect(),
         notified_since: inputs.past.tally.since.to_string(),
         lacking: is_unconfined
-            .then(|| redundancy_gap(&inputs.state, &deps.secret_value))
+            .then(|| redundancy_gap(&state, &deps.secret_value))
             .flatten()
             .map(RedundancyGap::as_str),
     })
@@ -191,9 +192,10 @@ async fn current_snapshot(
     strong: bool,
 ) -> Result<Arc<Snapshot>, Problem> {
     let cache = &state.cache::<Cache>();
+    let staleness = site_staleness(&deps.unconfined_state());
     let (monitors, rules, alerts, past) = tokio::join!(
         monitors::observe(state, deps),
-        observed_rules::observe(state, deps),
+        observed_rules::observe(state, deps, staleness),
         alerts::all_alerts(state, deps, strong),
         cache.past.get_for(HISTORY_MAX_AGE, past(deps)),
     );
@@ -211,10 +213,8 @@ async fn current_snapshot(
     if let Some(last) = last.as_ref().filter(|last| last.inputs.is_same(&inputs)) {
         return Ok(Arc::clone(last));
     }
-    let known = last.filter(|last| Arc::ptr_eq(&last.inputs.state, &inputs.state));
-    let known = known.map(|last| Arc::clone(&last.declared));
     let notify = Arc::clone(notifier::of(deps));
-    let counting = tokio::task::spawn_blocking(move || count_all(inputs, known, &*notify));
+    let counting = tokio::task::spawn_blocking(move || count_all(inputs, &*notify));
     let mut snapshot = counting.await.map_err(|error| Problem::internal(error.to_string()))?;
     discount_routed_rules(state, deps, &mut snapshot).await;
     let snapshot = Arc::new(snapshot);
@@ -236,12 +236,8 @@ async fn discount_routed_rules(state: &AppState, deps: &Deps, snapshot: &mut Sna
     }
 }
 
-fn count_all(
-    inputs: Inputs,
-    known: Option<Arc<DeclaredProjects>>,
-    notify: &dyn notifier::Notify,
-) -> Snapshot {
-    let declared = known.unwrap_or_else(|| Arc::new(DeclaredProjects::of(&inputs.state)));
+fn count_all(inputs: Inputs, notify: &dyn notifier::Notify) -> Snapshot {
+    let declared = DeclaredProjects::of(&inputs.state);
     let alerts = inputs.alerts.as_ref().map(|alerts| &alerts.0[..]);
     let monitors = inputs.monitors.statuses(alerts, now());
     let seen = Observations {

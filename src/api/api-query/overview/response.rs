@@ -54,7 +54,7 @@ pub(crate) struct ProjectHealth {
     pub(super) why: Vec<Why>,
     pub(super) targets: TargetCounts,
     pub(super) alerts: AlertCounts,
-    /// RFC 3339: since when the oldest critical alert fires.
+    /// RFC 3339: the first failed check of the oldest critical alert.
     pub(super) critical_since: Option<String>,
     /// The oldest critical alert that nobody was notified of.
     pub(super) untold: Option<Untold>,

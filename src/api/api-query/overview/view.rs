@@ -25,6 +25,7 @@ pub(super) struct Responders {
 /// A project's item in the response.
 pub(super) fn health(
     project: &Project,
+    title: String,
     counts: &Counts,
     Responders { prometheus, alertmanager }: Responders,
     is_unconfined: bool,
@@ -35,7 +36,7 @@ pub(super) fn health(
         decide(ProjectFacts { targets, alerts, rules, prometheus, alertmanager });
     ProjectHealth {
         project: project.name.clone(),
-        title: project.title.clone(),
+        title,
         department: project.department.clone().map(Named::from),
         owner: project.owner.clone().map(Named::from),
         team: project.team.clone().map(Named::from),
