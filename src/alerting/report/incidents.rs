@@ -25,7 +25,7 @@ pub(crate) struct Incident {
     pub(crate) instance: Option<String>,
     /// How often it fired.
     pub(crate) times: usize,
-    /// The duration of the longest firing.
+    /// The duration of the longest firing, from its first failed check.
     pub(crate) longest_ms: u64,
     /// How many still fire.
     pub(crate) firing: usize,
@@ -73,7 +73,8 @@ fn incidents(firings: Vec<HandledFiring>, now: UnixMs) -> Vec<Incident> {
         .map(|((alert, project), all)| {
             let place = |it: &Firing| monitor::place(&it.labels).unwrap_or_default().to_owned();
             let places: BTreeSet<String> = all.iter().map(|(firing, _)| place(firing)).collect();
-            let duration = |it: &Firing| it.to.unwrap_or(now).since(it.from);
+            let duration =
+                |it: &Firing| it.to.unwrap_or(now).since(it.pending_since.unwrap_or(it.from));
             Incident {
                 alert,
                 project,
@@ -103,7 +104,14 @@ mod tests {
         let own = |(name, value): (&str, &str)| (name.to_owned(), value.to_owned());
         let labels = Labels::from([("alertname", alert), ("instance", instance)].map(own));
         let fingerprint = Fingerprint::of(&labels);
-        Firing { fingerprint, labels, from: UnixMs(from), to: to.map(UnixMs) }
+        Firing { fingerprint, labels, from: UnixMs(from), pending_since: None, to: to.map(UnixMs) }
+    }
+
+    #[test]
+    fn an_incident_lasts_from_its_first_failed_check() {
+        let down =
+            Firing { pending_since: Some(UnixMs(100)), ..firing("Down", "db-1", 300, Some(500)) };
+        assert_eq!(incidents(vec![(down, None)], UnixMs(1_000))[0].longest_ms, 400);
     }
 
     #[test]

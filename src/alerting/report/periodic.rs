@@ -19,7 +19,6 @@ use watchkeep_health::{
 use watchkeep_model::{
     UnixMs,
     cluster::DeclaredState,
-    duration::duration_ms,
     maintenance::Window,
     spec::{ReportGrouping, ScheduledReport, Settings},
     wall_clock::{self, InvalidZone},
@@ -80,8 +79,17 @@ struct Report {
     incidents: Vec<Incident>,
     /// The busiest first.
     machines: Vec<(String, Load)>,
-    /// Prometheus' retention, if that is shorter than the period.
-    retention: Option<String>,
+    coverage: Coverage,
+}
+
+/// How much of the period has data.
+#[derive(Debug, Default, PartialEq, Eq)]
+enum Coverage {
+    #[default]
+    Nothing,
+    /// In the report's time zone.
+    Since(String),
+    Whole,
 }
 
 /// The message for `period`, without a sender or key.
@@ -99,12 +107,9 @@ pub async fn message(
     let (of, projects) = (store.clone(), spec.projects.clone());
     let incidents = move || critical_incidents(&of, period, &projects, now());
     let incidents = tokio::task::spawn_blocking(incidents).await?;
-    let retention = &settings.prometheus.retention_time;
-    let is_short = duration_ms(retention).is_some_and(|ms| ms < period.end.since(period.start));
     let zone = zone(spec, settings)?;
     let report = Report {
         incidents: incidents?,
-        retention: (is_short && settings.storage.is_none()).then(|| retention.clone()),
         ..measure((store, replicas), &state, spec, (period, &zone)).await?
     };
     let [first, last] = [period.start, UnixMs(period.end.0.saturating_sub(1))]
@@ -164,7 +169,7 @@ async fn measure(
     let title = |status: &Status<'_>| status.entry.monitor.title.clone();
 
     let projects = rows.iter().map(|row| (row.status.entry.monitor.project(), &row.uptime));
-    let groups = groups(&declared.projects, spec.group_by, projects);
+    let groups = groups(state, &declared.projects, spec.group_by, projects);
     let mut monitors: Vec<_> =
         rows.iter().map(|row| (title(row.status), row.uptime.clone())).collect();
     monitors.sort_by(|a, b| b.1.down_ms.cmp(&a.1.down_ms).then_with(|| a.0.cmp(&b.0)));
@@ -181,7 +186,14 @@ async fn measure(
         current.iter().zip(loads).filter_map(|(status, load)| Some((title(status), load?)));
     let mut machines: Vec<_> = machines.filter(|(_, load)| highest(load).is_some()).collect();
     machines.sort_by(|a, b| highest(&b.1).unwrap_or(0.0).total_cmp(&highest(&a.1).unwrap_or(0.0)));
-    Ok(Report { groups, monitors, outages, machines, ..Report::default() })
+    let coverage = match rows.iter().filter_map(|row| row.uptime.data_from).min() {
+        None => Coverage::Nothing,
+        Some(at) if at > period.start => {
+            Coverage::Since(format_time(at, spec.language, Some(zone)))
+        }
+        Some(_) => Coverage::Whole,
+    };
+    Ok(Report { groups, monitors, outages, machines, coverage, ..Report::default() })
 }
 
 fn highest(load: &Load) -> Option<f64> {
@@ -190,6 +202,7 @@ fn highest(load: &Load) -> Option<f64> {
 
 /// By title; the group without one comes last.
 fn groups<'m>(
+    state: &DeclaredState,
     projects: &[Project],
     by: ReportGrouping,
     monitors: impl Iterator<Item = (&'m str, &'m Uptime)>,
@@ -206,7 +219,7 @@ fn groups<'m>(
         let group = groups.entry(parent.map(|it| &*it.name)).or_default();
         group.title = parent.map(|it| title(&it.title, &it.name)).unwrap_or_default();
         group.totals.add(uptime);
-        let project = title(project.map_or("", |it| it.title.as_str()), name);
+        let project = title(&project.map(|it| it.title(state)).unwrap_or_default(), name);
         group.projects.entry(project).or_default().add(uptime);
     }
     let mut groups: Vec<Group> = groups.into_values().collect();

@@ -5,16 +5,16 @@ use super::{
     history::{History, selector},
     samples::{Evaluation, value},
 };
-use watchkeep_model::maintenance::Window;
+use watchkeep_model::{UnixMs, maintenance::Window};
 
 /// As in the rules of the pack `node`.
 const REAL_DISKS: &str = r#"fstype!~"tmpfs|ramfs|devtmpfs|squashfs|iso9660|nsfs|fuse.*""#;
 /// As in those of the pack `windows`: volumes without a letter are for booting and recovery, and full by nature.
 const WINDOWS_DISKS: &str = r#"volume!~"HarddiskVolume.*""#;
-/// CPU usage is averaged over at least this time, also for the peak.
-const CPU_WINDOW_MS: u64 = 300_000;
-/// A longer period gets longer windows.
-const MAX_CPU_POINTS: u64 = 2_016;
+/// The current CPU usage and every peak are measured over this time.
+const WINDOW_MS: u64 = 300_000;
+/// The most windows in one query, which Prometheus holds in memory for each core: those of a week.
+const MAX_WINDOWS: u64 = 2_016;
 
 /// Shares from 0 to 1.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -23,6 +23,17 @@ pub struct Usage {
     pub memory: Option<f64>,
     /// Of the fullest file system.
     pub disk: Option<f64>,
+}
+
+impl Usage {
+    fn highest(self, other: Self) -> Self {
+        let max = |a: Option<f64>, b: Option<f64>| a.into_iter().chain(b).reduce(f64::max);
+        Self {
+            cpu: max(self.cpu, other.cpu),
+            memory: max(self.memory, other.memory),
+            disk: max(self.disk, other.disk),
+        }
+    }
 }
 
 /// The usage over a period.
@@ -41,7 +52,7 @@ impl History<'_> {
         &self,
         monitors: &[&Status<'_>],
     ) -> Result<Vec<Option<Usage>>, MetricsError> {
-        let free = |matcher: &str| free(matcher, idle(matcher, CPU_WINDOW_MS), &|series| series);
+        let free = |matcher: &str| free(matcher, idle(matcher, WINDOW_MS), &|series| series);
         self.used(monitors, free, Evaluation::Now).await
     }
 
@@ -55,20 +66,44 @@ impl History<'_> {
         period: Window,
     ) -> Result<Vec<Option<Load>>, MetricsError> {
         let range = period.end.since(period.start);
-        let step = (range / MAX_CPU_POINTS).max(CPU_WINDOW_MS);
-        let over = |function: &'static str| {
-            let free = move |matcher: &str| {
-                let cpu =
-                    format!("{function}_over_time(({})[{range}ms:{step}ms])", idle(matcher, step));
-                free(matcher, cpu, &|series| format!("{function}_over_time({series}[{range}ms])"))
-            };
-            self.used(monitors, free, Evaluation::At(period.end))
+        // Unlike a peak, an average does not depend on the width of its windows.
+        let step = (range / MAX_WINDOWS).max(WINDOW_MS);
+        let mean = move |matcher: &str| {
+            let cpu = format!("avg_over_time(({})[{range}ms:{step}ms])", idle(matcher, step));
+            free(matcher, cpu, &|series| format!("avg_over_time({series}[{range}ms])"))
         };
-        let (average, peak) = tokio::try_join!(over("avg"), over("min"))?;
+        let average = self.used(monitors, mean, Evaluation::At(period.end));
+        let (average, peak) = tokio::try_join!(average, self.peak(monitors, period))?;
         let load = |(average, peak): (Option<Usage>, Option<Usage>)| {
             Some(Load { average: average?, peak: peak? })
         };
         Ok(average.into_iter().zip(peak).map(load).collect())
+    }
+
+    /// Prometheus aligns the windows to the clock, so a period has all those of any period within it.
+    async fn peak(
+        &self,
+        monitors: &[&Status<'_>],
+        period: Window,
+    ) -> Result<Vec<Option<Usage>>, MetricsError> {
+        // The time after the last whole window. Its CPU usage would be that of a window which no other period has.
+        let mut peaks = self.used(monitors, least_free, Evaluation::At(period.end)).await?;
+        for peak in peaks.iter_mut().flatten() {
+            peak.cpu = None;
+        }
+        for week in weeks(period) {
+            let range = week.end.since(week.start);
+            let lowest = move |matcher: &str| {
+                least_free(matcher).map(|(name, it)| {
+                    (name, format!("min_over_time(({it})[{range}ms:{WINDOW_MS}ms])"))
+                })
+            };
+            let found = self.used(monitors, lowest, Evaluation::At(week.end)).await?;
+            for (peak, usage) in peaks.iter_mut().flatten().zip(found.into_iter().flatten()) {
+                *peak = peak.highest(usage);
+            }
+        }
+        Ok(peaks)
     }
 
     async fn used(
@@ -89,6 +124,20 @@ impl History<'_> {
         };
         Ok(monitors.iter().map(|status| is_machine(status).then(|| usage(status))).collect())
     }
+}
+
+fn weeks(period: Window) -> Vec<Window> {
+    let length = WINDOW_MS * MAX_WINDOWS;
+    let edge = |number: u64| UnixMs(period.start.0 + number * length).min(period.end);
+    let count = period.end.since(period.start).div_ceil(length);
+    (0..count).map(|number| Window { start: edge(number), end: edge(number + 1) }).collect()
+}
+
+/// The lowest free shares within one window.
+fn least_free(matcher: &str) -> [(&'static str, String); 3] {
+    free(matcher, idle(matcher, WINDOW_MS), &|series| {
+        format!("min_over_time({series}[{WINDOW_MS}ms])")
+    })
 }
 
 fn idle(matcher: &str, window_ms: u64) -> String {
@@ -132,4 +181,19 @@ fn free(
             ),
         ),
     ]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_period_is_read_in_weeks_without_a_gap() {
+        let days = |(start, end): (u64, u64)| Window {
+            start: UnixMs(start * 86_400_000),
+            end: UnixMs(end * 86_400_000),
+        };
+        assert_eq!(weeks(days((1, 17))), [(1, 8), (8, 15), (15, 17)].map(days));
+        assert_eq!(weeks(days((1, 8))), [days((1, 8))]);
+    }
 }

@@ -28,6 +28,8 @@ const MIN_STEPS: u64 = 360;
 const MAX_STEPS: u64 = 10_080;
 /// Steps of all monitors in one query, which Prometheus holds in memory.
 const MAX_POINTS: u64 = 2_500_000;
+/// The beginning of the data is searched for in every so many steps.
+const COARSE_STEPS: u64 = 5;
 const CONCURRENT_QUERIES: usize = 2;
 
 /// One monitor over a period, or the sum of several.
@@ -37,6 +39,8 @@ pub struct Uptime {
     pub observed_ms: u64,
     pub down_ms: u64,
     pub maintenance_ms: u64,
+    /// When it was first observed; the start of the period if that was within its first steps.
+    pub data_from: Option<UnixMs>,
     /// The oldest first; none in a sum.
     pub outages: Vec<Outage>,
 }
@@ -67,6 +71,7 @@ impl AddAssign<&Self> for Uptime {
         self.observed_ms += other.observed_ms;
         self.down_ms += other.down_ms;
         self.maintenance_ms += other.maintenance_ms;
+        self.data_from = self.data_from.into_iter().chain(other.data_from).min();
     }
 }
 
@@ -74,6 +79,7 @@ impl AddAssign<&Self> for Uptime {
 #[derive(Default)]
 struct Steps {
     observed_ms: u64,
+    first: Option<UnixMs>,
     /// The downtime in each step that has any.
     down_ms: BTreeMap<Window, u64>,
 }
@@ -114,15 +120,19 @@ impl History<'_> {
         while let Some((members, found)) = results.try_next().await? {
             for (at, steps) in members.iter().zip(found) {
                 all[*at].observed_ms += steps.observed_ms;
+                all[*at].first = all[*at].first.into_iter().chain(steps.first).min();
                 all[*at].down_ms.extend(steps.down_ms);
             }
         }
         let uptime = |(steps, outside): (Steps, u64)| {
             let down_ms = steps.down_ms.values().sum();
+            let first = steps.first.or_else(|| steps.down_ms.keys().next().map(|it| it.start));
+            let is_late = |at: UnixMs| at.since(period.start) > 2 * COARSE_STEPS * step_ms;
             Uptime {
                 observed_ms: steps.observed_ms.max(down_ms),
                 down_ms,
                 maintenance_ms: length - outside,
+                data_from: first.map(|at| if is_late(at) { at } else { period.start }),
                 outages: outages(&steps.down_ms, period.end),
             }
         };
@@ -144,6 +154,10 @@ impl History<'_> {
             let observed =
                 format!("count_over_time({}[{length}ms:{step_ms}ms])", series.observed());
             parts.insert((format!("observed:{primary}"), observed));
+            let coarse_ms = COARSE_STEPS * step_ms;
+            let first =
+                format!("min_over_time(timestamp({})[{length}ms:{coarse_ms}ms])", series.stored);
+            parts.insert((format!("first:{primary}"), first));
             // The first step may take its state from a check before it.
             parts.extend(secondary.into_iter().chain([primary]).map(|it| {
                 let (stored, range_ms) = (selection.series(it).stored, length + 300_000);
@@ -177,7 +191,9 @@ impl History<'_> {
                     millis(step.mul_f64(1.0 - share.clamp(0.0, 1.0))),
                 )
             });
-            Steps { observed_ms, down_ms: down.collect() }
+            let times = points(&totals, status, format!("first:{}", metrics(status).0));
+            let first = first_observed(chunk, observed_ms, times.map(|(_, it)| instant(it)));
+            Steps { observed_ms, first, down_ms: down.collect() }
         };
         Ok(monitors.iter().map(steps).collect())
     }
@@ -199,6 +215,20 @@ impl History<'_> {
     }
 }
 
+/// The times of some `checks` may miss the first ones. Without gaps in the data, `observed_ms` gives the exact time.
+fn first_observed(
+    chunk: Window,
+    observed_ms: u64,
+    checks: impl Iterator<Item = UnixMs>,
+) -> Option<UnixMs> {
+    let latest = UnixMs(chunk.end.0 - observed_ms);
+    (observed_ms > 0).then(|| checks.fold(latest, Ord::min).max(chunk.start))
+}
+
+fn instant(seconds: f64) -> UnixMs {
+    UnixMs(millis(Duration::from_secs_f64(seconds.max(0.0))))
+}
+
 fn millis(duration: Duration) -> u64 {
     u64::try_from((duration + Duration::from_micros(500)).as_millis()).unwrap_or(u64::MAX)
 }
@@ -215,8 +245,7 @@ fn points<'s>(
 ) -> impl Iterator<Item = (UnixMs, f64)> + use<'s> {
     let series = samples.of(status.entry, status.labels()).into_iter();
     let points = series.filter(move |(name, _)| *name == part).flat_map(|(_, points)| points);
-    points
-        .map(|(seconds, value)| (UnixMs(millis(Duration::from_secs_f64(seconds.max(0.0)))), *value))
+    points.map(|(seconds, value)| (instant(*seconds), *value))
 }
 
 /// For each step in which a monitor was down: the share of it that it was up.
@@ -297,6 +326,17 @@ mod tests {
 
     fn window((start, end): (u64, u64)) -> Window {
         Window { start: UnixMs(start), end: UnixMs(end) }
+    }
+
+    #[test]
+    fn data_begins_at_the_first_check_also_before_a_gap() {
+        let first = |observed_ms, check: Option<u64>| {
+            first_observed(window((100, 200)), observed_ms, check.map(UnixMs).into_iter())
+        };
+        assert_eq!(first(30, Some(174)), Some(UnixMs(170)));
+        assert_eq!(first(30, Some(120)), Some(UnixMs(120)));
+        assert_eq!(first(100, Some(98)), Some(UnixMs(100)));
+        assert_eq!(first(0, None), None);
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! The text of a report. Pure.
 
-use super::{Group, OutageRow, Report, Totals};
+use super::{Coverage, Group, OutageRow, Report, Totals};
 use crate::summary_text::{format_duration, line, list};
 use jiff::civil::Date;
 use watchkeep_health::monitor::{load::Load, uptime::Uptime};
@@ -25,8 +25,13 @@ pub(super) fn title(spec: &ScheduledReport, first: Date, last: Date) -> String {
 
 pub(super) fn text(spec: &ScheduledReport, report: &Report) -> String {
     let language = spec.language;
+    let empty = if report.coverage == Coverage::Nothing {
+        pick(language, "No data", "无数据")
+    } else {
+        pick(language, "None", "无")
+    };
     let section = |en: &str, zh: &str, lines: Vec<String>, limit: usize| {
-        let none = lines.is_empty().then(|| pick(language, "None", "无").to_owned());
+        let none = lines.is_empty().then(|| empty.to_owned());
         let lines = none.into_iter().chain(list(language, lines, limit));
         format!("{}\n{}", pick(language, en, zh), lines.collect::<Vec<_>>().join("\n"))
     };
@@ -37,18 +42,25 @@ pub(super) fn text(spec: &ScheduledReport, report: &Report) -> String {
     let incidents = report.incidents.iter().map(|it| format!("- {}", line(language, it)));
     let machines =
         report.machines.iter().map(|(name, it)| item(language, name, &load(language, it)));
-    let mut sections = vec![
+    let sections = [
         section("Availability", "可用率", groups, MAX_AVAILABILITY),
         section("Outages", "故障", outages.collect(), MAX_LINES),
         section("Monitors", "监控项", monitors.collect(), MAX_AVAILABILITY),
         section("Critical alerts", "严重告警", incidents.collect(), MAX_LINES),
         section("Machines (average / peak)", "主机（平均 / 峰值）", machines.collect(), MAX_LINES),
     ];
-    sections.extend(report.retention.as_ref().map(|kept| match language {
-        En => format!("Metrics are kept for {kept}, so earlier days are not included."),
-        Zh => format!("指标只保留 {kept}，更早的日期未计入。"),
-    }));
-    sections.join("\n\n")
+    let note = coverage(language, &report.coverage);
+    note.into_iter().chain(sections).collect::<Vec<_>>().join("\n\n")
+}
+
+fn coverage(language: Language, coverage: &Coverage) -> Option<String> {
+    Some(match (coverage, language) {
+        (Coverage::Whole, _) => return None,
+        (Coverage::Nothing, En) => "There is no data for this period.".to_owned(),
+        (Coverage::Nothing, Zh) => "这段时间没有数据。".to_owned(),
+        (Coverage::Since(start), En) => format!("Data from {start} only."),
+        (Coverage::Since(start), Zh) => format!("仅有 {start} 起的数据。"),
+    })
 }
 
 const fn pick<'t>(language: Language, en: &'t str, zh: &'t str) -> &'t str {
@@ -152,13 +164,14 @@ mod tests {
             observed_ms: observed * 60_000,
             down_ms: down * 60_000,
             maintenance_ms: maintenance * 60_000,
-            outages: Vec::new(),
+            ..Uptime::default()
         };
         let (young, old) = (minutes(4, 3, 120), minutes(996, 0, 0));
         let monitors = [("shop", &young), ("shop", &old), ("till", &old), ("", &Uptime::default())];
         let usage = |share| Usage { cpu: Some(share), memory: Some(share / 2.0), disk: None };
         let report = Report {
             groups: groups(
+                &state,
                 &DeclaredProjects::of(&state).projects,
                 spec.group_by,
                 monitors.into_iter(),
@@ -175,14 +188,26 @@ mod tests {
             }],
             incidents: Vec::new(),
             machines: vec![("web-3".to_owned(), Load { average: usage(0.2), peak: usage(0.9) })],
-            retention: Some("15d".to_owned()),
+            coverage: Coverage::Since("09:00".to_owned()),
         };
         text(&spec, &report)
     }
 
     #[test]
+    fn only_a_report_with_data_says_that_there_were_no_outages() {
+        let spec: ScheduledReport =
+            serde_json::from_value(json!({"receiver": "r", "schedule": "weekly"})).unwrap();
+        let [nothing, whole] = [Coverage::Nothing, Coverage::Whole]
+            .map(|coverage| text(&spec, &Report { coverage, ..Report::default() }));
+        assert!(nothing.starts_with("There is no data") && nothing.contains("Outages\nNo data"));
+        assert!(whole.starts_with("Availability") && whole.contains("Outages\nNone"));
+    }
+
+    #[test]
     fn a_monitor_weighs_as_much_as_it_was_observed() {
         let expected = "\
+Data from 09:00 only.
+
 Availability
 Retail: 99.85 %, 3 min down, 2 h in maintenance, 3 monitors
 - Web shop: 99.70 %, 3 min down, 2 h in maintenance, 2 monitors
@@ -201,9 +226,7 @@ Critical alerts
 None
 
 Machines (average / peak)
-- web-3: CPU 20 % / 90 %, memory 10 % / 45 %, disk up to –
-
-Metrics are kept for 15d, so earlier days are not included.";
+- web-3: CPU 20 % / 90 %, memory 10 % / 45 %, disk up to –";
         assert_eq!(text_of(json!({"receiver": "r", "schedule": "monthly"})), expected);
     }
 
@@ -214,7 +237,7 @@ Metrics are kept for 15d, so earlier days are not included.";
         let text = text_of(spec);
         assert!(
             text.starts_with(
-                "可用率\nann：99.70 %，中断 3 分钟，维护 2 小时，2 个监控项\n- Web shop："
+                "仅有 09:00 起的数据。\n\n可用率\nann：99.70 %，中断 3 分钟，维护 2 小时，2 个监控项\n- Web shop："
             ),
             "{text}"
         );

@@ -64,6 +64,8 @@ struct Availability {
     from: String,
     /// RFC 3339.
     to: String,
+    /// RFC 3339: from when there is data, which can be later than `from`; none if there is no data.
+    data_from: Option<String>,
     /// Projects that have monitors, by name.
     items: Vec<ProjectAvailability>,
     /// With `machines`: each of them, by project and name.
@@ -118,7 +120,7 @@ struct MachineLoad {
     title: String,
     project: String,
     cpu_average: Option<f64>,
-    /// The CPU use in the busiest five minutes; for periods over a week, in a longer interval.
+    /// The CPU use in the busiest five minutes.
     cpu_peak: Option<f64>,
     memory_average: Option<f64>,
     memory_peak: Option<f64>,
@@ -191,6 +193,11 @@ async fn availability(
     Ok(Json(Availability {
         from: period.start.to_string(),
         to: period.end.to_string(),
+        data_from: rows
+            .iter()
+            .filter_map(|row| row.uptime.data_from)
+            .min()
+            .map(|at| at.to_string()),
         items: projects.into_values().collect(),
         machines: if machines { loads(&history, &current, period).await? } else { Vec::new() },
         monitors,

@@ -116,16 +116,17 @@ async fn monitor_events(
     };
     let mut events = join_all(uptime.outages.iter().rev().take(MAX_EVENTS).map(of_outage)).await;
     events.extend(others.into_iter().map(|(firing, by)| {
+        let start = firing.pending_since.unwrap_or(firing.from);
         let event = MonitorEvent {
             outage: false,
-            from: firing.from.to_string(),
+            from: start.to_string(),
             to: firing.to.map(|at| at.to_string()),
-            seconds: seconds(firing.to.unwrap_or(now).since(firing.from)),
+            seconds: seconds(firing.to.unwrap_or(now).since(start)),
             cause: name(firing).to_owned(),
             fingerprint: Some(firing.fingerprint.to_string()),
             handled_by: by.clone(),
         };
-        (firing.from, event)
+        (start, event)
     }));
     events.sort_by_key(|(start, event)| (event.to.is_some(), Reverse(*start)));
     Ok(Json(MonitorEvents {

@@ -8,7 +8,7 @@ import { Card } from "../../parts/Card";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
 import { shortSpan } from "../../parts/time";
-import { CsvButton, Share, Span } from "./cells";
+import { CsvButton, NO_DATA, type ReportFile, Share, Span } from "./cells";
 import { minutes, rounded } from "./rows";
 
 /** The CSV has all rows. */
@@ -17,7 +17,7 @@ const SHOWN = 200;
 interface TableProps {
   report: Schemas["Availability"];
   projectOf: (name: string) => string;
-  file: string;
+  file: ReportFile;
 }
 
 /** A row that is gone while its name goes on had another address or project. */
@@ -68,8 +68,7 @@ export function MonitorTable({ report, projectOf, file }: TableProps) {
       it.removed ? formerName(t, report, it.title) : it.title,
       projectOf(it.project),
       rounded(it.availability),
-      minutes(it.down_seconds),
-      it.n_outages,
+      ...(it.availability == null ? ["", ""] : [minutes(it.down_seconds), it.n_outages]),
       minutes(it.observed_seconds),
       minutes(it.maintenance_seconds),
     ]),
@@ -93,7 +92,7 @@ export function MonitorTable({ report, projectOf, file }: TableProps) {
     <Card
       title={t("nav.monitors")}
       note={note}
-      action={<CsvButton file={`${file}-monitors`} lines={lines} />}
+      action={<CsvButton file={file} suffix="-monitors" lines={lines} />}
       flush
     >
       <Table label={t("nav.monitors")} head={head}>
@@ -110,7 +109,7 @@ export function MonitorTable({ report, projectOf, file }: TableProps) {
               <Span seconds={it.down_seconds} />
             </td>
             <td data-number data-wide>
-              {it.n_outages}
+              {it.availability == null ? NO_DATA : it.n_outages}
             </td>
             <td data-number data-wide data-nowrap>
               <Span seconds={it.observed_seconds} />
@@ -130,7 +129,7 @@ export function OutageTable({ report, projectOf, file }: TableProps) {
     return monitors.length === 0 ? null : (
       <Card title={title}>
         <Text size="sm" c="dimmed">
-          {t("report.no_outages")}
+          {t(report.data_from ? "report.no_outages" : "report.no_data")}
         </Text>
       </Card>
     );
@@ -162,7 +161,7 @@ export function OutageTable({ report, projectOf, file }: TableProps) {
   );
   const note = n_outages > SHOWN ? t("list.more", { shown: SHOWN, total: n_outages }) : undefined;
   return (
-    <Card title={title} note={note} action={<CsvButton file={`${file}-outages`} lines={lines} />} flush>
+    <Card title={title} note={note} action={<CsvButton file={file} suffix="-outages" lines={lines} />} flush>
       <Table label={title} head={head}>
         {outages.slice(0, SHOWN).map(({ id, title, project, from, to, down_seconds, parent }) => {
           const when = shortSpan(

@@ -1,5 +1,5 @@
 /** Availability, outages and the load of machines over any period, for print and as CSV. */
-import { Button, Group, SegmentedControl, TextInput } from "@mantine/core";
+import { Alert, Button, Group, SegmentedControl, TextInput } from "@mantine/core";
 import { IconMail, IconPrinter } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
@@ -14,6 +14,7 @@ import { isDate, midnight, today } from "../../parts/days";
 import { Loading } from "../../parts/Loading";
 import { Page } from "../../parts/Page";
 import { ProblemBox } from "../../parts/Problem";
+import { shortSpan } from "../../parts/time";
 import style from "../home/Home.module.css";
 import { MonitorTable, OutageTable } from "./MonitorTables";
 import { instants, PRESETS, presetPeriod } from "./period";
@@ -51,7 +52,7 @@ export function Report() {
   const days = new Intl.DateTimeFormat(i18n.language, { dateStyle: "long", timeZone: "UTC" });
   const titles = new Map(projects.data?.items.map(({ project, title }) => [project, title]));
   const projectOf = (name: string) => titles.get(name) || name;
-  const file = `watchkeep-${period.from}-${period.to}`;
+  const file = { name: `watchkeep-${period.from}-${period.to}`, dataFrom: report.data?.data_from };
   return (
     <Page
       title={t("report.title")}
@@ -128,6 +129,7 @@ export function Report() {
         </Card>
       ) : (
         <>
+          <MissingData from={report.data.from} dataFrom={file.dataFrom} />
           <AvailabilityTable
             groups={groupsOf(report.data.items, projects.data.items, by)}
             by={by}
@@ -139,5 +141,17 @@ export function Report() {
         </>
       )}
     </Page>
+  );
+}
+
+function MissingData({ from, dataFrom }: { from: string; dataFrom: string | null | undefined }) {
+  const { t, i18n } = useTranslation();
+  if (dataFrom === from) return null;
+  const at = Date.parse(dataFrom ?? from) / 1000;
+  const when = shortSpan({ from: at, to: at }, i18n.language);
+  return (
+    <Alert color="yellow" variant="outline" role="status">
+      {dataFrom ? t("report.partial", { when }) : t("report.nothing")}
+    </Alert>
   );
 }

@@ -5,10 +5,10 @@ import type { ProjectHealth, Schemas } from "../../api/types";
 import { Card } from "../../parts/Card";
 import { Table } from "../../parts/Table";
 import style from "../home/Home.module.css";
-import { CsvButton, NO_DATA, Share, Span } from "./cells";
+import { CsvButton, NO_DATA, type ReportFile, Share, Span } from "./cells";
 import { type Group, type Grouping, rounded, type Totals } from "./rows";
 
-export function AvailabilityTable({ groups, by, file }: { groups: Group[]; by: Grouping; file: string }) {
+export function AvailabilityTable({ groups, by, file }: { groups: Group[]; by: Grouping; file: ReportFile }) {
   const { t } = useTranslation();
   const title = t("report.availability");
   if (groups.length === 0) return <Card title={title}>{t("report.empty")}</Card>;
@@ -95,7 +95,7 @@ const LOADS = ["cpu_average", "cpu_peak", "memory_average", "memory_peak", "disk
 interface MachineTableProps {
   machines: Schemas["MachineLoad"][];
   projects: readonly ProjectHealth[];
-  file: string;
+  file: ReportFile;
 }
 
 export function MachineTable({ machines, projects, file }: MachineTableProps) {
@@ -109,7 +109,7 @@ export function MachineTable({ machines, projects, file }: MachineTableProps) {
     ...machines.map((it) => [it.title, projectOf(it), ...LOADS.map((load) => rounded(it[load]))]),
   ];
   return (
-    <Card title={t("report.machines")} action={<CsvButton file={`${file}-machines`} lines={lines} />} flush>
+    <Card title={t("report.machines")} action={<CsvButton file={file} suffix="-machines" lines={lines} />} flush>
       <Table
         label={t("report.machines")}
         head={

@@ -9,9 +9,24 @@ import { percent } from "../projects/words";
 
 export const NO_DATA = "–";
 
-export function CsvButton({ file, lines }: { file: string; lines: () => (string | number)[][] }) {
+/** What the CSV files of one report share. */
+export interface ReportFile {
+  name: string;
+  /** RFC 3339; none without data. */
+  dataFrom: string | null | undefined;
+}
+
+interface CsvButtonProps {
+  file: ReportFile;
+  suffix?: string;
+  lines: () => (string | number)[][];
+}
+
+export function CsvButton({ file, suffix = "", lines }: CsvButtonProps) {
   const { t } = useTranslation();
-  const save = () => download(`${file}.csv`, csv(lines()), "text/csv;charset=utf-8");
+  const dataFrom = file.dataFrom ?? t("report.no_data");
+  const text = () => csv(lines().map((line, at) => [...line, at === 0 ? t("report.data_from") : dataFrom]));
+  const save = () => download(`${file.name}${suffix}.csv`, text(), "text/csv;charset=utf-8");
   return (
     <Button variant="subtle" size="compact-sm" className={style.unprinted} onClick={save}>
       {t("projects.home.csv")}
