@@ -78,10 +78,15 @@ test("counts agree everywhere, and the report has the minutes that the websites 
 
   await test.step("overview, lists, project, report and command line agree", async () => {
     await page.goto("/");
-    await expect(page.getByRole("link", { name: /^Alerts firing/ })).toHaveText(/Alerts firing32 Critical1 Warning0 Info/);
-    await expect(page.getByRole("link", { name: /^Monitors up/ })).toHaveText(/Monitors up1of 63 Down1 Degraded1 Maintenance/);
     await expect(page.getByRole("status").filter({ hasText: "critical alerts" })).toContainText(/2 critical.*1 warning.*3 monitors are down.*1 monitor is up/);
     await expect(row("Projects", "Default")).toContainText(/1 \/ 6.*2 critical.*1 non-critical/);
+    await expect(row("Projects", "Default")).toContainText(/Shop A HTTP 500 · since [^·]+ · nobody is handling it/);
+    await expect(row("Projects", "Default")).toContainText("depends on Gate B");
+    const read = async (path: string) => (await (await api.get(`/api/v1/${path}`)).json()).items;
+    const outage = (await read("outages")).find((it: { title: string }) => it.title === "Gate B");
+    const event = (await read(`monitors/${outage.id}/events`)).find((it: { outage: boolean }) => it.outage);
+    // Both are measured in steps of five seconds.
+    expect(Math.abs(Date.parse(outage.since) - Date.parse(event.from))).toBeLessThanOrEqual(5_000);
     await expect(entry(page, "Alerts")).toContainText("3");
     await picture(page, "counts-overview");
 

@@ -1,23 +1,12 @@
-/** The first page of managers, developers and operations, and the pages of projects. */
+/** The overview, the report, and the pages of projects. */
 import { readFile } from "node:fs/promises";
-import type { APIRequestContext } from "@playwright/test";
 import { lookAt } from "./looks";
-import { cleanUp, expect, expectAccessible, hostAt, LONG, picture, test } from "./portal";
+import { expect, expectAccessible, expectNoSidewaysScroll, hostAt, LONG, picture, test } from "./portal";
 
 const SHOP = "web-shop";
-const home = (view: string | null) => async (api: APIRequestContext) => {
-  const put = await api.put("/api/v1/session/home", { data: { home: view } });
-  expect(put.status(), await put.text()).toBe(204);
-  return "/";
-};
-
-cleanUp(async (api) => void (await home(null)(api)));
 
 lookAt([
-  { name: "home-manager", path: home("manager"), en: "Overview", zh: "总览" },
-  { name: "home-developer", path: home("developer"), en: "Overview", zh: "总览", isDefault: true },
-  { name: "home-operations", path: home("operations"), en: "Overview", zh: "总览" },
-  { name: "projects", path: "/projects", en: "Projects", zh: "项目", isDefault: true },
+  { name: "overview-grouped", path: "/?by=department", en: "Overview", zh: "总览", isDefault: true },
   { name: "project", path: `/projects/${SHOP}`, en: "Web shop", zh: "Web shop", isDefault: true },
   { name: "project-targets", path: `/projects/${SHOP}?tab=targets`, en: "Web shop", zh: "Web shop" },
   { name: "project-alerts", path: `/projects/${SHOP}?tab=alerts`, en: "Web shop", zh: "Web shop" },
@@ -25,24 +14,32 @@ lookAt([
   { name: "project-people", path: `/projects/${SHOP}?tab=people`, en: "Web shop", zh: "Web shop" },
 ]);
 
-test("an account's first page is its choice, and stays it in another browser", LONG, async ({ page, browser, signedIn, place }) => {
-  await page.goto("/");
-  const choice = page.getByRole("radiogroup", { name: "Choose a view" });
-  await expect(choice.getByRole("radio", { name: "Operations" })).toBeChecked();
-  const kept = page.waitForResponse((answer) => answer.url().endsWith("/api/v1/session/home"));
-  await choice.getByText("Departments").click();
-  await expect(page.getByRole("heading", { name: "Departments", level: 2 })).toBeVisible();
-  expect((await kept).status()).toBe(204);
-
-  const other = await browser.newContext({ storageState: signedIn, baseURL: place.url });
-  const elsewhere = await other.newPage();
-  await elsewhere.goto("/");
-  await expect(elsewhere.getByRole("heading", { name: "Departments", level: 2 })).toBeVisible();
-  await other.close();
+test("among 1,000 projects on a phone, folded groups still show what is down", async ({ page, api }) => {
+  const real = await (await api.get("/api/v1/overview")).json();
+  const items = Array.from({ length: 1000 }, (_, at) => ({
+    ...real.items[0],
+    project: `p-${at}`,
+    title: `Project ${at}`,
+    state: at === 777 ? "critical" : "ok",
+    owner: { name: `o-${at % 10}`, title: `Owner ${at % 10}` },
+  }));
+  const down = { id: "a", title: "Checkout", project: "p-777", reason: "HTTP 500", alerts: [], n_behind: 0 };
+  await page.route("**/api/v1/overview?*", (route) => route.fulfill({ json: { ...real, items, total: 1000 } }));
+  await page.route("**/api/v1/outages?*", (route) => route.fulfill({ json: { items: [down], total: 1 } }));
+  await page.setViewportSize({ width: 360, height: 800 });
+  await page.goto("/projects?by=owner");
+  await expect(page).toHaveURL(/\/\?by=owner$/);
+  const rows = page.getByRole("region", { name: "Projects" }).locator("tbody tr");
+  await expect(rows).toHaveCount(11);
+  await expect(rows.nth(1)).toContainText(/Project 777.*Checkout HTTP 500/);
+  await expectNoSidewaysScroll(page);
+  await picture(page, "overview-1000-phone");
+  await page.getByRole("button", { name: "Owner 7" }).press("Enter");
+  await expect(rows).toHaveCount(50);
 });
 
-test("a report takes any period, groups by owner, and shows the load of machines", async ({ page, api }) => {
-  await page.goto(await home("manager")(api));
+test("a report takes any period, groups by owner, and shows the load of machines", async ({ page }) => {
+  await page.goto("/");
   await page.getByRole("link", { name: "Report", exact: true }).click();
   const availability = page.getByRole("region", { name: "Availability" });
   const shop = availability.getByRole("row", { name: /Web shop/ }).getByRole("cell").nth(2);
@@ -51,31 +48,25 @@ test("a report takes any period, groups by owner, and shows the load of machines
   await expect(machine.nth(5)).toHaveText(/^[1-9]\d*%$/);
   await page.getByText("By owner").click();
   await expect(availability.getByRole("row", { name: /Li Na/ })).toBeVisible();
+  await expect(page.getByText(/^Data from .* only/)).toBeVisible();
   await picture(page, "report");
   await page.getByRole("button", { name: "Previous month" }).click();
   await expect(page).toHaveURL(/first=\d{4}-\d\d-01/);
   await expect(shop).toHaveText("–");
+  await expect(page.getByText("There is no data for this period.")).toBeVisible();
+  await expect(page.getByText("No outages")).toBeHidden();
 });
 
-test("a manager unfolds a department with the keyboard and saves the projects as CSV", async ({ page, api }) => {
-  await page.goto(await home("manager")(api));
-  const retail = page.getByRole("button", { name: "Retail", exact: true });
-  const shop = page.getByRole("table").getByRole("link", { name: "Web shop" });
-  await expect(retail).toHaveAttribute("aria-expanded", "true");
-  await expect(shop).toBeVisible();
-  await retail.focus();
-  await page.keyboard.press("Enter");
-  await expect(retail).toHaveAttribute("aria-expanded", "false");
-  await expect(shop).toBeHidden();
-  // Paper cannot be unfolded.
+test("a manager groups the projects, saves them as CSV, and searches them", async ({ page, api }) => {
+  await page.goto("/");
+  await page.getByRole("combobox", { name: "Group by" }).click();
+  await page.getByRole("option", { name: "Group by department" }).click();
+  await expect(page.getByRole("button", { name: "Retail", exact: true })).toHaveAttribute("aria-expanded", "true");
   await page.emulateMedia({ media: "print" });
-  await expect(shop).toBeVisible();
-  await expect(page.getByRole("radiogroup", { name: "Choose a view" })).toBeHidden();
+  await expect(page.getByLabel("Search projects")).toBeHidden();
   await expect(page.getByText(/Printed .*\d\d:\d\d/)).toBeVisible();
-  await picture(page, "home-manager-print");
   await page.emulateMedia({ media: "screen" });
 
-  await page.getByRole("link", { name: "Projects", exact: true }).click();
   const saved = page.waitForEvent("download");
   await page.getByRole("button", { name: "Save as CSV" }).click();
   const file = await saved;
@@ -85,6 +76,9 @@ test("a manager unfolds a department with the keyboard and saves the projects as
   expect(lines).toHaveLength(items.length + 1);
   expect(lines[0]).toContain("Department,Project,Name,Owner");
   expect(lines.find((line) => line.includes(`,${SHOP},`))).toContain("Retail,Web shop");
+
+  await page.getByLabel("Search projects").fill(SHOP);
+  await expect(page.getByRole("region", { name: "Projects" }).locator("tbody tr")).toHaveText([/Retail/, /Web shop/]);
 });
 
 test("a new project says what is left to do, and tells in a sentence when its target is down", LONG, async ({ page, api, place }) => {
@@ -112,15 +106,11 @@ test("a new project says what is left to do, and tells in a sentence when its ta
     await expect(page.getByRole("status").filter({ hasText: "Its only monitor is down." })).toBeVisible();
     await expectAccessible(page);
     await picture(page, "project-down");
-    // Managers read the same judgement.
-    await page.goto(await home("manager")(api));
+    await page.goto("/");
     const attention = page.getByRole("heading", { name: "Needs attention", level: 2 }).locator("../..");
-    await expect(attention.getByRole("link", { name: /Brand new/ }).filter({ hasText: "Critical" })).toBeVisible();
-    await page.keyboard.press("g");
-    await page.keyboard.press("j");
-    await expect(page.getByRole("heading", { name: "Projects", level: 1 })).toBeFocused();
+    await expect(attention.getByRole("link", { name: /Brand new/ }).filter({ hasText: "Down" })).toBeVisible();
     await page.getByRole("button", { name: /^Critical/ }).click();
-    await expect(page).toHaveURL(/\/projects\?state=critical$/);
+    await expect(page).toHaveURL(/\/\?state=critical$/);
     const rows = page.getByRole("region", { name: "Projects" }).getByRole("link");
     await expect(rows.filter({ hasText: "Brand new" })).toBeVisible();
     await expect(rows.filter({ hasText: "Web shop" })).toHaveCount(0);
@@ -136,5 +126,5 @@ test("a project that is not there is not told from one that may not be seen", LO
   await page.goto("/projects/no-such-one");
   await expect(page.getByText("Project not found")).toBeVisible();
   await page.getByRole("link", { name: "All projects" }).click();
-  await expect(page.getByRole("heading", { name: "Projects", level: 1 })).toBeVisible();
+  await expect(page.getByRole("heading", { name: "Projects", level: 2 })).toBeVisible();
 });

@@ -8,7 +8,6 @@ const OTHERS = /payments|sample-2|127\.0\.\d\.12|sample-host-2|platform/i;
 
 const pages = [
   ["/", "Overview"],
-  ["/projects", "Projects"],
   ["/projects/web-shop", "Web shop"],
   ["/projects/web-shop?tab=targets", "Web shop"],
   ["/projects/web-shop?tab=alerts", "Web shop"],
@@ -78,18 +77,6 @@ test.describe("somebody with a scope", () => {
     }
     await page.goto("/");
     await expect(page.getByRole("main")).toContainText(OWN);
-    // A developer begins with their own projects; the other two first pages tell no more.
-    const choice = page.getByRole("radiogroup", { name: "Choose a view" });
-    await expect(choice.getByRole("radio", { name: "My projects" })).toBeChecked();
-    for (const [view, head] of [
-      ["Departments", "Departments"],
-      ["Operations", "Projects"],
-    ] as const) {
-      await choice.getByText(view).click();
-      await expect(page.getByRole("heading", { name: head, level: 2 })).toBeVisible();
-      await expect(page.getByRole("main")).toContainText(OWN);
-      await expect(page.getByRole("main")).not.toContainText(OTHERS);
-    }
     // What is offered, by a dashboard's choices and while a query is typed, is of the own project, too.
     const offered = page.getByRole("option");
     await page.goto("/dashboards/built-in/machines");

@@ -8,6 +8,7 @@
 //! ```
 
 mod catalog;
+mod down_since;
 pub mod history;
 mod job_text;
 pub mod load;

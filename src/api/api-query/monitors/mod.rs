@@ -6,6 +6,7 @@ mod check;
 mod events;
 mod held_back;
 mod list;
+mod outages;
 mod response;
 mod titles;
 
@@ -21,6 +22,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         check::routes,
         events::routes,
         list::routes,
+        outages::routes,
         titles::routes,
     ])
 }

@@ -129,6 +129,8 @@ struct MonitorAlert {
     summary: String,
     /// RFC 3339.
     starts_at: String,
+    /// RFC 3339: its first failed check, if that was before `starts_at`.
+    failing_since: Option<String>,
 }
 
 /// A receiver of a monitor's alerts.
@@ -189,23 +191,9 @@ pub(super) async fn monitors(
         down.retain(|rule| !rule.never);
         let offered = down.is_empty().then(|| rules.offered_pack(status)).flatten();
         let own = &status.entry.monitor;
-        let alerts: Vec<_> = status.alerts.iter().map(|it| alert(it, &texts, language)).collect();
-        let reason = status.reason_text(language);
-        let quoted =
-            status.alerts.iter().position(|it| it.annotations.get("summary") == Some(&reason));
-        let detail = match status.reason {
-            Reason::ProbeFailed(failure) => {
-                job_detail(&deps.store, &state, (own, failure), language)
-            }
-            _ => None,
-        };
         Monitor {
-            reason: with_detail(
-                language,
-                quoted.map_or(&reason, |at| &alerts[at].summary),
-                detail.as_deref(),
-            ),
-            alerts,
+            reason: reason(deps, status, &texts, language),
+            alerts: status.alerts.iter().map(|it| alert(it, &texts, language)).collect(),
             behind: behind
                 .parent(&own.id)
                 .map(|it| MonitorParent { id: it.id.clone(), title: it.title.clone() }),
@@ -221,14 +209,33 @@ pub(super) async fn monitors(
     statuses.into_iter().map(item).collect()
 }
 
-async fn optional<T>(query: impl Future<Output = Result<Vec<T>, MetricsError>>) -> Vec<T> {
+/// What the monitor's checks say. A quoted alert is translated, and a job gets the details of its last run.
+pub(super) fn reason(
+    deps: &Deps,
+    status: &Status<'_>,
+    texts: &AlertTexts,
+    language: Language,
+) -> String {
+    let text = status.reason_text(language);
+    let quoted = status.alerts.iter().find(|it| it.annotations.get("summary") == Some(&text));
+    let text = quoted.map_or(text, |it| alert(it, texts, language).summary);
+    let Reason::ProbeFailed(failure) = status.reason else { return text };
+    let (state, monitor) = (deps.unconfined_state(), &*status.entry.monitor);
+    let detail = job_detail(&deps.store, &state, (monitor, failure), language);
+    with_detail(language, &text, detail.as_deref())
+}
+
+/// The result of a query of the history; empty if it fails or takes too long.
+pub(super) async fn optional<T: Default>(
+    query: impl Future<Output = Result<T, MetricsError>>,
+) -> T {
     let error = match tokio::time::timeout(HISTORY_TIMEOUT, query).await {
         Ok(Ok(results)) => return results,
         Ok(Err(error)) => ErrorChain(&error).to_string(),
         Err(elapsed) => elapsed.to_string(),
     };
     tracing::debug!(error, "the history of monitors could not be queried");
-    Vec::new()
+    T::default()
 }
 
 fn notifies(
@@ -308,5 +315,6 @@ fn alert(alert: &KnownAlert, texts: &AlertTexts, language: Language) -> MonitorA
         state: alert.state.clone(),
         summary: annotations.remove("summary").unwrap_or_default(),
         starts_at: alert.starts_at.clone(),
+        failing_since: alert.failing_since.map(|at| at.to_string()),
     }
 }

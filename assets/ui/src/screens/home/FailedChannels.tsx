@@ -1,7 +1,6 @@
 /** The channels with recent delivery failures. */
 import { IconSendOff } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
-import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
 import { notifications } from "../../api/notifications";
 import { useScope } from "../../app/useScope";
@@ -12,6 +11,7 @@ import { answerWords } from "../../parts/receipt";
 import { Stale } from "../../parts/Stale";
 import { failedChannels } from "./failed";
 import style from "./Home.module.css";
+import { Row } from "./rows";
 
 const LOOKED_AT = 100;
 
@@ -25,20 +25,15 @@ export function FailedChannels() {
     <Card title={t("projects.home.failed_channels")} flush>
       <ul className={style.rows}>
         {failed.map(({ channel, receiver, count, at, answer }) => (
-          <li key={`${channel} ${receiver}`}>
-            <Link
-              to="/notifications"
-              search={{ state: "failed", ...(channel ? { channel } : { receiver }) }}
-              className={style.row}
-            >
-              <Chip tone="critical" icon={IconSendOff} text={t("projects.n_failed", { count })} />
-              <span className={style.what}>{channel || receiver}</span>
-              <span className={style.when}>
-                <Ago at={at} />
-              </span>
-              <span className={style.why}>{answerWords(t, answer)}</span>
-            </Link>
-          </li>
+          <Row
+            key={`${channel} ${receiver}`}
+            to="/notifications"
+            search={{ state: "failed", ...(channel ? { channel } : { receiver }) }}
+            chip={<Chip tone="critical" icon={IconSendOff} text={t("projects.n_failed", { count })} />}
+            what={channel || receiver}
+            note={<Ago at={at} />}
+            why={answerWords(t, answer)}
+          />
         ))}
       </ul>
     </Card>

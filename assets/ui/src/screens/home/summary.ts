@@ -17,7 +17,7 @@ export interface Summary {
   faults: number;
 }
 
-export function countsOf(page: MonitorPage): Record<MonitorState, number> {
+function countsOf(page: MonitorPage): Record<MonitorState, number> {
   return { up: 0, degraded: 0, down: 0, maintenance: 0, unknown: 0, ...page.facets?.state };
 }
 
@@ -42,9 +42,9 @@ export function summarise(monitors: MonitorPage, firing: Alerts, status: Status)
   return { mood: mood === "empty" && health.maintenance + health.degraded > 0 ? "good" : mood, ...counts };
 }
 
-/** `isTold`: an alert would reach somebody. */
-export function moodOf(counts: Omit<Summary, "mood">, isTold: boolean): Mood {
-  if (!isTold) return "blind";
+/** `isAlerting`: rules are evaluated, and alerts are received. */
+export function moodOf(counts: Omit<Summary, "mood">, isAlerting: boolean): Mood {
+  if (!isAlerting) return "blind";
   if (counts.critical > 0) return "bad";
   const { warning, down, unknown, faults, info, up } = counts;
   if (warning + down + unknown + faults > 0) return "attention";

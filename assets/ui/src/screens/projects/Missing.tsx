@@ -16,7 +16,7 @@ export function Missing({ id }: { id: string }) {
           title={t("projects.missing")}
           text={t("projects.missing_text")}
           action={
-            <ButtonLink to="/projects" variant="default">
+            <ButtonLink to="/" variant="default">
               {t("projects.all")}
             </ButtonLink>
           }

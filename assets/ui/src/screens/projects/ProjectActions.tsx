@@ -1,13 +1,12 @@
 /** The buttons that create and edit projects and departments. */
 import { Button, Menu } from "@mantine/core";
 import { IconChevronDown, IconPencil, IconPlus } from "@tabler/icons-react";
-import { useQuery, useQueryClient } from "@tanstack/react-query";
+import { useQuery } from "@tanstack/react-query";
 import { lazy, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { objects, titleOf } from "../../api/objects";
-import { ALL_PROJECTS, overview } from "../../api/overview";
+import type { ProjectHealth } from "../../api/types";
 import { useMayChange } from "../../app/session";
-import { useScope } from "../../app/useScope";
 import { download } from "../../parts/download";
 import { reportOf } from "./csv";
 
@@ -22,7 +21,8 @@ export function ProjectButton({ name }: { name?: string }) {
   return (
     <>
       <Button
-        variant={name ? "default" : "filled"}
+        variant="default"
+        size={name ? "sm" : "xs"}
         leftSection={<Icon size={16} aria-hidden />}
         onClick={() => setOpen(true)}
       >
@@ -45,7 +45,7 @@ export function DepartmentsMenu() {
     <>
       <Menu position="bottom-end">
         <Menu.Target>
-          <Button variant="default" rightSection={<IconChevronDown size={15} aria-hidden />}>
+          <Button variant="default" size="xs" rightSection={<IconChevronDown size={15} aria-hidden />}>
             {t("projects.home.departments")}
           </Button>
         </Menu.Target>
@@ -71,19 +71,12 @@ export function DepartmentsMenu() {
   );
 }
 
-export function ProjectsCsvButton() {
+export function ProjectsCsvButton({ projects }: { projects: ProjectHealth[] }) {
   const { t } = useTranslation();
-  const [queries, scope] = [useQueryClient(), useScope()];
-  const save = async () => {
-    const { items } = await queries.fetchQuery(overview(scope, { limit: ALL_PROJECTS }));
-    download(
-      `watchkeep-${new Date().toISOString().slice(0, 10)}.csv`,
-      reportOf(t, items),
-      "text/csv;charset=utf-8",
-    );
-  };
+  const file = `watchkeep-${new Date().toISOString().slice(0, 10)}.csv`;
+  const save = () => download(file, reportOf(t, projects), "text/csv;charset=utf-8");
   return (
-    <Button variant="default" onClick={() => void save()}>
+    <Button variant="default" size="xs" onClick={save}>
       {t("projects.home.csv")}
     </Button>
   );

@@ -2,21 +2,26 @@
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { explain, notifications } from "../../api/notifications";
+import { outages } from "../../api/overview";
 import { alerts } from "../../api/queries";
 import type { ProjectHealth } from "../../api/types";
 import { wayKey } from "../../parts/useReach";
 import { type Notified, notifiedOf } from "./notified";
+import { DownMonitors } from "./Problems";
 import style from "./Projects.module.css";
 import { StateChip } from "./StateChip";
 import { sentence } from "./words";
 
 export function Sentence({ project }: { project: ProjectHealth }) {
   const { t, i18n } = useTranslation();
+  const isDown = project.targets.down > 0;
+  const down = useQuery({ ...outages({ project: project.project }), enabled: isDown }).data?.items ?? [];
   return (
     <div className={style.sentence} data-state={project.state} role="status">
       <StateChip state={project.state} />
       <div className={style.said}>
         <p className={style.words}>{sentence(t, i18n.language, project)}</p>
+        {isDown ? <DownMonitors project={project} outages={down} /> : null}
         {project.alerts.critical + project.alerts.warning + project.alerts.other > 0 ? (
           <WasTold project={project} />
         ) : null}

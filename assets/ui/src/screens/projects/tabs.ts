@@ -6,4 +6,6 @@ export const projectStates = ["critical", "warning", "unknown", "ok"] as const;
 
 /** The default, worst first, has no word. */
 export const projectSorts = ["project", "department", "owner", "targets", "alerts", "fired"] as const;
-export type ProjectSort = (typeof projectSorts)[number];
+
+export const projectGroupings = ["department", "owner"] as const;
+export type ProjectGrouping = (typeof projectGroupings)[number];

@@ -1,13 +1,15 @@
 import i18next from "i18next";
-import { beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { ProjectHealth } from "../../api/types";
 import projects from "../../locales/en/projects.json";
-import { deliveredShare, percent, sentence } from "./words";
+import { clock, outageText, percent, sentence } from "./words";
 
 const t = i18next.t;
 beforeAll(async () => {
   await i18next.init({ lng: "en", resources: { en: { translation: { projects } } } });
+  vi.setSystemTime(new Date("2026-03-02T00:30"));
 });
+afterAll(() => void vi.useRealTimers());
 
 function project(change: Partial<ProjectHealth>) {
   const alerts = { critical: 0, warning: 0, info: 0, other: 0, pending: 0, silenced: 0 };
@@ -42,12 +44,18 @@ describe("the sentence about a project", () => {
   });
 });
 
-describe("the share of notifications that were delivered", () => {
-  it("is unknown where none ended and never rounds up to all", () => {
-    expect(deliveredShare({ delivered: 0, failed: 0 })).toBeUndefined();
-    expect(percent(deliveredShare({ delivered: 9999, failed: 1 }) ?? 0, "en")).toBe("99.99%");
-    expect(percent(deliveredShare({ delivered: 2, failed: 1 }) ?? 0, "en")).toBe("66%");
-    expect(percent(deliveredShare({ delivered: 5, failed: 0 }) ?? 0, "en")).toBe("100%");
-    expect(percent(0, "en")).toBe("0%");
-  });
+it("a share never rounds up to all", () => {
+  expect([0.99999, 2 / 3, 1, 0].map((share) => percent(share, "en"))).toEqual(["99.99%", "66%", "100%", "0%"]);
+});
+
+it("a time before midnight has its day", () => {
+  expect(clock("2026-03-01T23:44", "en")).toMatch(/^Mar 1\D+23:44$/);
+});
+
+it("an outage says why, since when, and who is handling it", () => {
+  const since = "2026-03-02T00:10";
+  const outage = { id: "a", title: "Shop", project: "", reason: "HTTP 500", alerts: [], n_behind: 0 };
+  const handled = { ...outage, since, acknowledged: { by: "ann", name: "Ann", since } };
+  expect(outageText(t, "en", handled)).toBe("HTTP 500 · since 00:10 · Ann is handling it");
+  expect(outageText(t, "en", outage)).toBe("HTTP 500 · nobody is handling it");
 });

@@ -1,5 +1,6 @@
 /** The state of a project in words. */
 import type { TFunction } from "i18next";
+import type { Outage } from "../../api/overview";
 import type { ProjectHealth } from "../../api/types";
 
 type HealthSummary = Pick<ProjectHealth, "why" | "targets" | "alerts" | "critical_since">;
@@ -42,26 +43,34 @@ function wellWords(t: TFunction, { targets, alerts }: Pick<HealthSummary, "targe
   return parts.filter(Boolean).join(" ");
 }
 
-const DAY_MS = 86_400_000;
+export const sinceText = (t: TFunction, language: string, at: string) =>
+  t("projects.since", { time: clock(at, language) });
 
-/** The time of day, with the date unless it is in the last day or the next twelve hours. */
-export function clock(at: string, language: string): string {
-  const instant = Date.parse(at);
-  const time: Intl.DateTimeFormatOptions = { hour: "2-digit", minute: "2-digit", hour12: false };
-  const far = Date.now() - instant > DAY_MS || instant - Date.now() > DAY_MS / 2;
-  const format: Intl.DateTimeFormatOptions = far ? { ...time, day: "numeric", month: "short" } : time;
-  return new Intl.DateTimeFormat(language, format).format(instant);
+/** A link in a channel's message does not tell who pressed it, only the channel. */
+export function handlerText(t: TFunction, handler: Outage["acknowledged"]): string {
+  if (!handler) return t("projects.handler.nobody");
+  return t(`projects.handler.${handler.by.startsWith("channel/") ? "channel" : "person"}`, { name: handler.name });
 }
 
-/** The share of finished notifications that were delivered; `undefined` if none finished. */
-export function deliveredShare({
-  delivered,
-  failed,
-}: {
-  delivered: number;
-  failed: number;
-}): number | undefined {
-  return delivered + failed === 0 ? undefined : delivered / (delivered + failed);
+/** `HTTP 500 · since 14:02 · Ann is handling it` */
+export function outageText(t: TFunction, language: string, outage: Outage): string {
+  const { reason, since, acknowledged, behind, n_behind } = outage;
+  const parts = [
+    reason,
+    since ? sinceText(t, language, since) : "",
+    behind && !acknowledged ? t("projects.behind", { parent: behind }) : handlerText(t, acknowledged),
+    n_behind > 0 ? t("monitor.n_behind", { count: n_behind }) : "",
+  ];
+  return parts.filter(Boolean).join(" · ");
+}
+
+/** The time of day, with the date unless it is today. */
+export function clock(at: string, language: string): string {
+  const instant = new Date(at);
+  const time: Intl.DateTimeFormatOptions = { hour: "2-digit", minute: "2-digit", hourCycle: "h23" };
+  const isToday = instant.toDateString() === new Date().toDateString();
+  const format: Intl.DateTimeFormatOptions = isToday ? time : { ...time, day: "numeric", month: "short" };
+  return new Intl.DateTimeFormat(language, format).format(instant);
 }
 
 /** Formats a share; shows `100 %` only if it is exactly all. */

@@ -215,7 +215,7 @@ async fn scoped_users_get_their_projects_and_no_counts_of_others() {
     let dana = signed.header("set-cookie").split(';').next().unwrap().to_owned();
     // A target with the shop's address whose labels claim the project `lab`.
     let moved = json!({"status": "success", "data": {"activeTargets": [
-        target("lab", "a:1", "up"), target("shop", "b:1", "up")]}});
+        target("lab", "a:1", "up"), target("shop", "b:1", "up"), target("lab", "e:1", "down")]}});
     site.cluster.set_response(1, "prometheus", "/api/v1/targets", &moved);
     let page = read(&site, &dana, "").await;
     assert_eq!(names(&page), ["shop"]);
@@ -226,6 +226,36 @@ async fn scoped_users_get_their_projects_and_no_counts_of_others() {
     // Silences that cover more than the project are not counted.
     assert_eq!(page["items"][0]["silences"], json!({"active": 1, "ending": 1}));
     assert!(!page.to_string().contains("lab") && !page.to_string().contains("till"));
+    let outages = site.call(&dana, "GET", "/api/v1/outages", Value::Null).await.json();
+    assert_eq!(outages["total"], 0, "{outages}");
+}
+
+#[tokio::test]
+async fn a_new_title_shows_at_once() {
+    let site = seeded().await;
+    start_programs(&site);
+    let vera = site.cookie("vera").await;
+    read(&site, &vera, "").await;
+    site.put(Kind::Project, "idle", json!({"title": "Spare"})).await;
+    assert_eq!(names(&read(&site, &vera, "?q=spare").await), ["idle"]);
+}
+
+#[tokio::test]
+async fn outages_name_their_monitor_and_handler_and_projects_take_turns() {
+    let site = seeded().await;
+    start_programs(&site);
+    let mut down = alert("00000000000000f1", "shop", "critical", 60);
+    down["labels"]["instance"] = json!("b:1");
+    site.cluster.set_response(1, "alertmanager", "/api/v2/alerts", &json!([down]));
+    let (olga, vera) = (site.cookie("olga").await, site.cookie("vera").await);
+    site.call(&olga, "POST", "/api/v1/alerts/00000000000000f1/acknowledge", json!({})).await;
+
+    let page = site.call(&vera, "GET", "/api/v1/outages", Value::Null).await.json();
+    assert_eq!(names(&page), ["lab", "shop", "lab"]);
+    let (lab, shop) = (&page["items"][0], &page["items"][1]);
+    assert_eq!((&shop["title"], &shop["acknowledged"]["by"]), (&json!("b:1"), &json!("olga")));
+    assert!(shop["since"].is_string(), "without metrics, that of its alert: {shop}");
+    assert_eq!((&lab["since"], &lab["acknowledged"]), (&Value::Null, &Value::Null));
 }
 
 #[tokio::test]
