@@ -1,17 +1,19 @@
 /** The cluster's members: who they are, letting a machine in, and what a removal would cost. */
 import { expect, expectAccessible, LONG, picture, test } from "./portal";
 
-test("every member says its part, how far it is, and the same state as the others", async ({ page, api }) => {
+test("each node has one row, and its id and hash are folded away", async ({ page, api }) => {
   const { items } = await (await api.get("/api/v1/members")).json();
   await page.goto("/system/cluster");
-  const list = page.getByRole("region", { name: "Members" });
+  const list = page.getByRole("region", { name: "Nodes", exact: true });
   await expect(list.getByRole("row")).toHaveCount(items.length + 1);
   await expect(list.getByText("Leader", { exact: true })).toHaveCount(1);
-  for (const { name, address } of items) {
+  for (const { id, name, address } of items) {
     const row = list.getByRole("row").filter({ hasText: name });
     await expect(row).toContainText(address);
-    await expect(row).toContainText(/[0-9a-f]{10} @ \d+/);
+    await expect(page.getByText(`ID ${id}`)).toBeHidden();
   }
+  await page.getByRole("button", { name: "IDs and hashes" }).click();
+  await expect(page.getByText(/ID \d+, state hash [0-9a-f]{10}/)).toHaveCount(items.length);
   await expect(page.getByText("have different data")).toBeHidden();
   await picture(page, "members");
 });

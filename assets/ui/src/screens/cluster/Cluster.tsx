@@ -18,7 +18,6 @@ import { Downloads, OptionalPrograms } from "./Downloads";
 import { Faults } from "./Faults";
 import { Level } from "./Level";
 import { Members } from "./Members";
-import { Nodes } from "./Nodes";
 import { PrometheusStorage } from "./PrometheusStorage";
 import { Risk } from "./Risk";
 import { StartUpgrade } from "./StartUpgrade";
@@ -56,12 +55,11 @@ export function Cluster() {
       ) : (
         <>
           <Risk status={query.data} />
-          <Nodes status={query.data} />
+          <Members status={query.data} />
           <Downloads status={query.data} />
           <Upgrade />
           <Level />
           <Faults faults={query.data.faults} />
-          <Members status={query.data} />
           <Suspense
             fallback={
               <Card>

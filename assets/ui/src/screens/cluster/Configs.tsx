@@ -22,7 +22,6 @@ export function Configs({ status }: { status: Status }) {
             <th>{t("cluster.column.node")}</th>
             <th>{t("cluster.column.config")}</th>
             <th data-number>{t("cluster.column.live")}</th>
-            <th data-wide>{t("cluster.column.hash")}</th>
           </tr>
         }
       >
@@ -36,9 +35,8 @@ export function Configs({ status }: { status: Status }) {
             <td>
               <State config={config} />
             </td>
-            <td data-number>{config.live_index}</td>
-            <td data-wide data-quiet>
-              <code>{config.live_hash.slice(0, 12)}</code>
+            <td data-number title={config.live_hash}>
+              {config.live_index}
             </td>
           </tr>
         ))}

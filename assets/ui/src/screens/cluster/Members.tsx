@@ -1,4 +1,4 @@
-/** The cluster's members and their progress, with adding and removing nodes. */
+/** The cluster's nodes, one row each, with adding and removing them. */
 import { Alert, Button, Group } from "@mantine/core";
 import { IconCrown, IconPlugConnected, IconPlus, IconUserMinus } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
@@ -7,9 +7,12 @@ import { useTranslation } from "react-i18next";
 import { members } from "../../api/queries";
 import type { Member, NodeState, Status } from "../../api/types";
 import { useMayEverywhere } from "../../app/session";
+import { Ago } from "../../parts/Ago";
 import { Card } from "../../parts/Card";
 import { Chip } from "../../parts/Chip";
 import { CopyButton } from "../../parts/Copy";
+import { Fold } from "../../parts/Fold";
+import { TextLink } from "../../parts/links";
 import { Stale } from "../../parts/Stale";
 import { Table } from "../../parts/Table";
 import { AddMachine } from "./AddMachine";
@@ -32,8 +35,7 @@ export function Members({ status }: { status: Status }) {
   const close = () => setDialog(null);
   return (
     <Card
-      title={t("cluster.members.title")}
-      note={t("cluster.members.note")}
+      title={t("cluster.nodes")}
       action={
         may ? (
           <Button
@@ -55,15 +57,15 @@ export function Members({ status }: { status: Status }) {
         </Alert>
       ) : null}
       <Table
-        label={t("cluster.members.title")}
+        label={t("cluster.nodes")}
         head={
           <tr>
             <th>{t("cluster.column.node")}</th>
-            <th>{t("cluster.members.role.title")}</th>
-            <th data-wide>{t("cluster.address")}</th>
             <th>{t("cluster.column.state")}</th>
-            <th data-number>{t("cluster.members.revision")}</th>
-            <th data-wide>{t("cluster.members.hash")}</th>
+            <th>{t("cluster.members.role.title")}</th>
+            <th data-wide>{t("cluster.version")}</th>
+            <th data-wide>{t("cluster.components")}</th>
+            <th>{t("cluster.column.log")}</th>
             {may ? <th>{t("cluster.members.actions")}</th> : null}
           </tr>
         }
@@ -72,7 +74,16 @@ export function Members({ status }: { status: Status }) {
           <Row key={member.id} member={member} status={status} ask={may ? setDialog : undefined} />
         ))}
       </Table>
-      {query.data?.audit_head ? <AuditHead head={query.data.audit_head} /> : null}
+      <div className={style.head}>
+        <Fold title={t("cluster.members.details")}>
+          {status.nodes.map(({ id, name, index, state_hash }) => (
+            <div key={id}>
+              {t("cluster.members.detail", { name, id, index: index ?? "–", hash: state_hash?.slice(0, 10) ?? "–" })}
+            </div>
+          ))}
+          {query.data?.audit_head ? <AuditHead head={query.data.audit_head} /> : null}
+        </Fold>
+      </div>
       {may ? <JoinTokens /> : null}
       {dialog && "add" in dialog ? (
         <AddMachine members={items} instead={dialog.instead} close={close} />
@@ -89,7 +100,7 @@ function AuditHead({ head }: { head: string }) {
   const { t } = useTranslation();
   const [seq = "", hash = ""] = head.split(":");
   return (
-    <div className={style.head}>
+    <div>
       {t("cluster.members.audit_head", { seq })} <code title={hash}>{hash.slice(0, 16)}</code>{" "}
       <CopyButton value={head} />
       <div className={style.under}>{t("cluster.members.audit_head_help")}</div>
@@ -108,36 +119,42 @@ function Row({ member, status, ask }: RowProps) {
   const { t } = useTranslation();
   const node = status.nodes.find((each) => each.id === member.id);
   const { name } = member;
+  const own = status.components.filter((component) => component.node === member.id);
+  const ready = own.filter((component) => component.state === "ready").length;
   return (
     <tr>
       <td>
         <b>{name}</b>
-        <div className={style.under}>{member.id}</div>
+        <div className={style.under}>{member.address}</div>
+      </td>
+      <td>
+        <Standing member={member} state={node?.state} />
+        {node?.state === "silent" || node?.state === "gone" ? (
+          <div className={style.under}>
+            {t("cluster.seen")} <Ago at={node.last_seen} />
+          </div>
+        ) : member.lag ? (
+          <div className={style.under}>{t("cluster.members.behind", { count: member.lag })}</div>
+        ) : null}
       </td>
       <td data-nowrap>
         {member.role === "leader" ? <IconCrown size={15} className={style.crown} aria-hidden /> : null}
         {t(`cluster.members.role.${member.role}`)}
       </td>
-      <td data-wide data-nowrap>
-        {member.address}
+      <td data-wide title={node?.commit ?? undefined}>
+        {node?.version}
       </td>
-      <td>
-        <Standing member={member} state={node?.state} />
-      </td>
-      <td data-number>
-        {member.index ?? t("cluster.members.unknown")}
-        {member.lag ? (
-          <div className={style.under}>{t("cluster.members.behind", { count: member.lag })}</div>
-        ) : null}
-      </td>
-      <td data-wide data-quiet>
-        {node?.state_hash ? (
-          <code title={node.state_hash}>
-            {t("cluster.members.hash_at", { hash: node.state_hash.slice(0, 10), index: node.index })}
-          </code>
-        ) : (
-          t("cluster.members.unknown")
-        )}
+      <td data-wide>{t("cluster.ready_of", { ready, all: own.length })}</td>
+      <td data-nowrap>
+        <TextLink
+          to="/system/cluster/$node/$component"
+          params={{ node: member.id, component: "watchkeep" }}
+          search={true}
+          size="sm"
+          aria-label={t("cluster.log_of", { component: "watchkeep", node: name })}
+        >
+          {t("cluster.log")}
+        </TextLink>
       </td>
       {ask ? (
         <td>
