@@ -13,7 +13,8 @@ function stateOf({ availability, maintenance }: Slot) {
   return availability === 0 ? "down" : "degraded";
 }
 
-export function DayBar({ day, large = false }: { day: readonly Slot[]; large?: boolean }) {
+export function DayBar({ monitor, large = false }: { monitor: Monitor; large?: boolean }) {
+  const { day } = monitor;
   const { t, i18n } = useTranslation();
   const outages = day.filter(({ availability }) => availability != null && availability < 1).length;
   const measured = day.some(({ availability }) => availability != null);
@@ -24,8 +25,8 @@ export function DayBar({ day, large = false }: { day: readonly Slot[]; large?: b
   return (
     <div className={style.day} data-large={large || undefined} role="img" aria-label={label}>
       {day.map((slot, index) => {
-        const state = stateOf(slot);
         const hours = (day.length - 1 - index) / 2;
+        const state = hours === 0 && monitor.state === "down" ? "down" : stateOf(slot);
         const value =
           state === "degraded" ? percent(slot.availability ?? 0, i18n.language) : t(`monitor.state.${state}`);
         return (

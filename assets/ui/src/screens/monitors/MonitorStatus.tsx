@@ -147,7 +147,7 @@ function Availability({ monitor, month }: { monitor: Monitor; month: number | nu
           <dd>{share(month)}</dd>
         </div>
       </dl>
-      <DayBar day={monitor.day} large />
+      <DayBar monitor={monitor} large />
       <div className={style.axis}>
         <span>
           {t("monitors.last_check")} <Ago at={monitor.last_scrape} focusable />
