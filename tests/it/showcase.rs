@@ -37,6 +37,15 @@ async fn the_demo_opens_on_named_monitors_with_a_day_of_history() {
     for machine in report["machines"].as_array().unwrap() {
         assert!((0.2..0.4).contains(&machine["cpu_average"].as_f64().unwrap()), "{machine}");
     }
+    assert!(report["data_from"].as_str() > report["from"].as_str(), "{report}");
+    let from = watchkeep_model::UnixMs(watchkeep_base::clock::now().0 - 90 * 86_400_000);
+    let path = format!("/api/v1/availability?machines=true&from={from}");
+    let quarter = demo.get(0, &path).await.unwrap();
+    for (at, machine) in report["machines"].as_array().unwrap().iter().enumerate() {
+        let [week, longer] =
+            [machine, &quarter["machines"][at]].map(|it| it["cpu_peak"].as_f64().unwrap());
+        assert!(longer >= week - 1e-9, "a longer period has a lower peak: {longer} < {week}");
+    }
     // With other labels than today's, the past would be series of its own.
     let query = "/prometheus/api/v1/query?query=count(last_over_time(up{project!=\"\"}[1d]))";
     assert_eq!(demo.get(0, query).await.unwrap()["data"]["result"][0]["value"][1], "5");

@@ -74,6 +74,6 @@ test("below a path of another product the portal asks for nothing outside of it"
   expect(page.url()).toContain(`${portal}system/cluster`);
   await page.reload();
   await expect(cluster).toBeVisible();
-  await expect(page.getByRole("region", { name: "Members" })).toContainText(address);
+  await expect(page.getByRole("region", { name: "Nodes", exact: true })).toContainText(address);
   expect(wrong).toEqual([]);
 });

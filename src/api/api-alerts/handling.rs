@@ -225,7 +225,7 @@ fn assignee(deps: &Deps, identity: &Identity, name: &str) -> Result<Person, Prob
 }
 
 /// Who has acknowledged each of these alerts, by fingerprint.
-pub(super) fn assignees(
+pub fn assignees(
     deps: &Deps,
     alerts: &[&KnownAlert],
 ) -> Result<HashMap<String, Acknowledged>, Problem> {

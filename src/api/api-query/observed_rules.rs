@@ -169,7 +169,8 @@ async fn observed_rules(
     Query(query): Query<RuleQuery>,
 ) -> Result<axum::Json<ObservedRules>, Problem> {
     let window = query.window()?;
-    let observation = observe(&state, &deps).await?;
+    let staleness = Staleness::bounded(FRESH, &deps.unconfined_state());
+    let observation = observe(&state, &deps, staleness).await?;
     let (whole, cache) = (deps.unconfined_state(), state.cache::<AudienceCache>());
     let mut all = join(&deps.state(), &observation, &query, &deps.visible);
     all.extend(shared(&deps, &cache, &observation, &query).await);
@@ -193,9 +194,13 @@ async fn observed_rules(
     }))
 }
 
-/// The state of the rules in the replicas, queried at most once a second.
-pub(super) async fn observe(state: &AppState, deps: &Deps) -> Result<Arc<Observation>, Problem> {
-    let (staleness, deps) = (Staleness::bounded(FRESH, &deps.unconfined_state()), deps.clone());
+/// The state of the rules in the replicas.
+pub(super) async fn observe(
+    state: &AppState,
+    deps: &Deps,
+    staleness: Staleness,
+) -> Result<Arc<Observation>, Problem> {
+    let deps = deps.clone();
     state.cache::<Cache>().get(staleness, async move { fetch(&deps).await }).await
 }
 

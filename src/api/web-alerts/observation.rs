@@ -6,7 +6,7 @@ use watchkeep_health::{
     monitor::{Catalog, Observation, Signals},
     targets::{ObservedScrapes, extra_timeout, observe_scrapes},
 };
-use watchkeep_model::cluster::DeclaredState;
+use watchkeep_model::{Kind, cluster::DeclaredState};
 use watchkeep_web::{
     AppState,
     deps::{Deps, off_runtime},
@@ -16,6 +16,8 @@ use watchkeep_web::{
 
 /// Longer than for the others, since this query reads a day of samples.
 const PAST_SIGNALS_FRESH: Duration = Duration::from_mins(1);
+/// Less than the interval at which the portal polls, so that each of its requests renews the lists.
+const MAX_FRESH_MS: usize = 8_000;
 
 #[derive(Default)]
 struct Cache {
@@ -30,9 +32,16 @@ struct Cache {
 /// # Errors
 /// 500: building the catalog panicked.
 pub async fn observe(state: &AppState, deps: &Deps) -> Result<Observation, Problem> {
-    let declared = deps.unconfined_state();
-    observe_within(state, deps, Staleness::bounded(FRESH + extra_timeout(&declared), &declared))
-        .await
+    observe_within(state, deps, site_staleness(&deps.unconfined_state())).await
+}
+
+/// For Prometheus' lists of the whole site. They are kept for a millisecond for each target, so that reading them takes
+/// about the same share of a core on every site, however often changes make pages reload.
+#[must_use]
+pub fn site_staleness(declared: &DeclaredState) -> Staleness {
+    let targets = declared.of(Kind::Target).chain(declared.of(Kind::Host));
+    let by_size = Duration::from_millis(targets.take(MAX_FRESH_MS).count() as u64);
+    Staleness::bounded(by_size.max(FRESH + extra_timeout(declared)), declared)
 }
 
 /// The same, with scrapes and current signals no older than `fresh` allows.
