@@ -1,7 +1,9 @@
 //! The texts of a chat message or a mail, before they are fitted to a service's size limit and markup.
 
 use super::{
+    group::{Group, Member, groups},
     headline::{self, Headline, place, summary},
+    list::{self, Line},
     order::sorted,
     words,
 };
@@ -20,7 +22,10 @@ pub(super) struct Draft<'a> {
     pub(super) title: String,
     pub(super) headline: String,
     pub(super) escalation: Option<String>,
+    /// The alerts with a paragraph each.
     pub(super) entries: Vec<Entry<'a>>,
+    /// The same alerts as a list.
+    pub(super) lines: Vec<Line<'a>>,
 }
 
 /// One alert of a [`Draft`].
@@ -34,10 +39,10 @@ pub(super) struct Entry<'a> {
     pub(super) summary: String,
     /// Whether its value and description follow.
     pub(super) has_details: bool,
-    /// Follows the name when the alert is a line of a list.
-    pub(super) brief: String,
-    /// Follows `brief` if it fits uncut.
-    pub(super) gist: &'a str,
+    /// The first alert of its group, unless it is that one. What they share is not repeated.
+    pub(super) follows: Option<&'a AlertView>,
+    /// Replaces the paragraph where there is no room for it.
+    pub(super) line: Line<'a>,
 }
 
 impl<'a> Draft<'a> {
@@ -47,51 +52,86 @@ impl<'a> Draft<'a> {
             true => words::test_headline(language, &data.receiver),
             false => Headline::of(data, language, !short).line(),
         };
-        let is_alone = data.alerts.len() == 1 && !data.test;
-        let entry = |alert: &'a AlertView| {
-            let (name, summary) =
-                (words::name(alert, language), summary(alert).unwrap_or_default());
-            let subject = match alert.extras.is_message {
-                true => [alert.labels.get("sender").cloned(), None],
-                false => [place(alert).map(str::to_owned), Some(words::state(language, alert))],
-            };
-            let subject = words::list(language, subject.into_iter().flatten());
-            let is_named =
-                is_alone && name.chars().count() <= VISIBLE_CHARS && headline.contains(name);
-            let is_summarised =
-                is_alone && headline.chars().count() <= VISIBLE_CHARS && headline.contains(summary);
-            // The texts of a resolved alert are those from when it fired. An all-clear has no host, and texts of its own.
-            let is_past = alert.status == Status::Resolved
-                && place(alert).is_some()
-                && data.about == NotificationKind::Resolved;
-            let before_times =
-                if is_named || alert.extras.is_message { "" } else { subject.as_str() };
-            Entry {
-                alert,
-                name: if is_named { "" } else { name },
-                about: words::list(
-                    language,
-                    [before_times.to_owned(), words::times(language, alert)],
-                ),
-                summary: match summary {
-                    _ if is_summarised => String::new(),
-                    text if is_past && !text.is_empty() => words::was(language, text),
-                    text => text.to_owned(),
-                },
-                has_details: !is_past,
-                brief: words::list(
-                    language,
-                    [subject].into_iter().chain(words::handled(language, alert)),
-                ),
-                gist: if short || alert.status == Status::Resolved && !alert.extras.is_message {
-                    ""
-                } else {
-                    alert.extras.text.as_deref().unwrap_or(summary)
-                },
-            }
-        };
-        let entries = sorted(&data.alerts).into_iter().map(entry).collect();
+        let (mut entries, mut lines) = (Vec::<Entry<'a>>::new(), Vec::new());
+        for group in groups(&sorted(&data.alerts)) {
+            entries.extend(
+                group.members.iter().map(|it| Entry::of(&group, it, data.about, language, short)),
+            );
+            lines.extend(list::lines(&group, language, short));
+        }
+        if let ([only], false) = (entries.as_mut_slice(), data.test) {
+            only.omit_what_is_in(&headline, language);
+        }
         let escalation = headline::escalation(data, language);
-        Self { title: headline.clone(), headline, escalation, entries }
+        Self { title: headline.clone(), headline, escalation, entries, lines }
+    }
+}
+
+impl<'a> Entry<'a> {
+    fn of(
+        group: &Group<'a>,
+        member: &Member<'a>,
+        kind: NotificationKind,
+        language: Language,
+        short: bool,
+    ) -> Self {
+        let alert = member.alert;
+        let follows = Some(group.first()).filter(|first| !std::ptr::eq(*first, alert));
+        // The texts of a resolved alert are those from when it fired. An all-clear has no host, and texts of its own.
+        let is_past = alert.status == Status::Resolved
+            && place(alert).is_some()
+            && kind == NotificationKind::Resolved;
+        let subject = (!alert.extras.is_message).then(|| list::subject(group, member, language));
+        let is_repeated = follows.is_some() && group.shared(summary).is_some();
+        Self {
+            alert,
+            name: words::name(alert, language),
+            about: words::list(
+                language,
+                subject.into_iter().chain([words::times(language, alert)]),
+            ),
+            summary: match summary(alert).filter(|_| !is_repeated) {
+                Some(text) if is_past => words::was(language, text),
+                text => text.unwrap_or_default().to_owned(),
+            },
+            has_details: !is_past,
+            follows,
+            line: list::single(
+                group,
+                member,
+                language,
+                short || is_repeated && alert.extras.text.is_none(),
+            ),
+        }
+    }
+
+    fn omit_what_is_in(&mut self, headline: &str, language: Language) {
+        if self.name.chars().count() <= VISIBLE_CHARS && headline.contains(self.name) {
+            (self.name, self.line.name) = ("", "");
+            self.about = words::times(language, self.alert);
+        }
+        if headline.chars().count() <= VISIBLE_CHARS
+            && summary(self.alert).is_some_and(|it| headline.contains(it))
+        {
+            self.summary.clear();
+        }
+    }
+
+    /// An annotation, unless the first of its group has shown the same.
+    pub(super) fn annotation(&self, name: &str) -> Option<&'a str> {
+        let text = self.alert.annotations.get(name)?;
+        let is_new = self.follows.is_none_or(|first| first.annotations.get(name) != Some(text));
+        is_new.then_some(text.as_str())
+    }
+
+    /// `labels: instance=db-1:9100`. Empty after the first of a group, since `about` has those that differ.
+    pub(super) fn labels(&self, language: Language) -> String {
+        let hidden = ["alertname", "severity", watchkeep_model::dependency::PARENT_LABEL];
+        let labels = self.alert.labels.iter().filter(|(name, _)| !hidden.contains(&name.as_str()));
+        let labels: Vec<String> = labels.map(|(name, value)| format!("{name}={value}")).collect();
+        match labels.is_empty() || self.follows.is_some() {
+            true => String::new(),
+            false => format!("{}{}", words::labels(language), labels.join(", ")),
+        }
     }
 }

@@ -25,7 +25,8 @@ pub(super) fn card(
     let mut elements: Vec<Value> = if content.has_paragraphs {
         content.alerts.iter().flat_map(|alert| alert_elements(alert, interactive)).collect()
     } else {
-        let line = |alert: &AlertText| format!("{} {}", alert.name, alert.about);
+        let line =
+            |alert: &AlertText| format!("{} {}", alert.name, alert.about).trim_start().to_owned();
         let list = plain(&content.alerts.iter().map(line).collect::<Vec<_>>().join("\n"));
         [list].into_iter().chain(buttons(&content.links, false)).collect()
     };

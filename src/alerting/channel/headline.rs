@@ -84,7 +84,13 @@ pub(super) fn with_state(alert: &AlertView, language: Language) -> Option<String
 }
 
 fn one(alert: &AlertView, language: Language, with_summary: bool) -> String {
-    let host = host(alert);
+    let (host, name) = (host(alert), shorten(name(alert, language), MAX_NAME));
+    if let Some(sentence) = sentence(alert).filter(|_| with_summary) {
+        let sentence = shorten(sentence, MAX_SUMMARY);
+        let host = host.filter(|host| !mentions_host(&sentence, host));
+        let remark = [name].into_iter().chain(host.map(|host| shorten(host, MAX_NAME)));
+        return words::with_remark(language, &sentence, &words::list(language, remark));
+    }
     // The summary of a resolved alert describes what is over, and would read like an alarm.
     let is_current = alert.status == Status::Firing || host.is_none();
     // A receiver's template replaces the summary.
@@ -92,7 +98,6 @@ fn one(alert: &AlertView, language: Language, with_summary: bool) -> String {
     let summary = shorten(summary(alert).filter(|_| is_shown).unwrap_or_default(), MAX_SUMMARY);
     let host =
         host.filter(|host| !mentions_host(&summary, host)).map(|host| shorten(host, MAX_NAME));
-    let name = shorten(name(alert, language), MAX_NAME);
     let subject = words::on(language, &name, &host.unwrap_or_default());
     words::with_text(language, &subject, &summary)
 }
@@ -108,7 +113,19 @@ fn several(alerts: &[&AlertView], n_hidden: usize, language: Language) -> String
             }
             n => words::hosts(language, n),
         };
-        listed.push(words::on(language, &shorten(name, MAX_NAME), &hosts));
+        let mut conditions = alerts
+            .iter()
+            .filter(|it| words::name(it, language) == *name)
+            .map(|it| it.extras.condition.as_deref());
+        let condition =
+            conditions.next().flatten().filter(|first| conditions.all(|it| it == Some(*first)));
+        let name = shorten(name, MAX_NAME);
+        listed.push(match condition {
+            Some(text) => {
+                words::with_remark(language, &words::with_text(language, text, &hosts), &name)
+            }
+            None => words::on(language, &name, &hosts),
+        });
     }
     if groups.len() > MAX_LISTED {
         listed.push(words::other_kinds(language, groups.len() - MAX_LISTED));
@@ -118,10 +135,7 @@ fn several(alerts: &[&AlertView], n_hidden: usize, language: Language) -> String
 }
 
 /// Each name once, in the order of `alerts`, with each of its hosts once.
-pub(super) fn by_name<'a>(
-    alerts: &[&'a AlertView],
-    language: Language,
-) -> Vec<(&'a str, Vec<&'a str>)> {
+fn by_name<'a>(alerts: &[&'a AlertView], language: Language) -> Vec<(&'a str, Vec<&'a str>)> {
     let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
     for alert in alerts {
         let name = name(alert, language);
@@ -136,9 +150,13 @@ pub(super) fn by_name<'a>(
     groups
 }
 
-/// The annotation `summary`, unless it is empty.
 pub(super) fn summary(alert: &AlertView) -> Option<&str> {
-    alert.annotations.get("summary").map(|text| text.trim()).filter(|text| !text.is_empty())
+    crate::message::summary(&alert.annotations)
+}
+
+/// `Checkout: HTTP 500`, for an alert whose summary can stand in for its name.
+pub(super) fn sentence(alert: &AlertView) -> Option<&str> {
+    summary(alert).filter(|_| alert.extras.has_stock_summary && alert.extras.text.is_none())
 }
 
 /// Where the alert is: the title of its monitor, or else a host or instance from its labels.
@@ -261,5 +279,22 @@ mod tests {
         assert_eq!(line(vec![backup(), pushed("Archive done", "")]), "Backup done, Archive done");
         let both = line(vec![backup(), alert("Odd", "")]);
         assert_eq!(both, "FIRING Odd on db-1: Odd is wrong (1 message)");
+    }
+
+    #[test]
+    fn a_stock_sentence_leads_also_in_the_all_clear() {
+        let mut alert = alert("WebsiteDown", "critical");
+        alert.annotations.insert("summary".into(), "db-1: HTTP 500".into());
+        alert.extras.has_stock_summary = true;
+        assert_eq!(line(vec![alert.clone()]), "CRITICAL db-1: HTTP 500 (WebsiteDown)");
+        alert.status = Status::Resolved;
+        assert_eq!(line(vec![alert]), "RESOLVED db-1: HTTP 500 (WebsiteDown)");
+    }
+
+    #[test]
+    fn the_annotation_message_stands_in_for_a_summary() {
+        let mut alert = alert("DiskFull", "critical");
+        alert.annotations = [("message".to_owned(), "full".to_owned())].into();
+        assert_eq!(line(vec![alert]), "CRITICAL DiskFull on db-1: full");
     }
 }

@@ -8,6 +8,7 @@
 //! | `account` | which channels share a rate limit |
 //! | `registry` | the channels of the cluster, ready to send |
 //! | `headline`, `order`, `draft`, `words`, `times`, `measured` | the wording of a message, in each language |
+//! | `group`, `list` | what the alerts of a message share, and what distinguishes each |
 //! | `text` | fits a message to the size limit of a chat |
 //! | `links` | the links and buttons of a message |
 //! | `text_format`, `markup` | a service's escaping, size counting and markup |
@@ -47,11 +48,13 @@ mod feishu_response;
 mod feishu_robot;
 mod form_data;
 mod gotify;
+mod group;
 mod headline;
 mod http;
 mod json_channel;
 mod kinds;
 mod links;
+mod list;
 mod mail;
 mod markup;
 mod measured;

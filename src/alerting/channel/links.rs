@@ -1,16 +1,22 @@
-//! The links of a message: acknowledge, the alert's page, its graph. If space is short, the last ones are dropped
+//! The links of a message: acknowledge, details, runbook and graph. If space is short, the last ones are dropped
 //! first. A URL is never cut.
 
 use super::{
     text_format::{TextFormat, plain, utf16},
     words,
 };
-use crate::message::{AlertView, Notification};
+use crate::{
+    alert::Status,
+    message::{AlertView, Notification},
+    order::sorted,
+};
 use reqwest::Url;
 use watchkeep_model::language::Language;
 
 /// Longest label of a link in a pushed message, in characters: buttons are small.
 const MAX_LABEL: usize = 40;
+/// The most runbooks below a list of alerts.
+const MAX_RUNBOOKS: usize = 2;
 
 const PLAIN: TextFormat = TextFormat { escape: plain, size: utf16 };
 
@@ -19,9 +25,11 @@ const PLAIN: TextFormat = TextFormat { escape: plain, size: utf16 };
 pub(super) enum LinkTarget {
     /// Acknowledges the alert in the name of the recipient.
     Acknowledge,
-    /// The alert's page in the portal.
+    /// The page of the alert's monitor, or else its own.
     Page,
-    /// The graph of the rule's expression.
+    /// The annotation `runbook_url`.
+    Runbook,
+    /// The graph of the alert's series.
     Graph,
     /// All alerts, in the portal.
     List,
@@ -70,12 +78,50 @@ pub(super) fn of(alert: &AlertView, language: Language) -> Vec<Link> {
         };
         return crate::message::pushed_links(&alert.annotations).filter_map(named).collect();
     }
+    let (page, monitor) = (alert.extras.page_url.as_deref(), monitor_url(alert));
+    let details = monitor.as_deref().or(page);
+    // The alert's page draws only its own series, while Prometheus' link has all of the rule's.
+    let graph = page.filter(|_| alert.extras.is_own).or(Some(alert.generator_url.as_str()));
     let urls = [
         (LinkTarget::Acknowledge, alert.extras.acknowledge_url.as_deref()),
-        (LinkTarget::Page, alert.extras.page_url.as_deref()),
-        (LinkTarget::Graph, Some(alert.generator_url.as_str())),
+        (LinkTarget::Page, details),
+        (LinkTarget::Runbook, runbook_url(alert)),
+        (LinkTarget::Graph, graph.filter(|_| graph != details)),
     ];
     urls.into_iter().filter_map(|(target, url)| Link::new(target, url?, language)).collect()
+}
+
+/// After an end without a recovery, the monitor may no longer exist.
+fn monitor_url(alert: &AlertView) -> Option<String> {
+    let monitor =
+        alert.extras.monitor.as_ref().filter(|_| alert.ended_without_recovery().is_none())?;
+    let (portal, _) = alert.extras.page_url.as_deref()?.rsplit_once("/alerts/")?;
+    Some(format!("{portal}/monitors/{}", monitor.id))
+}
+
+fn runbook_url(alert: &AlertView) -> Option<&str> {
+    let url = alert.annotations.get("runbook_url")?;
+    (alert.status == Status::Firing).then_some(url.as_str())
+}
+
+/// The runbooks of the worst alerts, each once. In a message about several rules, each names its rule.
+pub(super) fn runbooks(data: &Notification, language: Language) -> Vec<Link> {
+    let mut links: Vec<Link> = Vec::new();
+    for alert in sorted(&data.alerts) {
+        let link = runbook_url(alert).and_then(|url| Link::new(LinkTarget::Runbook, url, language));
+        let Some(mut link) = link.filter(|new| links.iter().all(|it| it.url != new.url)) else {
+            continue;
+        };
+        let name = words::name(alert, language);
+        if data.alerts.iter().any(|it| words::name(it, language) != name) {
+            link.label = PLAIN.cut(&words::with_remark(language, &link.label, name), MAX_LABEL);
+        }
+        links.push(link);
+        if links.len() == MAX_RUNBOOKS {
+            break;
+        }
+    }
+    links
 }
 
 /// The link to the list of alerts, for a message about several. It is the parent path of an alert's page.
@@ -150,5 +196,21 @@ mod tests {
         assert!(fits("https://wk.example/alerts") && fits("https://10.0.0.1:8420/"));
         assert!(fits("https://[fd00::1]:8420/") && !fits("http://localhost:8420/"));
         assert!(!fits("https://wk.example/alerts/00000000000000f1"));
+    }
+
+    #[test]
+    fn details_open_the_monitor_and_the_graph_is_on_the_page_of_the_alert() {
+        let mut alert = linked(alert("DiskFull", "critical"));
+        alert.annotations.insert("runbook_url".into(), "https://wiki.example/disk".into());
+        alert.extras.is_own = true;
+        assert_eq!(urls(&alert).len(), 3, "no second link to the same page");
+        alert.extras.monitor =
+            Some(crate::message::AlertMonitor { id: "host:db-1".into(), title: "Main".into() });
+        let expected = [
+            (LinkTarget::Page, "https://wk.example/monitors/host:db-1"),
+            (LinkTarget::Runbook, "https://wiki.example/disk"),
+            (LinkTarget::Graph, "https://wk.example/alerts/00000000000000f1"),
+        ];
+        assert_eq!(urls(&alert)[1..], expected.map(|(target, url)| (target, url.to_owned())));
     }
 }

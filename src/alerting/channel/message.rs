@@ -138,6 +138,18 @@ pub struct AlertExtras {
     /// The output of the receiver's template.
     #[serde(skip)]
     pub text: Option<String>,
+    /// Its first failed check, if that was before it fired.
+    #[serde(skip)]
+    pub failing_since: Option<UnixMs>,
+    /// Its summary is a pack's or Watchkeep's own sentence, which says more than the rule's name.
+    #[serde(skip)]
+    pub has_stock_summary: bool,
+    /// Its pack's words for the rule: `Website is down`.
+    #[serde(skip)]
+    pub condition: Option<String>,
+    /// A rule of this cluster raised it, so its page has its graph.
+    #[serde(skip)]
+    pub is_own: bool,
 }
 
 /// Part of [`AlertExtras`].
@@ -149,6 +161,12 @@ pub struct AlertMonitor {
 }
 
 impl AlertView {
+    /// When the problem began, for people.
+    #[must_use]
+    pub fn since(&self) -> UnixMs {
+        self.extras.failing_since.unwrap_or(self.starts_at)
+    }
+
     /// Whether it reports what a person did about an alert. A program's message has a sender.
     pub(crate) fn is_update(&self) -> bool {
         self.extras.is_message
@@ -222,4 +240,11 @@ pub fn pushed_links(annotations: &BTreeMap<String, String>) -> impl Iterator<Ite
     let lines = annotations.get("description").map_or("", String::as_str).lines();
     // A URL has no space, so the last `: ` ends the name.
     lines.map(|line| line.rsplit_once(": ").unwrap_or(("", line)))
+}
+
+/// The annotation `summary`, or else `message`, which many published rules have instead. Never empty.
+#[must_use]
+pub fn summary(annotations: &BTreeMap<String, String>) -> Option<&str> {
+    let texts = ["summary", "message"].into_iter().filter_map(|name| annotations.get(name));
+    texts.map(|text| text.trim()).find(|text| !text.is_empty())
 }

@@ -19,7 +19,8 @@ pub(super) fn sorted(alerts: &[AlertView]) -> Vec<&AlertView> {
     sorted.sort_by_cached_key(|alert| {
         let name = alert.labels.get("alertname").map_or("", String::as_str);
         let summary = alert.annotations.get("summary").map_or("", String::as_str);
-        let texts = [name, place(alert).unwrap_or_default(), summary];
+        let labels = alert.labels.values().map(String::as_str).collect::<Vec<_>>().join(" ");
+        let texts = [name, place(alert).unwrap_or_default(), summary, labels.as_str()];
         let texts = (!alert.extras.is_message).then(|| texts.map(natural_key));
         (
             alert.status,

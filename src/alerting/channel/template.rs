@@ -3,7 +3,8 @@
 
 use super::{
     dialect::SendOptions,
-    headline::{host, summary, without_port},
+    group::place_of_worst,
+    headline::{summary, without_port},
     order::sorted,
     text_format::shorten,
     times,
@@ -95,7 +96,7 @@ fn fill_with(
         }
         TemplateWord::Severity => words::severity(language, alert).unwrap_or_default(),
         TemplateWord::Instance => {
-            let host = clean(host(alert).unwrap_or_default());
+            let host = clean(&place_of_worst(data).unwrap_or_default());
             // Numbered hosts differ at the end, so cut the start.
             let is_numbered = host.ends_with(|c: char| c.is_ascii_digit());
             let excess = if is_numbered { host.chars().count().saturating_sub(room) } else { 0 };
@@ -104,7 +105,7 @@ fn fill_with(
         TemplateWord::Summary => clean(summary(alert).unwrap_or_else(|| name(alert, language))),
         TemplateWord::Count => n_alerts.to_string(),
         TemplateWord::Time => {
-            let time = times::bare_minute(alert.starts_at, alert.extras.time_zone.as_ref());
+            let time = times::bare_minute(alert.since(), alert.extras.time_zone.as_ref());
             // With the year, without it, or without the date.
             let mut forms = [0, 5, 11].into_iter().filter_map(|from| time.get(from..));
             forms.find(|form| form.len() <= room).unwrap_or_default().to_owned()

@@ -1,8 +1,10 @@
 //! Fits a chat message to a service's size limit: a headline, the alerts (worst first), and notes on what is not
-//! shown. Every alert is named even if nothing else fits; apart from the names, links are dropped last.
+//! shown. Every alert is named or counted; apart from the names, links are dropped last.
 //!
 //! Names and texts of alerts are never read as markup: a [`TextFormat`] escapes them, and counts sizes as the service
 //! does.
+
+mod lines;
 
 use super::{
     draft::{Draft, Entry},
@@ -26,8 +28,8 @@ const MIN_ROOM_IN_FULL: usize = 240;
 const MIN_ROOM_FOR_TEXT: usize = 80;
 /// Largest size of the headline, and of the title on a phone.
 const MAX_HEADLINE: usize = 200;
-/// Longest summary in a line of a list, in characters.
-const MAX_GIST: usize = 100;
+/// A text that would be cut to less than this says nothing, and is left out.
+const MIN_TEXT: usize = 48;
 /// The size of a paragraph break, in any markup.
 const PARAGRAPH_BREAK: usize = 4;
 /// The most that any service's markup adds to a line.
@@ -44,7 +46,7 @@ pub(super) struct Room {
     pub(super) line: usize,
     /// The overhead of a link, beyond its label and URL.
     pub(super) link: usize,
-    /// How many alerts can always be named.
+    /// The most alerts that are named.
     pub(super) alerts: usize,
 }
 
@@ -64,11 +66,11 @@ pub(super) struct MessageText {
     pub(super) headline: String,
     /// Below the headline: who did not answer, and for how long.
     pub(super) escalation: Option<String>,
-    /// The worst first.
+    /// The worst first. A list also has the headings of its groups here.
     pub(super) alerts: Vec<AlertText>,
     /// Whether each has a paragraph of its own; else they are lines of a list.
     pub(super) has_paragraphs: bool,
-    /// To all alerts, where the message is about several.
+    /// To all alerts, where the message is about several; below a list, also to runbooks.
     pub(super) links: Vec<Link>,
     /// Notes on what is not shown.
     pub(super) notes: Vec<String>,
@@ -150,6 +152,16 @@ impl Budget {
         cut
     }
 
+    /// Like [`Self::spend`], but leaves no stump.
+    fn spend_on_text(&mut self, text: &str, parts: usize) -> String {
+        if self.left < MIN_TEXT
+            && self.text_format.size_of(&self.text_format.whole(text)) > self.left
+        {
+            return String::new();
+        }
+        self.spend(text, parts.min(self.left / MIN_TEXT).max(1))
+    }
+
     /// Keeps the links that fit uncut. The first must leave `rest` free, the others room for a text.
     fn keep(&mut self, mut links: Vec<Link>, mut rest: usize) -> Vec<Link> {
         links.retain(|link| {
@@ -191,37 +203,50 @@ pub(super) fn fit(
     room: Room,
     short: bool,
 ) -> MessageText {
-    let mut alerts = draft.entries;
-    let hidden = alerts.len().saturating_sub(room.alerts) as u64 + data.omitted;
-    alerts.truncate(room.alerts);
     let title = TextFormat { escape: plain, ..text_format }.cut(&draft.title, MAX_HEADLINE);
     let headline = text_format.cut(&draft.headline, MAX_HEADLINE);
     let escalation = draft.escalation.map(|text| text_format.cut(&text, MAX_HEADLINE));
-    let notes = notes(data, hidden, language);
-    let list = links::list(data, language).map(|link| (cost(&link, text_format, room.link), link));
-    // A very long portal URL must not crowd out the alerts.
-    let list = list.filter(|(size, _)| *size <= room.all / 8);
-    let overhead = notes
-        .iter()
-        .chain([&headline])
-        .chain(&escalation)
-        .map(|text| text_format.size_of(text) + PARAGRAPH_BREAK);
-    let overhead =
-        overhead.sum::<usize>() + list.as_ref().map_or(0, |(size, _)| size + PARAGRAPH_BREAK);
-    let each = room.all.saturating_sub(overhead) / alerts.len().max(1);
-    let has_paragraphs = alerts.len() <= MAX_PARAGRAPHS;
-    let left = each.saturating_sub(if has_paragraphs { room.paragraph } else { room.line });
-    let in_full = has_paragraphs && !short && left >= MIN_ROOM_IN_FULL;
-    let entry_text = |entry: &Entry<'_>| {
+    let n_alerts = draft.entries.len();
+    let has_paragraphs = n_alerts.min(room.alerts) <= MAX_PARAGRAPHS;
+    let runbooks = if has_paragraphs { Vec::new() } else { links::runbooks(data, language) };
+    let mut links: Vec<Link> = links::list(data, language).into_iter().chain(runbooks).collect();
+    // A very long URL must not crowd out the alerts.
+    links.retain(|link| cost(link, text_format, room.link) <= room.all / 8);
+    let notes_for = |n_named: usize| {
+        notes(data, n_alerts.saturating_sub(n_named) as u64 + data.omitted, language)
+    };
+    let longest_notes = notes_for(if has_paragraphs { room.alerts } else { 0 });
+    let texts = longest_notes.iter().chain([&headline]).chain(&escalation);
+    let sizes = texts
+        .map(|text| text_format.size_of(text))
+        .chain(links.iter().map(|link| cost(link, text_format, room.link)));
+    let room = room.without(sizes.map(|size| size + PARAGRAPH_BREAK).sum());
+    let (alerts, n_named) = if has_paragraphs {
+        let entries = &draft.entries[..n_alerts.min(room.alerts)];
+        (paragraphs(entries, language, text_format, room, short), entries.len())
+    } else {
+        lines::fit(&draft.lines, text_format, room)
+    };
+    let notes = notes_for(n_named);
+    MessageText { title, headline, escalation, alerts, has_paragraphs, links, notes }
+}
+
+fn paragraphs(
+    entries: &[Entry<'_>],
+    language: Language,
+    text_format: TextFormat,
+    room: Room,
+    short: bool,
+) -> Vec<AlertText> {
+    let left = (room.all / entries.len().max(1)).saturating_sub(room.paragraph);
+    let paragraph = |entry: &Entry<'_>| {
         let budget = Budget { text_format, link: room.link, left };
-        match in_full {
+        match !short && left >= MIN_ROOM_IN_FULL {
             true => full_entry(entry, language, budget),
-            false => one_line_entry(entry, language, budget, has_paragraphs),
+            false => one_line_entry(entry, language, budget),
         }
     };
-    let alerts = alerts.iter().map(entry_text).collect();
-    let links = list.map(|(_, link)| link).into_iter().collect();
-    MessageText { title, headline, escalation, alerts, has_paragraphs, links, notes }
+    entries.iter().map(paragraph).collect()
 }
 
 /// Notes on alerts that are not shown, and on a sender without quorum.
@@ -244,37 +269,21 @@ fn severity(alert: &AlertView) -> Option<Severity> {
     }
 }
 
-/// `DiskFull` and `db-1:9100, critical: /data is full`, with its first link if it has its own paragraph.
-fn one_line_entry(
-    entry: &Entry<'_>,
-    language: Language,
-    mut budget: Budget,
-    has_paragraphs: bool,
-) -> AlertText {
-    let Entry { alert, name, brief, gist, .. } = entry;
-    let mut links = if has_paragraphs { links::of(alert, language) } else { Vec::new() };
+/// `DiskFull` and `db-1:9100, critical: /data is full`, with its first link.
+fn one_line_entry(entry: &Entry<'_>, language: Language, mut budget: Budget) -> AlertText {
+    let mut links = links::of(entry.alert, language);
     links.truncate(1);
     let links = budget.keep(links, MIN_ROOM_FOR_TEXT);
-    let Budget { text_format, left: room, .. } = budget;
-    // The name has priority, but some room is reserved for what distinguishes the alert from others of its name.
-    let kept = text_format.size_of(brief).min(room * 2 / 5);
-    let name = text_format.cut(name, room - kept);
-    let room = room.saturating_sub(text_format.size_of(&name));
-    let with_gist = (gist.chars().count() <= MAX_GIST)
-        .then(|| text_format.whole(&words::with_text(language, brief, gist)));
-    let about = with_gist
-        .filter(|text| text_format.size_of(text) <= room)
-        .unwrap_or_else(|| text_format.cut(brief, room));
-    AlertText { severity: severity(alert), name, about, texts: Vec::new(), links }
+    AlertText { links, ..lines::cut(&entry.line, budget.text_format, budget.left) }
 }
 
 fn full_entry(entry: &Entry<'_>, language: Language, mut room: Budget) -> AlertText {
     let alert = entry.alert;
     let name = room.spend(entry.name, 4);
-    let about = room.spend(&entry.about, 1);
+    let about = room.spend(&entry.about, 2);
     let links = room.keep(links::of(alert, language), 0);
     let comment = room.spend(alert.extras.comment.as_deref().unwrap_or_default(), 4);
-    let text = |name| alert.annotations.get(name).map_or("", String::as_str);
+    let text = |name| entry.annotation(name).unwrap_or_default();
     let own = alert.extras.text.as_deref().or(alert.extras.is_message.then(|| text("summary")));
     let texts: Vec<String> = if let Some(own) = own {
         let lines = room.text_format.cut_lines(own, room.left, LINE_OVERHEAD);
@@ -283,24 +292,13 @@ fn full_entry(entry: &Entry<'_>, language: Language, mut room: Budget) -> AlertT
         let value = alert.extras.check.clone().or_else(|| measured(alert, language));
         let value = value.filter(|_| entry.has_details).unwrap_or_default();
         let description = if entry.has_details { text("description") } else { "" };
-        let labels = labels(alert, language);
+        let labels = entry.labels(language);
         [(entry.summary.as_str(), 3), (value.as_str(), 3), (description, 2), (labels.as_str(), 1)]
-            .map(|(text, parts)| room.spend(text, parts))
+            .map(|(text, parts)| room.spend_on_text(text, parts))
             .to_vec()
     };
     let texts = texts.into_iter().chain([comment]).filter(|text| !text.is_empty()).collect();
     AlertText { severity: severity(alert), name, about, texts, links }
-}
-
-/// `labels: instance=db-1:9100`
-pub(super) fn labels(alert: &AlertView, language: Language) -> String {
-    let hidden = ["alertname", "severity", watchkeep_model::dependency::PARENT_LABEL];
-    let labels = alert.labels.iter().filter(|(name, _)| !hidden.contains(&name.as_str()));
-    let labels: Vec<String> = labels.map(|(name, value)| format!("{name}={value}")).collect();
-    match labels.is_empty() {
-        true => String::new(),
-        false => format!("{}{}", words::labels(language), labels.join(", ")),
-    }
 }
 
 #[cfg(test)]

@@ -207,9 +207,9 @@ pub(super) fn was(language: Language, summary: &str) -> String {
     }
 }
 
-/// How long a resolved alert has fired.
+/// How long the problem of a resolved alert lasted.
 pub(super) fn lasted(language: Language, alert: &AlertView) -> Option<String> {
-    let lasted = duration(language, alert.ends_at?.since(alert.starts_at));
+    let lasted = duration(language, alert.ends_at?.since(alert.since()));
     Some(match language {
         Language::En => format!("lasted {lasted}"),
         Language::Zh => format!("持续了 {lasted}"),
@@ -299,7 +299,7 @@ pub(super) const fn local(language: Language) -> &'static str {
 /// `since T, Ann Li is handling it`, or `lasted 14 minutes, over at T`; for a pushed message, sender and time.
 pub(super) fn times(language: Language, alert: &AlertView) -> String {
     let time = |at| times::second(at, language, alert.extras.time_zone.as_ref());
-    let began = time(alert.starts_at);
+    let began = time(alert.since());
     if alert.extras.is_message {
         let sender = alert.labels.get("sender").map(|text| PLAIN.cut(text, MAX_NAME));
         return list(language, sender.into_iter().chain([began]));
@@ -365,11 +365,13 @@ pub(super) const fn link(language: Language, target: LinkTarget) -> &'static str
     match (language, target) {
         (Language::En, LinkTarget::Acknowledge) => "Acknowledge",
         (Language::En, LinkTarget::Page) => "Details",
+        (Language::En, LinkTarget::Runbook) => "Runbook",
         (Language::En, LinkTarget::Graph) => "Graph",
         (Language::En, LinkTarget::List) => "All alerts",
         (Language::En, LinkTarget::Elsewhere) => "Open link",
         (Language::Zh, LinkTarget::Acknowledge) => "确认",
         (Language::Zh, LinkTarget::Page) => "详情",
+        (Language::Zh, LinkTarget::Runbook) => "处置手册",
         (Language::Zh, LinkTarget::Graph) => "图表",
         (Language::Zh, LinkTarget::List) => "全部告警",
         (Language::Zh, LinkTarget::Elsewhere) => "打开链接",

@@ -5,10 +5,10 @@
 
 use super::super::{
     draft::{Draft, Entry},
-    headline::Headline,
+    headline::{Headline, summary},
     links::{self, Link, LinkTarget},
+    list::{Line, Role},
     measured::measured,
-    text::labels,
     text_format::shorten,
     words::{self, Counts},
 };
@@ -29,8 +29,6 @@ use watchkeep_model::language::Language;
 const MAX_REFERENCES: usize = 20;
 /// Up to this many alerts are shown in full; more become a list with a line for each.
 const MAX_IN_FULL: usize = 10;
-/// Longest summary in such a line, in characters.
-const MAX_GIST: usize = 120;
 /// Longest subject, in characters.
 const MAX_SUBJECT: usize = 150;
 
@@ -139,20 +137,25 @@ fn notes(data: &Notification, language: Language) -> Vec<String> {
     notes
 }
 
-/// Pushed messages are always shown in full, since their text is all they have.
-fn is_listed(entry: &Entry<'_>, data: &Notification) -> bool {
-    data.alerts.len() > MAX_IN_FULL && !entry.alert.extras.is_message
+/// Keeps each alert either as a line or in full. Pushed messages are always in full, since their text is all they have.
+fn draft(data: &Notification, language: Language) -> Draft<'_> {
+    let is_listed = |alert: &AlertView| data.alerts.len() > MAX_IN_FULL && !alert.extras.is_message;
+    let mut draft = Draft::of(data, language, false);
+    draft.lines.retain(|it| is_listed(it.alert));
+    draft.entries.retain(|it| !is_listed(it.alert));
+    draft
 }
 
-/// Follows the name in a list.
-fn brief(entry: &Entry<'_>, language: Language) -> String {
-    one_line(&words::with_text(language, &entry.brief, &shorten(entry.gist, MAX_GIST)))
+fn closing_links(data: &Notification, language: Language) -> Vec<Link> {
+    let runbooks =
+        if data.alerts.len() > MAX_IN_FULL { links::runbooks(data, language) } else { Vec::new() };
+    links::list(data, language).into_iter().chain(runbooks).collect()
 }
 
 /// The annotations of an alert, the summary first; for a pushed message, its text.
 fn texts(entry: &Entry<'_>, language: Language) -> Vec<String> {
     let alert = entry.alert;
-    let annotation = |name| alert.annotations.get(name).cloned();
+    let annotation = |name| entry.annotation(name).map(str::to_owned);
     let mut texts: Vec<String> = Vec::new();
     if let Some(text) = &alert.extras.text {
         texts.push(text.clone());
@@ -160,9 +163,13 @@ fn texts(entry: &Entry<'_>, language: Language) -> Vec<String> {
         texts.extend(annotation("summary"));
     } else {
         let value = measured(alert, language);
-        let is_shown_elsewhere = |name: &str| {
-            matches!(name, "summary" | "description")
-                || value.is_some() && matches!(name, "value" | "threshold")
+        let is_shown_elsewhere = |name: &str| match name {
+            "summary" | "description" => true,
+            "value" | "threshold" if value.is_some() => true,
+            "runbook_url" => {
+                links::of(alert, language).iter().any(|it| it.target == LinkTarget::Runbook)
+            }
+            _ => entry.annotation(name).is_none_or(|text| Some(text.trim()) == summary(alert)),
         };
         let others = alert
             .annotations
@@ -173,7 +180,7 @@ fn texts(entry: &Entry<'_>, language: Language) -> Vec<String> {
             texts.extend(value.clone().into_iter().chain(annotation("description")));
             texts.extend(others.map(|(name, text)| format!("{}: {text}", one_line(name))));
         }
-        texts.push(one_line(&labels(alert, language)));
+        texts.push(one_line(&entry.labels(language)));
     }
     texts.extend(alert.extras.comment.clone());
     texts.retain(|text| !text.trim().is_empty());
@@ -181,18 +188,21 @@ fn texts(entry: &Entry<'_>, language: Language) -> Vec<String> {
 }
 
 pub(crate) fn text(data: &Notification, language: Language) -> String {
-    let draft = Draft::of(data, language, false);
+    let draft = draft(data, language);
     let mut text = format!("{}\r\n", one_line(&draft.headline));
     if let Some(escalation) = &draft.escalation {
         let _ = write!(text, "{escalation}\r\n");
     }
-    for (n, entry) in draft.entries.iter().enumerate() {
+    for (n, line) in draft.lines.iter().enumerate() {
+        let gap = if n == 0 { "\r\n" } else { "" };
+        let start = match line.role {
+            Role::Member(_) => "  -".to_owned(),
+            Role::Single | Role::Heading => format!("- {}", one_line(line.name)),
+        };
+        let _ = write!(text, "{gap}{start} {}\r\n", one_line(&line.full));
+    }
+    for entry in &draft.entries {
         let name = one_line(entry.name);
-        if is_listed(entry, data) {
-            let gap = if n == 0 { "\r\n" } else { "" };
-            let _ = write!(text, "{gap}- {name} {}\r\n", brief(entry, language));
-            continue;
-        }
         let first_line = format!("{name} {}", one_line(&entry.about));
         let _ = write!(text, "\r\n{}\r\n", first_line.trim_start());
         for paragraph in texts(entry, language) {
@@ -203,8 +213,8 @@ pub(crate) fn text(data: &Notification, language: Language) -> String {
             let _ = write!(text, "  {}: {}\r\n", link.label, link.url);
         }
     }
-    if let Some(all) = links::list(data, language) {
-        let _ = write!(text, "\r\n{}: {}\r\n", all.label, all.url);
+    for link in closing_links(data, language) {
+        let _ = write!(text, "\r\n{}: {}\r\n", link.label, link.url);
     }
     for note in notes(data, language) {
         let _ = write!(text, "\r\n{}\r\n", one_line(&note));
@@ -213,7 +223,7 @@ pub(crate) fn text(data: &Notification, language: Language) -> String {
 }
 
 pub(super) fn html(data: &Notification, language: Language) -> String {
-    let draft = Draft::of(data, language, false);
+    let draft = draft(data, language);
     let mut html = format!(
         "<!doctype html><html lang=\"{}\"><body style=\"font-family:sans-serif;font-size:14px\">\
          <p style=\"font-size:16px\"><strong>{}</strong></p>",
@@ -223,13 +233,9 @@ pub(super) fn html(data: &Notification, language: Language) -> String {
     if let Some(escalation) = &draft.escalation {
         let _ = write!(html, "<p>{}</p>", escape(escalation));
     }
-    for entry in &draft.entries {
-        html.push_str(&match is_listed(entry, data) {
-            true => html_line(entry, language),
-            false => html_block(entry, data, language),
-        });
-    }
-    html.push_str(&anchors(links::list(data, language).as_slice()));
+    html.extend(draft.lines.iter().map(|line| html_line(line, language)));
+    html.extend(draft.entries.iter().map(|entry| html_block(entry, data, language)));
+    html.push_str(&anchors(&closing_links(data, language)));
     for note in notes(data, language) {
         let _ = write!(html, "<p style=\"color:#495057\">{}</p>", escape(&note));
     }
@@ -237,12 +243,19 @@ pub(super) fn html(data: &Notification, language: Language) -> String {
     html
 }
 
-/// The name links to the alert's page.
-fn html_line(entry: &Entry<'_>, language: Language) -> String {
-    let (name, brief) = (escape(entry.name), escape(&brief(entry, language)));
-    match links::of(entry.alert, language).iter().find(|link| link.target == LinkTarget::Page) {
-        Some(page) => format!("<div><a href=\"{}\">{name}</a> {brief}</div>", escape(&page.url)),
-        None => format!("<div><strong>{name}</strong> {brief}</div>"),
+/// The line of an alert links to its details.
+fn html_line(line: &Line<'_>, language: Language) -> String {
+    let (name, text) = (escape(line.name), escape(&line.full));
+    let page =
+        links::of(line.alert, language).into_iter().find(|link| link.target == LinkTarget::Page);
+    let linked = |html: &str| match &page {
+        Some(page) => format!("<a href=\"{}\">{html}</a>", escape(&page.url)),
+        None => html.to_owned(),
+    };
+    match line.role {
+        Role::Single => format!("<div><b>{}</b> {text}</div>", linked(&name)),
+        Role::Heading => format!("<div><b>{name}</b> {text}</div>"),
+        Role::Member(_) => format!("<div>&emsp;{}</div>", linked(&text)),
     }
 }
 

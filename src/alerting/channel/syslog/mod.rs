@@ -196,7 +196,7 @@ impl Syslog {
             true => String::new(),
             false => format!("{} ", words::status(self.language, alert)),
         };
-        let summary = alert.extras.text.as_ref().or_else(|| alert.annotations.get("summary"));
+        let summary = alert.extras.text.as_deref().or_else(|| crate::headline::summary(alert));
         match summary.map(|text| text.trim()).filter(|text| !text.is_empty()) {
             Some(text) => format!("{test}{status}{name}: {text}"),
             None => format!("{test}{status}{name}"),

@@ -4,7 +4,7 @@ use super::open_channel;
 use crate::{
     alert::Status,
     mail::content,
-    message::{AlertView, Escalation, Message},
+    message::{AlertMonitor, AlertView, Escalation, Message},
     testing::{
         dingtalk::{self, Requirements, Robot},
         messages::{alert, linked, message},
@@ -25,14 +25,28 @@ fn on(host: &str, name: &str, severity: &str, summary: &str) -> AlertView {
     alert
 }
 
-fn resolved(mut alert: AlertView) -> AlertView {
+pub(super) fn resolved(mut alert: AlertView) -> AlertView {
     alert.status = Status::Resolved;
     alert.ends_at = Some(UnixMs(alert.starts_at.0 + 14 * 60_000));
     alert.extras.acknowledge_url = None;
     alert
 }
 
-fn cases(language: Language) -> [(&'static str, Message); 5] {
+/// A pack's alert, whose first check failed two minutes before it fired.
+fn website(title: &str, language: Language) -> AlertView {
+    let (name, summary) =
+        (title.to_lowercase(), crate::words::with_text(language, title, "HTTP 500"));
+    let mut alert = on(&name, "WebsiteDown", "critical", &summary);
+    let condition = if language == Language::Zh { "网站不可用" } else { "Website is down" };
+    let extras = &mut alert.extras;
+    extras.monitor = Some(AlertMonitor { id: format!("target:{name}:1"), title: title.to_owned() });
+    extras.condition = Some(condition.to_owned());
+    extras.failing_since = Some(UnixMs(alert.starts_at.0 - 120_000));
+    (extras.has_stock_summary, extras.is_own) = (true, true);
+    alert
+}
+
+fn cases(language: Language) -> [(&'static str, Message); 8] {
     let [full, description, down, slow] = match language {
         Language::En => [
             "/data has 0.2 % free",
@@ -63,6 +77,9 @@ fn cases(language: Language) -> [(&'static str, Message); 5] {
         ("escalation", escalation),
         ("group", message(vec![down("web-10"), down("web-2")])),
         ("digest", message(digest.collect())),
+        ("monitor", message(vec![website("Checkout", language)])),
+        ("monitor resolved", message(vec![resolved(website("Checkout", language))])),
+        ("monitors", message(vec![website("Checkout", language), website("Search", language)])),
     ]
 }
 
@@ -110,15 +127,19 @@ async fn compare(medium: &str, language: Language) {
         format!("==== {case}\n{}\n", render(medium, &message, language).await)
     });
     let actual = join_all(sections).await.join("\n");
+    assert_file(&format!("{medium}.{}.txt", language.as_str()), &actual);
+}
+
+pub(super) fn assert_file(name: &str, actual: &str) {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/golden/messages");
-    let file = folder.join(format!("{medium}.{}.txt", language.as_str()));
+    let file = folder.join(name);
     if std::env::var_os("BLESS").is_some() {
-        std::fs::create_dir_all(&folder).unwrap();
+        std::fs::create_dir_all(file.parent().unwrap()).unwrap();
         #[expect(
             clippy::disallowed_methods,
             reason = "a golden file of the tree, not state of a node"
         )]
-        std::fs::write(&file, &actual).unwrap();
+        std::fs::write(&file, actual).unwrap();
     }
     let expected = std::fs::read_to_string(&file).unwrap();
     assert_eq!(actual, expected, "{} differs; BLESS=1 accepts it", file.display());

@@ -47,6 +47,7 @@ pub(super) fn open_channel(spec: Value, addr: SocketAddr, values: &[(&str, &str)
 }
 
 mod golden;
+mod groups;
 mod unknown_codes;
 
 /// The timeout of the channels from `robots`.
@@ -59,6 +60,10 @@ fn robots(addr: SocketAddr) -> Vec<(ChannelKind, OpenChannel)> {
 
 /// One such channel. Its secret is `token`.
 fn robot(kind: ChannelKind, addr: SocketAddr) -> Option<OpenChannel> {
+    robot_with(kind, addr, &json!({}))
+}
+
+fn robot_with(kind: ChannelKind, addr: SocketAddr, more: &Value) -> Option<OpenChannel> {
     let url = format!("http://{addr}");
     let address = format!("{url}/hook/a-long-part-that-is-secret");
     let values = [("address", address.as_str()), ("token", "a-token-that-is-secret")];
@@ -103,6 +108,7 @@ fn robot(kind: ChannelKind, addr: SocketAddr) -> Option<OpenChannel> {
     };
     spec["type"] = kind.as_str().into();
     spec["timeout_seconds"] = PATIENCE.as_secs().into();
+    spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
     Some(open_channel(spec, addr, &values))
 }
 

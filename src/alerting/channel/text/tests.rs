@@ -105,14 +105,32 @@ fn buttons_are_those_of_the_one_alert_or_lead_to_all_of_them() {
     assert_eq!(targets(&two.alerts[1].links), [Acknowledge, Page, Graph]);
 }
 
+#[test]
+fn alerts_that_do_not_fit_are_counted_and_no_name_is_cut() {
+    let pod = |n: usize| {
+        let mut alert = alert("PodCrashing", "critical");
+        alert.labels.insert("pod".to_owned(), format!("checkout-backend-7d9f8b6c5d-{n:02}"));
+        alert
+    };
+    let room = Room { all: 600, alerts: 30, ..ROOM };
+    let content = layout(&message((0..30).map(pod).collect()), Language::En, BYTES, room, false);
+    let (heading, lines) = content.alerts.split_first().unwrap();
+    assert_eq!(heading.about, "db-1:9100, critical: PodCrashing is wrong");
+    assert!(lines.len() > 8, "{lines:?}");
+    for (n, line) in lines.iter().enumerate() {
+        assert_eq!(line.about, format!("pod=checkout-backend-7d9f8b6c5d-{n:02}"));
+    }
+    assert_eq!(content.notes, [format!("{} more alerts are not shown", 30 - lines.len())]);
+}
+
 proptest! {
     #[test]
     fn any_alerts_fit_and_each_is_named(
         names in prop::collection::vec(messages::any_text(), 1..30),
         text in messages::any_text(),
     ) {
-        let alerts = names.iter().map(|name| {
-            let mut alert = linked(alert(name, "critical"));
+        let alerts = names.iter().enumerate().map(|(n, name)| {
+            let mut alert = linked(alert(&format!("{name}{n}"), "critical"));
             alert.annotations.insert("description".to_owned(), text.repeat(20));
             alert.labels.insert("note".to_owned(), text.clone());
             alert

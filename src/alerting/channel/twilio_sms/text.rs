@@ -3,7 +3,8 @@
 use super::gsm::{is_short, prefer_gsm};
 use crate::{
     alert::Status,
-    headline::{self, Headline, by_name, summary},
+    group::{Group, groups},
+    headline::{self, Headline, host, summary},
     links::{self, Link},
     message::{AlertView, Notification},
     order::sorted,
@@ -15,6 +16,8 @@ use watchkeep_model::language::Language;
 pub(super) const MAX_ALERTS: usize = 25;
 /// The room for the lines that name alerts, out of the 1,600 characters that Twilio allows.
 const MAX_LINES_SIZE: usize = 1_000;
+/// The link to a runbook is added only up to this size.
+const MAX_SIZE: usize = 1_500;
 /// Longest title or own text of a message, in characters.
 const MAX_TEXT: usize = 140;
 /// Longest name in a digest, in characters.
@@ -26,10 +29,13 @@ const FORMAT: TextFormat = TextFormat { escape: plain, size: utf16 };
 
 /// `short` leaves out the texts of alerts.
 pub(super) fn write(data: &Notification, language: Language, short: bool) -> String {
-    let lines = match data.alerts.as_slice() {
+    let mut lines = match data.alerts.as_slice() {
         [only] => one(data, only, language, short),
         _ => digest(data, language, short),
     };
+    let runbook = link_line(links::runbooks(data, language).into_iter().next());
+    let size = FORMAT.size_of(&lines.join("\n"));
+    lines.extend(runbook.filter(|line| !short && size + FORMAT.size_of(line) <= MAX_SIZE));
     let test = if data.test { words::test(language) } else { "" };
     prefer_gsm(&format!("{test}{}", lines.join("\n")))
 }
@@ -53,11 +59,10 @@ fn one(data: &Notification, alert: &AlertView, language: Language, short: bool) 
     let has_link = alert.status == Status::Firing || alert.extras.is_message;
     let link = link_line(links::of(alert, language).into_iter().next().filter(|_| has_link));
     let state = words::lasted(language, alert).filter(|_| !alert.extras.is_message);
-    for optional in state
-        .or_else(|| words::handled(language, alert))
-        .into_iter()
-        .chain(alert.extras.comment.clone())
-    {
+    let labels = words::list(language, groups(&[alert]).iter().flat_map(Group::shared_labels));
+    let labels = Some(labels).filter(|it| !short && !it.is_empty());
+    let state = state.or_else(|| words::handled(language, alert));
+    for optional in [labels, state, alert.extras.comment.clone()].into_iter().flatten() {
         let optional = FORMAT.whole(&optional);
         let all: Vec<&str> =
             lines.iter().chain([&optional]).chain(&link).map(String::as_str).collect();
@@ -69,42 +74,60 @@ fn one(data: &Notification, alert: &AlertView, language: Language, short: bool) 
     lines
 }
 
-/// A line for each state and name, with its hosts: the first line is about the worst.
+/// A line for each group: the first line is about the worst.
 fn digest(data: &Notification, language: Language, short: bool) -> Vec<String> {
     let mut alerts = sorted(&data.alerts);
     let n_hidden =
         alerts.len().saturating_sub(MAX_ALERTS) as u64 + data.omitted + data.truncated_alerts;
     alerts.truncate(MAX_ALERTS);
-    let state = |alert: &AlertView| match alert.extras.is_message {
-        true => words::message(language).to_owned(),
-        false => shorten(&words::state(language, alert).to_uppercase(), 12),
-    };
     let mut lines = Vec::new();
     let (mut left, mut n_left) = (MAX_LINES_SIZE, alerts.len());
-    for same_state in alerts.chunk_by(|a, b| state(a) == state(b)) {
-        for (name, hosts) in by_name(same_state, language) {
-            let n = same_state.iter().filter(|alert| words::name(alert, language) == name).count();
-            let room = left * n / n_left;
-            let subject = format!("{} {}", state(same_state[0]), shorten(name, MAX_NAME));
-            let all = words::names(language, hosts.iter().map(|host| (*host).to_owned()));
-            let counted =
-                if hosts.len() > 1 { words::hosts(language, hosts.len()) } else { String::new() };
-            let forms =
-                [all, counted].map(|hosts| FORMAT.whole(&words::on(language, &subject, &hosts)));
-            // The worst alert keeps its summary if it has the first line to itself.
-            let worst = (lines.is_empty() && n == 1 && !short)
-                .then(|| headline::with_state(same_state[0], language));
-            let line =
-                worst.flatten().into_iter().chain(forms).find(|line| FORMAT.size_of(line) <= room);
-            let line = line.unwrap_or_else(|| FORMAT.cut(&subject, room));
-            (left, n_left) = (left - FORMAT.size_of(&line), n_left - n);
-            lines.push(line);
-        }
+    for group in groups(&alerts) {
+        let n = group.members.len();
+        let room = left * n / n_left;
+        // The worst alerts keep their summary.
+        let forms = forms(&group, language, lines.is_empty() && !short);
+        let fitting = forms.iter().find(|it| FORMAT.size_of(it) <= room).or(forms.last());
+        let line = fitting.map(|it| FORMAT.cut(it, room)).unwrap_or_default();
+        (left, n_left) = (left - FORMAT.size_of(&line), n_left - n);
+        lines.push(line);
     }
     lines.extend((n_hidden > 0).then(|| words::note(language, Counts::Hidden, n_hidden)));
     lines.extend(headline::escalation(data, language));
     lines.extend(link_line(links::list(data, language)));
     lines
+}
+
+/// The possible lines for a group, the longest first: `CRITICAL 9 alerts: PodCrashing on kube: api-1, api-2 +7`.
+fn forms(group: &Group<'_>, language: Language, with_summary: bool) -> Vec<String> {
+    let (first, n) = (group.first(), group.members.len());
+    let state = match first.extras.is_message {
+        true => words::message(language).to_owned(),
+        false => shorten(&words::state(language, first).to_uppercase(), 12),
+    };
+    let name = shorten(words::name(first, language), MAX_NAME);
+    let name = words::on(language, &name, group.shared(host).unwrap_or_default());
+    if n == 1 {
+        let bare = format!("{state} {name}");
+        let long = headline::with_state(first, language)
+            .filter(|_| with_summary)
+            .unwrap_or_else(|| bare.clone());
+        let labels = words::list(language, group.shared_labels());
+        return vec![words::with_remark(language, &long, &labels), long, bare];
+    }
+    let subject =
+        format!("{state} {}", words::with_text(language, &words::alerts(language, n), &name));
+    let naming = |n_named: usize| {
+        let names =
+            words::names(language, group.members[..n_named].iter().map(|it| it.short_name.clone()));
+        let rest =
+            if (1..n).contains(&n_named) { format!(" +{}", n - n_named) } else { String::new() };
+        words::with_text(language, &subject, &names) + &rest
+    };
+    let summary = group.shared(summary).filter(|_| with_summary && first.status == Status::Firing);
+    let longest =
+        summary.map(|it| words::with_remark(language, &naming(n), &shorten(it, MAX_TEXT)));
+    longest.into_iter().chain((0..=n).rev().map(naming)).collect()
 }
 
 #[cfg(test)]

@@ -2,7 +2,8 @@
 
 use crate::{
     alert::Status,
-    headline::{self, host, summary},
+    group::place_of_worst,
+    headline::{self, host, sentence, summary},
     message::Message,
     template::worst,
     text_format::shorten,
@@ -32,12 +33,13 @@ pub(super) fn sentences(message: &Message, language: Language) -> Vec<String> {
         Language::Zh => format!("{severity}告警"),
     };
     let name = words::name(alert, language);
-    let subject = match (language, host(alert)) {
+    let subject = match (language, place_of_worst(data).as_deref()) {
         (Language::Zh, Some(host)) => format!("{host} 上的 {name}"),
         (_, host) => words::on(language, name, host.unwrap_or_default()),
     };
     // The summary describes the problem as ongoing. A resolved alert needs it only if no host says what it is about.
     let includes_summary = !is_resolved || host(alert).is_none();
+    let needs_subject = !includes_summary || sentence(alert).is_none();
     let n_same_status =
         data.alerts.iter().filter(|other| other.status == alert.status).count() as u64;
     let others = match (language, n_same_status - 1 + data.omitted + data.truncated_alerts) {
@@ -48,7 +50,7 @@ pub(super) fn sentences(message: &Message, language: Language) -> Vec<String> {
     };
     let sentences = [
         Some(opening),
-        Some(subject),
+        needs_subject.then_some(subject),
         summary(alert)
             .filter(|_| includes_summary)
             .map(|text| text.trim_end_matches(['.', '。']).to_owned()),

@@ -3,7 +3,11 @@
 use crate::{
     alert::{Severity, Status},
     draft::{Draft, Entry},
+    group::groups,
+    headline::summary,
+    list::{Line, Role},
     message::{AlertView, Notification},
+    order::sorted,
     text_format::{TextFormat, plain, utf16},
     times, words,
 };
@@ -14,8 +18,19 @@ pub(super) fn draft(data: &Notification, language: Language) -> Draft<'_> {
     let headline = headline(data, language);
     let mut alerts: Vec<&AlertView> = data.alerts.iter().collect();
     alerts.sort_by_key(|alert| (alert.status, Severity::of(&alert.labels)));
-    let entries = alerts.into_iter().map(|alert| entry(alert, &headline, language)).collect();
-    Draft { title: title(data, language), headline, escalation: None, entries }
+    let mut entries: Vec<Entry<'_>> =
+        alerts.into_iter().map(|alert| entry(alert, &headline, language)).collect();
+    for member in groups(&sorted(&data.alerts)).into_iter().flat_map(|it| it.members) {
+        let Some(entry) = entries.iter_mut().find(|it| std::ptr::eq(it.alert, member.alert)) else {
+            continue;
+        };
+        let brief = &entry.line.brief;
+        let missing = member.differences.into_iter().filter(|it| !brief.contains(it));
+        entry.line.full = words::list(language, [brief.clone()].into_iter().chain(missing));
+        entry.line.brief = entry.line.full.clone();
+    }
+    let lines = entries.iter().map(|it| it.line.clone()).collect();
+    Draft { title: title(data, language), headline, escalation: None, entries, lines }
 }
 
 /// `FIRING: DiskFull, NodeDown`
@@ -64,7 +79,7 @@ fn entry<'a>(alert: &'a AlertView, headline: &str, language: Language) -> Entry<
         Some(status.to_owned()),
         words::explanation(language, alert).map(str::to_owned),
         label("severity").map(|text| TextFormat { escape: plain, size: utf16 }.cut(text, 40)),
-        Some(format!("{since} {}", time(alert.starts_at))),
+        Some(format!("{since} {}", time(alert.since()))),
         alert.ends_at.map(|at| format!("{over} {}", time(at))),
         handled.clone(),
     ];
@@ -73,16 +88,18 @@ fn entry<'a>(alert: &'a AlertView, headline: &str, language: Language) -> Entry<
     let brief = [label("severity"), place, (alert.status == Status::Resolved).then_some(status)];
     let brief = brief.into_iter().flatten().collect::<Vec<_>>().join(" ");
     let name = words::name(alert, language);
+    let name = if name == headline { "" } else { name };
+    let brief = words::list(language, [brief].into_iter().chain(handled));
     Entry {
         alert,
-        name: if name == headline { "" } else { name },
+        name,
         about: match alert.extras.is_message {
             true => words::times(language, alert),
             false => words::list(language, about.into_iter().flatten()),
         },
-        summary: alert.annotations.get("summary").cloned().unwrap_or_default(),
+        summary: summary(alert).unwrap_or_default().to_owned(),
         has_details: true,
-        brief: words::list(language, [brief].into_iter().chain(handled)),
-        gist: "",
+        follows: None,
+        line: Line { alert, role: Role::Single, name, full: brief.clone(), brief },
     }
 }

@@ -150,11 +150,12 @@ fn a_digest_names_every_alert_in_a_line() {
     assert!(text.contains("4 more alerts are not shown"), "{text}");
     assert!(text.contains("2 further notifications were merged into this one"), "{text}");
     assert!(text.starts_with("CRITICAL 504 alerts: DiskFull on 500 hosts"), "{text}");
-    let lines: Vec<&str> = text.lines().filter(|line| line.starts_with("- ")).collect();
-    let expected = (0..MAX_ITEMS).map(|n| format!("- DiskFull app-{n}, critical: db-01 is full"));
+    let lines: Vec<&str> = text.lines().filter(|line| line.starts_with("  - ")).collect();
+    let expected = (0..MAX_ITEMS).map(|n| format!("  - app-{n}"));
+    assert_eq!(text.matches("db-01 is full").count(), 1, "{text}");
     assert_eq!(lines, expected.collect::<Vec<_>>());
     let html = html(&message.data, Language::En);
-    assert_eq!(html.matches("DiskFull</a> app-").count(), MAX_ITEMS);
+    assert_eq!(html.matches("\">app-").count(), MAX_ITEMS);
     assert!(html.len() < 100_000, "Gmail clips longer mails");
 }
 

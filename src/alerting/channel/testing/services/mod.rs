@@ -14,6 +14,7 @@ pub mod gotify;
 pub mod ntfy;
 pub mod pagerduty;
 pub mod push;
+pub mod recorder;
 pub mod slack;
 pub mod syslog;
 pub mod teams;
