@@ -1,7 +1,7 @@
 //! An alert in one form for all its sources: Alertmanager, Prometheus, the notifier and the history.
 
 use std::collections::BTreeMap;
-use watchkeep_model::{firing::EndReason, label::Labels};
+use watchkeep_model::{UnixMs, firing::EndReason, label::Labels};
 
 /// One alert and its current state.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -23,6 +23,8 @@ pub struct KnownAlert {
     pub annotations: BTreeMap<String, String>,
     /// RFC 3339.
     pub starts_at: String,
+    /// Its first failed check, if that was before it fired.
+    pub failing_since: Option<UnixMs>,
     /// RFC 3339.
     pub updated_at: String,
     /// Prometheus' link to the rule's expression.
@@ -35,11 +37,19 @@ pub struct KnownAlert {
     pub inhibited_by: Vec<String>,
     /// It stays open because its source has no data.
     pub no_data: bool,
+    /// Prometheus no longer has it, and its end is being confirmed.
+    pub is_ending: bool,
     /// Why it has ended, if that is known.
     pub end_reason: Option<EndReason>,
 }
 
 impl KnownAlert {
+    /// When the problem began, for people. RFC 3339.
+    #[must_use]
+    pub fn since(&self) -> String {
+        self.failing_since.map_or_else(|| self.starts_at.clone(), |at| at.to_string())
+    }
+
     /// An alert with these labels. Its name, severity and project come from them.
     pub(super) fn with(fingerprint: String, labels: Labels) -> Self {
         let label = |name: &str| labels.get(name).cloned().unwrap_or_default();

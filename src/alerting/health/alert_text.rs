@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 use watchkeep_admission::built_in;
+use watchkeep_channel::message::expression;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
@@ -9,13 +10,16 @@ use watchkeep_model::{
     label::Labels,
     language::{Language, Text},
     monitor::{self, Monitor, Monitors},
+    promql,
+    threshold::split,
 };
-use watchkeep_pack::{Packs, Translations};
+use watchkeep_pack::{CheckText, Packs, Translations};
 
 /// Cheap to make: its parts are cached with the state.
 pub struct AlertTexts {
     monitors: Arc<Monitors>,
     translations: Arc<Translations>,
+    packs: Arc<Packs>,
 }
 
 impl AlertTexts {
@@ -29,7 +33,7 @@ impl AlertTexts {
             }
             translations
         });
-        Self { monitors: monitor::all(state), translations }
+        Self { monitors: monitor::all(state), translations, packs: Packs::of(state) }
     }
 
     #[must_use]
@@ -57,6 +61,34 @@ impl AlertTexts {
             }
         }
         is_stock
+    }
+
+    /// A pack's words for the alert's rule: `Website is down`, or those of [`Self::threshold`].
+    #[must_use]
+    pub fn condition(&self, labels: &Labels, link: &str, language: Language) -> Option<String> {
+        let text = self.check_text(labels)?.text.of(language);
+        if text.contains("{}") {
+            self.threshold(labels, link, language)
+        } else {
+            Some(text.to_owned())
+        }
+    }
+
+    /// `Disk more than 70% full`. The intake has put the threshold that applies into the alert's `link`.
+    pub(crate) fn threshold(
+        &self,
+        labels: &Labels,
+        link: &str,
+        language: Language,
+    ) -> Option<String> {
+        let text = self.check_text(labels).filter(|it| it.text.en.contains("{}"))?;
+        let expression = expression(link).filter(|it| promql::check(it).is_ok())?;
+        Some(text.sentence(split(&expression).threshold?.value, language))
+    }
+
+    fn check_text(&self, labels: &Labels) -> Option<&CheckText> {
+        let name = labels.get("alertname")?;
+        self.packs.iter().find_map(|pack| pack.checks.get(name.as_str()))
     }
 
     /// The titles that replace the values of `instance` and `exporter`.

@@ -1,28 +1,23 @@
-//! Adds details to the alerts of an outgoing message: the monitor, its threshold, and the current reason for its failure.
+//! Adds details to the alerts of a message or a page: the monitor, its threshold, and the reason for its failure.
 
-use crate::{
-    alert_text::AlertTexts,
-    monitor::{
-        Catalog, ProbeFailure, Signals, history::instance_matcher, job_detail, refusal, with_detail,
-    },
-};
+mod reasons;
+
+use crate::{alert::KnownAlert, alert_text::AlertTexts};
 use futures_util::future::BoxFuture;
-use std::{collections::BTreeSet, sync::OnceLock, time::Duration};
+use reasons::Failure;
+use std::{collections::BTreeMap, sync::OnceLock};
 use watchkeep_channel::{
     alert::Status,
-    message::{AlertMonitor, AlertView, expression},
+    message::{AlertMonitor, AlertView},
 };
 use watchkeep_model::{
-    cluster::DeclaredState, dependency, firing::EndReason, language::Language, promql,
-    resource::Declared, threshold::split,
+    UnixMs, cluster::DeclaredState, firing::EndReason, language::Language, resource::Declared,
 };
 use watchkeep_notify::content::describe::Describe;
-use watchkeep_pack::{MONITOR_KINDS, PROBE_SUCCESS, Packs};
+use watchkeep_pack::MONITOR_KINDS;
 use watchkeep_replica::Replicas;
 use watchkeep_store::Store;
 
-/// After this time the message goes without the reasons of probes.
-const TIMEOUT: Duration = Duration::from_secs(1);
 /// The end of an alert is notified within minutes of the change that caused it.
 const RECENT_CHANGES: usize = 200;
 
@@ -49,8 +44,8 @@ impl AlertDescriber {
         state: &DeclaredState,
         language: Option<Language>,
     ) {
-        let (texts, packs, mut probes) = (AlertTexts::of(state), Packs::of(state), Vec::new());
-        let former = OnceLock::new();
+        let (texts, former) = (AlertTexts::of(state), OnceLock::new());
+        let mut failures = Vec::new();
         for alert in alerts.iter_mut().filter(|it| !it.extras.is_message) {
             let is_gone = alert.extras.end_reason.is_some_and(|it| it != EndReason::Recovered)
                 && texts.monitor(&alert.labels).is_none();
@@ -58,56 +53,47 @@ impl AlertDescriber {
                 true => former.get_or_init(|| AlertTexts::of(&self.before_changes(state))),
                 false => &texts,
             };
-            let language_of = |alert: &AlertView| {
-                let is_english = alert.annotations.get("summary").is_none_or(|it| it.is_ascii());
-                language.unwrap_or(if is_english { Language::En } else { Language::Zh })
-            };
-            let (own_language, name) =
-                (language_of(alert), alert.labels.get("alertname").cloned().unwrap_or_default());
-            let is_stock = texts.rewrite(&alert.labels, &mut alert.annotations, language);
-            let Some(monitor) = texts.monitor(&alert.labels) else { continue };
-            alert.extras.monitor =
+            let (fired, is_firing) = (alert.starts_at, alert.status == Status::Firing);
+            let AlertView { labels, annotations, extras, generator_url, .. } = alert;
+            let own_language = language.unwrap_or_else(|| language_of(annotations));
+            extras.has_stock_summary = texts.rewrite(labels, annotations, language);
+            let Some(monitor) = texts.monitor(labels) else { continue };
+            extras.monitor =
                 Some(AlertMonitor { id: monitor.id.clone(), title: monitor.title.clone() });
-            if !is_stock || alert.status != Status::Firing || alert.extras.no_data {
+            if !extras.has_stock_summary || extras.no_data {
                 continue;
             }
-            alert.extras.check = check(&packs, &name, &alert.generator_url, own_language);
-            let of_job = |failure| job_detail(&self.store, state, (monitor, failure), own_language);
-            let detail = match name.as_str() {
-                "JobFailed" => of_job(ProbeFailure::JobFailed(1.0)),
-                "JobLate" => of_job(ProbeFailure::JobLate),
-                "SenderRefused" => refusal(&self.store, state, monitor),
-                _ => None,
-            };
-            if detail.is_some() {
-                let summary = alert.annotations.entry("summary".to_owned()).or_default();
-                *summary = with_detail(own_language, summary, detail.as_deref());
-            } else if name == dependency::ALERT || reports_probe(&packs, &name) {
-                probes.push((alert, monitor, own_language));
+            extras.condition = texts.condition(labels, generator_url, own_language);
+            if is_firing {
+                extras.check = texts.threshold(labels, generator_url, own_language);
+            }
+            let at = (!is_firing).then_some(fired);
+            failures.push(Failure { labels, annotations, monitor, language: own_language, at });
+        }
+        reasons::add(self, state, failures).await;
+    }
+
+    /// Gives alerts the texts that their messages have. Returns for each whether its summary is a stock sentence.
+    pub async fn reword(
+        &self,
+        alerts: &mut [KnownAlert],
+        state: &DeclaredState,
+        language: Option<Language>,
+    ) -> Vec<bool> {
+        let texts = AlertTexts::of(state);
+        let (mut are_stock, mut failures) = (Vec::new(), Vec::new());
+        for alert in alerts {
+            let at = UnixMs::parse(&alert.starts_at).ok().filter(|_| alert.state == "resolved");
+            let KnownAlert { labels, annotations, no_data, .. } = alert;
+            let own_language = language.unwrap_or_else(|| language_of(annotations));
+            let is_stock = texts.rewrite(labels, annotations, language);
+            are_stock.push(is_stock);
+            if let Some(monitor) = texts.monitor(labels).filter(|_| is_stock && !*no_data) {
+                failures.push(Failure { labels, annotations, monitor, language: own_language, at });
             }
         }
-        if probes.is_empty() {
-            return;
-        }
-        let instances: BTreeSet<&str> =
-            probes.iter().map(|(_, it, _)| it.label("instance")).collect();
-        let only = instance_matcher(&instances);
-        let signals =
-            tokio::time::timeout(TIMEOUT, Signals::of_some(&self.replicas, state, &only)).await;
-        let (signals, catalog) = (signals.unwrap_or_default(), Catalog::cached(state));
-        for (alert, monitor, language) in probes {
-            let Some(entry) = catalog.entry(&monitor.id) else { continue };
-            let Some(reason) =
-                signals.failure(entry, &packs).and_then(|it| entry.failure_text(it, language))
-            else {
-                continue;
-            };
-            // The summary of a parent counts the monitors behind it.
-            let is_parent = alert.labels.contains_key(dependency::PARENT_LABEL);
-            let field = if is_parent { "description" } else { "summary" };
-            let text = with_detail(language, &monitor.title, Some(&reason));
-            alert.annotations.insert(field.to_owned(), text);
-        }
+        reasons::add(self, state, failures).await;
+        are_stock
     }
 
     /// `state` with the monitors as they were before their last change, so that one that is gone still has its name.
@@ -127,15 +113,7 @@ impl AlertDescriber {
     }
 }
 
-fn reports_probe(packs: &Packs, alert: &str) -> bool {
-    let mut probing = packs.iter().filter(|it| it.monitor.up.as_deref() == Some(PROBE_SUCCESS));
-    alert == "ProbeFails" || probing.any(|pack| pack.monitor.alert == alert)
-}
-
-/// The intake has put the threshold that applies into the alert's link.
-fn check(packs: &Packs, alert: &str, link: &str, language: Language) -> Option<String> {
-    let text = packs.iter().find_map(|pack| pack.checks.get(alert))?;
-    let expression =
-        expression(link).filter(|it| text.text.en.contains("{}") && promql::check(it).is_ok())?;
-    Some(text.sentence(split(&expression).threshold?.value, language))
+fn language_of(annotations: &BTreeMap<String, String>) -> Language {
+    let is_english = annotations.get("summary").is_none_or(|it| it.is_ascii());
+    if is_english { Language::En } else { Language::Zh }
 }

@@ -48,12 +48,12 @@ pub fn correct(
         end.is_none_or(|end| is_new(&alert.starts_at, end))
     });
 
-    // After a restart, Prometheus and Alertmanager know a later start.
     for alert in alerts.iter_mut() {
         let firing = id(alert).and_then(|id| table.get(&id)).filter(|it| it.state == State::Firing);
-        if let Some(firing) =
-            firing.filter(|it| UnixMs::parse(&alert.starts_at).is_ok_and(|at| it.since < at))
-        {
+        let Some(firing) = firing else { continue };
+        (alert.failing_since, alert.is_ending) = (firing.pending_since, firing.is_ending());
+        // After a restart, Prometheus and Alertmanager know a later start.
+        if UnixMs::parse(&alert.starts_at).is_ok_and(|at| firing.since < at) {
             alert.starts_at = firing.since.to_string();
         }
     }
@@ -73,6 +73,7 @@ pub fn correct(
             is_silenced(state, &firing.labels, now) || windows.covering(&firing.labels).is_some();
         let paths = matching.as_ref().map(|it| it.paths(&firing.labels)).unwrap_or_default();
         let receivers = paths.iter().filter_map(|path| path.last()?.receiver.clone()).collect();
+        let is_ending = firing.is_ending();
         let known = episode
             .as_ref()
             .map_or_else(|| KnownAlert::with(id.to_string(), firing.labels), of_episode);
@@ -80,7 +81,9 @@ pub fn correct(
             state: if is_silenced { "silenced" } else { "firing" }.to_owned(),
             starts_at: firing.since.to_string(),
             updated_at: now.to_string(),
+            failing_since: firing.pending_since,
             no_data: firing.no_data,
+            is_ending,
             receivers,
             ..known
         });
@@ -145,6 +148,7 @@ mod tests {
             fingerprint: Fingerprint::of(&labels),
             labels,
             from: UnixMs(100),
+            pending_since: None,
             to: Some(UnixMs(200)),
         };
         let before = action(50, AlertAction::Acknowledged, None);

@@ -40,13 +40,15 @@ fn state(last: &Transition) -> String {
     last.to.as_str().to_owned()
 }
 
-pub(super) fn of_episode(episode: &Episode) -> KnownAlert {
+#[must_use]
+pub fn of_episode(episode: &Episode) -> KnownAlert {
     let alert = &episode.alert;
     let has_ended = episode.span.ends_at.is_some() || episode.is_message();
     KnownAlert {
         state: if has_ended { State::Resolved } else { State::Firing }.as_str().to_owned(),
         annotations: alert.annotations.clone(),
         starts_at: episode.span.starts_at.to_string(),
+        failing_since: episode.failing_since,
         updated_at: episode.span.ends_at.unwrap_or(episode.span.seen_at).to_string(),
         generator_url: alert.generator_url.clone(),
         end_reason: episode.end_reason,

@@ -9,15 +9,16 @@ use watchkeep_health::firings::handler_of;
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels, spec::RoleName};
 use watchkeep_notify::record::handling;
 use watchkeep_observe::rules::{AlertLog, Entry, EntryId, Filter, Firing, State};
-use watchkeep_store::{Store, StoreError};
+use watchkeep_store::StoreError;
 use watchkeep_web::{
-    deps::off_runtime,
+    deps::{Deps, off_runtime},
     error::Problem,
     extract::{Query, ScopedDeps},
     list::{self, Scope},
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::notifier;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Within(RoleName::Viewer), routes!(alert_history))
@@ -36,6 +37,9 @@ pub(crate) struct AlertChange {
     group: String,
     /// Name of the alert.
     alert: String,
+    /// For `resolved`: what was wrong, such as `Checkout is down`; only for rules of packs and of Watchkeep itself.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    title: Option<String>,
     /// The label `project`; may be empty.
     project: String,
     /// The monitor that it is about, if that still exists.
@@ -51,6 +55,9 @@ pub(crate) struct AlertChange {
     /// For `resolved`: when it began to fire, RFC 3339, if the history still has that.
     #[serde(skip_serializing_if = "Option::is_none")]
     started: Option<String>,
+    /// For `resolved`: its first failed check, RFC 3339, if that was before `started`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    failing_since: Option<String>,
     /// For `resolved`, if known: `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`.
     #[serde(skip_serializing_if = "Option::is_none")]
     end_reason: Option<&'static str>,
@@ -115,27 +122,38 @@ async fn alert_history(
     let before: Option<EntryId> = parse_optional("before", query.before.as_deref(), str::parse)?;
     let filter = Filter { projects: deps.visible.names(), ..filter(query)? };
     let monitors = Monitors::current(&deps, &headers).await?;
-    let mut page = off_runtime(move || page(&deps.store, &filter, before, limit)).await??;
-    page.items.iter_mut().for_each(|item| item.monitor = monitors.of_alert(&item.labels));
+    let page = off_runtime(move || page(&deps, &monitors, &filter, before, limit)).await??;
     Ok(axum::Json(page))
 }
 
 fn page(
-    store: &Store,
+    deps: &Deps,
+    monitors: &Monitors,
     filter: &Filter,
     before: Option<EntryId>,
     limit: usize,
 ) -> Result<AlertHistory, StoreError> {
-    let log = AlertLog::new(store.clone());
+    let log = AlertLog::new(deps.store.clone());
     let (entries, more) = log.page(filter, before, limit)?;
     let next = entries.last().filter(|_| more).map(|entry| entry.id.to_string());
     let firings = ended_firings(&log, &entries)?;
     let item = |entry: Entry| -> Result<AlertChange, StoreError> {
         let it = &entry.transition;
         let firing = firings.get(&(it.fingerprint, it.at)).filter(|_| it.to == State::Resolved);
-        let Some((firing, has_start)) = firing else { return Ok(entry.into()) };
-        let actions = handling::read(store, firing.fingerprint)?.map(|(_, it)| it.done);
+        let monitor = monitors.of_alert(&it.labels);
+        let Some((firing, has_start)) = firing else {
+            return Ok(AlertChange { monitor, ..entry.into() });
+        };
+        let episodes = notifier::of(deps).episodes(it.fingerprint)?;
+        let episode = episodes.iter().find(|episode| {
+            episode.span.starts_at <= it.at
+                && episode.span.ends_at.is_none_or(|end| end >= firing.from)
+        });
+        let actions = handling::read(&deps.store, firing.fingerprint)?.map(|(_, it)| it.done);
         Ok(AlertChange {
+            monitor,
+            title: monitors.past_title(&firing.labels, episode),
+            failing_since: firing.pending_since.map(|at| at.to_string()),
             started: has_start.then(|| firing.from.to_string()),
             handled_by: handler_of(&actions.unwrap_or_default(), firing),
             ..entry.into()
@@ -223,6 +241,8 @@ impl From<Entry> for AlertChange {
             state: it.to.as_str(),
             value: it.value,
             started: None,
+            failing_since: None,
+            title: None,
             end_reason: it.reason.map(|it| it.as_str()),
             handled_by: None,
             monitor: None,

@@ -60,6 +60,9 @@ pub struct Alert {
     pub fingerprint: String,
     /// The label `alertname`.
     pub name: String,
+    /// What is wrong, such as `Checkout: HTTP 500`; only if its summary is that of a pack or of Watchkeep itself.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub title: Option<String>,
     /// `firing`, `silenced`, `inhibited`, or `pending` (known only to Prometheus). A single alert may also be `resolved`,
     /// or `inactive` if it was only pending.
     pub state: String,
@@ -76,6 +79,9 @@ pub struct Alert {
     pub annotations: BTreeMap<String, String>,
     /// RFC 3339.
     pub starts_at: String,
+    /// RFC 3339: its first failed check, if that was before `starts_at`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failing_since: Option<String>,
     /// RFC 3339.
     pub updated_at: String,
     /// The link to the rule's expression, as Prometheus wrote it.
@@ -89,6 +95,9 @@ pub struct Alert {
     /// It stays open because its source has no data.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub no_data: bool,
+    /// Prometheus no longer has it, and its end is being confirmed.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub ending: bool,
     /// Of `resolved`, where it is known: `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub end_reason: Option<String>,
@@ -138,8 +147,15 @@ impl AlertMaintenance {
 impl Alert {
     /// Without maintenance, acknowledgement, receipts and timeline.
     pub(crate) fn new(mut alert: KnownAlert, monitors: &Monitors) -> Self {
-        monitors.rewrite(&mut alert);
+        let title = monitors.rewrite(&mut alert);
+        Self::titled(alert, title, monitors)
+    }
+
+    fn titled(alert: KnownAlert, title: Option<String>, monitors: &Monitors) -> Self {
         Self {
+            title,
+            failing_since: alert.failing_since.map(|at| at.to_string()),
+            ending: alert.is_ending,
             monitor: monitors.of_alert(&alert.labels),
             fingerprint: alert.fingerprint,
             name: alert.name,
@@ -221,14 +237,18 @@ async fn alerts(
     if is_by_need(query.sort.as_deref()) {
         filter.unacknowledged_first(&mut items);
     }
+    let mut page = Page::cut(items, window).map(KnownAlert::clone);
+    let titles = monitor::describe(&deps, &mut page.items, monitors.language).await;
+    let titles: BTreeMap<_, _> =
+        page.items.iter().map(|it| it.fingerprint.clone()).zip(titles).collect();
     let declared = deps.unconfined_state();
     let open = LazyCell::new(|| OpenWindows::at(&declared, now()));
-    let shown = |alert: &KnownAlert| {
+    let mut page = page.map(|alert| {
         let acknowledged = assignees.get(&alert.fingerprint).cloned();
-        let maintenance = AlertMaintenance::of(alert, &open, &deps);
-        Alert { maintenance, acknowledged, ..Alert::new(alert.clone(), &monitors) }
-    };
-    let mut page = Page::cut(items, window).map(shown);
+        let maintenance = AlertMaintenance::of(&alert, &open, &deps);
+        let title = titles.get(&alert.fingerprint).cloned().flatten();
+        Alert { maintenance, acknowledged, ..Alert::titled(alert, title, &monitors) }
+    });
     page.facets = facets;
     let missing = missing.iter().map(ToString::to_string).collect();
     Ok(axum::Json(Alerts { page, missing, outside }))
@@ -245,8 +265,13 @@ async fn alert(
     Path(fingerprint): Path<String>,
 ) -> Result<axum::Json<Alert>, Problem> {
     let wanted = parse(&fingerprint)?;
-    let AlertSources { alert, episodes, states } = find(&state, &deps, wanted).await?;
+    let AlertSources { mut alert, episodes, states } = find(&state, &deps, wanted).await?;
     let monitors = Monitors::current(&deps, &headers).await?;
+    let mut titles =
+        monitor::describe(&deps, std::slice::from_mut(&mut alert), monitors.language).await;
+    let title = titles.pop().flatten().or_else(|| {
+        monitors.past_title(&alert.labels, None).filter(|_| alert.annotations.is_empty())
+    });
     let filter = Filter { fingerprint: Some(wanted), ..Filter::default() };
     let receipts = notifier::of(&deps).receipts(&filter, None, MAX_RECEIPTS)?.receipts;
     let silences = DeclaredSilence::all(&deps.state());
@@ -271,7 +296,7 @@ async fn alert(
         receipts,
         timeline,
         generator_url,
-        ..Alert::new(alert, &monitors)
+        ..Alert::titled(alert, title, &monitors)
     }))
 }
 

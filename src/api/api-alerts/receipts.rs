@@ -1,14 +1,15 @@
 //! `/api/v1/receipts` and `POST /api/v1/notify/RECEIVER`: the two ends of the alert path.
 
+use crate::alerts::monitor::Monitors;
 use axum::{
     extract::Request,
-    http::{StatusCode, header},
+    http::{HeaderMap, StatusCode, header},
     response::{IntoResponse as _, Response},
 };
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy};
-use watchkeep_channel::cause::Cause;
+use watchkeep_channel::{cause::Cause, message::Item};
 use watchkeep_model::{label::Labels, spec::RoleName};
 use watchkeep_notify::{
     Inbound,
@@ -17,11 +18,13 @@ use watchkeep_notify::{
     },
     record::{
         delivery::{Attempt, DeliveryId},
+        episode::read_episode,
         person::{InPerson, NotNotified},
     },
 };
 use watchkeep_scope::Projects;
 use watchkeep_web::{
+    deps::{Deps, off_runtime},
     error::Problem,
     extract::{Path, Query, ScopedDeps},
     list::{self, Scope},
@@ -29,6 +32,9 @@ use watchkeep_web::{
     routes,
 };
 use watchkeep_web_alerts::notifier;
+
+/// Each title takes a read of the store, and a receipt can have hundreds of alerts.
+const MAX_TITLES: usize = 10;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router
@@ -200,6 +206,10 @@ pub struct ReceiptAlert {
     pub fingerprint: String,
     /// The label `alertname`.
     pub name: String,
+    /// What was wrong, such as `Checkout is down`; only for rules of packs and of Watchkeep itself, and for the first ten
+    /// alerts of a receipt in `/api/v1/receipts`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub title: Option<String>,
     /// `firing` or `resolved`.
     pub status: String,
     /// The label `project`; may be empty.
@@ -274,6 +284,7 @@ impl From<&Named> for ReceiptAlert {
         Self {
             fingerprint: alert.fingerprint.to_string(),
             name: label("alertname"),
+            title: None,
             status: variant_name(&alert.status),
             project: label("project"),
             severity: label("severity"),
@@ -293,14 +304,32 @@ fn variant_name(value: &impl Serialize) -> String {
     responses((status = 200, description = "Receipts", body = Receipts)))]
 async fn receipts(
     ScopedDeps(deps): ScopedDeps,
+    headers: HeaderMap,
     Query(query): Query<ReceiptsQuery>,
 ) -> Result<axum::Json<Receipts>, Problem> {
     let (_, limit) = list::window(query.limit.as_deref(), None)?;
     let (mut filter, before) = query.read()?;
     filter.projects = deps.visible.names();
     let page = notifier::of(&deps).receipts(&filter, before, limit)?;
-    let items = page.receipts.iter().map(|it| Receipt::confined(it, &deps.visible)).collect();
-    Ok(axum::Json(Receipts { items, next: page.next.map(|id| id.to_string()) }))
+    let (monitors, next) = (Monitors::current(&deps, &headers).await?, page.next);
+    let items = move || {
+        page.receipts.iter().map(|it| with_titles(it, &deps, &monitors)).collect::<Vec<_>>()
+    };
+    Ok(axum::Json(Receipts {
+        items: off_runtime(items).await?,
+        next: next.map(|id| id.to_string()),
+    }))
+}
+
+fn with_titles(stored: &receipt::Receipt, deps: &Deps, monitors: &Monitors) -> Receipt {
+    let mut receipt = Receipt::confined(stored, &deps.visible);
+    let visible = stored.alerts.iter().filter(|it| deps.visible.holds_labels(&it.labels));
+    for (alert, named) in receipt.alerts.iter_mut().zip(visible).take(MAX_TITLES) {
+        let item = Item { fingerprint: named.fingerprint, episode: named.episode };
+        let episode = read_episode(&deps.store, item).ok().flatten();
+        alert.title = monitors.past_title(&named.labels, episode.as_ref());
+    }
+    receipt
 }
 
 /// Alertmanager's webhook (version 4) for a receiver, at most 64 MiB, also with `Content-Encoding: gzip`. Never

@@ -127,6 +127,7 @@ fn alert_view(episode: &Episode) -> AlertView {
                 .span
                 .ends_at
                 .map(|_| episode.end_reason.unwrap_or(EndReason::Recovered)),
+            failing_since: episode.failing_since,
             no_data: episode.no_data,
             is_message: episode.is_message(),
             ..AlertExtras::default()

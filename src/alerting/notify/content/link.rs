@@ -93,6 +93,14 @@ pub fn portal(state: &DeclaredState, node: NodeId) -> Option<String> {
     (!address.is_empty()).then_some(address)
 }
 
+/// Whether an alert's link leads to the Prometheus of one of the nodes.
+pub(crate) fn is_own(generator_url: &str, state: &DeclaredState) -> bool {
+    state.members.values().any(|member| {
+        let path = generator_url.strip_prefix(member.url.trim_end_matches('/'));
+        path.is_some_and(|path| path.starts_with("/prometheus/"))
+    })
+}
+
 /// The site's time zone, where it has one.
 #[must_use]
 pub fn zone(state: &DeclaredState) -> Option<TimeZone> {
@@ -123,6 +131,7 @@ pub(crate) fn add(
     for alert in message.data.alerts.iter_mut().filter(|alert| !alert.extras.is_message) {
         let Ok(fingerprint) = alert.fingerprint.parse() else { continue };
         alert.extras.page_url = Some(format!("{portal}/alerts/{fingerprint}"));
+        alert.extras.is_own = is_own(&alert.generator_url, state);
         if alert.status == Status::Resolved || !can_be_acknowledged {
             continue;
         }

@@ -58,7 +58,7 @@ fn filled(template: &str, alert: &AlertView) -> Result<String, Fault> {
         Status::Firing => "firing",
         Status::Resolved => "resolved",
     };
-    let since = wall_clock::rfc3339(alert.starts_at, alert.extras.time_zone.as_ref());
+    let since = wall_clock::rfc3339(alert.since(), alert.extras.time_zone.as_ref());
     let (labels, annotations) = (&alert.labels, &alert.annotations);
     wording::fill(template, TemplateAlert { status, since: &since, labels, annotations })
 }

@@ -10,6 +10,7 @@ mod page;
 mod silence;
 mod words;
 
+use crate::alerts::monitor::describe;
 use axum::{
     Extension,
     extract::State,
@@ -21,12 +22,17 @@ use serde::Deserialize;
 use std::sync::Arc;
 use watchkeep_access::{Origin, Policy};
 use watchkeep_base::clock::now;
-use watchkeep_channel::message::Item;
+use watchkeep_channel::{
+    format_time,
+    message::{Item, summary},
+};
+use watchkeep_health::{alert_text::AlertTexts, past_alert::of_episode};
 use watchkeep_model::{
-    Kind, Resource, UnixMs, audit::Verb, cluster::DeclaredState, language::Language, spec,
+    Kind, Resource, UnixMs, audit::Verb, cluster::DeclaredState, language::Language,
+    monitor::place, spec,
 };
 use watchkeep_notify::{
-    content::link::{PURPOSE, Signer},
+    content::link::{PURPOSE, Signer, zone},
     receipt::Receipt,
     record::{
         episode::Episode,
@@ -82,9 +88,7 @@ async fn ack_page(
     let product = &state.settings().brand.name;
     match resolve_link(&deps, &query.t) {
         Ok(linked) => {
-            let labels = &linked.episode.alert.labels;
-            let silenced = silence::until(&deps.unconfined_state(), labels, now(), language);
-            let view = AlertView { silenced, ..alert_view(&state, &linked, &query.t) };
+            let view = alert_view(&state, &deps, &linked, &query.t, language).await;
             view.to_response(language, product)
         }
         Err(no_alert) => no_alert.to_response(language, product),
@@ -188,27 +192,43 @@ fn recipient(state: &DeclaredState, receipt: &Receipt) -> Person {
     }
 }
 
-fn alert_view(state: &AppState, linked: &LinkedAlert, link: &str) -> AlertView {
+async fn alert_view(
+    state: &AppState,
+    deps: &Deps,
+    linked: &LinkedAlert,
+    link: &str,
+    language: Language,
+) -> AlertView {
     let LinkedAlert { episode, recipient, holder } = linked;
-    let alert = &episode.alert;
-    let holder = holder.as_ref();
+    let mut alerts = [of_episode(episode)];
+    let title = describe(deps, &mut alerts, Some(language)).await.pop().flatten();
+    let ([alert], declared, holder) = (alerts, deps.unconfined_state(), holder.as_ref());
+    let texts = AlertTexts::of(&declared);
+    let monitor = texts.monitor(&alert.labels);
+    let place = monitor.map(|it| it.title.as_str()).or_else(|| place(&alert.labels));
+    let began = episode.failing_since.unwrap_or(episode.span.starts_at);
+    let time = format_time(began, language, zone(&declared).as_ref());
+    let page = monitor.map_or_else(
+        || format!("alerts/{}", alert.fingerprint),
+        |it| format!("monitors/{}", it.id),
+    );
     AlertView {
         link: link.to_owned(),
-        name: alert.label("alertname").to_owned(),
-        severity: alert.label("severity").to_owned(),
-        place: watchkeep_model::monitor::place(&alert.labels).unwrap_or_default().to_owned(),
-        summary: alert.annotations.get("summary").cloned().unwrap_or_default(),
-        since: episode.span.starts_at,
-        now: now(),
+        title: title.unwrap_or_else(|| alert.name.clone()),
+        name: alert.name.clone(),
+        severity: words::severity(language, &alert.severity).to_owned(),
+        place: place.unwrap_or_default().to_owned(),
+        summary: summary(&alert.annotations).unwrap_or_default().to_owned(),
+        since: words::since(language, &time, &lasted(began, now(), language)),
         recipient: recipient.name.clone(),
         holder: holder.map(|holder| holder.person.name.clone()),
         held_by_recipient: holder.is_some_and(|holder| holder.person.id == recipient.id),
-        silenced: None,
-        portal: format!("{}alerts/{}", state.settings().base_path, alert.fingerprint),
+        silenced: silence::until(&declared, &alert.labels, now(), language),
+        portal: format!("{}{page}", state.settings().base_path),
     }
 }
 
-/// How long the alert has fired, in a suitable unit.
+/// How long the problem has lasted, in a suitable unit.
 fn lasted(since: UnixMs, now: UnixMs, language: Language) -> String {
     let minutes = now.since(since) / 60_000;
     match minutes {

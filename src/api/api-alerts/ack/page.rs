@@ -1,7 +1,6 @@
 //! The page's HTML: no script, mobile first, light or dark as the device is set.
 
 use super::{
-    lasted,
     silence::Length,
     words::{Words, for_whom, held_by_other, silenced, words},
 };
@@ -11,7 +10,7 @@ use axum::{
 };
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use watchkeep_base::{html::escape, unguessable};
-use watchkeep_model::{UnixMs, language::Language};
+use watchkeep_model::language::Language;
 
 const STYLE: &str = "\
 :root{color-scheme:light dark;font:16px/1.5 system-ui,-apple-system,'Segoe UI','PingFang SC',\
@@ -46,12 +45,13 @@ pub(super) enum NoAlert {
 pub(super) struct AlertView {
     /// The link's ticket.
     pub(super) link: String,
+    /// The monitor's sentence, or else the rule's name.
+    pub(super) title: String,
     pub(super) name: String,
     pub(super) severity: String,
     pub(super) place: String,
     pub(super) summary: String,
-    pub(super) since: UnixMs,
-    pub(super) now: UnixMs,
+    pub(super) since: String,
     /// The recipient of the message.
     pub(super) recipient: String,
     /// Who has acknowledged it.
@@ -60,7 +60,7 @@ pub(super) struct AlertView {
     pub(super) held_by_recipient: bool,
     /// Until when it is silenced.
     pub(super) silenced: Option<String>,
-    /// Path of the alert's page in the portal.
+    /// Path of its monitor's page in the portal, or else of its own.
     pub(super) portal: String,
 }
 
@@ -80,7 +80,7 @@ impl NoAlert {
 
 impl AlertView {
     pub(super) fn to_response(&self, language: Language, product: &str) -> Response {
-        page(StatusCode::OK, &self.name, &alert_body(self, language), language, product)
+        page(StatusCode::OK, &self.title, &alert_body(self, language), language, product)
     }
 }
 
@@ -109,13 +109,12 @@ fn muted_paragraph(text: &str) -> String {
 
 fn alert_body(view: &AlertView, language: Language) -> String {
     let words: &Words = words(language);
-    let lasted = lasted(view.since, view.now, language);
-    let facts = [view.severity.as_str(), view.place.as_str(), lasted.as_str()];
-    let facts: Vec<&str> = facts.into_iter().filter(|fact| !fact.is_empty()).collect();
-    let mut body = muted_paragraph(&facts.join(" · "));
-    if !view.summary.is_empty() {
-        body.push_str(&format!("<p>{}</p>", escape(&view.summary)));
-    }
+    let is_new = |text: &&str| !view.title.contains(*text);
+    let lines = [view.summary.as_str(), view.since.as_str()].into_iter().filter(is_new);
+    let mut body: String = lines.map(|line| format!("<p>{}</p>", escape(line))).collect();
+    let facts = [view.severity.as_str(), view.place.as_str(), view.name.as_str()];
+    let facts: Vec<&str> = facts.into_iter().filter(is_new).collect();
+    body.push_str(&muted_paragraph(&facts.join(" · ")));
     let (who, button) = match &view.holder {
         _ if view.held_by_recipient => (words.yours.to_owned(), None),
         Some(name) => (held_by_other(language, name), Some((words.take_over, "&amp;over=1"))),

@@ -91,6 +91,22 @@ pub(super) fn for_whom(language: Language, name: &str) -> String {
     }
 }
 
+pub(super) fn severity(language: Language, label: &str) -> &str {
+    match (language, label) {
+        (Language::Zh, "critical") => "严重",
+        (Language::Zh, "warning") => "警告",
+        (Language::Zh, "info") => "提示",
+        _ => label,
+    }
+}
+
+pub(super) fn since(language: Language, time: &str, lasted: &str) -> String {
+    match language {
+        Language::En => format!("Since {time}, {lasted}"),
+        Language::Zh => format!("开始于 {time}，{lasted}"),
+    }
+}
+
 pub(super) fn minutes(language: Language, n: u64) -> String {
     match (language, n) {
         (Language::En, 1) => "for 1 minute".to_owned(),

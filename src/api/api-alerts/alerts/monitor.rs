@@ -1,9 +1,13 @@
-//! The monitor that an alert is about.
+//! The monitor that an alert is about, and its title.
 
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
-use watchkeep_health::{alert::KnownAlert, alert_text::AlertTexts};
+use watchkeep_health::{
+    alert::KnownAlert, alert_text::AlertTexts, describe::AlertDescriber, monitor::with_detail,
+    past_alert::of_episode,
+};
 use watchkeep_model::{label::Labels, language::Language, monitor::Monitor};
+use watchkeep_notify::record::episode::Episode;
 use watchkeep_web::{
     deps::{Deps, off_runtime},
     error::Problem,
@@ -25,7 +29,7 @@ pub struct AlertMonitor {
 /// The monitors of one declared state.
 pub(crate) struct Monitors {
     texts: AlertTexts,
-    language: Option<Language>,
+    pub(super) language: Option<Language>,
 }
 
 impl Monitors {
@@ -45,7 +49,35 @@ impl Monitors {
         self.texts.monitor(labels).map(|it| it.title.as_str())
     }
 
-    pub(crate) fn rewrite(&self, alert: &mut KnownAlert) {
-        self.texts.rewrite(&alert.labels, &mut alert.annotations, self.language);
+    /// Translates its texts, and returns its title.
+    pub(crate) fn rewrite(&self, alert: &mut KnownAlert) -> Option<String> {
+        let is_stock = self.texts.rewrite(&alert.labels, &mut alert.annotations, self.language);
+        title(alert, is_stock)
     }
+
+    /// The title of an earlier firing. One that was not notified has no episode, and so no summary.
+    pub(crate) fn past_title(&self, labels: &Labels, episode: Option<&Episode>) -> Option<String> {
+        if let Some(episode) = episode {
+            return self.rewrite(&mut of_episode(episode));
+        }
+        let language = self.language.unwrap_or_default();
+        let condition = self.texts.condition(labels, "", language)?;
+        Some(with_detail(language, self.title(labels)?, Some(&condition)))
+    }
+}
+
+/// Translates the texts of `alerts`, adds the reasons of their monitors, and returns their titles.
+pub(crate) async fn describe(
+    deps: &Deps,
+    alerts: &mut [KnownAlert],
+    language: Option<Language>,
+) -> Vec<Option<String>> {
+    let describer = AlertDescriber { store: deps.store.clone(), replicas: deps.replicas() };
+    let are_stock = describer.reword(alerts, &deps.unconfined_state(), language).await;
+    alerts.iter().zip(are_stock).map(|(alert, is_stock)| title(alert, is_stock)).collect()
+}
+
+/// People know their own rules by name, so only a stock summary is a title.
+fn title(alert: &KnownAlert, is_stock: bool) -> Option<String> {
+    alert.annotations.get("summary").filter(|_| is_stock).cloned()
 }

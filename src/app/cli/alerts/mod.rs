@@ -152,7 +152,9 @@ fn first_line(value: &Value) -> String {
 }
 
 fn state(alert: &Value) -> String {
-    first_line(&alert["state"]) + if alert["no_data"] == true { " (no data)" } else { "" }
+    let remarks = [("no_data", " (no data)"), ("ending", " (confirming end)")];
+    let remark = remarks.into_iter().find(|(field, _)| alert[*field] == true);
+    first_line(&alert["state"]) + remark.map_or("", |(_, text)| text)
 }
 
 fn wide_row(alert: &Value) -> Vec<String> {
@@ -164,8 +166,9 @@ fn wide_row(alert: &Value) -> Vec<String> {
 }
 
 fn row(alert: &Value) -> Vec<String> {
-    let [severity, since, fingerprint, name] =
-        ["severity", "starts_at", "fingerprint", "name"].map(|it| first_line(&alert[it]));
+    let [severity, fingerprint, name] =
+        ["severity", "fingerprint", "name"].map(|it| first_line(&alert[it]));
+    let since = first_line(alert.get("failing_since").unwrap_or(&alert["starts_at"]));
     let subject = first_line(alert["monitor"].get("title").unwrap_or(&alert["labels"]["instance"]));
     let mut text = match first_line(&alert["annotations"]["summary"]) {
         summary if summary.is_empty() => format!("{name} {subject}"),

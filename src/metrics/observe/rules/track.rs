@@ -46,6 +46,9 @@ pub struct TrackedAlert {
     /// The last round that had it, while no replica does. Older nodes ignore it. Level 7.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_seen: Option<UnixMs>,
+    /// When a firing became pending, if it ever was. Older nodes ignore it. Level 7.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pending_since: Option<UnixMs>,
 }
 
 impl TrackedAlert {
@@ -60,7 +63,20 @@ impl TrackedAlert {
             monitor: None,
             definition: None,
             last_seen: None,
+            pending_since: None,
         }
+    }
+
+    /// The first evaluation at which its condition held.
+    #[must_use]
+    pub fn failing_since(&self) -> UnixMs {
+        self.pending_since.unwrap_or(self.since)
+    }
+
+    /// No replica has it any more, but it is not yet known whether it has ended.
+    #[must_use]
+    pub const fn is_ending(&self) -> bool {
+        self.last_seen.is_some() && !self.no_data
     }
 
     fn last_seen_or(&self, watched: UnixMs) -> UnixMs {
@@ -185,7 +201,9 @@ pub fn changes(table: &Active, evidence: &Evidence<'_>, adopt: bool) -> Vec<Aler
                 && (adopt || it.no_data || it.last_seen.is_some() || it.definition.is_none())
         };
         let row = match (transitions.last(), known.filter(is_outdated)) {
-            (Some(last), _) => row_after(last),
+            (Some(_), _) => {
+                transitions.iter().fold(known.cloned(), |row, it| row_after(row.as_ref(), it))
+            }
             (None, Some(known)) => {
                 Some(TrackedAlert { no_data: false, last_seen: None, ..known.clone() })
             }
@@ -383,14 +401,18 @@ fn fired_at(alert: &SeenAlert, source: &SourceRule<'_>) -> UnixMs {
     source.rule.last_evaluation.map_or(at, |last| at.min(last.max(alert.active_at)))
 }
 
-fn row_after(transition: &Transition) -> Option<TrackedAlert> {
+fn row_after(before: Option<&TrackedAlert>, transition: &Transition) -> Option<TrackedAlert> {
     let Transition { labels, group, to, at, .. } = transition;
-    (*to >= State::Pending).then(|| TrackedAlert::new(labels.clone(), group.clone(), *to, *at))
+    let pending = before.filter(|it| it.state == State::Pending && *to == State::Firing);
+    (*to >= State::Pending).then(|| TrackedAlert {
+        pending_since: pending.map(|it| it.since),
+        ..TrackedAlert::new(labels.clone(), group.clone(), *to, *at)
+    })
 }
 
 /// Takes a transition into account.
 pub fn apply(table: &mut Active, transition: &Transition) {
-    match row_after(transition) {
+    match row_after(table.get(&transition.fingerprint), transition) {
         Some(row) => table.insert(transition.fingerprint, row),
         None => table.remove(&transition.fingerprint),
     };

@@ -13,12 +13,13 @@ import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
 import type { Alert, Receipts } from "../../api/types";
 import { Ago } from "../../parts/Ago";
+import { alertSince, alertText } from "../../parts/alertText";
 import { AlertStateChip, SeverityChip } from "../../parts/Chip";
 import { handlerWords } from "../../parts/handlerWords";
 import type { Column } from "../../parts/LongTable";
 import { ProjectTitle } from "../../parts/ProjectTitle";
 import { severityOf } from "../../parts/severity";
-import { subjectOf, withSubject } from "../../parts/subjectOf";
+import { subjectOf } from "../../parts/subjectOf";
 import cells from "../../parts/Table.module.css";
 import { useReceiverNames } from "../../parts/useReceiverNames";
 import style from "./Alerts.module.css";
@@ -59,7 +60,7 @@ interface AlertCellsProps {
 export function AlertCells({ alert, selection, receipts, narrow }: AlertCellsProps) {
   const { t } = useTranslation();
   const subject = subjectOf(alert) ?? "";
-  const summary = withSubject(alert.annotations.summary ?? "", alert);
+  const { title, detail } = alertText(alert);
   const quiet = alert.state !== "firing";
   return (
     <>
@@ -67,7 +68,7 @@ export function AlertCells({ alert, selection, receipts, narrow }: AlertCellsPro
         <input
           type="checkbox"
           className={cells.check}
-          aria-label={t("alerts.select", { name: alert.name })}
+          aria-label={t("alerts.select", { name: title })}
           checked={selection.has(alert.fingerprint)}
           onChange={() => selection.toggle(alert)}
         />
@@ -88,23 +89,23 @@ export function AlertCells({ alert, selection, receipts, narrow }: AlertCellsPro
           to="/alerts/$fingerprint"
           params={{ fingerprint: alert.fingerprint }}
           search={true}
-          className={cells.link}
+          className={narrow ? cells.link : `${cells.link} ${style.title}`}
           data-quiet={quiet || undefined}
           data-row={alert.fingerprint}
         >
-          {alert.name}
+          {title}
         </Link>
-        {summary ? (
+        {detail ? (
           <span className={cells.sub} data-wrap={narrow || undefined}>
-            {summary}
+            {detail}
           </span>
         ) : null}
         {narrow ? (
           <span className={`${cells.sub} ${style.facts}`} data-wrap>
             <SeverityChip severity={alert.severity} />{" "}
-            {alert.state === "firing" && !alert.no_data ? null : <AlertStateChip alert={alert} />}{" "}
-            {summary.includes(subject) ? null : `${subject} · `}
-            <Ago at={alert.starts_at} />
+            {alert.state === "firing" && !alert.no_data && !alert.ending ? null : <AlertStateChip alert={alert} />}{" "}
+            {`${title} ${detail}`.includes(subject) ? null : `${subject} · `}
+            <Ago at={alertSince(alert)} />
             <Holder alert={alert} />
           </span>
         ) : null}
@@ -123,7 +124,7 @@ export function AlertCells({ alert, selection, receipts, narrow }: AlertCellsPro
             </span>
           </td>
           <td data-wide data-quiet data-nowrap>
-            <Ago at={alert.starts_at} />
+            <Ago at={alertSince(alert)} />
           </td>
           <td data-wide className={style.toldCell}>
             {alert.state === "pending" ? null : <ToldMark alert={alert} receipts={receipts} />}

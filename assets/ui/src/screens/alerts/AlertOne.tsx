@@ -10,6 +10,7 @@ import type { Alert } from "../../api/types";
 import { texts } from "../../app/i18n";
 import { useMayChange } from "../../app/session";
 import { Ago } from "../../parts/Ago";
+import { alertSince, alertText } from "../../parts/alertText";
 import { AlertStateChip, SeverityChip } from "../../parts/Chip";
 import { CopyButton } from "../../parts/Copy";
 import { Facts } from "../../parts/Facts";
@@ -20,7 +21,7 @@ import { Panel } from "../../parts/Panel";
 import panel from "../../parts/Panel.module.css";
 import { Stale } from "../../parts/Stale";
 import { safeLink } from "../../parts/safeLink";
-import { subjectOf, withSubject } from "../../parts/subjectOf";
+import { subjectOf } from "../../parts/subjectOf";
 import { useReceiverNames } from "../../parts/useReceiverNames";
 import { AlertHandling } from "./AlertHandling";
 import style from "./Alerts.module.css";
@@ -48,7 +49,7 @@ export function AlertOne() {
   const query = useQuery(alert(fingerprint));
   const close = () => void navigate({ to: "/alerts", search: true });
   return (
-    <Panel title={query.data?.name ?? t("alerts.one")} close={close}>
+    <Panel title={query.data?.title ?? query.data?.name ?? t("alerts.one")} close={close}>
       <Stale query={query} title={t("alerts.one_failed")} />
       {query.data === undefined ? query.error ? null : <Loading /> : <Details alert={query.data} />}
     </Panel>
@@ -60,7 +61,8 @@ function Details({ alert: one }: { alert: Alert }) {
   const may = useMayChange("silence");
   const namesOf = useReceiverNames();
   const mayTune = useMayChange("threshold");
-  const { summary, description, runbook_url: book = "", ...others } = one.annotations;
+  const { detail } = alertText(one);
+  const { summary: _, description, runbook_url: book = "", ...others } = one.annotations;
   const runbook = safeLink(book);
   // Other annotations are shown as they are.
   const rest = runbook || book === "" ? others : { ...others, runbook_url: book };
@@ -73,7 +75,7 @@ function Details({ alert: one }: { alert: Alert }) {
         <AlertStateChip alert={one} />
         <Text span size="sm" c="dimmed">
           <Ago
-            at={over ? one.updated_at : one.starts_at}
+            at={over ? one.updated_at : alertSince(one)}
             focusable
             phrase={(time) => t(over ? "alerts.over_since" : "alerts.since", { time })}
           />
@@ -86,7 +88,7 @@ function Details({ alert: one }: { alert: Alert }) {
           </TextLink>
         </p>
       ) : null}
-      {summary ? <p className={style.lead}>{withSubject(summary, one)}</p> : null}
+      {detail ? <p className={one.title ? style.detail : style.lead}>{detail}</p> : null}
       {description ? (
         <Text size="sm" c="dimmed" mt={4}>
           {description}

@@ -133,7 +133,8 @@ export function PastAlerts() {
 
 function Row({ over, apart }: { over: Transition; apart: readonly string[] }) {
   const { i18n } = useTranslation();
-  const { started, at, handled_by, end_reason } = over;
+  const { title, at, handled_by, end_reason } = over;
+  const started = over.failing_since ?? over.started;
   const lasted = started ? duration((Date.parse(at) - Date.parse(started)) / 1000, i18n.language) : "–";
   return (
     <tr>
@@ -147,13 +148,13 @@ function Row({ over, apart }: { over: Transition; apart: readonly string[] }) {
           search={{}}
           className={cells.link}
         >
-          {over.alert}
+          {title ?? over.alert}
         </Link>{" "}
         {end_reason && end_reason !== "recovered" ? (
           <AlertStateChip alert={{ state: "resolved", end_reason }} />
         ) : null}
         <span className={cells.sub} data-wrap>
-          {subjectOf(over)}
+          {title ? over.alert : subjectOf(over)}
         </span>
       </td>
       <td data-wide>

@@ -95,10 +95,10 @@ function Details({ receipt }: { receipt: Receipt }) {
                 params={{ fingerprint: alert.fingerprint }}
                 className={cells.link}
               >
-                {alert.name}
+                {alert.title ?? alert.name}
               </Link>
               <span className={style.quiet}>
-                {[alert.project, subjectOf(alert)].filter(Boolean).join(" · ")}
+                {[alert.project, alert.title ? alert.name : subjectOf(alert)].filter(Boolean).join(" · ")}
               </span>
             </Group>
           </li>

@@ -58,8 +58,10 @@ function Row({ receipt }: { receipt: Receipt }) {
   const stored = useQuery(objects("channel")).data?.items.find(({ name }) => name === receipt.channel);
   const channel = stored ? titleOf(stored) : receipt.channel;
   const names = useInstanceNames();
-  const instances = new Set(receipt.alerts.flatMap(({ labels }) => labels.instance ?? []));
-  const subjects = [...instances].slice(0, NAMED).map((it) => names.get(it) ?? it);
+  const details = new Set(
+    receipt.alerts.flatMap(({ title, name, labels }) => (title ? name : (labels.instance ?? []))),
+  );
+  const subjects = [...details].slice(0, NAMED).map((it) => names.get(it) ?? it);
   return (
     <tr>
       <td>
@@ -69,9 +71,7 @@ function Row({ receipt }: { receipt: Receipt }) {
         <Link to="/notifications/$id" params={{ id: receipt.id }} search={true} className={cells.link}>
           <Alerts receipt={receipt} />
         </Link>
-        <div className={style.quiet}>
-          {[...subjects, ...(instances.size > NAMED ? ["…"] : [])].join(", ")}
-        </div>
+        <div className={style.quiet}>{[...subjects, ...(details.size > NAMED ? ["…"] : [])].join(", ")}</div>
         <div className={style.quiet} data-narrow>
           <div>{[receiver, channel].filter(Boolean).join(" · ")}</div>
           <Ago at={receipt.at} />
@@ -103,7 +103,7 @@ function Row({ receipt }: { receipt: Receipt }) {
 function Alerts({ receipt }: { receipt: Receipt }) {
   const { t } = useTranslation();
   if (receipt.test) return <>{t("notifications.test")}</>;
-  const names = [...new Set(receipt.alerts.map(({ name }) => name))];
+  const names = [...new Set(receipt.alerts.map(({ title, name }) => title ?? name))];
   const rest = receipt.alerts.length + receipt.more - Math.min(receipt.alerts.length, NAMED);
   const list = names.slice(0, NAMED).join(", ");
   return (

@@ -98,13 +98,13 @@ function Cells({ rule, selection, narrow }: CellsProps) {
           params={{ group: rule.group, rule: String(rule.index) }}
           className={cells.link}
         >
-          {rule.rule}
+          {rule.title ?? rule.rule}
         </Link>
         <span className={cells.sub}>
           {rule.last_error ? (
             <span className={style.bad}>{rule.last_error}</span>
           ) : (
-            `${rule.group} · ${rule.project || t("rules.everybody")}`
+            `${rule.title ? `${rule.rule} · ` : ""}${rule.group} · ${rule.project || t("rules.everybody")}`
           )}
         </span>
         {rule.built_in && !narrow ? (

@@ -65,6 +65,10 @@ async fn opening_a_link_changes_nothing_and_its_button_acknowledges_without_a_si
     assert_eq!(holder(&site).as_deref(), Some("contact/cho"));
     let after = text(&open(&site, "GET", &path, &[("accept-language", "zh-CN")]).await);
     assert!(after.contains("由你处理") && !after.contains("确认</button>"), "{after}");
+    assert!(
+        after.contains("开始于 2026-01-01 07:58 UTC+8"),
+        "from the first failed check: {after}"
+    );
     let admin = site.cookie("admin").await;
     let path = "/api/v1/audit?verb=alert-acknowledge";
     let record = site.call(&admin, "GET", path, Value::Null).await.json()["items"][0].clone();

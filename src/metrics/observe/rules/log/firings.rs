@@ -83,6 +83,8 @@ pub struct Firing {
     pub labels: Labels,
     /// When it began. If the history no longer has that, the start of the requested period.
     pub from: UnixMs,
+    /// When it became pending, if the history has that.
+    pub pending_since: Option<UnixMs>,
     /// `None` = it still fires.
     pub to: Option<UnixMs>,
 }
@@ -102,31 +104,46 @@ impl AlertLog {
         let firing = active.filter(|(_, it)| it.state == State::Firing && wanted(&it.labels));
         let mut open: BTreeMap<Fingerprint, Firing> = firing
             .map(|(fingerprint, it)| {
-                (fingerprint, Firing { fingerprint, labels: it.labels, from: it.since, to: None })
+                let TrackedAlert { labels, since: from, pending_since, .. } = it;
+                (fingerprint, Firing { fingerprint, labels, from, pending_since, to: None })
             })
             .collect();
-        let filter = Filter { states: vec![State::Firing, State::Resolved], ..Filter::default() };
         let (mut found, mut before) = (Vec::new(), None);
         // Firings whose start has not been read yet, since the history is read newest first.
         let mut ended: BTreeMap<Fingerprint, Firing> = BTreeMap::new();
+        // Firings that were pending first, until that entry has been read.
+        let mut begun: BTreeMap<Fingerprint, Firing> = BTreeMap::new();
         'history: loop {
-            let (entries, more) = self.page(&filter, before, STRIDE)?;
+            let (entries, more) = self.page(&Filter::default(), before, STRIDE)?;
             before = entries.last().map(|entry| entry.id);
             for it in entries.into_iter().map(|entry| entry.transition) {
-                if it.at < since && ended.is_empty() {
+                if it.at < since && ended.is_empty() && begun.is_empty() {
                     break 'history;
                 }
                 let (fingerprint, at) = (it.fingerprint, it.at);
+                let pending_since = (it.to == State::Pending).then_some(at);
+                found.extend(
+                    begun.remove(&fingerprint).map(|firing| Firing { pending_since, ..firing }),
+                );
                 if it.to == State::Firing {
-                    let begun = ended.remove(&fingerprint);
-                    found.extend(begun.map(|firing| Firing { from: at, ..firing }));
-                } else if at >= since && wanted(&it.labels) {
+                    let firing =
+                        ended.remove(&fingerprint).map(|firing| Firing { from: at, ..firing });
+                    match it.from {
+                        State::Pending => begun.extend(firing.map(|firing| (fingerprint, firing))),
+                        _ => found.extend(firing),
+                    }
+                } else if it.to == State::Resolved && at >= since && wanted(&it.labels) {
                     // It has ended since it was read above.
                     if open.get(&fingerprint).is_some_and(|firing| firing.from <= at) {
                         open.remove(&fingerprint);
                     }
-                    let firing =
-                        Firing { fingerprint, labels: it.labels, from: since, to: Some(at) };
+                    let firing = Firing {
+                        fingerprint,
+                        labels: it.labels,
+                        from: since,
+                        pending_since: None,
+                        to: Some(at),
+                    };
                     ended.insert(fingerprint, firing);
                 }
             }
@@ -134,7 +151,7 @@ impl AlertLog {
                 break;
             }
         }
-        found.extend(ended.into_values().chain(open.into_values()));
+        found.extend(ended.into_values().chain(begun.into_values()).chain(open.into_values()));
         Ok(found)
     }
 }

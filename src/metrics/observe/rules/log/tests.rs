@@ -204,3 +204,16 @@ fn firings_that_an_earlier_release_counted_belong_to_the_project_of_the_rule() {
     fired.add(Fired::of(&transition(0, "A", State::Pending, State::Firing), UnixMs(T0)));
     assert_eq!(fired.by_project("lab").collect::<Vec<_>>(), [("shop", 1), ("lab", 3)]);
 }
+
+#[tokio::test]
+async fn a_firing_knows_when_it_became_pending() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = AlertLog::new(testing::single(dir.path()).await);
+    record(&log, &full_cycle("Down", 0)).await;
+    record(&log, &full_cycle("Down", 100)[..2]).await;
+    let mut firings = log.firings(UnixMs(T0 + 20_000), |_| true).unwrap();
+    firings.sort_by_key(|it| it.from);
+    let starts: Vec<_> =
+        firings.iter().map(|it| (it.pending_since.unwrap().0 - T0, it.from.0 - T0)).collect();
+    assert_eq!(starts, [(0, 10_000), (100_000, 110_000)]);
+}
