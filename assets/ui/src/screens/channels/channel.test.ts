@@ -203,7 +203,8 @@ describe("channels in their form", () => {
 
   it("reach somebody, at an address", () => {
     const empty = { ...draftOf("mail", undefined, "", "en"), name: "m", host: "h", from: "w@h" };
-    expect(faultsOf("mail", empty).to).toBe("recipients");
+    expect(faultsOf("mail", empty).to).toBeUndefined();
+    expect(faultsOf("mail", { ...empty, project: "shop" }).to).toBe("recipients");
     expect(faultsOf("mail", { ...empty, to: ["li"] }).to).toBe("mails");
     expect(faultsOf("mail", { ...empty, contacts: ["li"] }).to).toBeUndefined();
     expect(faultsOf("webhook", { ...draftOf("webhook", undefined, "", "en"), url: "h.example" }).url).toBe(

@@ -133,17 +133,14 @@ export const each = (help: keyof Words["help"]): Field => ({
   help,
   required: true,
 });
-export const phones: Field[] = [
-  { name: "contacts", as: "contacts", label: "contacts", help: "contacts_phone" },
-  {
-    name: "to",
-    as: "list",
-    label: "phones",
-    help: "phones",
-    fault: (draft) =>
-      first([listOf(draft, "to").length + listOf(draft, "contacts").length > 0, "recipients"]),
-  },
+export const hasRecipients = (draft: Draft) =>
+  listOf(draft, "to").length + listOf(draft, "contacts").length > 0;
+/** People, and further addresses. */
+export const recipients = (label: keyof Words["label"], help: keyof Words["help"]): Field[] => [
+  { name: "contacts", as: "contacts", label: "contacts", help: "contacts" },
+  { name: "to", as: "list", label, help, fault: (draft) => first([hasRecipients(draft), "recipients"]) },
 ];
+export const phones = recipients("phones", "phones");
 export const params: Field = {
   name: "params",
   as: "pairs",

@@ -2,7 +2,7 @@
 import { IconMail } from "@tabler/icons-react";
 import { first, isBetween, isMail, isSender } from "../../parts/form/rules";
 import { type Draft, listOf, textOf } from "./draft";
-import { graph, isAddress, language, type Service, zone } from "./fields";
+import { graph, hasRecipients, isAddress, language, type Service, zone } from "./fields";
 
 /** The default ports by TLS mode. */
 const ports: Record<string, string> = { starttls: "587", tls: "465", none: "25" };
@@ -13,6 +13,18 @@ const hasApplication = (draft: Draft) => hasAccount(draft) && textOf(draft, "tok
 export const mail: Service = {
   icon: IconMail,
   fields: [
+    {
+      name: "to",
+      as: "list",
+      label: "to",
+      help: "to",
+      fault: (draft) =>
+        first(
+          [listOf(draft, "to").every(isMail), "mails"],
+          // A shared channel reaches people at their own addresses.
+          [draft.project === "" || hasRecipients(draft), "recipients"],
+        ),
+    },
     [
       { name: "host", as: "text", label: "host", help: "host", required: true },
       {
@@ -76,17 +88,6 @@ export const mail: Service = {
       fault: (draft) => first([isSender(textOf(draft, "from")), "mail"]),
     },
     { name: "contacts", as: "contacts", label: "contacts", help: "contacts" },
-    {
-      name: "to",
-      as: "list",
-      label: "to",
-      help: "to",
-      fault: (draft) =>
-        first(
-          [listOf(draft, "to").every(isMail), "mails"],
-          [listOf(draft, "to").length + listOf(draft, "contacts").length > 0, "recipients"],
-        ),
-    },
     language,
     zone,
     graph,
