@@ -9,20 +9,20 @@ use crate::{
     periodic, summary_text,
 };
 use serde_json::json;
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-    time::Duration,
-};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use watchkeep_base::clock::now;
 use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_model::{
     PRODUCT, UnixMs,
+    cluster::DeclaredState,
     maintenance::Window,
-    spec::{DailySummary, ScheduledReport, Settings},
+    spec::{DailySummary, ReportGrouping, ScheduledReport, Settings, Subscriptions},
     wall_clock,
 };
-use watchkeep_notify::sending::push::{Push, PushError, Pushes};
+use watchkeep_notify::{
+    audience::subscribers::{self, Subscriber},
+    sending::push::{Push, PushError, Pushes},
+};
 use watchkeep_replica::Replicas;
 use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task, async_trait};
@@ -31,13 +31,25 @@ use watchkeep_task::{RoundResult, Task, async_trait};
 const INTERVAL: Duration = Duration::from_secs(20);
 /// How long a new leader waits to have applied the whole log.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(5);
+/// When subscribers get their mail, unless the site has a daily summary at another time.
+const MORNING: &str = "08:00";
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;
 
-/// A message that is due.
+/// The content of a message that is due.
+#[derive(PartialEq)]
 enum Job {
-    Summary(DailySummary, Due),
+    /// With the names of its projects; none = all.
+    Summary(DailySummary, Due, Vec<String>),
     Report(ScheduledReport, Window),
+}
+
+/// A message that is due.
+struct Scheduled {
+    /// The queue accepts one message with this key.
+    key: String,
+    receiver: String,
+    job: Job,
 }
 
 /// The leader's task that sends summaries and reports.
@@ -69,18 +81,19 @@ impl ScheduledMessages {
     /// Sends the messages that are due, except those whose keys are in `sent`.
     async fn send_due(&self, now: UnixMs, sent: &mut BTreeSet<String>) {
         let state = self.store.state();
-        let settings = state.settings();
-        let jobs = jobs(settings, now);
-        sent.retain(|key| jobs.contains_key(key));
-        for (key, job) in jobs {
-            if sent.contains(&key) {
-                continue;
-            }
-            match self.send(&key, job, settings, now).await {
-                Ok(()) => drop(sent.insert(key)),
+        let mut waiting = scheduled(&state, now);
+        sent.retain(|key| waiting.iter().any(|it| it.key == *key));
+        waiting.retain(|it| !sent.contains(&it.key));
+        while !waiting.is_empty() {
+            let first = waiting.remove(0);
+            // Subscribers with the same projects and language share a report's queries.
+            let mut same: Vec<_> = waiting.extract_if(.., |it| it.job == first.job).collect();
+            same.push(first);
+            match self.send(&same, state.settings(), now).await {
+                Ok(()) => sent.extend(same.into_iter().map(|it| it.key)),
                 // The round does not fail: the runner would repeat a report's heavy queries within seconds.
                 Err(error) => {
-                    let error = ErrorChain(&*error).to_string();
+                    let (error, key) = (ErrorChain(&*error).to_string(), same[0].key.as_str());
                     tracing::warn!(
                         error,
                         key,
@@ -91,21 +104,30 @@ impl ScheduledMessages {
         }
     }
 
+    /// Sends one or more messages with the same content.
     async fn send(
         &self,
-        key: &str,
-        job: Job,
+        messages: &[Scheduled],
         settings: &Settings,
         now: UnixMs,
     ) -> Result<(), Failure> {
         self.store.barrier(CATCH_UP_TIMEOUT).await?;
-        let push = match job {
-            Job::Summary(spec, due) => self.summary(&spec, due, settings, now).await?,
+        let push = match &messages[0].job {
+            Job::Summary(spec, due, projects) => {
+                self.summary(spec, *due, projects.clone(), settings, now).await?
+            }
             Job::Report(spec, period) => {
-                Some(periodic::message(&self.store, &self.replicas, &spec, period).await?)
+                Some(periodic::message(&self.store, &self.replicas, spec, *period).await?)
             }
         };
         let Some(push) = push else { return Ok(()) };
+        for Scheduled { key, receiver, .. } in messages {
+            self.queue(key, Push { receiver: receiver.clone(), ..push.clone() }).await?;
+        }
+        Ok(())
+    }
+
+    async fn queue(&self, key: &str, push: Push) -> Result<(), Failure> {
         let push = Push { sender: self.sender.to_string(), key: Some(key.to_owned()), ..push };
         // Scope the key to `PRODUCT` and not to the sender, so that rebranding the site does not send a message twice.
         match self.pushes.push_with_key_scope(PRODUCT, &push).await {
@@ -125,11 +147,12 @@ impl ScheduledMessages {
         &self,
         spec: &DailySummary,
         due: Due,
+        projects: Vec<String>,
         settings: &Settings,
         now: UnixMs,
     ) -> Result<Option<Push>, Failure> {
         let (store, day) = (self.store.clone(), Window { start: due.since, end: due.at });
-        let read = move || critical_incidents(&store, day, &[], now);
+        let read = move || critical_incidents(&store, day, &projects, now);
         let incidents = tokio::task::spawn_blocking(read).await??;
         let zone = Some(spec.location.as_str()).filter(|it| !it.is_empty()).unwrap_or("UTC");
         let since = format!("{} {} {zone}", due.day_before, spec.time);
@@ -146,22 +169,65 @@ impl ScheduledMessages {
     }
 }
 
-/// The messages that are due, by their deduplication keys.
-fn jobs(settings: &Settings, now: UnixMs) -> BTreeMap<String, Job> {
+/// The messages that are due, whether or not they were sent.
+fn scheduled(state: &DeclaredState, now: UnixMs) -> Vec<Scheduled> {
+    let settings = state.settings();
     let summary = summary_spec(settings).and_then(|spec| {
         let due = due(&spec, now)?;
-        Some((format!("daily-summary/{}", due.day), Job::Summary(spec, due)))
+        let (key, receiver) = (format!("daily-summary/{}", due.day), spec.receiver.clone());
+        Some(Scheduled { key, receiver, job: Job::Summary(spec, due, Vec::new()) })
     });
     let reports = settings.reports.iter().filter_map(|spec| {
-        let zone = periodic::zone(spec, settings).ok()?;
-        let period = due_period(spec, &zone, now)?;
-        let (day, _) = wall_clock::to_local(&zone, period.end);
+        let (day, job) = due_report(spec.clone(), settings, now)?;
         let ScheduledReport { receiver, schedule, projects, group_by, language, .. } = spec;
-        let key =
-            json!(["report", day.to_string(), receiver, schedule, projects, group_by, language]);
-        Some((key.to_string(), Job::Report(spec.clone(), period)))
+        let key = json!(["report", day, receiver, schedule, projects, group_by, language]);
+        Some(Scheduled { key: key.to_string(), receiver: receiver.clone(), job })
     });
-    summary.into_iter().chain(reports).collect()
+    let personal = subscribers::all(state).flat_map(|it| subscribed(&it, settings, now));
+    summary.into_iter().chain(reports).chain(personal).collect()
+}
+
+/// The report if it is due, with the day after its period.
+fn due_report(spec: ScheduledReport, settings: &Settings, now: UnixMs) -> Option<(String, Job)> {
+    let zone = periodic::zone(&spec, settings).ok()?;
+    let period = due_period(&spec, &zone, now)?;
+    let (day, _) = wall_clock::to_local(&zone, period.end);
+    Some((day.to_string(), Job::Report(spec, period)))
+}
+
+/// What is due for a subscriber. The keys leave out the projects, so that a change of rights repeats nothing.
+fn subscribed(subscriber: &Subscriber, settings: &Settings, now: UnixMs) -> Vec<Scheduled> {
+    let Subscriptions { daily_summary, report, language, .. } = subscriber.subscriptions;
+    let projects: Vec<String> =
+        subscriber.projects.names().unwrap_or_default().iter().cloned().collect();
+    let (time, location) = summary_spec(settings).map_or_else(
+        || (MORNING.to_owned(), settings.time_zone.clone()),
+        |it| (it.time, it.location),
+    );
+    let report = report.and_then(|schedule| {
+        let spec = ScheduledReport {
+            receiver: String::new(),
+            schedule,
+            time: time.clone(),
+            location: location.clone(),
+            projects: projects.clone(),
+            group_by: ReportGrouping::default(),
+            language,
+        };
+        due_report(spec, settings, now).map(|(day, job)| (format!("report/{day}"), job))
+    });
+    let spec = DailySummary { receiver: String::new(), time, location, always: false, language };
+    let summary = due(&spec, now).filter(|_| daily_summary);
+    let summary = summary
+        .map(|due| (format!("daily-summary/{}", due.day), Job::Summary(spec, due, projects)));
+    let receiver = &subscriber.receiver;
+    let jobs = summary.into_iter().chain(report);
+    jobs.map(|(key, job)| Scheduled {
+        key: format!("{receiver}/{key}"),
+        receiver: receiver.clone(),
+        job,
+    })
+    .collect()
 }
 
 /// The declared summary, with the site's time zone if it names none.

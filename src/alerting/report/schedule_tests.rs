@@ -179,3 +179,31 @@ async fn a_report_waits_while_no_prometheus_responds() {
     leader(&store).send_due(at("2030-07-01T08:00:00Z"), &mut sent).await;
     assert_eq!((sent.len(), queued_titles(&store).len()), (0, 0));
 }
+
+#[tokio::test]
+async fn subscribers_get_the_report_of_their_projects_once() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = site(dir.path(), json!({})).await;
+    let put = |kind, name: &str, spec| Change::Put {
+        kind,
+        name: name.parse().unwrap(),
+        labels: Labels::new(),
+        spec,
+    };
+    let mail = json!({"type": "mail", "host": "127.0.0.1", "from": "w@h"});
+    let mut changes = vec![put(Kind::Channel, "mail", mail), put(Kind::Project, "shop", json!({}))];
+    for (name, project) in [("ann", "shop"), ("bo", "shop"), ("cho", "deleted")] {
+        let user = json!({"role": "viewer", "scope": [format!("project=\"{project}\"")]});
+        let contact = json!({"mail": format!("{name}@h"), "subscriptions": {"report": "weekly"}});
+        changes.extend([put(Kind::User, name, user), put(Kind::Contact, name, contact)]);
+    }
+    write(&store, changes).await;
+    let now = at("2030-07-01T08:00:00Z");
+    for message in scheduled(&store.state(), now) {
+        assert!(matches!(message.job, Job::Report(spec, _) if spec.projects == ["shop"]));
+    }
+    for _ in 0..2 {
+        leader(&store).send_due(now, &mut BTreeSet::new()).await;
+        assert_eq!(queued_titles(&store).len(), 2);
+    }
+}

@@ -2,6 +2,8 @@
 
 mod audit;
 mod oidc;
+mod own_contact;
+mod people;
 pub mod session;
 mod sessions;
 mod sign_in;
@@ -19,6 +21,8 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add_all(&[
         audit::routes,
         oidc::routes,
+        own_contact::routes,
+        people::routes,
         session::routes,
         sessions::routes,
         sign_in_check::routes,

@@ -13,7 +13,9 @@ use watchkeep_access::{
     policy::{self, Ownership},
     role_text, session,
 };
-use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, language::Language, spec};
+use watchkeep_model::{
+    Kind, audit::Verb, cluster::DeclaredState, language::Language, person::contact_of, spec,
+};
 use watchkeep_web::{
     AppState,
     auth::{self, DEVICE_COOKIE, RemoteAddress, STRICT_DEVICE_COOKIE, cookie},
@@ -83,6 +85,8 @@ impl Session {
         let Preferences { language, home } = Preferences::of(deps, identity);
         let outside = identity.external.as_deref();
         let title = outside.map(|person| person.title().to_owned()).or(title);
+        let contact = contact_of(&state, &identity.actor).and_then(|it| it.spec::<spec::Contact>());
+        let title = contact.map(|it| it.title.clone()).filter(|it| !it.is_empty()).or(title);
         Self {
             user: identity.actor.clone(),
             title: title.unwrap_or_default(),

@@ -5,6 +5,9 @@ use std::collections::BTreeMap;
 /// Sorted label set; the names are unique.
 pub type Labels = BTreeMap<String, String>;
 
+/// The values of the label `severity` that count as critical.
+pub const CRITICAL_SEVERITIES: [&str; 5] = ["critical", "error", "fatal", "emergency", "page"];
+
 /// The dimensions: labels put on every series, used for routing, filtering and permissions.
 pub const DIMENSIONS: [&str; 6] =
     ["department", "project", "owner", "system", "module", "environment"];

@@ -28,6 +28,8 @@ pub mod metric;
 pub mod monitor;
 pub mod name;
 pub mod observed;
+pub mod person;
+pub mod phone;
 pub mod process;
 pub mod promql;
 pub mod quiet_hours;

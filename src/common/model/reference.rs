@@ -72,6 +72,8 @@ const FIELDS: &[(Kind, &str, Kind)] = &[
     (Kind::Receiver, "project", Kind::Project),
     (Kind::Receiver, "channels/*", Kind::Channel),
     (Kind::Receiver, "fallback/*", Kind::Channel),
+    (Kind::Receiver, "contacts/*", Kind::Contact),
+    (Kind::Receiver, "teams/*", Kind::Team),
     (Kind::Receiver, "rotation", Kind::Rotation),
     (Kind::Route, "project", Kind::Project),
     (Kind::Route, "receiver", Kind::Receiver),

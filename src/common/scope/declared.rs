@@ -2,10 +2,12 @@
 //!
 //! An object that belongs to projects is visible if all of them are in scope. A shared object (department, contact,
 //! scrape job, shared receiver) is visible if a visible object refers to it, and only unconfined clients can change it.
+//!
+//! Of people who can see one of the projects, or are in its receivers and rotations, only the name is visible.
 
-use super::{Owner, Projects, owner, responses::is_within};
+use super::{Owner, Projects, owner, people, responses::is_within};
 use imbl::OrdMap;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::{collections::BTreeMap, sync::Arc};
 use watchkeep_model::{
     Kind, Name, Resource, cluster::DeclaredState, reference::references, resource::Key,
@@ -79,7 +81,38 @@ pub fn confine(state: &DeclaredState, projects: &Projects) -> DeclaredState {
             .then(|| Arc::new(Resource { by: String::new(), ..Resource::clone(object) }));
         add(&mut visible, &mut referenced, anonymous.as_ref().unwrap_or(object));
     }
-    DeclaredState { resources: visible, ..state.clone() }
+    let mut confined = DeclaredState { resources: visible, ..state.clone() };
+    for name in colleagues(state, &confined, projects) {
+        if let Some(contact) = state.get(Kind::Contact, &name) {
+            let contacts = confined.resources.entry(Kind::Contact).or_default();
+            contacts.entry(contact.name.clone()).or_insert_with(|| Arc::new(name_only(contact)));
+        }
+    }
+    confined
+}
+
+/// Whether `confined`, a part of `state`, has all of a contact and not only their name.
+#[must_use]
+pub fn shows_addresses(state: &DeclaredState, confined: &DeclaredState, contact: &str) -> bool {
+    let both = state.get(Kind::Contact, contact).zip(confined.get(Kind::Contact, contact));
+    both.is_some_and(|(whole, shown)| std::ptr::eq(whole, shown))
+}
+
+/// The contacts whose account sees one of the projects, and those of the visible receivers and rotations.
+fn colleagues(state: &DeclaredState, confined: &DeclaredState, projects: &Projects) -> Vec<String> {
+    let rights = people::rights(state);
+    let with_account = rights.0.iter().filter(|(_, access)| {
+        access.visible().intersection(projects).names().is_some_and(|names| !names.is_empty())
+    });
+    let objects = confined.of(Kind::Receiver).chain(confined.of(Kind::Rotation));
+    let named = objects.flat_map(|it| references(it.kind, &it.spec));
+    let named = named.filter(|it| it.kind == Kind::Contact).map(|it| it.name);
+    with_account.map(|(name, _)| name.to_string()).chain(named).collect()
+}
+
+fn name_only(contact: &Resource) -> Resource {
+    let spec = json!({"title": contact.spec["title"].as_str().unwrap_or_default()});
+    Resource { spec: spec.into(), labels: BTreeMap::new(), by: String::new(), ..contact.clone() }
 }
 
 fn add(
@@ -87,7 +120,11 @@ fn add(
     referenced: &mut Vec<Key>,
     object: &Arc<Resource>,
 ) {
-    referenced.extend(references(object.kind, &object.spec).iter().filter_map(|it| it.key()));
+    // Developers can name any colleague in these, which must not reveal the addresses.
+    let hides_contacts = matches!(object.kind, Kind::Receiver | Kind::Rotation)
+        && object.spec["project"].is_string();
+    let keys = references(object.kind, &object.spec).into_iter().filter_map(|it| it.key());
+    referenced.extend(keys.filter(|key| !(hides_contacts && key.kind == Kind::Contact)));
     visible.entry(object.kind).or_default().insert(object.name.clone(), Arc::clone(object));
 }
 

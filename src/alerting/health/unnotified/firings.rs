@@ -65,8 +65,7 @@ impl Suspects {
             facts.table.iter().filter(|(_, it)| it.state == State::Firing && !it.no_data)
         {
             let episode = latest_episode(facts.rows, id)?.filter(is_open);
-            let notified =
-                episode.filter(|it| it.notified.values().any(|it| it.resolved.is_none()));
+            let notified = episode.filter(|it| it.receivers().any(|(_, it)| it.resolved.is_none()));
             match notified.map(|it| began(&it.span)) {
                 None => found.push(id),
                 Some(start)

@@ -2,17 +2,15 @@
 
 use super::{
     destination::{Destination, OnCallChoice},
-    on_call, recipients,
+    on_call, people, recipients,
 };
 use crate::record::{delivery::Delivery, episode::Episode};
 use std::collections::BTreeSet;
-use watchkeep_channel::{
-    message::NotificationKind,
-    {self as channel},
-};
+use watchkeep_channel as channel;
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
+    person::contact_of,
     spec::{RoleName, User},
 };
 
@@ -20,7 +18,7 @@ use watchkeep_model::{
 /// fails, only the same person's next channel follows, so failures cannot feed each other.
 pub(crate) const ADMINS: &str = "role/admin";
 
-/// For each admin, the first `usable` channel of the contact with their name. Also the default receiver's `usable`
+/// For each admin, the first `usable` channel of their contact. Also the default receiver's `usable`
 /// destinations.
 pub(crate) fn destinations(
     state: &DeclaredState,
@@ -32,7 +30,8 @@ pub(crate) fn destinations(
     };
     let admins = state.of(Kind::User).filter(|user| user.spec().is_some_and(is_admin));
     let own = admins.filter_map(|user| {
-        on_call::own_destinations(state, user.name.as_str(), now).into_iter().find(usable)
+        let contact = contact_of(state, user.name.as_str())?;
+        on_call::own_destinations(state, contact.name.as_str(), now).into_iter().find(usable)
     });
     let default =
         state.settings().alertmanager.default_receiver.iter().filter(|name| *name != ADMINS);
@@ -53,7 +52,7 @@ pub(crate) fn notice_destinations(
         let fallback = recipients::fallbacks(state, receiver).into_iter();
         let fallback =
             fallback.flat_map(|name| recipients::channel_destinations(state, &name, now));
-        let or_next = |destination: Destination| match destination.on_call() {
+        let or_next = |destination: Destination| match destination.contact() {
             Some(contact) => {
                 on_call::own_destinations(state, contact, now).into_iter().find(usable)
             }
@@ -84,16 +83,8 @@ pub(crate) fn pass_on(
     episodes: &[Episode],
     now: UnixMs,
 ) -> Option<Delivery> {
-    let own = on_call::own_destinations(state, &failed.person.as_ref()?.contact, now).into_iter();
-    let mut later = own
-        .skip_while(|destination| failed.lane() != (&destination.channel, &destination.to))
-        .skip(1);
-    let is_notice = episodes.iter().all(Episode::is_update);
-    let is_end = failed.about == NotificationKind::Resolved;
-    let destination = later.find(|destination| {
-        !(is_notice && channel::pages(&destination.kind)) && (destination.send_resolved || !is_end)
-    })?;
-    destination.following(failed, episodes, now)
+    let own = on_call::own_destinations(state, &failed.person.as_ref()?.contact, now);
+    people::next_channel(own, failed, episodes, now)
 }
 
 /// Removes duplicates, and the short expiry that is meant for a fallback, which [`ADMINS`] does not have.
@@ -103,7 +94,7 @@ fn distinct(destinations: impl Iterator<Item = Destination>) -> Vec<Destination>
         .filter(|destination| seen.insert((destination.channel.clone(), destination.to.clone())));
     destinations
         .map(|destination| Destination {
-            lasts_ms: destination.on_call().and(destination.lasts_ms),
+            lasts_ms: destination.lasts_ms.filter(|_| destination.chosen == OnCallChoice::OnCall),
             ..destination
         })
         .collect()

@@ -40,30 +40,48 @@ pub enum OnCallChoice {
     Always,
     /// It reaches the person on call.
     OnCall,
-    /// It reaches a person who was on call, and who gets the resolutions of the alerts they were notified of.
+    /// It reaches one of its contacts, or a member of one of its teams.
+    Named,
+    /// It reaches a person who was on call or named, and who gets the resolutions of the alerts they were notified of.
     WasOnCall,
     /// Likewise a channel that the receiver no longer has, or a fallback.
     FormerChannel,
 }
 
 impl Destination {
-    /// The contact it reaches because they are, or were, on call.
+    /// The contact whose own channel it is.
     #[must_use]
-    pub fn on_call(&self) -> Option<&str> {
-        let is_chosen = matches!(self.chosen, OnCallChoice::OnCall | OnCallChoice::WasOnCall);
+    pub fn contact(&self) -> Option<&str> {
+        let is_chosen = matches!(
+            self.chosen,
+            OnCallChoice::OnCall | OnCallChoice::Named | OnCallChoice::WasOnCall
+        );
         let person = self.person.as_deref().filter(|_| is_chosen)?;
         Some(&person.contact)
     }
 
     /// Whether it gets what fires, and not only ends.
     pub(crate) const fn is_current(&self) -> bool {
-        matches!(self.chosen, OnCallChoice::Always | OnCallChoice::OnCall)
+        matches!(self.chosen, OnCallChoice::Always | OnCallChoice::OnCall | OnCallChoice::Named)
     }
 
-    /// Whether it is a channel that the receiver has gained since it was notified of `episode`.
+    /// Whether both lead to the same chat, phone or mailbox.
+    pub(crate) fn is_same(&self, other: &Self) -> bool {
+        if self.kind == "mail" && other.kind == "mail" {
+            return self.to.eq_ignore_ascii_case(&other.to);
+        }
+        (&self.channel, &self.to) == (&other.channel, &other.to)
+    }
+
+    /// Whether it is a channel or person that the receiver has gained since it was notified of `episode`.
     pub(crate) fn is_added(&self, receiver: &str, episode: &Episode) -> bool {
-        self.chosen == OnCallChoice::Always
-            && episode.has_channel(receiver, &self.channel) == Some(false)
+        match (self.chosen, self.contact()) {
+            (OnCallChoice::Always, _) => {
+                episode.has_channel(receiver, &self.channel) == Some(false)
+            }
+            (OnCallChoice::Named, Some(contact)) => !episode.has_contact(receiver, contact),
+            _ => false,
+        }
     }
 
     /// Selects the `items` to notify it of. It gets only the ends of alerts whose start it got.
@@ -74,7 +92,7 @@ impl Destination {
         items: &[Item],
         episode: impl Fn(Item) -> Option<&'e Episode>,
     ) -> Vec<Item> {
-        let is_notified = |item: &Item| match (kind, self.on_call()) {
+        let is_notified = |item: &Item| match (kind, self.contact()) {
             (NotificationKind::Resolved, None) => episode(*item)
                 .and_then(|it| it.has_channel(receiver, &self.channel))
                 .unwrap_or(self.is_current()),
@@ -91,8 +109,8 @@ impl Destination {
     pub(crate) fn in_person(&self, mut delivery: Delivery, worst: Severity) -> Delivery {
         delivery.person.clone_from(&self.person);
         // A resolution is not passed on to others on call, because they never saw the alert.
-        let is_passed_on =
-            delivery.about != NotificationKind::Resolved || self.chosen == OnCallChoice::Always;
+        let is_passed_on = delivery.about != NotificationKind::Resolved
+            || matches!(self.chosen, OnCallChoice::Always | OnCallChoice::Named);
         if let Some(lasts_ms) = self.lasts_ms.filter(|_| is_passed_on) {
             let last = delivery.next_at.0.saturating_add(lasts_ms);
             delivery.expires_at = delivery.expires_at.min(UnixMs(last));
@@ -177,7 +195,7 @@ pub(crate) fn record_start<'a>(
 ) {
     let mut channels = Vec::new();
     for destination in destinations.into_iter().filter(|it| it.is_current()) {
-        match destination.on_call() {
+        match destination.contact() {
             Some(contact) => episode.add_contact(receiver, contact),
             None => channels.push(destination.channel.clone()),
         }

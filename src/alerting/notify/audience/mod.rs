@@ -1,6 +1,8 @@
-//! The recipients of a receiver at a given time: its channels, the person on call, and the admins.
+//! The recipients of a receiver at a given time: its channels, its people, the admins, and subscribers.
 
 pub(crate) mod admins;
 pub mod destination;
 pub mod on_call;
+pub mod people;
 pub(crate) mod recipients;
+pub mod subscribers;

@@ -26,11 +26,10 @@ use watchkeep_channel::{
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
-    quiet_hours,
+    person, quiet_hours,
     rotation::{self, Candidate},
     spec::{Channel, Contact, QuietSeverity, Rotation, channel::People},
 };
-use watchkeep_scope::Owner;
 
 /// How many other members of a rotation a receipt lists.
 const MAX_LISTED: usize = 20;
@@ -71,7 +70,7 @@ pub(crate) fn ladder(state: &DeclaredState, rotation: &str, at: UnixMs) -> Vec<D
             contact: candidate.contact.to_owned(),
             rotation: rotation.to_owned(),
             not_told: others_not_notified(&order, position),
-            quiet_until: None,
+            ..InPerson::default()
         };
         ladder.extend(contact_destinations(state, candidate.contact, at).into_iter().map(
             |destination| Destination {
@@ -106,21 +105,26 @@ fn others_not_notified(order: &[Candidate<'_>], position: usize) -> Vec<NotNotif
 /// A contact's own channels that exist and reach them, the preferred one first.
 fn contact_destinations(state: &DeclaredState, name: &str, at: UnixMs) -> Vec<Destination> {
     let Some(contact) = state.spec::<Contact>(name) else { return Vec::new() };
-    let quiet = quiet(contact, at);
-    let destination = |channel: &String| {
-        let declared: &Channel = state.spec(channel)?;
-        let to = declared.in_person(contact).ok()?;
-        // Contacts belong to no project, so they may not use a project's channel.
-        Owner::Shared.may_use(state, Kind::Channel, channel).then(|| Destination {
-            channel: channel.clone(),
-            kind: declared.kind().as_str().to_owned(),
-            to,
-            send_resolved: declared.common().send_resolved,
-            quiet,
-            ..Destination::default()
-        })
-    };
-    contact.channels.iter().filter_map(destination).collect()
+    let channels = person::channels(state, contact).into_iter();
+    channels.filter_map(|channel| over_channel(state, contact, channel, at)).collect()
+}
+
+/// The destination at which `channel` reaches just this contact.
+pub(super) fn over_channel(
+    state: &DeclaredState,
+    contact: &Contact,
+    channel: &str,
+    at: UnixMs,
+) -> Option<Destination> {
+    let declared: &Channel = state.spec(channel)?;
+    Some(Destination {
+        channel: channel.to_owned(),
+        kind: declared.kind().as_str().to_owned(),
+        to: declared.in_person(contact).ok()?,
+        send_resolved: declared.common().send_resolved,
+        quiet: quiet(contact, at),
+        ..Destination::default()
+    })
 }
 
 /// A contact's own destinations, regardless of any rotation, with the preferred one first.
@@ -169,7 +173,7 @@ pub(crate) fn former<'a>(
     destinations: &[Destination],
     at: UnixMs,
 ) -> Vec<Destination> {
-    let on_call: BTreeSet<&str> = destinations.iter().filter_map(Destination::on_call).collect();
+    let on_call: BTreeSet<&str> = destinations.iter().filter_map(Destination::contact).collect();
     let notified_contacts = episodes.filter_map(|episode| episode.people.get(receiver)).flatten();
     let former: BTreeSet<&String> =
         notified_contacts.filter(|contact| !on_call.contains(contact.as_str())).collect();
@@ -191,7 +195,7 @@ pub(crate) fn pass_on(
     let person = failed.person.as_deref().filter(|_| failed.about != NotificationKind::Resolved)?;
     let ladder = ladder(state, &person.rotation, failed.created);
     let is_failed = |destination: &Destination| {
-        destination.on_call() == Some(person.contact.as_str())
+        destination.contact() == Some(person.contact.as_str())
             && (&destination.channel, &destination.to) == (&failed.channel, &failed.to)
     };
     // If it is not found, a contact's channels have changed meanwhile, so start from the top.

@@ -1,11 +1,14 @@
-//! Resolves a receiver's channels and rotation to destinations, at a given time.
+//! Resolves a receiver's channels, people and rotation to destinations, at a given time.
 
 use super::{
     admins::{self, ADMINS},
     destination::{Destination, OnCallChoice},
-    on_call,
+    on_call, people, subscribers,
 };
-use crate::record::{episode::Episode, person::InPerson};
+use crate::record::{
+    episode::Episode,
+    person::{InPerson, is_subscription},
+};
 use std::collections::BTreeSet;
 use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec};
 use watchkeep_scope::Owner;
@@ -18,14 +21,20 @@ pub(crate) fn why_nobody(state: &DeclaredState, receiver: &str) -> String {
         Some(rotation) => {
             format!("nobody of rotation `{rotation}` is on call with a channel that works")
         }
+        None if !people::ladders(state, receiver, UnixMs(0)).is_empty() => {
+            format!("none of the people of receiver `{receiver}` can be reached")
+        }
         None => format!("there is no receiver `{receiver}` with a channel"),
     }
 }
 
-/// The receiver's channels that exist and that it may use, and the person on call at `at`.
+/// The receiver's channels that exist and that it may use, the person on call at `at`, and its people.
 pub(crate) fn destinations(state: &DeclaredState, receiver: &str, at: UnixMs) -> Vec<Destination> {
     if receiver == ADMINS {
         return admins::destinations(state, at, &|_| true);
+    }
+    if is_subscription(receiver) {
+        return subscribers::destination(state, receiver, at).into_iter().collect();
     }
     if let Some(rotation) = on_call::addressed(receiver) {
         return on_call::destination(state, rotation, at).into_iter().collect();
@@ -39,16 +48,26 @@ pub(crate) fn destinations(state: &DeclaredState, receiver: &str, at: UnixMs) ->
     let rotation =
         declared.rotation.as_ref().filter(|name| owner.may_use(state, Kind::Rotation, name));
     let on_call = rotation.and_then(|name| on_call::destination(state, name, at));
-    // Skip the person on call if one of the receiver's channels reaches them anyway.
-    let is_known = |it: &Destination| {
-        destinations
-            .iter()
-            .any(|destination| (&destination.channel, &destination.to) == (&it.channel, &it.to))
-    };
-    let on_call = on_call.filter(|destination| !is_known(destination));
     limit_for_fallback(state, receiver, &mut destinations);
-    destinations.extend(on_call);
+    let named =
+        people::ladders(state, receiver, at).into_iter().filter_map(|it| it.into_iter().next());
+    for person in on_call.into_iter().chain(named) {
+        if !destinations.iter().any(|it| it.is_same(&person)) {
+            destinations.push(person);
+        }
+    }
+    // If nobody else is reached, the attempt fails, and so the admins get the alert.
+    if !destinations.iter().all(|it| lacks_recipient(state, it)) {
+        destinations.retain(|it| !lacks_recipient(state, it));
+    }
     destinations
+}
+
+/// Whether it stands for a channel that is declared without recipients, only to reach people in person.
+pub(crate) fn lacks_recipient(state: &DeclaredState, destination: &Destination) -> bool {
+    let channel = state.spec::<spec::Channel>(&destination.channel);
+    destination.to.is_empty()
+        && channel.and_then(spec::Channel::people).is_some_and(|it| it.is_empty())
 }
 
 /// The people and channels that got the start of one of `episodes`, and are not among the receiver's `current` ones.
@@ -59,10 +78,13 @@ pub(crate) fn former(
     current: &[Destination],
     at: UnixMs,
 ) -> Vec<Destination> {
+    if is_subscription(receiver) {
+        return Vec::new();
+    }
     let mut channels: BTreeSet<_> =
         episodes.iter().filter_map(|it| it.channels.get(receiver)).flatten().collect();
     channels
-        .retain(|name| !current.iter().any(|it| it.channel == **name && it.on_call().is_none()));
+        .retain(|name| !current.iter().any(|it| it.channel == **name && it.contact().is_none()));
     if let Some(owner) = Owner::of_declared(state, Kind::Receiver, receiver) {
         channels.retain(|name| owner.may_use(state, Kind::Channel, name));
     }

@@ -47,9 +47,8 @@ impl<'a> Covering<'a> {
             // A worse severity sorts first.
             Severity::of(&other.alert.labels) <= Severity::of(&episode.alert.labels)
                 && other
-                    .notified
-                    .keys()
-                    .any(|it| is_same_project || episode.notified.contains_key(it))
+                    .receivers()
+                    .any(|(it, _)| is_same_project || episode.notified.contains_key(it))
         })
     }
 

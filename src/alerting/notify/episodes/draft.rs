@@ -19,7 +19,9 @@ use watchkeep_channel::{
     alert::{Alert, Fingerprint, Status},
     message::NotificationKind,
 };
-use watchkeep_model::{UnixMs, cluster::DeclaredState, maintenance::OpenWindows};
+use watchkeep_model::{
+    UnixMs, cluster::DeclaredState, maintenance::OpenWindows, person::SUBSCRIBERS,
+};
 use watchkeep_render::routing::{self, Matching};
 use watchkeep_store::{
     StoreError,
@@ -86,14 +88,16 @@ impl Draft {
             draft.deliveries.extend(plan.deliveries);
             draft.held.push(plan.held);
             draft.receipts.extend(submission.receipts.iter().cloned());
-            for delivery in &plan.unreachable {
+            for delivery in plan.unreachable.iter().filter(|_| receiver != SUBSCRIBERS) {
                 draft.add_failure(delivery, recipients::why_nobody(state, receiver));
             }
             // A node without quorum leaves steps to the cluster, which gets the submission when it is back.
             if matches!(authority, Authority::Webhook { .. }) {
                 continue;
             }
-            if !plan.begun.is_empty()
+            if receiver == SUBSCRIBERS {
+                draft.steps.extend(steps::subscriptions::begin(state, &plan.begun, now));
+            } else if !plan.begun.is_empty()
                 && steps::is_declared(state)
                 && let Some(matching) = matching.as_ref()
             {

@@ -5,11 +5,12 @@ use super::{batch::EpisodeBatch, timing::routes_to};
 use crate::{
     audience::{
         destination::{Destination, in_parts, record_start},
-        recipients,
+        recipients, subscribers,
     },
     record::{
         delivery::Delivery,
         episode::{Episode, expiry},
+        person::is_subscription,
     },
 };
 use std::collections::{BTreeMap, HashMap};
@@ -36,10 +37,9 @@ pub(super) fn take_owed_ends(
     let Some(episode) = episodes.latest(alert).filter(|it| it.span.ends_at.is_some()) else {
         return Vec::new();
     };
-    let owed = episode
-        .notified
-        .iter()
-        .filter(|(_, it)| it.resolved.is_none() && (it.by_step || !only_steps));
+    let owed = episode.notified.iter().filter(|(name, it)| {
+        it.resolved.is_none() && (it.by_step || is_subscription(name) || !only_steps)
+    });
     let owed: Vec<_> = owed.map(|(receiver, _)| (receiver.clone(), episode.item())).collect();
     for (receiver, _) in &owed {
         episodes.update(alert, |episode| {
@@ -62,6 +62,9 @@ pub(super) fn deliveries(
     for (receiver, item) in wanted {
         let Some(episode) = episodes.get(item) else { continue };
         let labels = &episode.alert.labels;
+        if !subscribers::may_see(state, &receiver, labels) {
+            continue;
+        }
         let routes = routes_to(matching, &receiver, labels);
         let group_by =
             routes.first().and_then(|(_, timing)| timing.group_by.as_deref()).unwrap_or_default();
@@ -96,7 +99,7 @@ pub(super) fn deliveries(
                 if kind != NotificationKind::Resolved {
                     record_start(it, &receiver, &*current);
                 } else if it.channels.get(&receiver).is_some_and(|all| all.iter().any(is_deleted)) {
-                    record_start(it, &receiver, current.iter().filter(|it| it.on_call().is_none()));
+                    record_start(it, &receiver, current.iter().filter(|it| it.contact().is_none()));
                 }
             });
         }

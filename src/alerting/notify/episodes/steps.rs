@@ -3,6 +3,8 @@
 //! Future steps are rows, in order of time. One write removes a row, queues its messages, and adds the row of the next
 //! step, so no step is lost or repeated when the leader changes. Alerts that were notified together stay together.
 
+pub(super) mod subscriptions;
+
 use super::{
     covering::Covering,
     firings::{Firings, Table},
@@ -36,7 +38,7 @@ use watchkeep_channel::{
 };
 use watchkeep_model::{
     Kind, Resource, Revision, UnixMs, cluster::DeclaredState, duration::duration_ms,
-    maintenance::OpenWindows,
+    maintenance::OpenWindows, person::SUBSCRIBERS,
 };
 use watchkeep_observe::rules::round::Status;
 use watchkeep_render::routing::{self, Branch, Matching, notifies_at};
@@ -50,6 +52,8 @@ use watchkeep_task::{RoundResult, Task, async_trait};
 const EVERY: Duration = Duration::from_secs(1);
 /// A step whose firing no replica confirms is checked again after this time.
 const RECHECK_MS: u64 = 5_000;
+/// The same for a step without a delay, while its alert is suppressed.
+const SUPPRESSED_MS: u64 = 60_000;
 /// Rows in one check.
 const AT_ONCE: usize = 100;
 const DEADLINE: Duration = Duration::from_secs(5);
@@ -58,7 +62,7 @@ const DEADLINE: Duration = Duration::from_secs(5);
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Next {
     after_ms: u64,
-    /// Its name, or `rotation/NAME`.
+    /// Its name, `rotation/NAME`, or [`SUBSCRIBERS`].
     receiver: String,
 }
 
@@ -245,7 +249,12 @@ fn plan(
             let at = UnixMs(now.0.saturating_add(next.after_ms));
             changes.push(Row { items, steps: row.steps[1..].to_vec(), ..row.clone() }.put(at));
         }
-        changes.extend(notify(state, &step.receiver, &mut notified, now));
+        let mut episodes: Vec<_> = notified.iter_mut().map(|(_, episode)| episode).collect();
+        changes.extend(if step.receiver == SUBSCRIBERS {
+            subscriptions::notify_all(state, matching, step.after_ms, &mut episodes, now)
+        } else {
+            notify(state, &step, &mut episodes, now)
+        });
         for (revision, episode) in &notified {
             let key = episode_key(episode.item());
             conditions.push(Precondition::Row(Space::Episode, key.clone(), Some(*revision)));
@@ -257,6 +266,9 @@ fn plan(
 
 /// If the alert's lines no longer have `step`, their present steps to those who have not been notified yet.
 fn replacements(matching: &Matching<'_>, step: &Next, episode: &Episode) -> Option<Vec<Row>> {
+    if step.receiver == SUBSCRIBERS {
+        return None;
+    }
     let paths = matching.paths(&episode.alert.labels);
     let mut rows: Vec<Row> = paths.iter().filter_map(|path| Some(Row::of(path.last()?))).collect();
     if rows.iter().flat_map(|it| &it.steps).any(|it| it.receiver == step.receiver) {
@@ -296,6 +308,14 @@ fn decide(
             }
         }
     }
+    // Without a delay it is no escalation, so an acknowledgement does not stop it.
+    if step.after_ms == 0 {
+        return Ok(if is_suppressed(&episode) {
+            StepResult::Wait(UnixMs(now.0 + SUPPRESSED_MS))
+        } else {
+            StepResult::Notify(revision, Box::new(episode))
+        });
+    }
     let firing = handling::began(&episode.span);
     let is_held = handling::holder(cluster, item.fingerprint, firing)?.is_some();
     if is_held || is_suppressed(&episode) {
@@ -321,33 +341,34 @@ fn decide(
 /// The deliveries of a step, which it records in the episodes; a receipt if its receiver has no channel.
 fn notify(
     state: &DeclaredState,
-    receiver: &str,
-    episodes: &mut [(Revision, Episode)],
+    step: &Next,
+    episodes: &mut [&mut Episode],
     now: UnixMs,
 ) -> Vec<Change> {
+    let receiver = step.receiver.as_str();
     let mut items: BTreeMap<NotificationKind, BTreeSet<Item>> = BTreeMap::new();
     let mut expires_at = now;
-    for (_, episode) in episodes.iter_mut() {
+    for episode in episodes.iter_mut() {
         expires_at = expires_at.max(expiry(&episode.alert, now));
         let before = episode.notified.get(receiver);
         let about =
             if before.is_some() { NotificationKind::Repeat } else { NotificationKind::Firing };
         items.entry(about).or_default().insert(episode.item());
-        let by_step = before.is_none_or(|notified| notified.by_step);
+        let by_step = step.after_ms > 0 && before.is_none_or(|notified| notified.by_step);
         episode
             .notified
             .insert(receiver.to_owned(), Notified { firing: now, resolved: None, by_step });
     }
     let destinations = recipients::destinations(state, receiver, now);
-    episodes.iter_mut().for_each(|(_, episode)| record_start(episode, receiver, &destinations));
-    let worst = worst(episodes.iter().map(|(_, episode)| episode));
+    episodes.iter_mut().for_each(|episode| record_start(episode, receiver, &destinations));
+    let worst = worst(episodes.iter().map(|episode| &**episode));
     let mut changes = Vec::new();
     for (about, items) in &items {
         if destinations.is_empty() {
             let nobody =
                 Destination::default().delivery(receiver, items.iter().copied().collect(), now);
-            let own = episodes.iter().filter(|(_, episode)| items.contains(&episode.item()));
-            let own: Vec<Episode> = own.map(|(_, episode)| episode.clone()).collect();
+            let own = episodes.iter().filter(|episode| items.contains(&episode.item()));
+            let own: Vec<Episode> = own.map(|episode| Episode::clone(episode)).collect();
             let why = recipients::why_nobody(state, receiver);
             let mut receipt = Receipt::of(&nobody, &own, State::Failed, why);
             receipt.ended = Some(now);

@@ -2,7 +2,7 @@
 //! only its receivers and the admins. Pure.
 
 use super::{failure::Failure, probe};
-use crate::audience::{admins, destination::Destination, on_call, recipients};
+use crate::audience::{admins, destination::Destination, on_call, people, recipients};
 use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind, UnixMs,
@@ -24,13 +24,17 @@ pub(super) fn of(state: &DeclaredState, failure: &Failure, now: UnixMs) -> Vec<C
     }
 }
 
-/// All recipients of the receivers' channels that no project owns, and everyone on call.
+/// All recipients of the receivers' channels that no project owns, everyone on call, and the people of shared receivers.
 fn everybody(state: &DeclaredState, now: UnixMs) -> Vec<Chain> {
     let is_shared =
         |name: &String| Owner::of_declared(state, Kind::Channel, name) == Some(Owner::Shared);
     let shared = receivers_channels(state).into_iter().filter(is_shared);
     let shared = shared.flat_map(|name| recipients::channel_destinations(state, &name, now));
     let ladders = rotations(state).into_iter().map(|name| on_call::ladder(state, &name, now));
+    let shared = shared.filter(|it| !recipients::lacks_recipient(state, it));
+    let receivers = state.of(Kind::Receiver).filter(|it| it.spec["project"].is_null());
+    let ladders =
+        ladders.chain(receivers.flat_map(|it| people::ladders(state, it.name.as_str(), now)));
     let mut seen = BTreeSet::new();
     let is_new = |chain: &Chain| {
         chain.first().is_some_and(|destination| {
@@ -69,9 +73,11 @@ fn affected_by_channel(
 /// Names of all channels over which an alert may go at `now`.
 pub(super) fn channels_in_use(state: &DeclaredState, now: UnixMs) -> BTreeSet<String> {
     let ladders = rotations(state).into_iter().flat_map(|name| on_call::ladder(state, &name, now));
+    let named =
+        state.of(Kind::Receiver).flat_map(|it| people::ladders(state, it.name.as_str(), now));
     receivers_channels(state)
         .into_iter()
-        .chain(ladders.map(|destination| destination.channel))
+        .chain(ladders.chain(named.flatten()).map(|destination| destination.channel))
         .collect()
 }
 

@@ -132,9 +132,9 @@ impl WarningSender {
         if notice.over.is_some() {
             // A recovery is not worth waking a second person.
             for chain in &mut chains {
-                let first = chain.first().and_then(Destination::on_call).map(str::to_owned);
+                let first = chain.first().and_then(Destination::contact).map(str::to_owned);
                 chain.retain(|destination| {
-                    destination.send_resolved && destination.on_call() == first.as_deref()
+                    destination.send_resolved && destination.contact() == first.as_deref()
                 });
             }
         }

@@ -1,5 +1,6 @@
 //! An episode: one firing of one alert, and who was notified of it.
 
+use super::person::is_subscription;
 use crate::cluster::{Rows, decode};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -73,7 +74,7 @@ pub struct Episode {
     /// By receiver.
     #[serde(default, rename = "told")]
     pub notified: BTreeMap<String, Notified>,
-    /// By receiver, the contacts who were notified because they were on call. Level 3.
+    /// By receiver, the contacts who were notified over their own channels. Level 3.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub people: BTreeMap<String, BTreeSet<String>>,
     /// By receiver, the channels that got the start. Without an entry, its present ones count. Older nodes ignore it.
@@ -101,7 +102,12 @@ impl Episode {
         Item { fingerprint: self.alert.fingerprint, episode: self.span.number }
     }
 
-    /// Records that a contact is notified because they are on call.
+    /// The notified receivers without subscribers, who are not responsible for the alert.
+    pub fn receivers(&self) -> impl Iterator<Item = (&String, &Notified)> {
+        self.notified.iter().filter(|(name, _)| !is_subscription(name))
+    }
+
+    /// Records that a contact is notified over their own channels.
     pub fn add_contact(&mut self, receiver: &str, contact: &str) {
         self.people.entry(receiver.to_owned()).or_default().insert(contact.to_owned());
     }

@@ -2,14 +2,14 @@
 
 use serde::{Deserialize, Serialize};
 use watchkeep_channel::alert::Severity;
-use watchkeep_model::UnixMs;
+use watchkeep_model::{UnixMs, person::SUBSCRIBERS};
 
 /// The person that a delivery is for. Stored with the delivery and its receipt.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct InPerson {
     /// Name of the contact. Level 3.
     pub contact: String,
-    /// Name of the rotation that has them on call; empty = a channel names them. Level 3.
+    /// Name of the rotation that has them on call; empty = none. Level 3.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub rotation: String,
     /// The rotation's other members, as far as there is room. Level 3.
@@ -18,6 +18,24 @@ pub struct InPerson {
     /// End of the quiet hours for which it waits, or has waited. Level 3.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quiet_until: Option<UnixMs>,
+    /// The receiver names them, or one of their teams. Level 7.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub named: bool,
+}
+
+impl InPerson {
+    /// Whether they are reached over their own channel, and not as a recipient of the receiver's.
+    pub(crate) fn is_direct(&self) -> bool {
+        self.named || !self.rotation.is_empty()
+    }
+}
+
+/// In place of a receiver's name, a subscription has this and the name of its contact.
+pub(crate) const SUBSCRIBER: &str = "subscriber/";
+
+/// Whether a receiver's name stands for one subscriber or for all.
+pub(crate) fn is_subscription(receiver: &str) -> bool {
+    receiver == SUBSCRIBERS || receiver.starts_with(SUBSCRIBER)
 }
 
 /// A member of the rotation who was not notified.

@@ -10,6 +10,7 @@ use super::{
     updates,
 };
 use crate::{
+    audience::subscribers,
     cluster::encode,
     content::{
         compose::compose,
@@ -50,7 +51,8 @@ pub(crate) async fn run(
         Ok(episodes) => episodes,
         Err(error) => return not_attempted(&error),
     };
-    let state = sending.cluster.state();
+    let state =
+        subscribers::localized(sending.cluster.state(), &delivery.receiver, &delivery.channel);
     let channel = match sending.channels.find(&state, &delivery.channel) {
         Ok(channel) => channel,
         Err(error) => {
@@ -78,6 +80,11 @@ pub(crate) async fn run(
         }
     };
     link::add(&mut message, &delivery, rows, &state, node, &sending.signer);
+    for alert in &mut message.data.alerts {
+        if !subscribers::may_acknowledge(&state, &delivery.receiver, &alert.labels) {
+            alert.extras.acknowledge_url = None;
+        }
+    }
     sending.describer.apply(&mut message, &state).await;
     let receiver_failure = template::apply(&mut message, &state);
     if delivery.changes.is_none() || channel.redraws() {

@@ -4,13 +4,14 @@ use super::{fallback, related_deliveries::FailoverGuard, term::SendingTerm, unde
 use crate::{
     audience::{
         admins::{self, ADMINS},
-        on_call,
+        on_call, people,
     },
     cluster::{decode, encode},
     receipt::{Receipt, State},
     record::{
         delivery::{Attempt, Delivery, DeliveryId},
         episode::{Episode, episode_key},
+        person::is_subscription,
     },
 };
 use std::time::Duration;
@@ -108,6 +109,11 @@ async fn fail_over(
     base: Write,
     final_reason: Option<&str>,
 ) {
+    // A subscription must not change who else gets an alert.
+    if is_subscription(&failed.receiver) {
+        settle(sending, base.conditions, base.changes).await;
+        return;
+    }
     // If two fail at once, the second must see the fallback of the first.
     let mut guard = sending.failover.lock().await;
     let mut full = base.clone();
@@ -189,6 +195,9 @@ async fn pass_on(
     if failed.receiver == ADMINS {
         return admins::pass_on(&state, failed, episodes, now).map(|next| vec![next]);
     }
+    if let Some(next) = people::pass_on(&state, failed, episodes, now) {
+        return Some(vec![next]);
+    }
     if !fallback::is_followed(&state, failed) {
         return None;
     }
@@ -208,7 +217,7 @@ fn record_substitute(
         let Some((revision, bytes)) = sending.cluster.row(Space::Episode, &key)? else { continue };
         let Some(mut episode) = decode::<Episode>(&bytes, "episode") else { continue };
         let before = episode.clone();
-        match next.person.as_deref().filter(|it| !it.rotation.is_empty()) {
+        match next.person.as_deref().filter(|it| it.is_direct()) {
             Some(person) => episode.add_contact(&next.receiver, &person.contact),
             None => {
                 _ = episode

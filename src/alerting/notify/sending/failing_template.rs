@@ -23,6 +23,7 @@ use watchkeep_model::{
     cluster::DeclaredState,
     language::Language,
     observed,
+    person::contact_of,
     spec::{Project, Team},
     wording::Fault,
 };
@@ -246,14 +247,14 @@ fn owner(
     failed: &TemplateFailure,
     now: UnixMs,
 ) -> Option<(String, Vec<Destination>)> {
-    let by = state.get(failed.kind, &failed.name)?.by.clone();
+    let by =
+        contact_of(state, &state.get(failed.kind, &failed.name)?.by).map(|it| it.name.to_string());
     let project = project(state, failed).and_then(|name| state.spec::<Project>(name));
     let team = project.and_then(|project| state.spec::<Team>(project.team.as_ref()?));
 
     let avoids_failed_channel = |destination: &Destination| {
         failed.kind != Kind::Channel || destination.channel != failed.name
     };
-    // A contact with the name of an account is the same person.
     let person = |name: String| {
         let destination =
             on_call::own_destinations(state, &name, now).into_iter().find(avoids_failed_channel)?;
@@ -264,7 +265,7 @@ fn owner(
         destinations.retain(avoids_failed_channel);
         (!destinations.is_empty()).then_some((name, destinations))
     };
-    let people = [Some(by), project.and_then(|it| it.owner.clone())].into_iter().flatten();
+    let people = [by, project.and_then(|it| it.owner.clone())].into_iter().flatten();
     let default = state.settings().alertmanager.default_receiver.clone();
     let receivers =
         [team.and_then(|team| team.receiver.clone()), default, Some(receiver.to_owned())];

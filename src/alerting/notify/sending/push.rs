@@ -17,6 +17,7 @@ use crate::{
     record::{
         delivery::DeliveryId,
         episode::{Episode, Notified, Span, episode_key, expiry, read_episode},
+        person::is_subscription,
     },
 };
 use sha2::{Digest as _, Sha256};
@@ -121,7 +122,7 @@ impl Pushes {
     /// Like [`Self::push`], for a sender whose name may change. Keys are scoped to `owner`.
     pub async fn push_with_key_scope(&self, owner: &str, push: &Push) -> Result<Pushed, PushError> {
         let (state, now) = (self.cluster.state(), UnixMs(now_unix_ms()));
-        if state.get(Kind::Receiver, &push.receiver).is_none() {
+        if state.get(Kind::Receiver, &push.receiver).is_none() && !is_subscription(&push.receiver) {
             return Err(PushError::Missing(push.receiver.clone()));
         }
         let destinations = recipients::destinations(&state, &push.receiver, now);

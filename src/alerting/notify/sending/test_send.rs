@@ -25,9 +25,12 @@ use watchkeep_channel::{
 };
 use watchkeep_model::{
     Kind, NodeId, UnixMs,
+    cluster::DeclaredState,
     label::Labels,
     language::Language,
+    person::contact_of,
     rpc::{CallError, Refusal, Service},
+    spec::{Channel, Contact},
 };
 use watchkeep_store::command::{Change, Space};
 
@@ -108,7 +111,7 @@ impl TestSender {
     /// The receiver or channel does not exist, or the call to the leader failed.
     pub async fn run(&self, target: TestAttempt, by: &str) -> Result<Vec<TestResult>, TestError> {
         // Report a missing receiver or channel before calling the leader.
-        self.destinations(&target)?;
+        self.destinations(&target, by)?;
         let leadership = *self.cluster.leadership().borrow();
         match leadership.leader {
             Some(leader) if !leadership.is_leader => {
@@ -141,21 +144,22 @@ impl TestSender {
             TestAttempt::Receiver(name) => name.clone(),
             TestAttempt::Channel(_) => String::new(),
         };
-        let destinations = self.destinations(&target)?;
+        let destinations = self.destinations(&target, by)?;
         Ok(join_all(
             destinations.into_iter().map(|destination| self.send_to(&receiver, destination, by)),
         )
         .await)
     }
 
-    fn destinations(&self, target: &TestAttempt) -> Result<Vec<Destination>, TestError> {
+    fn destinations(&self, target: &TestAttempt, by: &str) -> Result<Vec<Destination>, TestError> {
         let (state, now) = (self.cluster.state(), UnixMs(now_unix_ms()));
         let (kind, name, destinations) = match target {
             TestAttempt::Receiver(name) => {
                 (Kind::Receiver, name, recipients::destinations(&state, name, now))
             }
             TestAttempt::Channel(name) => {
-                (Kind::Channel, name, recipients::channel_destinations(&state, name, now))
+                let all = recipients::channel_destinations(&state, name, now).into_iter();
+                (Kind::Channel, name, all.map(|it| or_tester(&state, it, by)).collect())
             }
         };
         match state.get(kind, name) {
@@ -224,6 +228,17 @@ impl TestSender {
     pub(crate) fn service(&self) -> Arc<dyn Service> {
         Arc::new(TestService(self.clone()))
     }
+}
+
+/// The test of a channel without recipients goes to the person who requested it.
+fn or_tester(state: &DeclaredState, mut destination: Destination, by: &str) -> Destination {
+    if recipients::lacks_recipient(state, &destination)
+        && let Some(contact) = contact_of(state, by).and_then(|it| it.spec::<Contact>())
+        && let Some(channel) = state.spec::<Channel>(&destination.channel)
+    {
+        destination.to = channel.in_person(contact).unwrap_or_default();
+    }
+    destination
 }
 
 fn nothing_sent(reason: String) -> Outcome {

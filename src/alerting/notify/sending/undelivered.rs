@@ -101,7 +101,7 @@ pub(super) fn report(
         // As with an escalation step, Alertmanager does not know this receiver, so the notifier sends the resolution itself.
         episode.notified.insert(ADMINS.to_owned(), Notified { by_step: true, ..Notified::at(now) });
         let people = forwarded.iter().filter_map(|it| it.person.as_deref());
-        for person in people.filter(|person| !person.rotation.is_empty()) {
+        for person in people.filter(|person| person.is_direct()) {
             episode.add_contact(ADMINS, &person.contact);
         }
         write.conditions.push(Precondition::Row(Space::Episode, key.clone(), Some(revision)));

@@ -6,7 +6,7 @@
 
 use super::push::{self, Push};
 use crate::{
-    audience::destination::Destination,
+    audience::{destination::Destination, subscribers},
     cluster::{Rows, Writes, after, decode, encode},
     receipt::{Named, Receipt, State},
     record::{
@@ -22,7 +22,8 @@ use watchkeep_channel::{
     {self as channel},
 };
 use watchkeep_model::{
-    Kind, UnixMs, cluster::DeclaredState, label::Labels, language::Language, spec::ChannelKind,
+    Kind, UnixMs, cluster::DeclaredState, label::Labels, language::Language, person::contact_of,
+    spec::ChannelKind,
 };
 use watchkeep_store::{
     StoreError,
@@ -66,11 +67,15 @@ pub fn of(
         channel::takes_updates(&receipt.kind)
             && !is_editable(receipt)
             && !is_theirs(state, receipt, &act.by)
+            && subscribers::may_see(state, &receipt.receiver, &episode.alert.labels)
             && lanes.insert((receipt.channel.clone(), receipt.to.clone()))
     };
     let readers: Vec<&Receipt> = sent.iter().filter(needs_follow_up).collect();
     for language in [Language::En, Language::Zh] {
-        let uses_language = |receipt: &&&Receipt| language_of(state, &receipt.channel) == language;
+        let uses_language = |receipt: &&&Receipt| {
+            let own = subscribers::language(state, &receipt.receiver);
+            own.unwrap_or_else(|| language_of(state, &receipt.channel)) == language
+        };
         let receipts: Vec<&Receipt> = readers.iter().filter(uses_language).copied().collect();
         let Some(name) = receipts.iter().find_map(|it| named(it, episode.item())) else { continue };
         let push = Push {
@@ -186,12 +191,18 @@ fn is_editable(receipt: &Receipt) -> bool {
 
 /// Whether the message's only recipient is the person who acted.
 fn is_theirs(state: &DeclaredState, receipt: &Receipt, by: &Person) -> bool {
-    let name = by.id.strip_prefix("contact/").unwrap_or(&by.id);
-    let contact = state.get(Kind::Contact, name);
+    let contact = match by.id.strip_prefix("contact/") {
+        Some(name) => state.get(Kind::Contact, name),
+        None => contact_of(state, &by.id),
+    };
     let mail = contact.and_then(|contact| contact.spec.get("mail")?.as_str());
     let is_address =
         |address: &str| !receipt.to.is_empty() && receipt.to.eq_ignore_ascii_case(address);
-    receipt.person.as_ref().is_some_and(|person| person.contact == name)
+    receipt
+        .person
+        .as_ref()
+        .zip(contact)
+        .is_some_and(|(person, it)| person.contact == it.name.as_str())
         || is_address(&by.id)
         || mail.is_some_and(is_address)
 }

@@ -54,11 +54,21 @@ impl Decisions {
         began: u64,
         minute: u64,
     ) -> Vec<NotificationKind> {
+        self.post_to("ops", status, began, minute).await
+    }
+
+    pub(crate) async fn post_to(
+        &self,
+        receiver: &str,
+        status: &str,
+        began: u64,
+        minute: u64,
+    ) -> Vec<NotificationKind> {
         let mut webhook = parse(&body(&[("X", status, 0)], ""), UnixMs(u64::MAX >> 1)).unwrap();
         let alert = &mut webhook.alerts[0];
         alert.starts_at = at(began);
         alert.ends_at = alert.ends_at.map(|_| at(minute));
-        let part = split("ops", webhook, at(minute)).remove(0);
+        let part = split(receiver, webhook, at(minute)).remove(0);
         let authority = Authority::Table { table: &Table::default(), is_retry: false };
         let draft = Draft::new(&*self.0, &self.0.state(), [(&part, authority)]).unwrap();
         let (conditions, changes) = draft.changes(false);

@@ -10,7 +10,7 @@ use watchkeep_model::{
         channel::{Endpoint, People},
     },
 };
-use watchkeep_notify::audience::{destination::Destination, on_call};
+use watchkeep_notify::audience::{destination::Destination, on_call, people::ladders};
 
 /// One channel of a receiver.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
@@ -53,7 +53,7 @@ pub(crate) struct OnCall {
 pub(super) struct Recipients {
     pub(super) title: String,
     pub(super) channels: Vec<ReachedChannel>,
-    /// The contacts of its mail channels, the members of the teams that use it, and the contact on call.
+    /// Its people who can be reached, the contacts of its channels, the members of the teams that use it, and the contact on call.
     pub(super) people: Vec<Person>,
     pub(super) on_call: Option<OnCall>,
 }
@@ -75,7 +75,7 @@ impl Recipients {
     /// Adds the contact who would be notified for the rotation.
     fn add_on_call(&mut self, state: &DeclaredState, rotation: &str, at: UnixMs) {
         let Some(destination) = on_call::destination(state, rotation, at) else { return };
-        let Some(person) = destination.on_call().and_then(|name| person(state, name)) else {
+        let Some(person) = destination.contact().and_then(|name| person(state, name)) else {
             return;
         };
         let schedule = on_call::read(state, rotation);
@@ -90,7 +90,17 @@ impl Recipients {
         if !self.people.contains(&person) {
             self.people.push(person);
         }
-        self.channels.extend(contact_channel(state, destination));
+        self.add_personal_channel(state, destination);
+    }
+
+    fn add_personal_channel(&mut self, state: &DeclaredState, destination: Destination) {
+        let Some(mut channel) = contact_channel(state, destination) else { return };
+        if let Some(known) = self.channels.iter_mut().find(|it| it.name == channel.name) {
+            channel.to.retain(|to| !known.to.contains(to));
+            known.to.extend(channel.to);
+        } else {
+            self.channels.push(channel);
+        }
     }
 
     pub(super) fn of(state: &DeclaredState, receiver: &str, at: UnixMs) -> Self {
@@ -106,6 +116,12 @@ impl Recipients {
                 people.extend(addressed.contacts.iter().filter_map(|name| person(state, name)));
             }
             recipients.channels.push(masked_channel(state, name.clone(), channel));
+        }
+        for destination in
+            ladders(state, receiver, at).into_iter().filter_map(|it| it.into_iter().next())
+        {
+            people.extend(destination.contact().and_then(|name| person(state, name)));
+            recipients.add_personal_channel(state, destination);
         }
         for team in state.specs::<Team>() {
             if team.receiver.as_deref() == Some(receiver) {

@@ -14,13 +14,19 @@ pub struct Receiver {
     /// use it. None = shared.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub project: Option<String>,
-    /// Names of channels; each gets every notification. At least one, unless there is a `rotation`.
+    /// Names of channels; each gets every notification. At least one, unless it has contacts, teams or a rotation.
     #[serde(default)]
     pub channels: Vec<String>,
     /// Names of channels that are tried in order if one of `channels` rejects a notification or has not
     /// accepted it within five minutes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub fallback: Vec<String>,
+    /// Names of contacts. Each is notified over their own channels.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub contacts: Vec<String>,
+    /// Names of teams. Their members are notified like `contacts`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub teams: Vec<String>,
     /// Name of a rotation. The person on call is notified as well, over their own channels.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rotation: Option<String>,

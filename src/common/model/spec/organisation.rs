@@ -1,6 +1,7 @@
 //! Departments, people and projects: the dimensions.
 
-use super::QuietHours;
+use super::{QuietHours, ReportSchedule};
+use crate::language::Language;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -26,17 +27,74 @@ pub struct Contact {
     /// Mail address.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mail: Option<String>,
-    /// Telephone number, E.164.
+    /// Phone number with its country code. It is stored as E.164.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub phone: Option<String>,
-    /// Names of their personal channels, the preferred one first. When on call they are notified over
-    /// the first, and over the next if that fails. Mail and text messages go to `mail` and `phone`,
-    /// not to the channel's own recipients.
+    /// Their open ID at the WeChat official account.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub wechat: Option<String>,
+    /// Names of their personal channels, the preferred one first; the next is used if one fails. Messages go to `mail`,
+    /// `phone` or `wechat`, not to the channel's own recipients. None = the cluster's mail channel.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub channels: Vec<String>,
     /// Hours in which notifications that are not urgent are held back.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub quiet_hours: Option<QuietHours>,
+    /// Their account: its name, `oidc/NAME` or `ldap/NAME`. None = the account with the contact's name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub user: Option<String>,
+    /// The groups of an OIDC or LDAP account, as recorded at its last sign-in. They decide what `subscriptions` cover.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub groups: Vec<String>,
+    /// What they get by mail about the projects that their account may see.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub subscriptions: Option<Subscriptions>,
+}
+
+/// What a person gets by mail, regardless of routes and policies.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Subscriptions {
+    /// Which alerts.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub alerts: Option<AlertSubscription>,
+    /// The daily summary, after days with critical alerts.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub daily_summary: bool,
+    /// The availability report.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub report: Option<ReportSchedule>,
+    /// The language of these mails.
+    #[serde(skip_serializing_if = "Language::is_default")]
+    pub language: Language,
+}
+
+impl Subscriptions {
+    #[must_use]
+    pub const fn is_empty(&self) -> bool {
+        self.alerts.is_none() && !self.daily_summary && self.report.is_none()
+    }
+}
+
+/// The alerts that a person subscribes to.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum AlertSubscription {
+    /// All critical alerts.
+    Critical,
+    /// Critical alerts that nobody acknowledges within 10 minutes.
+    Unacknowledged,
+}
+
+impl AlertSubscription {
+    /// How long an alert is unacknowledged before the mail is sent.
+    #[must_use]
+    pub const fn delay_ms(self) -> u64 {
+        match self {
+            Self::Critical => 0,
+            Self::Unacknowledged => 10 * 60_000,
+        }
+    }
 }
 
 /// Spec of a `team`.

@@ -31,7 +31,7 @@ use watchkeep_model::{
     spec::RoleName,
 };
 use watchkeep_protocol::problem::ProblemItem;
-use watchkeep_scope::ScopeCache;
+use watchkeep_scope::{ScopeCache, declared::shows_addresses};
 use watchkeep_store::{Store, StoreError};
 
 /// Why an author may not make a change.
@@ -254,10 +254,20 @@ impl<'a> Batch<'a> {
             let known = reference.key().is_some_and(|key| {
                 self.keys.contains(&key) || visible.get(key.kind, key.name.as_str()).is_some()
             });
-            if !known && !job.is_some_and(|job| plain_jobs::is_plain(&job.spec)) {
+            // The channel's server, which its author chooses, would get the address.
+            let reveals_address = (declared.kind, reference.kind) == (Kind::Channel, Kind::Contact)
+                && visible.get(Kind::Contact, &reference.name).is_some()
+                && !shows_addresses(self.state, &visible, &reference.name);
+            if reveals_address
+                || (!known && !job.is_some_and(|job| plain_jobs::is_plain(&job.spec)))
+            {
                 let path = format!("{}/{}/spec/{}", declared.kind, declared.name, reference.path);
                 let message = match job {
                     Some(job) => plain_jobs::taken(job.name.as_str()),
+                    None if reveals_address => format!(
+                        "the addresses of {} are not in your scope; name them in a receiver instead",
+                        reference.name
+                    ),
                     None => {
                         format!("there is no {} {} in your scope", reference.kind, reference.name)
                     }

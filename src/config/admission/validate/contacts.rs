@@ -1,11 +1,13 @@
 //! Contacts, and who is on call.
 
-use super::{Code, Findings};
+use super::{Code, Findings, phones::NEEDS_COUNTRY};
 use std::collections::BTreeSet;
+use watchkeep_access::external;
 use watchkeep_model::{
+    Kind, Name,
     cluster::DeclaredState,
     quiet_hours, rotation,
-    spec::{Channel, Contact, Rotation},
+    spec::{Channel, Contact, Rotation, channel::is_id},
 };
 
 pub(super) fn contact(contact: &Contact, state: &DeclaredState, findings: &mut Findings) {
@@ -25,8 +27,14 @@ pub(super) fn contact(contact: &Contact, state: &DeclaredState, findings: &mut F
             (7..=15).contains(&digits.len()) && digits.bytes().all(|byte| byte.is_ascii_digit())
         });
         if !valid {
-            findings.spec("phone", Code::BadValue, "not a phone number: +49301234567");
+            findings.spec("phone", Code::BadValue, NEEDS_COUNTRY);
         }
+    }
+    if contact.wechat.as_deref().is_some_and(|id| !is_id(id)) {
+        findings.spec("wechat", Code::BadValue, "must be the open ID of a follower");
+    }
+    if contact.mail.is_none() && contact.subscriptions.is_some_and(|it| !it.is_empty()) {
+        findings.spec("mail", Code::BadValue, "subscriptions require an email address");
     }
     let mut seen = BTreeSet::new();
     for (position, name) in contact.channels.iter().enumerate() {
@@ -45,6 +53,27 @@ pub(super) fn contact(contact: &Contact, state: &DeclaredState, findings: &mut F
     }
     for (field, message) in contact.quiet_hours.iter().flat_map(quiet_hours::faults) {
         findings.spec(format_args!("quiet_hours/{field}"), Code::BadValue, message);
+    }
+}
+
+/// The account need not exist, so that it can be deleted while the person stays.
+pub(super) fn account(
+    name: &str,
+    contact: &Contact,
+    state: &DeclaredState,
+    findings: &mut Findings,
+) {
+    let Some(user) = contact.user.as_deref() else { return };
+    let is_valid = match user.split_once('/') {
+        Some(("oidc" | "ldap", rest)) => external::is_name(rest),
+        _ => user.parse::<Name>().is_ok(),
+    };
+    if !is_valid {
+        findings.spec("user", Code::BadValue, "must be a username, oidc/NAME or ldap/NAME");
+    }
+    let mut others = state.of(Kind::Contact).filter(|it| it.name.as_str() != name);
+    if let Some(other) = others.find(|it| it.spec["user"] == user) {
+        findings.spec("user", Code::BadValue, format!("is already the account of {}", other.key()));
     }
 }
 

@@ -15,6 +15,7 @@ mod matcher;
 mod monitor_sets;
 pub mod notification;
 mod pack;
+mod phones;
 mod regexp;
 mod region;
 mod remote_storage;
@@ -31,6 +32,7 @@ mod template;
 mod threshold;
 
 pub(super) use monitor_sets::unmatched_monitors;
+pub(super) use phones::normalize_phones;
 pub use remote_storage::is_secretive_header;
 pub use routing::MIN_GROUP_INTERVAL;
 pub(super) use rule_group::check_rule;
@@ -63,6 +65,7 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
         Kind::Team => with(value, found, no_further_checks::<spec::Team>),
         Kind::Contact => with(value, found, |contact: &spec::Contact, found| {
             contacts::contact(contact, state, found);
+            contacts::account(declared.name.as_str(), contact, state, found);
         }),
         Kind::Project => with(value, found, dimensions::project),
         Kind::PackDefinition => pack::check(declared, state, found),

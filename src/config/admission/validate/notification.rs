@@ -107,7 +107,8 @@ fn mail(channel: &Channel, settings: &Mail, state: &DeclaredState, findings: &mu
     for (position, address) in to.iter().enumerate() {
         findings.check(format_args!("to/{position}"), Code::BadValue, check_address(address));
     }
-    if to.is_empty() && contacts.is_empty() {
+    // A shared channel also carries the mail to people.
+    if to.is_empty() && contacts.is_empty() && settings.project.is_some() {
         findings.spec("to", Code::BadValue, "at least one recipient is required");
     }
     reachable(channel, state, findings);
@@ -231,8 +232,13 @@ pub(super) fn receiver(receiver: &Receiver, findings: &mut Findings) {
         let checked = wording::check(template).map_err(|fault| fault.to_string());
         findings.check("template", Code::BadValue, checked);
     }
-    if receiver.channels.is_empty() && receiver.rotation.is_none() {
-        findings.spec("channels", Code::BadValue, "at least one channel is required");
+    let lists = [&receiver.channels, &receiver.contacts, &receiver.teams];
+    if lists.iter().all(|list| list.is_empty()) && receiver.rotation.is_none() {
+        findings.spec(
+            "channels",
+            Code::BadValue,
+            "a channel, contact, team or rotation is required",
+        );
     }
     let mut seen = BTreeSet::new();
     for (list, channels) in [("channels", &receiver.channels), ("fallback", &receiver.fallback)] {

@@ -14,7 +14,9 @@ use watchkeep_model::{
     Kind,
     duration::duration_ms,
     heartbeat::RECEIVER,
+    label::CRITICAL_SEVERITIES,
     matcher::{Matcher, Op},
+    person::{SUBSCRIBERS, has_subscribers},
     spec::TimeInterval,
 };
 
@@ -54,15 +56,18 @@ pub(crate) struct Branch<'a> {
 pub(super) fn file(context: &Context<'_>) -> Result<Vec<u8>, RenderError> {
     let mut tree = routing::tree(context.state)?;
     let own = own_branch(context, tree.receiver.clone(), std::mem::take(&mut tree.children));
-    tree.children = vec![heartbeat::branch(context), own];
+    let subscribers = has_subscribers(context.state).then(|| subscribers_branch(context));
+    tree.children =
+        [heartbeat::branch(context)].into_iter().chain(subscribers).chain([own]).collect();
     let mut receivers = vec![
         json!({"name": NOBODY}),
         json!({"name": heartbeat::receiver(context), "webhook_configs": [webhook(context, RECEIVER)]}),
     ];
-    receivers.extend(context.state.of(Kind::Receiver).map(|receiver| {
-        let name = receiver.name.as_str();
-        json!({"name": name, "webhook_configs": [webhook(context, name)]})
-    }));
+    let names = context.state.of(Kind::Receiver).map(|receiver| receiver.name.as_str());
+    let names = names.chain(has_subscribers(context.state).then_some(SUBSCRIBERS));
+    receivers.extend(
+        names.map(|name| json!({"name": name, "webhook_configs": [webhook(context, name)]})),
+    );
     let config = Config {
         route: branch(&tree),
         inhibit_rules: inhibit_rules(context.state, &context.facts.muted_parents)?,
@@ -89,6 +94,13 @@ fn own_branch(
         children,
         ..routing::Branch::default()
     }
+}
+
+/// Critical alerts for all subscribers. Inside the declared tree, a match would keep them from the default receiver.
+fn subscribers_branch(context: &Context<'_>) -> routing::Branch {
+    let mut branch = own_branch(context, Some(SUBSCRIBERS.to_owned()), Vec::new());
+    branch.matchers.push(Matcher::any_of("severity", &CRITICAL_SEVERITIES).to_string());
+    routing::Branch { continue_: true, ..branch }
 }
 
 pub(crate) fn branch(branch: &routing::Branch) -> Branch<'_> {
@@ -149,4 +161,28 @@ fn webhook(context: &Context<'_>, receiver: &str) -> Value {
             "follow_redirects": false,
         },
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{fixture, render, surely_same};
+    use serde_json::json;
+    use watchkeep_model::{Kind, NodeId};
+
+    #[test]
+    fn only_the_first_subscriber_changes_the_configuration() {
+        let mut state = fixture::cluster(1);
+        for (name, is_same) in [("ann", false), ("bo", true)] {
+            let before = state.clone();
+            fixture::put(
+                &mut state,
+                Kind::Contact,
+                name,
+                json!({"subscriptions": {"alerts": "critical"}}),
+            );
+            let [old, new] =
+                [&before, &state].map(|it| render(it, NodeId(1), &fixture::facts()).unwrap());
+            assert_eq!((old == new, surely_same(&before, &state)), (is_same, is_same), "{name}");
+        }
+    }
 }

@@ -53,7 +53,7 @@ pub struct Notified {
     pub receiver: String,
     /// For people; its name where it has none.
     pub title: String,
-    /// The titles of its channels and of its rotation.
+    /// The titles of its channels, contacts, teams and rotation.
     pub channels: Vec<String>,
     /// The escalation steps: the delay, and the title of who is notified.
     pub steps: Vec<(String, String)>,
@@ -210,11 +210,14 @@ impl<'a> Side<'a> {
 
     fn channels(&self, receiver: &str) -> Vec<String> {
         let spec = self.state.get(Kind::Receiver, receiver).map(|receiver| &receiver.spec);
-        let channels = spec.and_then(|spec| spec.get("channels")?.as_array());
-        let names = channels.into_iter().flatten().filter_map(|name| name.as_str());
-        let channels = names.map(|name| self.title(Kind::Channel, name));
+        let lists =
+            [("channels", Kind::Channel), ("contacts", Kind::Contact), ("teams", Kind::Team)];
+        let listed = lists.into_iter().flat_map(|(field, kind)| {
+            let names = spec.and_then(|spec| spec.get(field)?.as_array()).into_iter().flatten();
+            names.filter_map(move |name| Some(self.title(kind, name.as_str()?)))
+        });
         let rotation = spec.and_then(|spec| spec.get("rotation")?.as_str());
-        channels.chain(rotation.map(|name| self.title(Kind::Rotation, name))).collect()
+        listed.chain(rotation.map(|name| self.title(Kind::Rotation, name))).collect()
     }
 }
 

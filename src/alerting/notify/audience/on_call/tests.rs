@@ -2,9 +2,11 @@
 
 use super::*;
 use crate::{
+    audience::people,
     cluster::{Cluster as _, Rows as _},
     flow_tests::{Node, declared, within},
     receipt::State,
+    record::episode::read_episode,
     testing::{
         Shared,
         decisions::{Decisions, at},
@@ -178,4 +180,32 @@ async fn a_refused_message_arrives_by_the_next_channel_and_both_have_receipts() 
     // The preferred one is tried first again.
     let end = node.ended(3).await.remove(2);
     assert_eq!((end.channel.as_str(), end.about), ("chat", NotificationKind::Resolved));
+}
+
+#[tokio::test]
+async fn the_people_of_a_receiver_are_notified_once_over_their_own_channels() {
+    use NotificationKind::{Firing, Resolved};
+    let mut declared = site(ann());
+    declared.put(
+        Kind::Channel,
+        "mail",
+        json!({"type": "mail", "host": "127.0.0.1", "from": "w@h"}),
+    );
+    declared.put(Kind::Team, "web", json!({"members": ["ann", "cho"]}));
+    declared.put(
+        Kind::Receiver,
+        "ops",
+        json!({"channels": ["mail"], "contacts": ["ann"], "teams": ["web"]}),
+    );
+    let decisions = Decisions::new(declared);
+    decisions.post("firing", 0, 1).await;
+    decisions.post("firing", 0, 2).await;
+    let sent = queued(&decisions);
+    assert_eq!(destinations(&sent), [("ann-1", Firing), ("mail", Firing)]);
+
+    let failed = sent.iter().find(|it| it.channel == "ann-1").unwrap();
+    let episode = read_episode(&*decisions.0, failed.items[0]).unwrap().unwrap();
+    let next = people::pass_on(&decisions.0.state(), failed, &[episode], at(3));
+    assert_eq!(next.unwrap().channel, "ann-2");
+    assert_eq!(decisions.post("resolved", 0, 4).await, [Resolved, Resolved]);
 }

@@ -2,7 +2,7 @@
 
 use super::{Audience, Entry, Plan, PlanInput, Planner};
 use crate::{
-    audience::destination::{Destination, in_parts, record_start},
+    audience::destination::{Destination, OnCallChoice, in_parts, record_start},
     record::{delivery::Delivery, episode::expiry},
 };
 use watchkeep_channel::{
@@ -22,8 +22,11 @@ impl Planner<'_, '_> {
             let begun: Vec<Item> = begun.collect();
             self.queue(if begun.is_empty() { Repeat } else { Firing }, audience, &firing);
             let is_added = audience == Audience::Added;
-            let reached =
-                self.input.destinations.iter().filter(|it| !is_added || it.on_call().is_none());
+            let reached = self
+                .input
+                .destinations
+                .iter()
+                .filter(|it| !is_added || it.chosen != OnCallChoice::OnCall);
             for entry in &firing {
                 self.episodes.update(entry.item.fingerprint, |it| {
                     record_start(it, receiver, reached.clone())

@@ -1,5 +1,6 @@
 use super::*;
 use crate::{
+    audience::subscribers,
     flow_tests::{Node, declared, within},
     record::{episode::latest_episode, handling::ActionRequest},
     testing::{
@@ -206,4 +207,66 @@ async fn only_a_notified_alert_that_is_as_severe_takes_over_from_one_without_dat
         take_due(&*decisions.0, &table, at(11)).await.unwrap();
         assert_eq!(decisions.queued().len() == 1, takes_over, "{severity} {receiver:?}");
     }
+}
+
+/// Only Ann and Bo get mail: Cho is confined, Dee is disabled, Eve has no account, and `ops` reaches Fay anyway.
+fn with_subscribers() -> Decisions {
+    let mut declared = Declared::new();
+    declared.put(
+        Kind::Channel,
+        "mail",
+        json!({"type": "mail", "host": "127.0.0.1", "from": "w@h"}),
+    );
+    declared.put(Kind::Project, "shop", json!({}));
+    declared.put(Kind::Receiver, "ops", json!({"contacts": ["fay"]}));
+    declared.put(Kind::Route, "all", json!({"receiver": "ops"}));
+    for name in ["ann", "bo", "cho", "dee", "eve", "fay"] {
+        let alerts = if name == "bo" { "unacknowledged" } else { "critical" };
+        let subscriptions = json!({"alerts": alerts, "language": "zh"});
+        declared.put(
+            Kind::Contact,
+            name,
+            json!({"mail": format!("{name}@h"), "subscriptions": subscriptions}),
+        );
+        declared.put(Kind::User, name, json!({"role": "viewer", "disabled": name == "dee"}));
+    }
+    declared.put(Kind::User, "bo", json!({"role": "operator"}));
+    declared.put(Kind::User, "cho", json!({"role": "viewer", "scope": ["project=\"shop\""]}));
+    declared.remove(Kind::User, "eve");
+    Decisions::new(declared)
+}
+
+#[tokio::test]
+async fn subscribers_get_the_start_and_end_of_what_they_may_see() {
+    use NotificationKind::{Firing, Resolved};
+    let (decisions, ann, bo) = (with_subscribers(), "subscriber/ann", "subscriber/bo");
+    for minute in [1, 10] {
+        decisions.post_to(SUBSCRIBERS, "firing", 0, minute).await;
+        assert_eq!(decisions.escalate_at(minute).await, expected(&[(ann, Firing)]));
+    }
+    assert_eq!(decisions.escalate_at(11).await, expected(&[(ann, Firing), (bo, Firing)]));
+    assert_eq!(latest_episode(&*decisions.0, x()).unwrap().unwrap().receivers().count(), 0);
+    decisions.post_to(SUBSCRIBERS, "resolved", 0, 12).await;
+    let all = [(ann, Firing), (ann, Resolved), (bo, Firing), (bo, Resolved)];
+    assert_eq!(decisions.queued(), expected(&all));
+}
+
+#[tokio::test]
+async fn an_acknowledgement_stops_only_the_delayed_subscription() {
+    let decisions = with_subscribers();
+    decisions.post_to(SUBSCRIBERS, "firing", 0, 1).await;
+    decisions.act(act("fay", 1, TAKE), 0).await;
+    assert_eq!(
+        decisions.escalate_at(11).await,
+        expected(&[("subscriber/ann", NotificationKind::Firing)])
+    );
+}
+
+#[tokio::test]
+async fn mail_to_a_subscriber_has_their_language_and_their_rights() {
+    let state = subscribers::localized(with_subscribers().0.state(), "subscriber/ann", "mail");
+    assert_eq!(state.get(Kind::Channel, "mail").unwrap().spec["language"], "zh");
+    let may = ["subscriber/ann", "subscriber/bo", "ops"]
+        .map(|receiver| subscribers::may_acknowledge(&state, receiver, &BTreeMap::new()));
+    assert_eq!(may, [false, true, true]);
 }

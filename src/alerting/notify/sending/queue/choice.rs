@@ -3,7 +3,10 @@
 use super::{Entry, Lane, LaneKey, Queue, Task};
 use crate::{
     audience::admins::ADMINS,
-    record::delivery::{Delivery, DeliveryId},
+    record::{
+        delivery::{Delivery, DeliveryId},
+        person::is_subscription,
+    },
     sending::schedule::{Tuning, has_fallback},
 };
 use watchkeep_channel::{
@@ -181,7 +184,8 @@ impl Queue {
         let belongs = |id: &DeliveryId| {
             let new = self.entries.get(id).map(|entry| &entry.delivery);
             new.filter(|it| it.changes.is_none()).is_some_and(|it| {
-                let followed = has_fallback(it).then_some(it.receiver.as_str());
+                let is_separate = has_fallback(it) || is_subscription(&it.receiver);
+                let followed = is_separate.then_some(it.receiver.as_str());
                 // A paid message has few attempts, and is dropped when its alerts end: no other shares that.
                 let is_paid_retry = channel::is_paid(&it.kind) && it.n_attempts > 0;
                 let paid_retry = is_paid_retry.then(|| it.status());

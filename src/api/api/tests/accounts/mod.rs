@@ -5,6 +5,7 @@ mod account_data;
 mod audit;
 mod delegation;
 mod oidc;
+mod people;
 mod provider;
 mod roles;
 mod sessions;

@@ -262,7 +262,8 @@ fn mentioned(mention: &[String], is_valid: impl Fn(&str) -> bool, hint: &'static
 }
 
 /// Whether `text` can be an id at another service: short, and without markup characters.
-fn is_id(text: &str) -> bool {
+#[must_use]
+pub fn is_id(text: &str) -> bool {
     let is_valid =
         |c: char| c.is_ascii_alphanumeric() || matches!(c, '+' | '-' | '_' | '.' | '$' | ':' | '@');
     !text.is_empty() && text.len() <= 64 && text.chars().all(is_valid)

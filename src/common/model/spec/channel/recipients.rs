@@ -22,17 +22,25 @@ pub struct People<'a> {
 enum AddressKind {
     Mail,
     Phone,
+    Wechat,
     /// An id at the service, which our contacts do not have.
     ServiceId,
 }
 
 impl People<'_> {
+    /// Whether the channel has no recipients of its own.
+    #[must_use]
+    pub const fn is_empty(&self) -> bool {
+        self.to.is_empty() && self.contacts.is_empty()
+    }
+
     /// A contact's address for this channel; `None` if it has none.
     #[must_use]
     pub fn address_of(&self, contact: &Contact) -> Option<String> {
         match self.by {
             AddressKind::Mail => contact.mail.clone(),
             AddressKind::Phone => contact.phone.clone(),
+            AddressKind::Wechat => contact.wechat.clone(),
             AddressKind::ServiceId => None,
         }
     }
@@ -42,6 +50,7 @@ impl People<'_> {
     pub const fn wanted(&self) -> &'static str {
         match self.by {
             AddressKind::Mail => "mail address",
+            AddressKind::Wechat => "WeChat ID",
             AddressKind::Phone | AddressKind::ServiceId => "telephone number",
         }
     }
@@ -66,6 +75,10 @@ impl Channel {
             Some(People { by: AddressKind::ServiceId, .. }) => {
                 Err(ContactUnreachable::SharedChannel)
             }
+            // A channel for one follower is that person's own.
+            Some(People { by: AddressKind::Wechat, to: [only], contacts: [] }) => {
+                Ok(contact.wechat.as_ref().unwrap_or(only).clone())
+            }
             Some(people) => {
                 people.address_of(contact).ok_or(ContactUnreachable::NoAddress(people.wanted()))
             }
@@ -85,7 +98,7 @@ impl Channel {
             Self::TwilioVoice(it) => people(&it.to, &it.contacts, AddressKind::Phone),
             Self::DingtalkApp(it) => people(&it.to, &[], AddressKind::ServiceId),
             Self::FeishuApp(it) => people(&it.to, &[], AddressKind::ServiceId),
-            Self::Wechat(it) => people(&it.to, &[], AddressKind::ServiceId),
+            Self::Wechat(it) => people(&it.to, &it.contacts, AddressKind::Wechat),
             _ => None,
         }
     }

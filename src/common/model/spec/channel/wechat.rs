@@ -16,7 +16,11 @@ settings! {
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         pub params: BTreeMap<String, TemplateWord>,
         /// Open ids of followers. Each has a delivery of its own.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub to: Vec<String>,
+        /// Names of contacts with a WeChat ID.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub contacts: Vec<String>,
         /// Name of the secret that holds the token of the account's server configuration. With it, WeChat reports
         /// failed deliveries, and a fallback channel takes over.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -42,6 +46,10 @@ impl Wechat {
 
     pub(super) fn faults(&self) -> Faults {
         let mut faults = recipients(&self.to, is_id, "must be the open ID of a follower");
+        // A shared channel can serve as the personal channel of any contact.
+        if self.to.is_empty() && (self.project.is_none() || !self.contacts.is_empty()) {
+            faults.clear();
+        }
         for (field, text) in [("app_id", &self.app_id), ("template", &self.template)] {
             if !is_id(text) {
                 faults.push((field.to_owned(), "must be the ID shown by WeChat"));
