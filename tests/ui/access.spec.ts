@@ -10,24 +10,24 @@ test.afterAll(async ({ playwright, place, signedIn }) => {
     extraHTTPHeaders: { "X-WK-Request": "1", Origin: new URL(place.url).origin },
   });
   await api.delete(`/api/v1/users/${stem}`);
+  await api.delete(`/api/v1/contacts/${stem}`);
   await api.delete(`/api/v1/tokens/${stem}`);
   await api.delete(`/api/v1/projects/${stem}`);
   await api.dispose();
 });
 
-test("an account is added, confined, disabled and deleted, and each of it is recorded", async ({ page, api }) => {
+test("a person is invited, their account is changed and deleted, and each of it is recorded", async ({ page, api }) => {
   const project = { kind: "project", name: stem, spec: {} };
   expect((await api.put(`/api/v1/projects/${stem}`, { data: project })).ok()).toBe(true);
-  await page.goto("/system/users");
+  await page.goto("/people");
   await expectNoSidewaysScroll(page);
   await expectAccessible(page);
   await picture(page, "users");
-  await page.getByRole("button", { name: "Add an account" }).click();
-  const dialog = page.getByRole("dialog", { name: "New account" });
-  await dialog.getByRole("textbox", { name: "Name", exact: true }).fill("Not A Name");
-  await dialog.getByRole("button", { name: "Add an account" }).click();
-  await expect(dialog.getByRole("textbox", { name: "Name", exact: true })).toHaveAttribute("aria-invalid", "true");
+  await page.getByRole("link", { name: "Add person" }).click();
+  const dialog = page.getByRole("dialog", { name: "Add person" });
   await dialog.getByRole("textbox", { name: "Name", exact: true }).fill(stem);
+  await dialog.getByLabel("Create a sign-in").check();
+  await expect(dialog.getByRole("textbox", { name: "Username" })).toHaveValue(stem);
   await dialog.getByRole("combobox", { name: "Projects" }).fill(stem);
   await page.getByRole("option", { name: stem, exact: true }).click();
   // The list stays open for more.
@@ -35,14 +35,15 @@ test("an account is added, confined, disabled and deleted, and each of it is rec
   await expect(dialog.getByText(`Selects 1 project: ${stem}`)).toBeVisible();
   await expectAccessible(page);
   await picture(page, "user-new");
-  await dialog.getByRole("button", { name: "Add an account" }).click();
+  await dialog.getByRole("button", { name: "Save" }).click();
   const password = await dialog.locator("code").innerText();
   expect(password.length).toBeGreaterThan(15);
   await dialog.getByRole("button", { name: "Done" }).click();
 
   const made = await (await api.get(`/api/v1/users/${stem}`)).json();
   expect(made.spec.scope).toEqual([`project="${stem}"`]);
-  await page.getByRole("link", { name: stem }).click();
+  const row = page.getByRole("row").filter({ hasText: stem });
+  await row.getByRole("link", { name: "Add address" }).click();
   const drawer = page.getByRole("dialog", { name: stem });
   await expectAccessible(page);
   await picture(page, "user");
@@ -58,23 +59,24 @@ test("an account is added, confined, disabled and deleted, and each of it is rec
   await expectAccessible(page);
   await expectNoSidewaysScroll(page);
   await picture(page, "user-elsewhere");
+  await drawer.getByLabel("Phone number").fill("+49 30 123-4567");
   await drawer.getByRole("button", { name: "Save" }).click();
-  const also = async () => (await (await api.get(`/api/v1/users/${stem}`)).json()).spec.also;
-  await expect.poll(also).toEqual([{ role: "operator", scope: [`project="${stem}-2"`] }]);
-  await expect(page.getByRole("row").filter({ hasText: stem }).getByText(`Also: Operator for project="${stem}-2"`)).toBeVisible();
+  await expect(row).toContainText(`Operator: ${stem}-2`);
+  await expect(row).toContainText("+49301234567");
+  await page.goto(`/system/users/${stem}`);
   await drawer.getByRole("button", { name: `Remove the role Operator for project="${stem}-2"` }).click();
-  await drawer.getByRole("button", { name: "Save" }).click();
-  await expect.poll(also).toEqual([]);
   await drawer.getByLabel("Disabled").check();
   await drawer.getByRole("button", { name: "Save" }).click();
-  await expect(page.getByRole("row").filter({ hasText: stem }).getByText("Disabled")).toBeVisible();
-  await drawer.getByRole("button", { name: "Delete", exact: true }).click();
+  await expect(row).toContainText("Disabled");
+  expect((await (await api.get(`/api/v1/users/${stem}`)).json()).spec.also).toEqual([]);
+  await row.getByRole("link", { name: stem }).click();
+  await drawer.getByRole("button", { name: "Delete account" }).click();
   await page.getByRole("button", { name: `Delete ${stem}` }).click();
-  await expect(page.getByRole("link", { name: stem })).toBeHidden();
+  await expect(row).not.toContainText("Disabled");
 
   const records = await (await api.get(`/api/v1/audit?q=${stem}`)).json();
   const verbs = records.items.map((record: { verb: string }) => record.verb);
-  expect(verbs).toEqual(["change", "change", "change", "change", "password-set", "change", "change"]);
+  expect(verbs).toEqual(["change", "change", "change", "password-set", "change", "change", "change"]);
   expect(JSON.stringify(records)).not.toContain(password);
 });
 

@@ -30,10 +30,9 @@ test.afterAll(async ({ playwright, place, signedIn }) => {
   await api.dispose();
 });
 
-const heading = { en: "Accounts & access", zh: "账号与权限" };
+const heading = { en: "Access", zh: "访问权限" };
 lookAt([
-  { name: "users", path: "/system/users", ...heading },
-  { name: "user", path: "/system/users/admin", ...heading, drawer: true },
+  { name: "user", path: "/people/user/admin", en: "People", zh: "人员", drawer: true },
   { name: "tokens", path: "/system/users?tab=tokens", ...heading },
   { name: "roles", path: "/system/users?tab=roles", ...heading },
   { name: "role", path: `/system/users/role/${seen}?tab=roles`, ...heading, drawer: true, isDefault: true },
@@ -82,7 +81,7 @@ test("a role is made, given to somebody, counts at once, and cannot go while it 
   await expectNoSidewaysScroll(page);
   await picture(page, "roles-made");
 
-  await page.getByRole("link", { name: "Accounts", exact: true }).click();
+  await page.goto("/people");
   await page.getByRole("link", { name: person }).click();
   const account = page.getByRole("dialog", { name: person });
   await account.getByRole("combobox", { name: "Role" }).click();
@@ -90,9 +89,8 @@ test("a role is made, given to somebody, counts at once, and cannot go while it 
   await expect(account.getByText(/Can also change: department/)).toBeVisible();
   await account.getByRole("button", { name: "Save" }).click();
   await expect.poll(write).toBe(200);
-  await account.getByRole("button", { name: "Close" }).click();
 
-  await page.getByRole("link", { name: "Roles", exact: true }).click();
+  await page.goto("/system/users?tab=roles");
   await expect(row).toContainText(person);
   await row.getByRole("link").click();
   const held = page.getByRole("dialog", { name: stem });

@@ -39,7 +39,7 @@ interface ChannelNewSearch {
   type?: string | undefined;
 }
 
-const peopleTabs = ["contacts", "receivers"] as const;
+const peopleTabs = ["receivers"] as const;
 export type PeopleTab = (typeof peopleTabs)[number];
 const silenceStates = ["active", "pending", "expired"] as const;
 const receiptStates = ["pending", "delivered", "accepted", "failed", "merged"] as const;
@@ -66,18 +66,18 @@ const people = createRoute({
   getParentRoute: () => root,
   path: "/people",
   validateSearch: (raw: search.Raw): PeopleSearch => ({ tab: search.oneOf(peopleTabs, raw.tab) }),
-  component: screen(() => import("../screens/people/People"), "People", "people"),
+  component: screen(() => import("../screens/people/People"), "People", "people", "users"),
 });
 const peopleObject = () => import("../screens/people/PeopleObject");
 const peopleNew = createRoute({
   getParentRoute: () => people,
   path: "$kind",
-  component: screen(peopleObject, "PeopleObject", "people", "channels", "oncall"),
+  component: screen(peopleObject, "PeopleObject", "people", "users", "account", "channels", "oncall"),
 });
 const peopleOne = createRoute({
   getParentRoute: () => people,
   path: "$kind/$name",
-  component: screen(peopleObject, "PeopleObject", "people", "channels", "oncall"),
+  component: screen(peopleObject, "PeopleObject", "people", "users", "account", "channels", "oncall"),
 });
 
 const onCall = createRoute({

@@ -1,5 +1,5 @@
 /** Addresses of the settings, accounts, the audit, the topology and long-term storage. */
-import { createRoute } from "@tanstack/react-router";
+import { createRoute, redirect } from "@tanstack/react-router";
 import { root } from "./root";
 import { screen } from "./screen";
 import * as search from "./search";
@@ -17,7 +17,7 @@ interface UsersSearch {
 }
 
 const outcomes = ["done", "refused"] as const;
-const usersTabs = ["tokens", "roles", "sign_in"] as const;
+const usersTabs = ["roles", "sign_in"] as const;
 export type UsersTab = (typeof usersTabs)[number];
 
 const audit = createRoute({
@@ -52,7 +52,9 @@ const users = createRoute({
 const user = createRoute({
   getParentRoute: () => users,
   path: "$name",
-  component: screen(() => import("../screens/users/UserOne"), "UserOne", "users", "account"),
+  beforeLoad: ({ params }) => {
+    throw redirect({ to: "/people/$kind/$name", params: { kind: "user", name: params.name }, replace: true });
+  },
 });
 const roleOne = () => import("../screens/users/RoleOne");
 const roleNew = createRoute({

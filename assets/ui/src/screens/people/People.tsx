@@ -1,4 +1,4 @@
-/** Who can be notified: teams with their members, contacts, and receivers with their channels. */
+/** Who can be notified: people, their teams, and receivers. */
 import { IconPlus } from "@tabler/icons-react";
 import { getRouteApi, Link, Outlet } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
@@ -6,19 +6,18 @@ import { useMayChange } from "../../app/session";
 import { ButtonLink } from "../../parts/links";
 import { Page } from "../../parts/Page";
 import { Tabs, tab as tabClass } from "../../parts/Tabs";
-import { Contacts } from "./Contacts";
+import { PeopleTable } from "./PeopleTable";
 import { Receivers } from "./Receivers";
 import { Teams } from "./Teams";
 
 const route = getRouteApi("/people");
-const kinds = { teams: "team", contacts: "contact", receivers: "receiver" } as const;
 
 export function People() {
   const { t } = useTranslation();
   const { tab } = route.useSearch();
-  const tabs = [undefined, "contacts", "receivers"] as const;
-  const shown = tab ?? "teams";
-  const may = useMayChange(kinds[shown]);
+  const tabs = [undefined, "receivers"] as const;
+  const kind = tab ? "receiver" : "contact";
+  const may = useMayChange(kind);
   return (
     <Page
       title={t("people.title")}
@@ -27,11 +26,11 @@ export function People() {
         may ? (
           <ButtonLink
             to="/people/$kind"
-            params={{ kind: kinds[shown] }}
+            params={{ kind }}
             search={true}
             leftSection={<IconPlus size={16} aria-hidden />}
           >
-            {t(`people.new.${shown}`)}
+            {t(tab ? "people.new.receivers" : "people.new.person")}
           </ButtonLink>
         ) : null
       }
@@ -39,20 +38,19 @@ export function People() {
       <Tabs label={t("people.title")}>
         {tabs.map((each) => (
           <Link
-            key={each ?? "teams"}
+            key={each ?? "people"}
             to="/people"
             search={(before) => ({ ...before, tab: each })}
             className={tabClass}
             // Without this, the first tab, which has no URL parameter, is always active.
             activeOptions={{ explicitUndefined: true }}
           >
-            {t(`people.tab.${each ?? "teams"}`)}
+            {t(each ? "people.tab.receivers" : "people.title")}
           </Link>
         ))}
       </Tabs>
-      {shown === "teams" ? <Teams /> : null}
-      {shown === "contacts" ? <Contacts /> : null}
-      {shown === "receivers" ? <Receivers /> : null}
+      {tab ? <Receivers /> : <PeopleTable />}
+      {tab ? null : <Teams />}
       <Outlet />
     </Page>
   );

@@ -1,9 +1,9 @@
-/** The drawer of a team, contact or receiver: new, or as it is. */
+/** The drawer of a person, team or receiver. */
 import { useNavigate, useParams } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
 import { Missing } from "../../app/Missing";
 import { ObjectPanel } from "../../parts/form/ObjectPanel";
-import { ContactForm } from "./ContactForm";
+import { PersonPanel } from "./PersonPanel";
 import { ReceiverForm } from "./ReceiverForm";
 import { TeamForm } from "./TeamForm";
 
@@ -21,11 +21,8 @@ export function PeopleObject() {
         </ObjectPanel>
       );
     case "contact":
-      return (
-        <ObjectPanel key={name} kind="contact" title={t("people.new.contacts")} {...common}>
-          {(existing) => <ContactForm existing={existing} close={leave} />}
-        </ObjectPanel>
-      );
+    case "user":
+      return <PersonPanel key={name} by={kind} {...common} />;
     case "receiver":
       return (
         <ObjectPanel key={name} kind="receiver" title={t("people.new.receivers")} {...common}>

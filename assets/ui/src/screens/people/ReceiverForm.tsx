@@ -1,4 +1,4 @@
-/** A receiver: the channels that get every notification sent to it. */
+/** A receiver: the people and channels that get every notification sent to it. */
 import { Group } from "@mantine/core";
 import { lazy, useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -24,6 +24,8 @@ interface Draft {
   title: string;
   /** None = it is shared. */
   project: string;
+  contacts: string[];
+  teams: string[];
   channels: string[];
   /** Used when one of the channels fails. */
   fallback: string[];
@@ -34,11 +36,11 @@ interface Draft {
 }
 
 /** Fields that the form does not show are preserved. */
-const shown = ["title", "project", "channels", "fallback", "rotation", "template"];
+const shown = ["title", "project", "contacts", "teams", "channels", "fallback", "rotation", "template"];
 
-const faultsOf = ({ name, channels, rotation }: Draft): Faults<Draft> => ({
+const faultsOf = ({ name, contacts, teams, channels, rotation }: Draft): Faults<Draft> => ({
   name: first([name !== "", "required"], [isName(name), "name"]),
-  channels: first([channels.length > 0 || rotation !== "", "required"]),
+  contacts: first([[...contacts, ...teams, ...channels, rotation].some(Boolean), "required"]),
 });
 
 interface ReceiverFormProps {
@@ -54,6 +56,8 @@ export function ReceiverForm({ existing, close }: ReceiverFormProps) {
     name: existing?.name ?? "",
     title: existing?.spec.title ?? "",
     project: existing ? (existing.spec.project ?? "") : owner,
+    contacts: existing?.spec.contacts ?? [],
+    teams: existing?.spec.teams ?? [],
     channels: existing?.spec.channels ?? [],
     fallback: existing?.spec.fallback ?? [],
     rotation: existing?.spec.rotation ?? "",
@@ -80,6 +84,8 @@ export function ReceiverForm({ existing, close }: ReceiverFormProps) {
           ),
           ...(draft.title.trim() === "" ? {} : { title: draft.title.trim() }),
           ...(draft.project === "" ? {} : { project: draft.project }),
+          ...(draft.contacts.length === 0 ? {} : { contacts: draft.contacts }),
+          ...(draft.teams.length === 0 ? {} : { teams: draft.teams }),
           channels: draft.channels,
           ...(draft.fallback.length === 0 ? {} : { fallback: draft.fallback }),
           ...(draft.rotation === "" ? {} : { rotation: draft.rotation }),
@@ -95,13 +101,20 @@ export function ReceiverForm({ existing, close }: ReceiverFormProps) {
         field={field}
       />
       <ObjectsSelect
+        kind="contact"
+        label={t("people.title")}
+        value={draft.contacts}
+        change={(contacts) => set({ contacts })}
+        field={field("contacts", t("people.receiver.contacts_help"))}
+      />
+      <ObjectsSelect kind="team" label={t("people.tab.teams")} value={draft.teams} change={(teams) => set({ teams })} />
+      <ObjectsSelect
         kind="channel"
         label={t("people.receiver.channels")}
         value={draft.channels}
         change={(channels) => set({ channels })}
         field={field("channels", t("people.receiver.channels_help"))}
         placeholder={t("form.choose")}
-        required={draft.rotation === ""}
       />
       <ObjectsSelect
         kind="channel"

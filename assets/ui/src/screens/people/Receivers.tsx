@@ -29,7 +29,7 @@ export function Receivers() {
       head={
         <tr>
           <th>{t("form.name")}</th>
-          <th>{t("people.receiver.channels")}</th>
+          <th>{t("people.receiver.notifies")}</th>
           <th>{t("sent.last")}</th>
           <th>{t("sent.test")}</th>
         </tr>
@@ -47,6 +47,7 @@ export function Receivers() {
             </Link>
           </TitleCell>
           <td>
+            {list(reach(receiver.name).people)}
             {reach(receiver.name).channels.map(({ name, title, to }) => (
               <div key={name}>
                 <Link to="/channels/$name" params={{ name }} className={cells.link}>

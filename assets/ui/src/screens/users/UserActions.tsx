@@ -87,7 +87,7 @@ function Delete({ user, close, gone }: { user: User; close: () => void; gone: ()
   const removal = useMutation({
     mutationFn: () => remove("users", user),
     onSuccess: gone,
-    onSettled: () => queries.invalidateQueries({ queryKey: ["users"] }),
+    onSettled: () => queries.invalidateQueries(),
   });
   return (
     <Dialog opened title={t("users.delete_title", { name })} close={close} size={520}>

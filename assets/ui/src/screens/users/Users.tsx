@@ -1,6 +1,6 @@
-/** Accounts, sign-in methods, API tokens and roles. */
+/** Sign-in methods, API tokens and roles. */
 import { Button } from "@mantine/core";
-import { IconKey, IconPlus, IconUserPlus } from "@tabler/icons-react";
+import { IconKey, IconPlus } from "@tabler/icons-react";
 import { getRouteApi, Link, Outlet } from "@tanstack/react-router";
 import { lazy, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -10,19 +10,18 @@ import { ButtonLink } from "../../parts/links";
 import { NeedsRight } from "../../parts/NeedsRight";
 import { Page } from "../../parts/Page";
 import { Tabs, tab as tabClass } from "../../parts/Tabs";
-import { Accounts } from "./Accounts";
 import { NewHolder } from "./NewHolder";
 import { Roles } from "./Roles";
 import { Tokens } from "./Tokens";
 
 const SignIn = lazy(() => import("./SignIn"));
 const route = getRouteApi("/system/users");
-const tabs = [undefined, "tokens", "roles", "sign_in"] as const;
+const tabs = [undefined, "roles", "sign_in"] as const;
 
 export function Users() {
   const { t } = useTranslation();
   const { tab: shown } = route.useSearch();
-  const [dialog, setDialog] = useState<"user" | "token" | null>(null);
+  const [isAdding, setAdding] = useState(false);
   const may = useMayChange("user");
   return (
     <Page
@@ -30,11 +29,7 @@ export function Users() {
       lead={t("users.lead")}
       actions={
         !may ? null : shown === undefined ? (
-          <Button leftSection={<IconUserPlus size={16} aria-hidden />} onClick={() => setDialog("user")}>
-            {t("users.add")}
-          </Button>
-        ) : shown === "tokens" ? (
-          <Button leftSection={<IconKey size={16} aria-hidden />} onClick={() => setDialog("token")}>
+          <Button leftSection={<IconKey size={16} aria-hidden />} onClick={() => setAdding(true)}>
             {t("users.token.add")}
           </Button>
         ) : shown === "roles" ? (
@@ -52,26 +47,25 @@ export function Users() {
         <Tabs label={t("users.title")}>
           {tabs.map((each) => (
             <Link
-              key={each ?? "accounts"}
+              key={each ?? "tokens"}
               to="/system/users"
               search={(before) => ({ ...before, tab: each })}
               className={tabClass}
               // Without this, the first tab, which has no URL parameter, is always active.
               activeOptions={{ explicitUndefined: true }}
             >
-              {t(`users.tab.${each ?? "accounts"}`)}
+              {t(`users.tab.${each ?? "tokens"}`)}
             </Link>
           ))}
         </Tabs>
-        {shown === undefined ? <Accounts /> : null}
-        {shown === "tokens" ? <Tokens /> : null}
+        {shown === undefined ? <Tokens /> : null}
         {shown === "roles" ? <Roles /> : null}
         {shown === "sign_in" ? (
           <Suspense fallback={<Loading />}>
             <SignIn />
           </Suspense>
         ) : null}
-        {dialog === null ? null : <NewHolder what={dialog} close={() => setDialog(null)} />}
+        {isAdding ? <NewHolder what="token" close={() => setAdding(false)} /> : null}
         <Outlet />
       </NeedsRight>
     </Page>
