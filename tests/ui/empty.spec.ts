@@ -69,7 +69,7 @@ test("a newcomer is notified of a website and a machine, and changes both", asyn
     const monitorPage = page.url();
     await page.setViewportSize({ width: 390, height: 844 });
     await page.goto("/alerts");
-    const row = page.getByRole("row", { name: /WebsiteDown/ });
+    const row = page.getByRole("row", { name: /Shop: HTTP 500.*WebsiteDown/ });
     await row.getByRole("button", { name: "Acknowledge" }).click();
     await expect(row).toContainText("admin");
     await expectNoSidewaysScroll(page);
@@ -84,6 +84,7 @@ test("a newcomer is notified of a website and a machine, and changes both", asyn
     site.status = 200;
     await expect(page.getByRole("row", { name: /Down: HTTP 500/ })).toContainText("admin");
     await expect.poll(() => messages.map((it) => it.split(" ")[0])).toEqual(["firing", "resolved"]);
+    expect(messages[1]).toBe("resolved WebsiteDown Shop: HTTP 500");
     await expect(state).toContainText(/Up for/);
     await picture(page, "empty-website-up");
   });
@@ -163,7 +164,7 @@ test("a newcomer is notified of a website and a machine, and changes both", asyn
       expect(items[0].spec).toMatchObject({ value: 100, matchers: [expect.stringMatching(/^mountpoint=/)] });
       await expect.poll(() => messages).toContainEqual(expect.stringMatching(/^firing HostDiskAlmostFull Front desk: /));
       await page.goto("/rules?q=HostDiskAlmostFull");
-      await page.getByRole("link", { name: "HostDiskAlmostFull" }).click();
+      await page.getByRole("link", { name: "Disk more than 90% full" }).click();
       await expect(page.getByRole("region", { name: "Exceptions" })).toContainText(/Front desk.*< 100/);
       // On a disk that is really over 90% full, the series from before the move to the project counts too, until it is stale.
       await expect(page.getByText(/^[12](firing|pending) now$/).first()).toBeVisible();

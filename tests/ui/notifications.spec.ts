@@ -173,7 +173,7 @@ test("a mail channel trusts a private CA, speaks a language, and keeps both", LO
   await form.getByRole("textbox", { name: "Name", exact: true }).fill(name);
   await form.getByLabel("Mail server").fill("127.0.0.25");
   await form.getByLabel("Sender").fill("alerts@example.org");
-  await form.getByRole("combobox", { name: "Other addresses" }).fill("li@example.org");
+  await form.getByRole("combobox", { name: "To", exact: true }).fill("li@example.org");
   await page.keyboard.press("Enter");
   await form.getByRole("combobox", { name: "Language" }).click();
   await page.getByRole("option", { name: "中文" }).click();

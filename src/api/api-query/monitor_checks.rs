@@ -204,6 +204,17 @@ fn checks(
     checks
 }
 
+/// The sentence for a rule of a pack, with its present number.
+pub(crate) fn rule_title(state: &DeclaredState, group: &str, index: usize, language: Language) -> Option<String> {
+    let (object, packs) = (state.get(Kind::RuleGroup, group)?, Packs::of(state));
+    let pack = packs.get(object.labels.get(PACK)?)?;
+    let rule = object.spec::<RuleGroup>()?.rules.get(index)?;
+    let parsed = AlertRule::of_expression(&rule.expr)?;
+    let text = check_text(pack, rule, &parsed)?;
+    let number = if text.text.en.contains("{}") { parsed.comparison()?.value } else { 0.0 };
+    Some(text.sentence(number, language))
+}
+
 /// The pack's sentence would be false for a rule that has been changed to measure something else.
 fn check_text<'p>(pack: &'p Pack, rule: &Rule, parsed: &AlertRule) -> Option<&'p CheckText> {
     let name = rule.alert.as_deref()?;

@@ -51,6 +51,9 @@ pub(crate) struct ObservedRule {
     index: usize,
     /// Name of the alert or of the recorded series.
     rule: String,
+    /// Its pack's sentence for it, such as `Disk more than 90% full`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    title: Option<String>,
     /// `alerting` or `recording`.
     kind: &'static str,
     /// The project of its group.
@@ -166,6 +169,7 @@ pub(crate) type Cache = SingleFlight<Observation>;
 async fn observed_rules(
     AxumState(state): AxumState<AppState>,
     ScopedDeps(deps): ScopedDeps,
+    headers: http::HeaderMap,
     Query(query): Query<RuleQuery>,
 ) -> Result<axum::Json<ObservedRules>, Problem> {
     let window = query.window()?;
@@ -182,7 +186,9 @@ async fn observed_rules(
     page.facets = facets;
     // All routes decide who is notified, also those that the client may not see.
     let audiences = cache.get(&deps.replicas(), &whole, alerting(&page.items)).await;
+    let language = watchkeep_web::language::of_response(&headers);
     for item in &mut page.items {
+        item.title = super::monitor_checks::rule_title(&whole, &item.group, item.index, language);
         let Some(all) = item.alerting.as_ref().and_then(|it| audiences.get(it)) else { continue };
         item.audiences = RuleAudience::list(&whole, all, &deps.visible);
         item.receivers_words = Some(RuleAudience::titles(&item.audiences));
@@ -340,6 +346,7 @@ fn item(
         group: group.to_owned(),
         index,
         rule: name.to_owned(),
+        title: None,
         kind: if rule.alert.is_some() { "alerting" } else { "recording" },
         project: spec.project.clone(),
         severity: severity.cloned().unwrap_or_default(),

@@ -191,6 +191,7 @@ fn an_episode() -> Episode {
 fn an_open_episode() -> Episode {
     let mut episode = an_episode();
     episode.alert.fingerprint = Fingerprint(0xfa);
+    episode.failing_since = Some(watchkeep_model::UnixMs(episode.span.starts_at.0 - 120_000));
     episode.alert.annotations = [("summary".to_owned(), "<b>db-01</b> is full".to_owned())].into();
     (episode.span.ends_at, episode.span.closed_at) = (None, None);
     episode

@@ -76,6 +76,7 @@ interface AlertStatus {
   state: AlertPhase;
   maintenance?: unknown;
   no_data?: boolean;
+  ending?: boolean;
   end_reason?: string | null;
 }
 
@@ -93,6 +94,9 @@ export function AlertStateChip({ alert }: { alert: AlertStatus }) {
     return (
       <Chip tone="unknown" icon={IconQuestionMark} text={t("health.unknown")} title={t("alerts.no_data")} />
     );
+  }
+  if (alert.ending && alert.state === "firing") {
+    return <Chip tone="pending" icon={IconClock} text={t("alerts.ending")} title={t("alerts.ending_help")} />;
   }
   const end = otherEnd(alert.end_reason);
   if (end) return <Chip tone="muted" icon={IconTag} text={t(`alerts.end.${end}`)} />;

@@ -7,6 +7,7 @@ use super::{
 use std::{collections::BTreeSet, time::Duration};
 use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_model::{
+    UnixMs,
     cluster::DeclaredState,
     job,
     label::Labels,
@@ -48,9 +49,9 @@ impl Signals {
         Self::query(replicas, state, &parts(state, ""), Evaluation::Now).await
     }
 
-    /// The latest values for the instances that `matcher` selects.
-    pub(crate) async fn of_some(replicas: &Replicas, state: &DeclaredState, matcher: &str) -> Self {
-        Self::query(replicas, state, &parts(state, matcher), Evaluation::Now).await
+    /// The values for the instances that `matcher` selects, by default the latest.
+    pub(crate) async fn of_some(replicas: &Replicas, state: &DeclaredState, matcher: &str, at: Option<UnixMs>) -> Self {
+        Self::query(replicas, state, &parts(state, matcher), at.map_or(Evaluation::Now, Evaluation::At)).await
     }
 
     /// Their worst values during `window`.

@@ -10,7 +10,8 @@ use watchkeep_channel::{
     alert::{Alert, Fingerprint},
     message::Item,
 };
-use watchkeep_model::Revision;
+use watchkeep_model::{Revision, UnixMs};
+use watchkeep_observe::rules::log::tracked;
 use watchkeep_store::{
     StoreError,
     command::{Change, Precondition, Space},
@@ -35,6 +36,8 @@ pub(crate) struct EpisodeBatch {
     latest: BTreeMap<Fingerprint, Entry>,
     /// Episodes that were followed by another within this batch.
     earlier: Vec<Entry>,
+    /// From the table of firings, for the episodes that begin.
+    failing_since: BTreeMap<Fingerprint, UnixMs>,
 }
 
 impl EpisodeBatch {
@@ -43,6 +46,8 @@ impl EpisodeBatch {
         if self.latest.contains_key(&alert) {
             return Ok(());
         }
+        let firing = tracked(|space, key| rows.row(space, key), alert)?;
+        self.failing_since.extend(firing.map(|it| (alert, it.failing_since())));
         let start = alert.0.to_be_bytes();
         let row =
             rows.rows(Space::Episode, &start, 1)?.pop().filter(|(key, ..)| key.starts_with(&start));
@@ -80,7 +85,9 @@ impl EpisodeBatch {
                 entry.episode.span = span;
             }
             _ => {
-                let episode = Episode::new(span, alert.clone());
+                let since = self.failing_since.get(&alert.fingerprint).copied();
+                let failing_since = since.filter(|at| span.floor <= Some(*at) && *at < span.starts_at);
+                let episode = Episode { failing_since, ..Episode::new(span, alert.clone()) };
                 let new = Entry { episode, revision: None, is_changed: true };
                 self.earlier.extend(self.latest.insert(alert.fingerprint, new));
             }
@@ -103,5 +110,33 @@ impl EpisodeBatch {
     pub(crate) fn changes(&self) -> Writes {
         let put = |it: &Episode| Change::PutRow(Space::Episode, episode_key(it.item()), encode(it));
         self.entries(true).map(|entry| (entry.condition(), put(&entry.episode))).unzip()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        cluster::Cluster as _,
+        flow_tests::declared,
+        record::episode::latest_episode,
+        testing::decisions::{Decisions, at, x},
+    };
+    use std::time::Duration;
+    use watchkeep_observe::rules::{State, track::TrackedAlert};
+
+    #[tokio::test]
+    async fn an_episode_keeps_the_first_failed_check_of_its_own_firing() {
+        let decisions = Decisions::new(declared(&[]));
+        let row = TrackedAlert::new(BTreeMap::new(), "g".to_owned(), State::Pending, at(1));
+        let key = [&b"s"[..], &x().0.to_be_bytes()[..]].concat();
+        let put = Change::PutRow(Space::AlertState, key.into(), encode(&row));
+        decisions.0.write("test", Vec::new(), vec![put], Duration::from_secs(1)).await.unwrap();
+        let latest = || latest_episode(&*decisions.0, x()).unwrap().unwrap();
+        decisions.post("firing", 3, 3).await;
+        assert_eq!((latest().failing_since, latest().span.starts_at), (Some(at(1)), at(3)));
+        decisions.post("resolved", 3, 5).await;
+        decisions.post("firing", 30, 30).await;
+        assert_eq!(latest().failing_since, None);
     }
 }

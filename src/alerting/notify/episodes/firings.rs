@@ -67,10 +67,7 @@ pub(crate) struct Arrival {
 
 /// Whether the alert links to the Prometheus of one of the nodes.
 pub(crate) fn has_own_link(alert: &Alert, state: &DeclaredState) -> bool {
-    state.members.values().any(|member| {
-        let path = alert.generator_url.strip_prefix(member.url.trim_end_matches('/'));
-        path.is_some_and(|path| path.starts_with("/prometheus/"))
-    })
+    crate::content::link::is_own(&alert.generator_url, state)
 }
 
 impl Table {

@@ -87,6 +87,9 @@ pub struct Episode {
     /// Its source had no data when it was last notified. Older nodes ignore it. Level 5.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub no_data: bool,
+    /// The first failed check, if that was before it fired. It is only shown. Older nodes ignore it. Level 7.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failing_since: Option<UnixMs>,
 }
 
 impl Episode {
@@ -94,7 +97,7 @@ impl Episode {
     #[must_use]
     pub fn new(span: Span, alert: Alert) -> Self {
         let (notified, people, channels) = Default::default();
-        Self { v: 1, span, alert, notified, people, channels, end_reason: None, no_data: false }
+        Self { v: 1, span, alert, notified, people, channels, end_reason: None, no_data: false, failing_since: None }
     }
 
     #[must_use]

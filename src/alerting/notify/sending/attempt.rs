@@ -47,10 +47,15 @@ pub(crate) async fn run(
     if !sending.cluster.may_send(&delivery.channel).await {
         return None;
     }
-    let episodes = match episodes(&*sending.cluster, &delivery) {
+    let mut episodes = match episodes(&*sending.cluster, &delivery) {
         Ok(episodes) => episodes,
         Err(error) => return not_attempted(&error),
     };
+    let had_episodes = !episodes.is_empty();
+    episodes.retain(|it| !updates::is_outdated(&*sending.cluster, it));
+    if had_episodes && episodes.is_empty() {
+        return discard(sending, &delivery, revision).await;
+    }
     let state =
         subscribers::localized(sending.cluster.state(), &delivery.receiver, &delivery.channel);
     let channel = match sending.channels.find(&state, &delivery.channel) {
@@ -116,6 +121,15 @@ pub(crate) async fn run(
         failing_template::report(sending, &delivery.receiver, failed).await;
     }
     Some(class)
+}
+
+/// Removes a delivery that has nothing left to say. Nothing has failed, so it leaves no receipt.
+async fn discard(sending: &SendingTerm, delivery: &Delivery, revision: Revision) -> Option<Class> {
+    sending.metrics.moved();
+    let key = delivery.id.key();
+    let unchanged = Precondition::Row(Space::Delivery, key.clone(), Some(revision));
+    settle(sending, vec![unchanged], vec![Change::DeleteRow(Space::Delivery, key)]).await;
+    None
 }
 
 /// A paid message that an alert fires is not retried once the alert is over.

@@ -20,21 +20,21 @@ use watchkeep_store::{
 /// The most receipts scanned, newest first. Services report within seconds.
 const MAX_SCANNED: usize = 500;
 
-/// The write that requeues the message on `channel` with the service's id `number`, as refused for `why`.
+/// The write that requeues the message on one of `channels` with the service's id `number`, as refused for `why`.
 /// `None` if there is no such message yet. Blocking for milliseconds.
 ///
 /// # Errors
 /// The storage failed.
 pub fn put_back(
     rows: &dyn Rows,
-    channel: &str,
+    channels: &[&str],
     number: &str,
     why: &str,
 ) -> Result<Option<Writes>, StoreError> {
     let end = format!(" ({number})");
     let is_match = |receipt: &Receipt| {
         let last = receipt.attempts.last().and_then(|attempt| attempt.outcome.as_ref());
-        receipt.channel == channel
+        channels.contains(&receipt.channel.as_str())
             && matches!(receipt.state, State::Delivered | State::Accepted)
             && last.is_some_and(|outcome| outcome.reason.ends_with(&end))
     };

@@ -171,7 +171,9 @@ impl TestSender {
     async fn send_to(&self, receiver: &str, destination: Destination, by: &str) -> TestResult {
         let now = UnixMs(now_unix_ms());
         let state = self.cluster.state();
+        let url = state.members.get(&self.cluster.node()).map_or("", |it| it.url.as_str());
         let episode = test_episode(
+            url.split('/').nth(2).unwrap_or("watchkeep"),
             by,
             crate::sending::updates::language_of(&state, &destination.channel),
             now,
@@ -245,10 +247,10 @@ fn nothing_sent(reason: String) -> Outcome {
     Outcome::new(Class::Rejected, reason.as_str()).because(Cause::Settings, reason.as_str())
 }
 
-/// An alert that no rule raised. It has an address like a real one, since some services refuse addresses.
-fn test_episode(by: &str, language: Language, now: UnixMs) -> Episode {
+/// An alert that no rule raised. It has the sending node's address, since some services refuse addresses.
+fn test_episode(address: &str, by: &str, language: Language, now: UnixMs) -> Episode {
     let labels = Labels::from(
-        [("alertname", "WatchkeepTest"), ("severity", "info"), ("instance", "192.0.2.1:9100")]
+        [("alertname", "WatchkeepTest"), ("severity", "info"), ("instance", address)]
             .map(|(name, value)| (name.to_owned(), value.to_owned())),
     );
     let summary = match language {

@@ -11,7 +11,7 @@ use crate::{
     receipt::{Named, Receipt, State},
     record::{
         delivery::{Delivery, DeliveryId},
-        episode::{Notified, episode_key, latest_episode},
+        episode::{Episode, Notified, episode_key, latest_episode, read_episode},
         handling::{self, Act, ActionRequest, Person, began},
     },
 };
@@ -30,6 +30,8 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
+/// The annotation by which an update names its firing.
+const FIRING: &str = "firing";
 /// Older binaries would send an edit as a new message.
 const LEVEL: u32 = 4;
 /// Actions within this time share one follow-up message.
@@ -62,6 +64,8 @@ pub fn of(
     };
     let sent = sent_receipts(rows, episode.item(), began(&episode.span))?;
     writes.1.extend(sent.iter().filter_map(|receipt| change(receipt, act.at)));
+    let monitors = watchkeep_model::monitor::all(state);
+    let monitor = monitors.of_alert(&episode.alert.labels).next().map(|it| it.title.clone());
     let mut lanes = BTreeSet::new();
     let needs_follow_up = |receipt: &&Receipt| {
         channel::takes_updates(&receipt.kind)
@@ -80,7 +84,7 @@ pub fn of(
         let Some(name) = receipts.iter().find_map(|it| named(it, episode.item())) else { continue };
         let push = Push {
             receiver: String::new(),
-            title: title(act, &alert_title(name), language),
+            title: title(act, &alert_title(name, monitor.as_deref()), language),
             text: act.text.clone(),
             severity: "info",
             links: Vec::new(),
@@ -91,6 +95,10 @@ pub fn of(
         line.notified =
             receipts.iter().map(|it| (it.receiver.clone(), Notified::at(act.at))).collect();
         line.alert.labels.remove("sender");
+        if !matches!(act.request, ActionRequest::Comment) {
+            let item = serde_json::to_string(&episode.item()).unwrap_or_default();
+            line.alert.annotations.insert(FIRING.to_owned(), item);
+        }
         let project = episode.alert.labels.get("project").cloned();
         line.alert.labels.extend(project.map(|project| ("project".to_owned(), project)));
         writes.1.push(Change::PutRow(Space::Episode, episode_key(line.item()), encode(&line)));
@@ -101,6 +109,13 @@ pub fn of(
         }
     }
     Ok(writes)
+}
+
+/// Whether `update` says who is handling an alert that has ended since.
+pub(crate) fn is_outdated(rows: &dyn Rows, update: &Episode) -> bool {
+    let item = update.alert.annotations.get(FIRING).filter(|_| update.is_update());
+    let firing = item.and_then(|it| read_episode(rows, serde_json::from_str(it).ok()?).ok()?);
+    firing.is_some_and(|it| it.span.ends_at.is_some())
 }
 
 /// The receipts of the messages that reported this firing, latest first.
@@ -214,9 +229,12 @@ pub(crate) fn language_of(state: &DeclaredState, channel: &str) -> Language {
     language.and_then(|it| serde_json::from_value(it).ok()).unwrap_or_default()
 }
 
-/// `DiskFull (db-1:9100)`
-fn alert_title(alert: &Named) -> String {
+/// `Checkout (WebsiteDown)`, or without a monitor `DiskFull (db-1:9100)`.
+fn alert_title(alert: &Named, monitor: Option<&str>) -> String {
     let name = alert.labels.get("alertname").map_or("", String::as_str);
+    if let Some(title) = monitor {
+        return format!("{title} ({name})");
+    }
     let place = watchkeep_model::monitor::place(&alert.labels);
     place.map_or_else(|| name.to_owned(), |place| format!("{name} ({place})"))
 }

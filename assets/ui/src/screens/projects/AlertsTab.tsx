@@ -7,12 +7,13 @@ import { useTranslation } from "react-i18next";
 import { alerts } from "../../api/queries";
 import type { Alert, ProjectHealth } from "../../api/types";
 import { Ago } from "../../parts/Ago";
+import { alertSince, alertText } from "../../parts/alertText";
 import { Card } from "../../parts/Card";
 import { AlertStateChip, SeverityChip } from "../../parts/Chip";
 import { Empty } from "../../parts/Empty";
 import { Loading } from "../../parts/Loading";
 import { Stale } from "../../parts/Stale";
-import { subjectOf, withSubject } from "../../parts/subjectOf";
+import { subjectOf } from "../../parts/subjectOf";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
 
@@ -68,17 +69,17 @@ function Row({ alert }: { alert: Alert }) {
       </td>
       <td>
         <Link to="/alerts/$fingerprint" params={{ fingerprint: alert.fingerprint }} className={cells.link}>
-          {alert.name}
+          {alertText(alert).title}
         </Link>
         <span className={cells.sub}>
-          {withSubject(alert.annotations.summary ?? "", alert) || subjectOf(alert)}
+          {alertText(alert).detail || subjectOf(alert)}
         </span>
       </td>
       <td>
         <AlertStateChip alert={alert} />
       </td>
       <td data-wide data-quiet>
-        <Ago at={alert.starts_at} />
+        <Ago at={alertSince(alert)} />
       </td>
     </tr>
   );

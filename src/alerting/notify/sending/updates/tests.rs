@@ -138,3 +138,13 @@ async fn a_message_whose_alert_was_taken_in_flight_is_edited_at_once() {
     write(&decisions, (vec![condition], vec![change])).await;
     assert!(overtaken(rows, &state, &message, chat, at(2)).is_some());
 }
+
+#[tokio::test]
+async fn an_update_is_outdated_once_its_alert_has_ended() {
+    let decisions = notified_alert().await;
+    does(&decisions, &act("ann", 2, TAKE)).await;
+    let update = episodes(&*decisions.0, &over(&decisions, "robot")).unwrap().remove(0);
+    assert!(!is_outdated(&*decisions.0, &update));
+    decisions.post("resolved", 0, 3).await;
+    assert!(is_outdated(&*decisions.0, &update));
+}
