@@ -19,7 +19,7 @@ const pages = [
   ["/rules", "Rules"],
   ["/routes", "Routes & policies"],
   ["/channels", "Channels"],
-  ["/people", "Receivers & teams"],
+  ["/people", "People"],
   ["/monitors", "Monitors"],
   ["/targets", "Targets"],
   ["/explore?e=up&view=table", "Explore"],

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use watchkeep_model::{UnixMs, label::Labels};
+use watchkeep_model::{UnixMs, label::{CRITICAL_SEVERITIES, Labels}};
 
 pub use watchkeep_model::fingerprint::{Fingerprint, NoFingerprint};
 
@@ -32,7 +32,7 @@ impl Severity {
     #[must_use]
     pub fn of(labels: &Labels) -> Self {
         match labels.get("severity").map(String::as_str) {
-            Some("critical" | "error" | "fatal" | "emergency" | "page") => Self::Critical,
+            Some(value) if CRITICAL_SEVERITIES.contains(&value) => Self::Critical,
             Some("info" | "none" | "notice" | "debug") => Self::Info,
             _ => Self::Warning,
         }

@@ -101,7 +101,8 @@ pub struct Channels {
     outside: Outside,
     secrets: SecretValue,
     picture_timeout: Duration,
-    built: Mutex<BTreeMap<String, CachedChannel>>,
+    /// By name and language, since subscribers get mail in their own.
+    built: Mutex<BTreeMap<(String, String), CachedChannel>>,
 }
 
 struct CachedChannel {
@@ -138,17 +139,18 @@ impl Channels {
     pub fn find(&self, state: &DeclaredState, name: &str) -> Result<OpenChannel, ChannelError> {
         let mut built = self.built.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(resource) = state.get(Kind::Channel, name) else {
-            built.remove(name);
+            built.retain(|(other, _), _| other != name);
             return Err(ChannelError::Missing(name.to_owned()));
         };
         let unusable = |reason: String| ChannelError::Unusable { channel: name.to_owned(), reason };
         if let Some(secret) = misused_secret(state, resource) {
-            built.remove(name);
+            built.retain(|(other, _), _| other != name);
             let reason = format!("secret `{secret}` is not of the same project as the channel");
             return Err(unusable(reason));
         }
         let guard = Guard::of(state);
-        if let Some(cached) = built.get(name)
+        let key = (name.to_owned(), resource.spec["language"].to_string());
+        if let Some(cached) = built.get(&key)
             && (cached.revision, &cached.guard) == (resource.revision, &guard)
         {
             return Ok(cached.open.clone());
@@ -164,7 +166,7 @@ impl Channels {
             kinds::open(settings, deps, &self.outside, self.picture_timeout).map_err(unusable)?;
         let open = OpenChannel { kind, channel, pictures, time_zone };
         let entry = CachedChannel { revision: resource.revision, guard, open: open.clone() };
-        built.insert(name.to_owned(), entry);
+        built.insert(key, entry);
         Ok(open)
     }
 }

@@ -8,7 +8,7 @@ use std::{
     time::Duration,
 };
 use tokio::time::{Instant, timeout_at};
-use watchkeep_model::{NodeId, heartbeat, label::Labels};
+use watchkeep_model::{NodeId, heartbeat, label::Labels, person::SUBSCRIBERS};
 use watchkeep_render::routing::NOBODY;
 use watchkeep_render::thresholds::link;
 use watchkeep_replica::{self as replica, QueryError, Replicas};
@@ -124,7 +124,7 @@ impl From<Gettable> for KnownAlert {
             starts_at: alert.starts_at,
             updated_at: alert.updated_at,
             generator_url: link::without_thresholds(&alert.generator_url).into_owned(),
-            receivers: receivers.filter(|name| name != NOBODY).collect(),
+            receivers: receivers.filter(|name| name != NOBODY && name != SUBSCRIBERS).collect(),
             silenced_by: alert.status.silenced_by,
             inhibited_by: alert.status.inhibited_by,
             ..Self::with(alert.fingerprint, alert.labels)

@@ -52,7 +52,7 @@ pub fn of_episode(episode: &Episode) -> KnownAlert {
         updated_at: episode.span.ends_at.unwrap_or(episode.span.seen_at).to_string(),
         generator_url: alert.generator_url.clone(),
         end_reason: episode.end_reason,
-        receivers: episode.notified.keys().cloned().collect(),
+        receivers: episode.receivers().map(|(name, _)| name.clone()).collect(),
         ..KnownAlert::with(alert.fingerprint.to_string(), alert.labels.clone())
     }
 }

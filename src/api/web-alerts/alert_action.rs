@@ -2,8 +2,8 @@
 
 use axum::http::StatusCode;
 use watchkeep_health::alert::KnownAlert;
-use watchkeep_model::{
-    Kind, UnixMs, audit::Note, cluster::DeclaredState, fingerprint::Fingerprint, spec,
+use watchkeep_model::{person::{account_of, contact_of},
+    UnixMs, audit::Note, cluster::DeclaredState, fingerprint::Fingerprint, spec,
 };
 use watchkeep_notify::{
     cluster::overlay::Overlay,
@@ -106,18 +106,18 @@ fn audit_note(note: &Note, fingerprint: Fingerprint, act: &Act) -> Note {
     Note { why, ..note.clone().about(format!("alert/{fingerprint}")) }
 }
 
-/// The person behind an account. A contact of the same name is the same person.
+/// The person behind an account.
 pub fn person(state: &DeclaredState, account: &str) -> Person {
-    let contact = contact_title(state, account);
+    let contact = contact_of(state, account).and_then(|it| contact_title(state, it.name.as_str()));
     let title = || Some(state.spec::<spec::User>(account)?.title.clone());
     let name = contact.or_else(title).filter(|title| !title.is_empty());
     Person { id: account.to_owned(), name: name.unwrap_or_else(|| account.to_owned()) }
 }
 
-/// The person behind a contact, identified by the account of the same name if there is one.
+/// The person behind a contact, identified by their account if they have one.
 pub fn contact(state: &DeclaredState, name: &str) -> Person {
-    let id = match state.get(Kind::User, name) {
-        Some(_) => name.to_owned(),
+    let id = match account_of(state, name) {
+        Some(account) => account.to_owned(),
         None => format!("contact/{name}"),
     };
     let title = contact_title(state, name).filter(|title| !title.is_empty());

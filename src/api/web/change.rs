@@ -325,7 +325,7 @@ pub fn submit_problem(error: SubmitError) -> Problem {
     }
 }
 
-fn conflict_problem(conflict: &Conflict) -> Problem {
+pub fn conflict_problem(conflict: &Conflict) -> Problem {
     match conflict.expected {
         Expect::Absent => {
             let detail = format!("{} already exists", conflict.key);

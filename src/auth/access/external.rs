@@ -97,6 +97,11 @@ impl Person {
         &self.title
     }
 
+    /// Those of their groups that had a role when they signed in.
+    pub fn groups(&self) -> &[String] {
+        &self.groups
+    }
+
     /// Whether it is the same person. Names are not compared, since a provider may reassign them.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
         let id = |it: &Self| (it.provider, it.source.clone(), it.subject.clone());

@@ -144,6 +144,14 @@ pub const LATER: &[Later] = &[
     Later { since: 6, kind: Kind::PackDefinition, path: "monitor/scrape" },
     Later { since: 6, kind: Kind::PackDefinition, path: "own/*/unless" },
     Later { since: 7, kind: Kind::Settings, path: "developers_edit_targets" },
+    Later { since: 7, kind: Kind::Contact, path: "wechat" },
+    Later { since: 7, kind: Kind::Contact, path: "user" },
+    Later { since: 7, kind: Kind::Contact, path: "groups" },
+    Later { since: 7, kind: Kind::Contact, path: "subscriptions" },
+    Later { since: 7, kind: Kind::Receiver, path: "contacts" },
+    Later { since: 7, kind: Kind::Receiver, path: "teams" },
+    Later { since: 7, kind: Kind::Channel, path: "(type=wechat)/-to" },
+    Later { since: 7, kind: Kind::Channel, path: "(type=wechat)/contacts" },
 ];
 
 impl fmt::Display for Later {

@@ -23,6 +23,7 @@ pub mod declared;
 pub mod owner;
 pub mod params;
 pub mod paths;
+pub mod people;
 pub mod projects;
 pub mod promql;
 pub mod request;

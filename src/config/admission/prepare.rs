@@ -6,6 +6,7 @@ use super::{
     request::Request,
     rules::confinement::{self, Narrowing},
     settings,
+    validate::normalize_phones,
 };
 use watchkeep_model::{Kind, cluster::DeclaredState, resource::Key};
 
@@ -39,6 +40,13 @@ pub(super) fn prepare(state: &DeclaredState, request: &mut Request) -> PreparedR
                     return !partial;
                 }
             },
+            Kind::Contact | Kind::Channel => {
+                let mut errors = normalize_phones(state, &mut put.declared);
+                errors.iter_mut().for_each(|error| locate(error, put));
+                let is_kept = errors.is_empty() || !partial;
+                prepared.errors.append(&mut errors);
+                return is_kept;
+            }
             _ => {}
         }
         true

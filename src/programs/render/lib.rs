@@ -72,7 +72,7 @@ pub use share::is_moving;
 pub use web_config::PROBER;
 
 use process::Frame;
-use watchkeep_model::{
+use watchkeep_model::{person::has_subscribers, 
     Kind, NodeId,
     cluster::{DeclaredState, Member},
     resource::Key,
@@ -95,7 +95,8 @@ const EXPORTERS_JOB: &str = "watchkeep:exporters";
 /// together with it, and its partner has its own.
 const CENTRAL_JOB: &str = "watchkeep:central";
 
-/// Kinds that rendering never reads: a change of theirs alone leaves every file as it is.
+/// Kinds that rendering never reads: a change of theirs alone leaves every file as it is. The one exception, which
+/// [`surely_same`] checks, is whether any contact subscribes to alerts.
 pub const NOT_READ: &[Kind] = &[
     Kind::Department,
     Kind::Contact,
@@ -118,7 +119,7 @@ pub const NOT_READ: &[Kind] = &[
 pub fn surely_same(old: &DeclaredState, new: &DeclaredState) -> bool {
     let read = Kind::ALL.iter().filter(|kind| !NOT_READ.contains(kind));
     let read: Vec<Kind> = read.copied().collect();
-    old.meta == new.meta && old.members == new.members && old.shares(new, &read)
+    old.meta == new.meta && old.members == new.members && old.shares(new, &read) && has_subscribers(old) == has_subscribers(new)
 }
 
 /// Why a state cannot be rendered.

@@ -27,6 +27,8 @@ const alsoAbout: Record<string, readonly string[]> = {
   "rule-groups": ["rules", "overview", "packs"],
   alerts: ["rules", "overview", "monitors"],
   targets: ["overview", "packs", "monitors"],
+  users: ["contacts"],
+  channels: ["contacts"],
   hosts: ["monitors"],
   exporters: ["packs", "monitors"],
   projects: ["overview"],

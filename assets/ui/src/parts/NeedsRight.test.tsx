@@ -48,9 +48,9 @@ describe("the form of something new", () => {
     ["/exporters/new", "Install an exporter", false, "Operator"],
     ["/sources/new", "Add source", false, "Operator"],
     ["/remote-storages/new", "Add remote storage", false, "Operator"],
-    ["/people/contact", "Add contact", false, "Operator"],
+    ["/people/contact", "Add person", false, "Operator"],
     ["/routes/inhibition", "Add inhibition", false, "Operator"],
-    ["/system/users", "Accounts & access", true, "Administrator"],
+    ["/system/users", "Access", true, "Administrator"],
   ])("%s is not shown to a role that may not save it", async (path, title, onPage, role) => {
     const shown = await open(path, title, onPage);
     expect(await shown.findByText(refused)).toBeInTheDocument();

@@ -12,6 +12,7 @@ export function ReachLine({ receiver }: { receiver: string }) {
     const channelType = type === "" ? title : t(wayKey(type));
     return to.length === 0 ? channelType : t("reach.to", { way: channelType, to: list(to) });
   });
+  if (reach.people.length > 0) ways.unshift(list(reach.people));
   if (reach.rotation) ways.push(t("nav.on_call"));
   return (
     <span className={style.line}>

@@ -9,6 +9,8 @@ export interface Reach {
   title: string;
   /** The channels in order, with their recipients. */
   channels: { name: string; title: string; type: string; to: string[] }[];
+  /** The titles of its contacts and teams. */
+  people: string[];
   /** The rotation whose person on call is also notified. */
   rotation?: string;
   known: boolean;
@@ -20,7 +22,8 @@ export function useReach(): (receiver: string) => Reach {
   // Channel URLs may hold secrets, so not everybody may read them.
   const channels = useQuery({ ...objects("channel"), enabled: useMayChange("channel") }).data?.items;
   const contacts = useQuery(objects("contact")).data?.items;
-  return (name) => reachOf(name, receivers ?? [], channels ?? [], contacts ?? []);
+  const teams = useQuery(objects("team")).data?.items;
+  return (name) => reachOf(name, receivers ?? [], channels ?? [], contacts ?? [], teams);
 }
 
 export function reachOf(
@@ -28,9 +31,10 @@ export function reachOf(
   receivers: readonly Objects["receiver"][],
   channels: readonly Objects["channel"][],
   contacts: readonly Objects["contact"][],
+  teams: readonly Objects["team"][] = [],
 ): Reach {
   const receiver = receivers.find((each) => each.name === name);
-  if (receiver === undefined) return { title: name, channels: [], known: false };
+  if (receiver === undefined) return { title: name, channels: [], people: [], known: false };
   const reached = (receiver.spec.channels ?? []).map((channel) => {
     const found = channels.find((each) => each.name === channel);
     if (found === undefined) return { name: channel, title: channel, type: "", to: [] };
@@ -41,8 +45,12 @@ export function reachOf(
       to: recipients(found.spec, contacts),
     };
   });
+  const people = [
+    ...contacts.filter((each) => receiver.spec.contacts?.includes(each.name)),
+    ...teams.filter((each) => receiver.spec.teams?.includes(each.name)),
+  ].map(titleOf);
   const rotation = receiver.spec.rotation ?? undefined;
-  return { title: titleOf(receiver), channels: reached, known: true, ...(rotation ? { rotation } : {}) };
+  return { title: titleOf(receiver), channels: reached, people, known: true, ...(rotation ? { rotation } : {}) };
 }
 
 /** The channel fields that name recipients. */

@@ -100,7 +100,7 @@ pub fn timeline<'a>(sources: &TimelineSources<'a>, now: UnixMs) -> Vec<Entry<'a>
 }
 
 fn of_episode<'a>(episode: &'a Episode, entries: &mut Vec<Entry<'a>>) {
-    for (receiver, notified) in &episode.notified {
+    for (receiver, notified) in episode.receivers() {
         let received = Entry::plain(notified.firing, "received", "");
         entries.push(Entry { receiver: Some(receiver), ..received });
     }

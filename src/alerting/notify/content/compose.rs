@@ -86,7 +86,7 @@ fn escalation(delivery: &Delivery, episodes: &[Episode]) -> Option<Escalation> {
     };
     let (mut first, mut notified) = (delivery.created, BTreeSet::new());
     for episode in episodes.iter().filter(is_step) {
-        for (receiver, earlier) in &episode.notified {
+        for (receiver, earlier) in episode.receivers() {
             if *receiver == delivery.receiver
                 || receiver == ADMINS
                 || earlier.firing >= delivery.created

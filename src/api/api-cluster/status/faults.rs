@@ -97,7 +97,7 @@ fn on_call_fault(state: &DeclaredState, rotation: &Resource) -> Option<FaultLine
     let (name, at) = (rotation.name.as_str(), now());
     let contact = on_call::unreachable(state, name, at)?;
     let destination = on_call::destination(state, name, at);
-    let instead = match destination.as_ref().and_then(Destination::on_call) {
+    let instead = match destination.as_ref().and_then(Destination::contact) {
         Some(other) => format!("{other} is notified instead"),
         None => "nobody is notified".to_owned(),
     };
@@ -110,7 +110,7 @@ fn on_call_fault(state: &DeclaredState, rotation: &Resource) -> Option<FaultLine
         code: "WK-5004".into(),
         object: format!("rotation/{name}"),
         message: format!(
-            "{contact} is on call and has no channel that works, so {instead}: name one in \
+            "{contact} is on call and has no channel that works, so {instead}: set `mail` or `channels` in \
              contact/{contact}"
         ),
         since: since.to_string(),

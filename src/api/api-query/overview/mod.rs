@@ -265,7 +265,7 @@ fn was_notified(notify: &dyn notifier::Notify, alert: Fingerprint) -> bool {
     });
     episodes
         .first()
-        .is_some_and(|latest| latest.span.ends_at.is_none() && !latest.notified.is_empty())
+        .is_some_and(|latest| latest.span.ends_at.is_none() && latest.receivers().next().is_some())
 }
 
 async fn past(deps: &Deps) -> Result<History, Problem> {

@@ -117,6 +117,8 @@ fn reached(paths: &[Vec<&Branch>], probe: &RouteProbe, state: &DeclaredState) ->
             && !end.mute_time_intervals.iter().any(mutes_always)
         {
             reached.extend(receiver.channels.iter().map(|name| format!("channel/{name}")));
+            reached.extend(receiver.contacts.iter().map(|name| format!("contact/{name}")));
+            reached.extend(receiver.teams.iter().map(|name| format!("team/{name}")));
             reached.extend(receiver.rotation.iter().map(|name| format!("rotation/{name}")));
         }
     }

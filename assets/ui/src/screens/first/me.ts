@@ -30,7 +30,7 @@ const nameOf = (user: string) =>
 
 /** Its contact has its name, or the address that it signs in with. */
 export function contactOf({ user }: Account, contacts: Told["contacts"]): Objects["contact"] | undefined {
-  const named = contacts.find(({ name }) => name === nameOf(user));
+  const named = contacts.find(({ spec }) => spec.user === user) ?? contacts.find(({ name, spec }) => !spec.user && name === nameOf(user));
   return named ?? contacts.find(({ spec }) => spec.mail === user);
 }
 
