@@ -15,6 +15,7 @@ use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_model::{
     PRODUCT, UnixMs,
     cluster::DeclaredState,
+    language::Language,
     maintenance::Window,
     spec::{DailySummary, ReportGrouping, ScheduledReport, Settings, Subscriptions},
     wall_clock,
@@ -33,6 +34,8 @@ const INTERVAL: Duration = Duration::from_secs(20);
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(5);
 /// When subscribers get their mail, unless the site has a daily summary at another time.
 const MORNING: &str = "08:00";
+/// How long before their subscriptions expire a person is asked to sign in.
+const REMINDER_MS: u64 = 7 * 24 * 3_600_000;
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;
 
@@ -42,6 +45,7 @@ enum Job {
     /// With the names of its projects; none = all.
     Summary(DailySummary, Due, Vec<String>),
     Report(ScheduledReport, Window),
+    Reminder(Language),
 }
 
 /// A message that is due.
@@ -119,6 +123,7 @@ impl ScheduledMessages {
             Job::Report(spec, period) => {
                 Some(periodic::message(&self.store, &self.replicas, spec, *period).await?)
             }
+            Job::Reminder(language) => Some(reminder(*language, settings)),
         };
         let Some(push) = push else { return Ok(()) };
         for Scheduled { key, receiver, .. } in messages {
@@ -183,7 +188,7 @@ fn scheduled(state: &DeclaredState, now: UnixMs) -> Vec<Scheduled> {
         let key = json!(["report", day, receiver, schedule, projects, group_by, language]);
         Some(Scheduled { key: key.to_string(), receiver: receiver.clone(), job })
     });
-    let personal = subscribers::all(state).flat_map(|it| subscribed(&it, settings, now));
+    let personal = subscribers::all(state, now).flat_map(|it| subscribed(&it, settings, now));
     summary.into_iter().chain(reports).chain(personal).collect()
 }
 
@@ -221,13 +226,37 @@ fn subscribed(subscriber: &Subscriber, settings: &Settings, now: UnixMs) -> Vec<
     let summary = summary
         .map(|due| (format!("daily-summary/{}", due.day), Job::Summary(spec, due, projects)));
     let receiver = &subscriber.receiver;
-    let jobs = summary.into_iter().chain(report);
+    let expiring = subscriber.expires.filter(|at| at.since(now) <= REMINDER_MS);
+    let expiring = expiring.map(|at| (format!("reminder/{at}"), Job::Reminder(language)));
+    let jobs = summary.into_iter().chain(report).chain(expiring);
     jobs.map(|(key, job)| Scheduled {
         key: format!("{receiver}/{key}"),
         receiver: receiver.clone(),
         job,
     })
     .collect()
+}
+
+fn reminder(language: Language, settings: &Settings) -> Push {
+    let (title, text) = match language {
+        Language::En => (
+            "Sign in to keep your subscriptions",
+            "Your alerts and reports by mail will pause within 7 days. Sign in once to confirm that you still have access.",
+        ),
+        Language::Zh => (
+            "请登录以保留邮件订阅",
+            "你订阅的告警和报告将在 7 天内暂停。请登录一次，以确认你仍有访问权限。",
+        ),
+    };
+    Push {
+        receiver: String::new(),
+        title: title.to_owned(),
+        text: text.to_owned(),
+        severity: "warning",
+        links: settings.public_url.iter().map(|url| (String::new(), url.clone())).collect(),
+        sender: String::new(),
+        key: None,
+    }
 }
 
 /// The declared summary, with the site's time zone if it names none.

@@ -207,3 +207,19 @@ async fn subscribers_get_the_report_of_their_projects_once() {
         assert_eq!(queued_titles(&store).len(), 2);
     }
 }
+
+#[tokio::test]
+async fn an_external_subscriber_who_never_signs_in_is_reminded_and_then_gets_nothing() {
+    let dir = tempfile::tempdir().unwrap();
+    let grants = json!([{"group": "staff", "role": "viewer"}]);
+    let oidc = json!({"issuer": "https://id.example", "client_id": "w", "grants": grants});
+    let store = site(dir.path(), json!({"sign_in": {"oidc": oidc}})).await;
+    let spec = json!({"user": "oidc/ann", "mail": "ann@h", "subscriptions": {"report": "weekly"},
+        "external": {"groups": ["staff"], "expires": "2030-07-10T00:00:00Z"}});
+    let name = "ann".parse().unwrap();
+    write(&store, vec![Change::Put { kind: Kind::Contact, name, labels: Labels::new(), spec }])
+        .await;
+    let n_due = ["01", "08", "15"]
+        .map(|day| scheduled(&store.state(), at(&format!("2030-07-{day}T08:00:00Z"))).len());
+    assert_eq!(n_due, [1, 2, 0]);
+}

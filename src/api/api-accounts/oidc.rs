@@ -107,7 +107,7 @@ async fn finish_oidc(
         }
     };
     let (actor, proof) = (person.actor(), person.audit_text());
-    crate::own_contact::record_groups(&deps, &person, &origin).await;
+    crate::own_contact::record_sign_in(&deps, &person, &origin).await;
     let (id, open) = session::open_external(Arc::new(person), &origin);
     let note = Note { why: proof.clone(), ..signed_in(&origin, &actor, &id) };
     deps.write(&actor, "signed in", Vec::new(), vec![open, (&note).into()]).await?;

@@ -9,14 +9,16 @@ use watchkeep_access::{Identity, Origin, Policy, account_data::Owner, external::
 use watchkeep_admission::{Expect, Put, Request};
 use watchkeep_base::{clock::now, unguessable};
 use watchkeep_model::{
-    Kind,
+    Kind, Resource, UnixMs,
     audit::Verb,
     cluster::DeclaredState,
     person::{contact_of, mail_channel_of},
+    reference::references,
     resource::Declared,
-    spec::{Contact, Subscriptions},
+    spec::{Contact, ExternalAccount, Subscriptions},
 };
 use watchkeep_protocol::problem::ProblemItem;
+use watchkeep_scope::Projects;
 use watchkeep_web::{
     change,
     deps::{Deps, WRITE_DEADLINE},
@@ -28,6 +30,11 @@ use watchkeep_web::{
 
 /// The longest mail address that SMTP allows. It also limits the other texts.
 const MAX_BYTES: usize = 254;
+const DAY_MS: u64 = 24 * 3_600_000;
+/// How long the subscriptions of an external account last after a sign-in.
+const VALID_MS: u64 = 90 * DAY_MS;
+/// A sign-in extends them only by at least this, since each change of a contact is in the history.
+const MIN_EXTENSION_MS: u64 = 14 * DAY_MS;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router
@@ -65,9 +72,12 @@ pub(crate) struct OwnContact {
 /// One's own name, addresses and subscriptions.
 #[utoipa::path(get, path = "/api/v1/session/contact", tag = "session",
     responses((status = 200, description = "One's own contact", body = OwnContact)))]
-async fn own_contact(ScopedDeps(deps): ScopedDeps, identity: Identity) -> axum::Json<OwnContact> {
+async fn own_contact(
+    ScopedDeps(deps): ScopedDeps,
+    identity: Identity,
+) -> Result<axum::Json<OwnContact>, Problem> {
     let state = deps.unconfined_state();
-    let stored = contact_of(&state, &identity.actor);
+    let stored = owned(&state, &identity)?;
     let contact = stored.and_then(|it| it.spec::<Contact>()).cloned().unwrap_or_default();
     let has_mail_channel = mail_channel_of(&state, &contact).is_some();
     let details = ContactDetails {
@@ -77,7 +87,37 @@ async fn own_contact(ScopedDeps(deps): ScopedDeps, identity: Identity) -> axum::
         wechat: contact.wechat.unwrap_or_default(),
         subscriptions: contact.subscriptions.unwrap_or_default(),
     };
-    axum::Json(OwnContact { name: stored.map(|it| it.name.to_string()), has_mail_channel, details })
+    let name = stored.map(|it| it.name.to_string());
+    Ok(axum::Json(OwnContact { name, has_mail_channel, details }))
+}
+
+/// The client's contact. Fails if another person has signed in under the same name before.
+fn owned<'a>(
+    state: &'a DeclaredState,
+    identity: &Identity,
+) -> Result<Option<&'a Resource>, Problem> {
+    let Some(stored) = contact_of(state, &identity.actor) else { return Ok(None) };
+    let recorded = stored.spec::<Contact>().and_then(|it| it.external.as_ref());
+    let both = recorded.zip(identity.external.as_deref());
+    if both.is_some_and(|(recorded, person)| recorded.subject != person.stable_subject()) {
+        return Err(Problem::forbidden(format!(
+            "{} belongs to an earlier account with your name; an operator can delete it, or its field `external`",
+            stored.key()
+        )));
+    }
+    Ok(Some(stored))
+}
+
+/// Whether the contact may be another person's, being older than the account, and may get alerts beyond `visible`.
+fn has_protected_addresses(state: &DeclaredState, actor: &str, visible: &Projects) -> bool {
+    let Some(contact) = contact_of(state, actor) else { return false };
+    let kinds = [Kind::Team, Kind::Channel, Kind::Rotation, Kind::Receiver];
+    let objects = kinds.into_iter().flat_map(|kind| state.of(kind));
+    let foreign =
+        objects.filter(|it| !visible.holds(it.spec["project"].as_str().unwrap_or_default()));
+    let mut named = foreign.flat_map(|it| references(it.kind, &it.spec));
+    state.get(Kind::User, actor).is_some_and(|user| contact.created < user.created)
+        && named.any(|it| it.key() == Some(contact.key()))
 }
 
 /// Set one's own name, addresses and subscriptions. The contact is created if there is none.
@@ -88,19 +128,30 @@ async fn set_own_contact(
     identity: Identity,
     Json(details): Json<ContactDetails>,
 ) -> Result<StatusCode, Problem> {
-    Owner::require(&deps.unconfined_state(), &identity)?;
+    deps.store.barrier(WRITE_DEADLINE).await?;
+    let state = deps.unconfined_state();
+    Owner::require(&state, &identity)?;
     let title = checked("title", &details.title)?.unwrap_or_default();
     let mail = checked("mail", &details.mail)?;
     let phone = checked("phone", &details.phone)?;
     let wechat = checked("wechat", &details.wechat)?;
     let subscriptions = Some(details.subscriptions).filter(|it| !it.is_empty());
-    let groups = identity.external.as_ref().map(|it| it.groups().to_vec()).unwrap_or_default();
+    let before = owned(&state, &identity)?.and_then(|it| it.spec::<Contact>());
+    if before.is_some_and(|it| (&it.mail, &it.phone, &it.wechat) != (&mail, &phone, &wechat))
+        && has_protected_addresses(&state, &identity.actor, &identity.access.visible())
+    {
+        return Err(Problem::forbidden(
+            "this contact may get alerts outside your scope, so only an operator can change its addresses",
+        ));
+    }
     let edit = |stored: Contact| {
-        // Those of the last sign-in may be newer than this session's.
-        let groups = if stored.groups.is_empty() { groups } else { stored.groups.clone() };
-        Contact { title, mail, phone, wechat, subscriptions, groups, ..stored }
+        // The last sign-in may be newer than this session.
+        let external =
+            stored.external.or_else(|| identity.external.as_deref().map(external_account));
+        Contact { title, mail, phone, wechat, external, subscriptions, ..stored }
     };
-    update(&deps, &identity.actor, &identity.origin, edit).await?;
+    let put = edited(&state, &identity.actor, edit)?;
+    submit(&deps, &identity.actor, &identity.origin, put).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -114,27 +165,33 @@ fn checked(field: &str, text: &str) -> Result<Option<String>, Problem> {
     Ok((!text.is_empty()).then(|| text.to_owned()))
 }
 
-/// Updates the groups in an external user's contact, since only a sign-in reveals them. A failure does not prevent it.
-pub(crate) async fn record_groups(deps: &Deps, person: &Person, origin: &Origin) {
-    let (state, actor, groups) =
-        (deps.unconfined_state(), person.actor(), person.groups().to_vec());
-    let contact = contact_of(&state, &actor).and_then(|it| it.spec::<Contact>());
-    if contact.is_some_and(|it| it.groups != groups)
-        && let Err(problem) = update(deps, &actor, origin, |it| Contact { groups, ..it }).await
-    {
-        tracing::warn!(actor, code = problem.code, "the groups of a contact were not updated");
+fn external_account(person: &Person) -> ExternalAccount {
+    ExternalAccount {
+        subject: person.stable_subject().to_owned(),
+        groups: person.groups().to_vec(),
+        expires: UnixMs(now().0 + VALID_MS),
     }
 }
 
-async fn update(
-    deps: &Deps,
-    actor: &str,
-    origin: &Origin,
-    edit: impl FnOnce(Contact) -> Contact,
-) -> Result<(), Problem> {
-    deps.store.barrier(WRITE_DEADLINE).await?;
+/// Updates an external user's contact. A failure does not prevent the sign-in.
+pub(crate) async fn record_sign_in(deps: &Deps, person: &Person, origin: &Origin) {
+    let (state, actor, new) = (deps.unconfined_state(), person.actor(), external_account(person));
+    let is_outdated = |old: &ExternalAccount| {
+        old.subject == new.subject
+            && (old.groups != new.groups || new.expires.since(old.expires) >= MIN_EXTENSION_MS)
+    };
+    let contact = contact_of(&state, &actor).and_then(|it| it.spec::<Contact>());
+    if contact.is_some_and(|it| it.external.as_ref().is_none_or(is_outdated))
+        && let Ok(put) = edited(&state, &actor, |it| Contact { external: Some(new), ..it })
+        && let Err(problem) = submit(deps, &actor, origin, put).await
+    {
+        tracing::warn!(actor, code = problem.code, "a sign-in was not recorded in the contact");
+    }
+}
+
+async fn submit(deps: &Deps, actor: &str, origin: &Origin, put: Put) -> Result<(), Problem> {
     let request = Request {
-        puts: vec![edited(&deps.unconfined_state(), actor, edit)?],
+        puts: vec![put],
         rows: vec![(&origin.note(actor, Verb::Change)).into()],
         actor: actor.to_owned(),
         request: unguessable::id128(),
@@ -182,4 +239,26 @@ fn unused_name(state: &DeclaredState, actor: &str) -> String {
         name = format!("{base}-{number}");
     }
     name
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+    use watchkeep_model::fixture;
+
+    #[test]
+    fn a_later_account_cannot_redirect_the_alerts_of_other_projects() {
+        for (created, project, expected) in
+            [(2, None, true), (2, Some("bank"), true), (2, Some("shop"), false), (1, None, false)]
+        {
+            let mut site = fixture::Declared::new();
+            site.put_created(Kind::Contact, "ann", json!({}), UnixMs(1));
+            site.put_created(Kind::User, "ann", json!({"role": "viewer"}), UnixMs(created));
+            site.put(Kind::Receiver, "ops", json!({"contacts": ["ann"], "project": project}));
+            let found = [Projects::only(["shop"]), Projects::All]
+                .map(|visible| has_protected_addresses(&site.state(), "ann", &visible));
+            assert_eq!(found, [expected, false], "{created} {project:?}");
+        }
+    }
 }

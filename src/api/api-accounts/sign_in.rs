@@ -118,7 +118,7 @@ async fn by_directory(
     let changes = vec![attempt.reset_account(), open, (&note).into()];
     deps.write(&actor, "signed in", Vec::new(), changes).await?;
     attempt.refund_source(&deps.store).await;
-    crate::own_contact::record_groups(deps, &person, origin).await;
+    crate::own_contact::record_sign_in(deps, &person, origin).await;
     let access = person.access(&deps.unconfined_state()).ok_or_else(wrong_password)?;
     Ok((Identity::new(actor, access, Via::Session).with_external(Some(person)), id))
 }

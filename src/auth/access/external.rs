@@ -102,6 +102,11 @@ impl Person {
         &self.groups
     }
 
+    /// Their ID at an OpenID provider. Empty for LDAP, whose DN changes when a person moves to another unit.
+    pub fn stable_subject(&self) -> &str {
+        if self.provider == Provider::Oidc { &self.subject } else { "" }
+    }
+
     /// Whether it is the same person. Names are not compared, since a provider may reassign them.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
         let id = |it: &Self| (it.provider, it.source.clone(), it.subject.clone());

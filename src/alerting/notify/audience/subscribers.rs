@@ -20,20 +20,25 @@ pub struct Subscriber {
     pub subscriptions: Subscriptions,
     /// What their account may see now; never empty.
     pub projects: Projects,
+    /// When the subscriptions of an external account pause, unless it signs in again.
+    pub expires: Option<UnixMs>,
     access: Access,
 }
 
-/// All subscribers, by the name of their contact.
-pub fn all(state: &DeclaredState) -> impl Iterator<Item = Subscriber> {
-    state.of(Kind::Contact).filter_map(move |it| of_contact(state, it.name.as_str()))
+/// The subscribers who get new mail at `now`, by the name of their contact.
+pub fn all(state: &DeclaredState, now: UnixMs) -> impl Iterator<Item = Subscriber> {
+    let all = state.of(Kind::Contact).filter_map(move |it| of_contact(state, it.name.as_str()));
+    all.filter(move |it| it.expires.is_none_or(|expires| now < expires))
 }
 
 fn of_contact(state: &DeclaredState, name: &str) -> Option<Subscriber> {
-    let subscriptions = state.spec::<Contact>(name)?.subscriptions?;
+    let contact: &Contact = state.spec(name)?;
+    let subscriptions = contact.subscriptions.filter(|it| !it.is_empty())?;
+    let expires = contact.external.as_ref().map(|it| it.expires);
     let access = rights(state).0.get(name)?.clone();
     let (receiver, projects) = (format!("{SUBSCRIBER}{name}"), access.visible());
     let sees_something = projects.names().is_none_or(|names| !names.is_empty());
-    sees_something.then_some(Subscriber { receiver, subscriptions, projects, access })
+    sees_something.then_some(Subscriber { receiver, subscriptions, projects, expires, access })
 }
 
 fn of_receiver(state: &DeclaredState, receiver: &str) -> Option<Subscriber> {

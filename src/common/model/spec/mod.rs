@@ -37,7 +37,9 @@ pub use http_check::{HttpCheck, JsonCondition};
 pub use job::{Job, JobPush};
 pub use notification::{Receiver, Secret};
 pub use on_call::{OnCallDays, QuietHours, QuietSeverity, Rotation, TurnLength};
-pub use organisation::{AlertSubscription, Contact, Department, Project, Subscriptions, Team};
+pub use organisation::{
+    AlertSubscription, Contact, Department, ExternalAccount, Project, Subscriptions, Team,
+};
 pub use pack::PackDefinition;
 pub use region::Region;
 pub use remote_storage::{

@@ -1,7 +1,7 @@
 //! Departments, people and projects: the dimensions.
 
 use super::{QuietHours, ReportSchedule};
-use crate::language::Language;
+use crate::{UnixMs, language::Language};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -43,12 +43,25 @@ pub struct Contact {
     /// Their account: its name, `oidc/NAME` or `ldap/NAME`. None = the account with the contact's name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
-    /// The groups of an OIDC or LDAP account, as recorded at its last sign-in. They decide what `subscriptions` cover.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub groups: Vec<String>,
+    /// Recorded when an OIDC or LDAP account signs in.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub external: Option<ExternalAccount>,
     /// What they get by mail about the projects that their account may see.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub subscriptions: Option<Subscriptions>,
+}
+
+/// What only a sign-in reveals about an OIDC or LDAP account.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct ExternalAccount {
+    /// The OpenID provider's ID for the person, since it may reassign their name. Empty for LDAP.
+    pub subject: String,
+    /// They decide which projects the subscriptions cover.
+    pub groups: Vec<String>,
+    /// Subscriptions pause from then until the next sign-in, since the person may have left. RFC 3339.
+    #[schemars(with = "String")]
+    pub expires: UnixMs,
 }
 
 /// What a person gets by mail, regardless of routes and policies.

@@ -317,3 +317,19 @@ async fn an_external_user_has_preferences_but_no_access_to_an_account_of_the_sam
     let set = case.site.call(&cookie, "POST", "/api/v1/users/alice/password", other).await;
     assert_eq!(set.status, StatusCode::FORBIDDEN);
 }
+
+#[tokio::test]
+async fn a_sign_in_renews_a_contact_unless_the_name_was_reassigned() {
+    let case = case().await;
+    for (subject, status) in [("248289761001", StatusCode::OK), ("other", StatusCode::FORBIDDEN)] {
+        let expired = json!({"subject": subject, "groups": ["shop-developers"]});
+        case.site
+            .put(Kind::Contact, "alice", json!({"user": "oidc/alice", "external": expired}))
+            .await;
+        let cookie = session(&case.sign_in().await).unwrap();
+        let own = case.site.call(&cookie, "GET", "/api/v1/session/contact", Value::Null).await;
+        let state = case.site.store.state();
+        let is_renewed = state.get(Kind::Contact, "alice").unwrap().spec["external"] != expired;
+        assert_eq!((own.status, is_renewed), (status, status.is_success()), "{subject}");
+    }
+}
