@@ -86,7 +86,7 @@ impl ReceiptsQuery {
             channel: self.channel.clone(),
             state: parsed("state", &self.state, receipt::State::parse)?,
             labels: scope.labels(),
-            projects: None,
+            ..Filter::default()
         };
         Ok((filter, parsed("before", &before.cloned(), |text| text.parse().ok())?))
     }
@@ -128,7 +128,7 @@ pub struct Receipt {
     /// Type of the channel.
     #[serde(rename = "type")]
     pub kind: String,
-    /// The recipient; empty for channels that have none.
+    /// The recipient; empty for channels that have none. Confined clients get the name of `person` instead.
     pub to: String,
     /// `firing`, `repeat` or `resolved`.
     pub about: String,
@@ -313,7 +313,8 @@ async fn receipts(
     let page = notifier::of(&deps).receipts(&filter, before, limit)?;
     let (monitors, next) = (Monitors::current(&deps, &headers).await?, page.next);
     let items = move || {
-        page.receipts.iter().map(|it| with_titles(it, &deps, &monitors)).collect::<Vec<_>>()
+        let masked = page.receipts.into_iter().map(|it| it.masked(&deps.visible));
+        masked.map(|it| with_titles(&it, &deps, &monitors)).collect::<Vec<_>>()
     };
     Ok(axum::Json(Receipts {
         items: off_runtime(items).await?,

@@ -35,9 +35,18 @@ pub fn account_of<'a>(state: &'a DeclaredState, contact: &'a str) -> Option<&'a 
     (exists && contact_of(state, account)?.name.as_str() == contact).then_some(account)
 }
 
+/// Cached, since it is needed for each person, and found among the channels of all projects.
+struct MailChannel(Option<String>);
+
 /// The cluster's mail channel: that of the default receiver, else the first shared one by name.
 #[must_use]
 pub fn mail_channel(state: &DeclaredState) -> Option<&str> {
+    let kinds = [Kind::Settings, Kind::Receiver, Kind::Channel];
+    let found = state.cached(&kinds, |_| MailChannel(find_mail_channel(state).map(str::to_owned)));
+    state.get(Kind::Channel, found.0.as_deref()?).map(|it| it.name.as_str())
+}
+
+fn find_mail_channel(state: &DeclaredState) -> Option<&str> {
     let default = state.settings().alertmanager.default_receiver.as_deref();
     let default = default.and_then(|name| state.spec::<Receiver>(name));
     let preferred = default.into_iter().flat_map(|it| &it.channels).map(String::as_str);

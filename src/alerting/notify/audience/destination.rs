@@ -9,7 +9,7 @@ use watchkeep_channel::{
     alert::Severity,
     message::{Item, NotificationKind},
 };
-use watchkeep_model::{UnixMs, label::Labels};
+use watchkeep_model::{UnixMs, cluster::DeclaredState, label::Labels, spec::Channel};
 
 /// A channel of the receiver.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -65,10 +65,11 @@ impl Destination {
         matches!(self.chosen, OnCallChoice::Always | OnCallChoice::OnCall | OnCallChoice::Named)
     }
 
-    /// Whether both lead to the same chat, phone or mailbox.
-    pub(crate) fn is_same(&self, other: &Self) -> bool {
+    /// Whether both lead to the same chat, phone or mailbox. Another mail server is no substitute, since it may fail alone.
+    pub(crate) fn is_same(&self, other: &Self, state: &DeclaredState) -> bool {
         if self.kind == "mail" && other.kind == "mail" {
-            return self.to.eq_ignore_ascii_case(&other.to);
+            let server = |it: &Self| state.spec::<Channel>(&it.channel).map(Channel::endpoint);
+            return self.to.eq_ignore_ascii_case(&other.to) && server(self) == server(other);
         }
         (&self.channel, &self.to) == (&other.channel, &other.to)
     }

@@ -52,7 +52,7 @@ pub(crate) fn destinations(state: &DeclaredState, receiver: &str, at: UnixMs) ->
     let named =
         people::ladders(state, receiver, at).into_iter().filter_map(|it| it.into_iter().next());
     for person in on_call.into_iter().chain(named) {
-        if !destinations.iter().any(|it| it.is_same(&person)) {
+        if !destinations.iter().any(|it| it.is_same(&person, state)) {
             destinations.push(person);
         }
     }
@@ -193,5 +193,20 @@ mod tests {
             destinations.iter().map(|destination| destination.channel.as_str()).collect::<Vec<_>>(),
             ["shop"]
         );
+    }
+
+    #[test]
+    fn a_channel_replaces_personal_mail_only_on_the_same_server() {
+        use serde_json::json;
+        for (host, expected) in [("a", 1), ("b", 2)] {
+            let mut declared = watchkeep_model::fixture::Declared::new();
+            let mail =
+                |host: &str| json!({"type": "mail", "host": host, "from": "w@h", "to": ["Ann@h"]});
+            declared.put(Kind::Channel, "own", mail("a"));
+            declared.put(Kind::Channel, "list", mail(host));
+            declared.put(Kind::Contact, "ann", json!({"mail": "ann@h", "channels": ["own"]}));
+            declared.put(Kind::Receiver, "ops", json!({"channels": ["list"], "contacts": ["ann"]}));
+            assert_eq!(destinations(&declared.state(), "ops", UnixMs(0)).len(), expected);
+        }
     }
 }

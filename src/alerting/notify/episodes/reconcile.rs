@@ -14,7 +14,7 @@ use crate::{
     cluster::{Cluster, RowChange, Rows, Writes, after, decode, encode},
     metrics::Metrics,
     record::{
-        episode::{Episode, latest_episode},
+        episode::{Episode, episodes_per_write, latest_episode},
         handling,
     },
 };
@@ -43,7 +43,7 @@ use watchkeep_store::{
 
 /// An end that 0.3.0 recorded and never sent is no news after this time.
 const OLD_END_MS: u64 = 3_600_000;
-/// Episodes in one write, and rows in one read.
+/// Rows in one read.
 const BATCH: usize = 2_000;
 
 /// The parts of an open episode that a round needs.
@@ -54,6 +54,7 @@ struct OpenEpisode {
     is_own: bool,
     /// The earliest and the latest time at which a receiver was last notified.
     notified: (UnixMs, UnixMs),
+    n_receivers: usize,
     has_resolved_webhook: bool,
     /// Only rounds that begin after this can know of its firing.
     loaded_at: UnixMs,
@@ -97,6 +98,7 @@ impl OpenEpisodes {
                 starts_at,
                 is_own: known.is_some_and(|it| it.is_own) || has_own_link(&episode.alert, state),
                 notified: (times().min().unwrap_or(starts_at), times().max().unwrap_or(starts_at)),
+                n_receivers: episode.notified.len(),
                 has_resolved_webhook: episode.alert.status == AlertStatus::Resolved,
                 loaded_at: known.map_or(now, |it| it.loaded_at),
                 continues_as: known.and_then(|it| it.continues_as),
@@ -136,7 +138,9 @@ impl OpenEpisodes {
             }
         };
 
-        for batch in self.ended(table, round, last_ends)?.chunks(BATCH) {
+        let ended = self.ended(table, round, last_ends)?;
+        let n_receivers = ended.iter().map(|(alert, _)| self.0[alert].n_receivers).max();
+        for batch in ended.chunks(episodes_per_write(n_receivers.unwrap_or(0))) {
             let (mut episodes, owed) = self.close(rows, round, batch, now)?;
             add(&mut episodes, NotificationKind::Resolved, owed);
         }

@@ -5,7 +5,7 @@ use super::{evaluate::Verdict, failure::Failure, probe::title};
 use crate::{
     cluster::{Rows, decode},
     receipt::episodes,
-    record::{delivery::Delivery, episode::Episode},
+    record::{delivery::Delivery, episode::Episode, person::is_subscription},
 };
 use std::collections::BTreeSet;
 use watchkeep_channel::{
@@ -71,6 +71,8 @@ fn can_be_overdue(delivery: &Delivery) -> bool {
         && !delivery.is_delayed()
         && !has_long_gap(delivery)
         && !is_unreached
+        // Anyone can subscribe with a mailbox that is full.
+        && !is_subscription(&delivery.receiver)
         // These end soon, and are reported then.
         && !delivery.was_soft_refused()
 }

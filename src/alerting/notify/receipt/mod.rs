@@ -8,7 +8,7 @@ use crate::{
     record::{
         delivery::{Attempt, Delivery, DeliveryId},
         episode::Episode,
-        person::InPerson,
+        person::{InPerson, is_subscription},
     },
 };
 use serde::{Deserialize, Serialize};
@@ -21,6 +21,7 @@ use watchkeep_model::{
     UnixMs,
     label::{DIMENSIONS, Labels},
 };
+use watchkeep_scope::Projects;
 use watchkeep_store::{StoreError, command::Space};
 
 /// How a delivery ended.
@@ -151,6 +152,23 @@ impl Receipt {
             person: delivery.person.clone(),
         }
     }
+
+    /// For a confined client, replaces a person's address with their name, also where the service has quoted it.
+    #[must_use]
+    pub fn masked(mut self, visible: &Projects) -> Self {
+        if let Some(person) = self.person.as_deref()
+            && !visible.is_all()
+            && !self.to.is_empty()
+        {
+            let address = std::mem::replace(&mut self.to, person.contact.clone());
+            let outcomes = self.attempts.iter_mut().filter_map(|it| it.outcome.as_mut());
+            let texts = outcomes.flat_map(|it| [&mut it.reason, &mut it.detail]);
+            for text in texts.chain([&mut self.reason]) {
+                *text = text.replace(&address, &person.contact);
+            }
+        }
+        self
+    }
 }
 
 fn name(episode: &Episode) -> Named {
@@ -180,15 +198,23 @@ pub struct Filter {
     pub labels: Labels,
     /// It names an alert of one of these projects.
     pub projects: Option<Arc<BTreeSet<String>>>,
+    pub without_subscribers: bool,
 }
 
 impl Filter {
+    /// The receipts of those who are responsible for an alert. Subscribers would crowd them out of a page.
+    #[must_use]
+    pub fn routed(alert: Fingerprint) -> Self {
+        Self { fingerprint: Some(alert), without_subscribers: true, ..Self::default() }
+    }
+
     #[must_use]
     pub fn matches(&self, receipt: &Receipt) -> bool {
         let is = |wanted: &Option<String>, have: &str| wanted.as_deref().is_none_or(|w| w == have);
         let by_alert =
             self.fingerprint.is_none() && self.labels.is_empty() && self.projects.is_none();
         is(&self.receiver, &receipt.receiver)
+            && !(self.without_subscribers && is_subscription(&receipt.receiver))
             && is(&self.channel, &receipt.channel)
             && self.state.is_none_or(|wanted| receipt.state == wanted)
             && (by_alert || receipt.alerts.iter().any(|alert| self.matches_alert(alert)))
@@ -356,4 +382,23 @@ impl Page {
 pub(super) fn episodes(rows: &dyn Rows, delivery: &Delivery) -> Result<Vec<Episode>, StoreError> {
     let read = |item: &_| crate::record::episode::read_episode(rows, *item).transpose();
     delivery.items.iter().filter_map(read).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn a_subscribers_receipt_is_not_routed_and_hides_the_address_from_confined_clients() {
+        let row = json!({"v": 1, "id": DeliveryId::new(UnixMs(1), 1), "created": UnixMs(1),
+            "receiver": "subscriber/ann", "channel": "mail", "to": "a@h", "person": {"contact": "ann"},
+            "about": "firing", "state": "failed", "reason": "550 <a@h>", "n_attempts": 0, "attempts": [],
+            "alerts": [{"fingerprint": Fingerprint(1), "episode": 1, "status": "firing", "labels": {}}]});
+        let receipt: Receipt = serde_json::from_value(row).unwrap();
+        assert!(!Filter::routed(Fingerprint(1)).matches(&receipt));
+        assert_eq!(receipt.clone().masked(&Projects::All), receipt);
+        let masked = receipt.masked(&Projects::only(["shop"]));
+        assert_eq!((&*masked.to, &*masked.reason), ("ann", "550 <ann>"));
+    }
 }

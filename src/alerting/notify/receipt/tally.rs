@@ -4,7 +4,7 @@
 use super::{Receipt, State};
 use crate::{
     cluster::{Rows, after},
-    record::delivery::DeliveryId,
+    record::{delivery::DeliveryId, person::is_subscription},
 };
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -69,6 +69,7 @@ pub struct Tally {
 /// The fields of a receipt that the tally needs.
 #[derive(Deserialize)]
 struct Row {
+    receiver: String,
     about: NotificationKind,
     state: State,
     #[serde(default)]
@@ -149,7 +150,7 @@ impl Tally {
             let sums = self.by_project.entry(project.to_owned()).or_default();
             *sums = sums.and(one);
         }
-        if row.about == NotificationKind::Resolved {
+        if row.about == NotificationKind::Resolved || is_subscription(&row.receiver) {
             return;
         }
         for alert in row.alerts.iter().filter(|alert| alert.status == Status::Firing) {
@@ -167,6 +168,7 @@ impl From<Receipt> for Row {
             labels: Project { project: alert.labels.remove("project").unwrap_or_default() },
         });
         Self {
+            receiver: receipt.receiver,
             about: receipt.about,
             state: receipt.state,
             test: receipt.test,
@@ -266,5 +268,13 @@ mod tests {
         let tally = tally(&ReceiptRows::of(&many), Vec::new(), UnixMs(1_000)).unwrap();
         assert_eq!(tally.by_project["shop"].delivered, COUNTED as u64);
         assert_eq!(tally.since, UnixMs(10_009));
+    }
+
+    #[test]
+    fn mail_to_a_subscriber_does_not_hide_a_failure() {
+        let mut subscribed = receipt(3_000, "delivered", &[(A, "shop")]);
+        subscribed["receiver"] = "subscriber/ann".into();
+        let rows = ReceiptRows::of(&[receipt(2_000, "failed", &[(A, "shop")]), subscribed]);
+        assert_eq!(fate(&tally(&rows, Vec::new(), UnixMs(0)).unwrap(), A), Some(Fate::Failed));
     }
 }

@@ -92,12 +92,27 @@ pub struct Episode {
     pub failing_since: Option<UnixMs>,
 }
 
+/// How many episodes with this many receivers fit in a write of a few megabytes. Each subscriber counts as one.
+pub(crate) fn episodes_per_write(n_receivers: usize) -> usize {
+    20_000_usize.div_ceil(n_receivers.max(10))
+}
+
 impl Episode {
     /// An episode of which no receiver has been notified yet.
     #[must_use]
     pub fn new(span: Span, alert: Alert) -> Self {
         let (notified, people, channels) = Default::default();
-        Self { v: 1, span, alert, notified, people, channels, end_reason: None, no_data: false, failing_since: None }
+        Self {
+            v: 1,
+            span,
+            alert,
+            notified,
+            people,
+            channels,
+            end_reason: None,
+            no_data: false,
+            failing_since: None,
+        }
     }
 
     #[must_use]

@@ -128,6 +128,9 @@ pub(super) fn report(
 
 fn text(failed: &Delivery, reason: &str, language: Language) -> (String, String) {
     let Delivery { channel, receiver, to, .. } = failed;
+    // The receiver's other channels get this too, and their readers may not see a person's address.
+    let shown = failed.person.as_deref().filter(|_| !to.is_empty()).map_or(to, |it| &it.contact);
+    let (reason, to) = (reason.replace(to, shown), shown);
     let destination = if to.is_empty() { channel.clone() } else { format!("{channel} ({to})") };
     match language {
         Language::En => (

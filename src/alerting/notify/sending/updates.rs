@@ -13,6 +13,7 @@ use crate::{
         delivery::{Delivery, DeliveryId},
         episode::{Episode, Notified, episode_key, latest_episode, read_episode},
         handling::{self, Act, ActionRequest, Person, began},
+        person::InPerson,
     },
 };
 use std::collections::BTreeSet;
@@ -281,7 +282,10 @@ fn add(
         };
         let expires_at = UnixMs(at.0.saturating_add(TRIED_MS));
         let new = destination.delivery(&receipt.receiver, Vec::new(), now);
-        Delivery { id, expires_at, next_at: at, ..new }
+        // Only the name, by which its receipt is masked: with their rotation it would be passed on to others.
+        let contact = receipt.person.as_ref().map(|it| it.contact.clone());
+        let person = contact.map(|contact| Box::new(InPerson { contact, ..InPerson::default() }));
+        Delivery { id, expires_at, next_at: at, person, ..new }
     });
     match delivery.items.len() {
         MAX_ITEMS.. => delivery.omitted += 1,

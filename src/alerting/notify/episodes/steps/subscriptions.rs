@@ -3,7 +3,7 @@
 use super::{Next, Row, notify};
 use crate::{
     audience::{destination::Destination, recipients, subscribers},
-    record::episode::Episode,
+    record::episode::{Episode, episodes_per_write},
 };
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_channel::message::Item;
@@ -21,13 +21,17 @@ pub(crate) fn begin(state: &DeclaredState, begun: &[Item], now: UnixMs) -> Vec<C
     if begun.is_empty() {
         return Vec::new();
     }
-    let put = |after_ms: u64| {
+    let put = |after_ms: u64, items: &[Item]| {
         let steps = vec![Next { after_ms, receiver: SUBSCRIBERS.to_owned() }];
-        let row = Row { v: 1, items: begun.to_vec(), steps, active: Vec::new(), mute: Vec::new() };
+        let row = Row { v: 1, items: items.to_vec(), steps, active: Vec::new(), mute: Vec::new() };
         row.put(UnixMs(now.0.saturating_add(after_ms)))
     };
     let delays: BTreeSet<u64> = subscription_delays(state).collect();
-    delays.into_iter().map(put).collect()
+    let mut changes = Vec::new();
+    for items in begun.chunks(episodes_per_write(subscription_delays(state).count())) {
+        changes.extend(delays.iter().map(|after_ms| put(*after_ms, items)));
+    }
+    changes
 }
 
 /// The mails to the subscribers with this delay, each with the alerts that they may see and do not get anyway.
@@ -48,14 +52,15 @@ pub(super) fn notify_all(
         .into_iter()
         .map(|(name, items)| (recipients::destinations(state, &name, now), items))
         .collect();
-    let due = subscribers::all(state)
+    let due = subscribers::all(state, now)
         .filter(|it| it.subscriptions.alerts.map(AlertSubscription::delay_ms) == Some(after_ms));
     let mut changes = Vec::new();
     for subscriber in due {
         let Some(mailbox) = subscribers::destination(state, &subscriber.receiver, now) else {
             continue;
         };
-        let reaching = routed.iter().filter(|(all, _)| all.iter().any(|it| it.is_same(&mailbox)));
+        let reaching =
+            routed.iter().filter(|(all, _)| all.iter().any(|it| it.is_same(&mailbox, state)));
         let known: BTreeSet<&Item> = reaching.flat_map(|(_, items)| items).collect();
         let mut own: Vec<&mut Episode> = episodes.iter_mut().map(|it| &mut **it).collect();
         own.retain(|it| {

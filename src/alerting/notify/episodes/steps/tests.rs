@@ -270,3 +270,17 @@ async fn mail_to_a_subscriber_has_their_language_and_their_rights() {
         .map(|receiver| subscribers::may_acknowledge(&state, receiver, &BTreeMap::new()));
     assert_eq!(may, [false, true, true]);
 }
+
+#[test]
+fn a_storm_for_many_subscribers_is_split_into_several_writes() {
+    let mut declared = Declared::new();
+    for n in 0..200 {
+        declared.put(
+            Kind::Contact,
+            &format!("c{n}"),
+            json!({"subscriptions": {"alerts": "critical"}}),
+        );
+    }
+    let begun: Vec<_> = (0..500).map(|episode| Item { fingerprint: x(), episode }).collect();
+    assert_eq!(subscriptions::begin(&declared.state(), &begun, UnixMs(0)).len(), 5);
+}
