@@ -272,8 +272,8 @@ async fn alert(
     let title = titles.pop().flatten().or_else(|| {
         monitors.past_title(&alert.labels, None).filter(|_| alert.annotations.is_empty())
     });
-    let filter = Filter { fingerprint: Some(wanted), ..Filter::default() };
-    let receipts = notifier::of(&deps).receipts(&filter, None, MAX_RECEIPTS)?.receipts;
+    let page = notifier::of(&deps).receipts(&Filter::routed(wanted), None, MAX_RECEIPTS)?;
+    let receipts: Vec<_> = page.receipts.into_iter().map(|it| it.masked(&deps.visible)).collect();
     let silences = DeclaredSilence::all(&deps.state());
     let (acknowledged, actions) = handling::of(&deps, wanted, &alert)?;
     let sources = timeline::TimelineSources {

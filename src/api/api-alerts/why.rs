@@ -186,7 +186,7 @@ fn receipts_until(
     alert: Fingerprint,
     end: Option<UnixMs>,
 ) -> Result<Vec<receipt::Receipt>, Problem> {
-    let filter = receipt::Filter { fingerprint: Some(alert), ..receipt::Filter::default() };
+    let filter = receipt::Filter::routed(alert);
     let before = end.map(|end| DeliveryId::new(UnixMs(end.0.saturating_add(SKEW_MS)), u128::MAX));
     let mut receipts = notifier::of(deps).receipts(&filter, before, MAX_RECEIPTS)?.receipts;
     let mut wanted: Vec<_> = receipts.iter().filter_map(|it| it.merged_into).collect();
@@ -198,7 +198,7 @@ fn receipts_until(
             receipts.push(other);
         }
     }
-    Ok(receipts)
+    Ok(receipts.into_iter().map(|it| it.masked(&deps.visible)).collect())
 }
 
 /// The labels that an alert would have, if it fired.

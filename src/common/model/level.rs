@@ -146,7 +146,7 @@ pub const LATER: &[Later] = &[
     Later { since: 7, kind: Kind::Settings, path: "developers_edit_targets" },
     Later { since: 7, kind: Kind::Contact, path: "wechat" },
     Later { since: 7, kind: Kind::Contact, path: "user" },
-    Later { since: 7, kind: Kind::Contact, path: "groups" },
+    Later { since: 7, kind: Kind::Contact, path: "external" },
     Later { since: 7, kind: Kind::Contact, path: "subscriptions" },
     Later { since: 7, kind: Kind::Receiver, path: "contacts" },
     Later { since: 7, kind: Kind::Receiver, path: "teams" },

@@ -34,7 +34,7 @@ fn access(state: &DeclaredState, contact: &str) -> Option<Access> {
             return Some(Access::of_user(state, user));
         }
     };
-    let groups = &state.spec::<Contact>(contact)?.groups;
+    let groups = &state.spec::<Contact>(contact)?.external.as_ref()?.groups;
     let held = grants.iter().filter(|grant| groups.contains(&grant.group));
     Some(Access::of_grants(state, held.map(|grant| (&grant.role, grant.scope.as_slice()))))
 }
@@ -52,8 +52,8 @@ mod tests {
         let rights = rights(&state(&[
             ("settings/default", settings),
             ("project/shop", "{}"),
-            ("contact/ann", r#"{"user": "oidc/ann", "groups": ["shop", "unmapped"]}"#),
-            ("contact/bo", r#"{"user": "ldap/bo", "groups": ["ops"]}"#),
+            ("contact/ann", r#"{"user": "oidc/ann", "external": {"groups": ["shop", "unmapped"]}}"#),
+            ("contact/bo", r#"{"user": "ldap/bo", "external": {"groups": ["ops"]}}"#),
         ]));
         let visible: Vec<_> = rights.0.values().map(Access::visible).collect();
         assert_eq!(visible, [Projects::only(["shop"])]);

@@ -34,6 +34,7 @@ pub mod sync;
 pub mod undo;
 pub mod versions;
 
+mod contacts;
 mod diff;
 mod evaluate;
 mod newer_promql;

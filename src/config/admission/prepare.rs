@@ -1,6 +1,7 @@
 //! Adjusts every request before it is planned, whatever its origin. Pure.
 
 use super::{
+    contacts,
     field_error::FieldError,
     plan::locate,
     request::Request,
@@ -25,6 +26,7 @@ pub(super) fn prepare(state: &DeclaredState, request: &mut Request) -> PreparedR
     if request.is_undo {
         return prepared;
     }
+    contacts::complete(state, request);
     let (partial, newer) = (request.partial, &request.newer_promql);
     request.puts.retain_mut(|put| {
         match put.declared.kind {

@@ -66,13 +66,13 @@ export function contactOf(draft: Draft, { contact }: Stored, everyone: readonly 
   // With the name of another account, the contact would be joined to it.
   const taken = everyone.flatMap((it) => [it.contact ?? "", it.user === account ? "" : (it.user ?? "")]);
   const name = contact?.name ?? idOf(usernameOf(draft) || title, "person", taken);
-  const { subscriptions, groups, user } = contact?.spec ?? {};
+  const { subscriptions, external, user } = contact?.spec ?? {};
   const spec = {
     ...filled({ title, mail, phone, wechat, user: account === name ? "" : account }),
     ...(channels.length === 0 ? {} : { channels }),
     ...(from === "" ? {} : { quiet_hours: { from, to, zone, up_to } }),
     ...(subscriptions && mail !== "" ? { subscriptions } : {}),
-    ...(groups && user === account ? { groups } : {}),
+    ...(external && user === account ? { external } : {}),
   };
   return { kind: "contact", name, labels: contact?.labels ?? {}, spec };
 }

@@ -66,3 +66,18 @@ async fn a_developer_names_colleagues_without_seeing_their_addresses() {
     assert_eq!(contacts["total"], 1);
     assert_eq!(contacts["items"][0]["spec"], json!({"title": "ann"}));
 }
+
+#[tokio::test]
+async fn subscriptions_survive_an_apply_and_end_with_the_account() {
+    let site = site().await;
+    let mut spec = json!({"mail": "vera@example.org", "subscriptions": {"report": "weekly"}});
+    site.put(Kind::Contact, "vera", spec.clone()).await;
+    let admin = site.cookie("admin").await;
+    let body = json!({"kind": "contact", "name": "vera", "spec": {"title": "Vera"}});
+    site.call(&admin, "PUT", "/api/v1/contacts/vera", body).await;
+    spec["title"] = json!("Vera");
+    assert_eq!(*site.store.state().get(Kind::Contact, "vera").unwrap().spec, spec);
+    site.call(&admin, "DELETE", "/api/v1/users/vera", Value::Null).await;
+    let expected = json!({"title": "Vera", "mail": "vera@example.org"});
+    assert_eq!(*site.store.state().get(Kind::Contact, "vera").unwrap().spec, expected);
+}
