@@ -1,6 +1,8 @@
 /** A job that reports: added by its form, called at the address on its page, and given a new one. */
 import { cleanUp, expect, expectAccessible, picture, save, test } from "./portal";
 
+test.use({ timezoneId: "Asia/Shanghai" });
+
 const NAME = "nightly-backup";
 cleanUp(async (api) => void (await api.delete(`/api/v1/packs/job/services/${NAME}`)));
 
@@ -10,17 +12,18 @@ test("a job's page has its address, its last output, and why it is down", async 
   const form = page.getByRole("dialog", { name: "Scheduled jobs" });
   await form.getByRole("textbox", { name: "Name" }).fill(NAME);
   await form.getByRole("textbox", { name: "Schedule" }).fill("30 2 * * *");
+  await expect(form.getByRole("textbox", { name: "Time zone" })).toHaveValue("Asia/Shanghai");
   // Receipts outlast the test, and scope.spec.ts expects those of the web shop to name no other team's channel.
   await form.getByRole("combobox", { name: "Project" }).fill("Pay");
   await page.getByRole("option", { name: "Payments" }).click();
   await picture(page, "job-new");
   await save(page);
 
-  await page.goto(`/monitors/job:${NAME}`);
   const state = page.getByRole("region", { name: "State" });
   await expect(state).toContainText("Has not reported yet");
-  const line = page.getByText(/^curl .*\/ping\//);
-  const address = (await line.innerText()).split(" ").at(-1) ?? "";
+  const line = page.getByText(/curl .*\/ping\//);
+  await expect(line).toBeInViewport();
+  const address = /https?:[^']+/.exec(await line.innerText())?.[0] ?? "";
   expect((await request.post(`${address}/3`, { data: "copying\n<b>no space left</b>" })).status()).toBe(200);
   await expect(page.getByRole("region", { name: "Output of the last run" })).toContainText("<b>no space left</b>");
   await expect(state).toContainText("Failed with exit code 3");

@@ -1,3 +1,5 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import { test as base, expect } from "@playwright/test";
 import { type OwnNode, withNode } from "./ownNode";
 
@@ -63,4 +65,23 @@ test("the certificate is for this address and signed by the cluster's own CA", a
   const details = await answer?.securityDetails();
   expect(details?.issuer).toContain("Watchkeep");
   expect(details?.protocol).toMatch(/TLS 1\.[23]/);
+});
+
+test("a job's command reports as it is, and verifies the certificate", async ({ node, request }) => {
+  const headers = { "X-WK-Request": "1", Origin: origin };
+  const post = async (path: string, data: object) => expect(await request.post(`/api/v1/${path}`, { data, headers })).toBeOK();
+  await post("session", { user: "admin", password: node.password });
+  await post("apply", [
+    { kind: "project", name: "shop", spec: {} },
+    { kind: "job", name: "backup", spec: { project: "shop", schedule: "1d" } },
+  ]);
+  const status = async () => (await request.get("/api/v1/jobs/backup/status")).json();
+  // A new node registers its address a moment after it serves.
+  await expect.poll(async () => (await status()).address).toContain(origin);
+  const command: string = (await status()).command;
+  const asCron = (line: string) => promisify(execFile)("sh", ["-c", line], { env: { PATH: "/usr/bin:/bin" } });
+  expect(command).toMatch(/^[^%\n]{1,950}$/);
+  await expect(asCron(command.replace('--cacert "$f"', ""))).rejects.toMatchObject({ code: 60 });
+  await asCron(`true && ${command}`);
+  expect((await status()).last.exit_code).toBe(0);
 });

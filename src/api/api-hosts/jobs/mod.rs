@@ -1,5 +1,6 @@
 //! Jobs that report: `/ping/KEY`, `/push/…`, and `GET /api/v1/jobs/{name}/status`.
 
+mod command;
 mod ping;
 mod push;
 mod rate_limit;
@@ -29,6 +30,8 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 struct JobStatus {
     /// The URL that the job calls; only for clients that may change the job. Every node accepts it.
     address: Option<String>,
+    /// A shell command that reports a success; only with `address`, and not for a sender.
+    command: Option<String>,
     /// It pushes metrics: below `address`, to `/write` or `/metrics/job/NAME`.
     sender: bool,
     /// A sender's token; only for clients that may change it.
@@ -87,8 +90,11 @@ async fn job_status(
     let address = |key: &String| {
         if sender { format!("{portal}/push") } else { format!("{portal}/ping/{key}") }
     };
+    let certificate = deps.installer.cluster_certificate();
+    let own = whole.members.get(&deps.node).zip(certificate.as_ref());
     Ok(Json(JobStatus {
         address: key.as_ref().map(address),
+        command: key.as_ref().filter(|_| !sender).map(|key| command::line(&portal, own, key)),
         sender,
         token: key.filter(|_| sender),
         due: state.timing.due.to_string(),

@@ -1,4 +1,4 @@
-/** What a job has reported, and the address that it calls. */
+/** What a job has reported, and the command that it reports with. */
 import { Stack, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
@@ -6,6 +6,7 @@ import { useTranslation } from "react-i18next";
 import { jobStatus } from "../../api/monitors";
 import { Card } from "../../parts/Card";
 import { Facts } from "../../parts/Facts";
+import { Fold } from "../../parts/Fold";
 import { Loading } from "../../parts/Loading";
 import { TextLink } from "../../parts/links";
 import { duration } from "../../parts/number";
@@ -18,7 +19,7 @@ import { SenderPushes } from "./SenderPushes";
 export default function JobRuns({ name, paused }: { name: string; paused: boolean }) {
   const { t, i18n } = useTranslation();
   const query = useQuery({ ...jobStatus(name), enabled: !paused });
-  const { address, due, deadline, running_since, last, duration_ms, last_success, last_failure, log } =
+  const { command, due, deadline, running_since, last, duration_ms, last_success, last_failure, log } =
     query.data ?? {};
   const time = (at: string | null | undefined) => (at ? clock(at, i18n.language) : undefined);
   const facts: [string, ReactNode][] = [
@@ -38,19 +39,22 @@ export default function JobRuns({ name, paused }: { name: string; paused: boolea
       {query.data?.sender ? <SenderPushes status={query.data} /> : null}
       {query.data && !query.data.sender ? (
         <Stack gap="sm">
+          {command ? (
+            <Fold title={t("jobs.command")} open={!last}>
+              <Stack gap="sm">
+                <Text size="sm">{t("jobs.call")}</Text>
+                <CopyableText value={command} />
+                {command.includes("--cacert") ? <Text size="sm">{t("jobs.with_ca")}</Text> : null}
+                <TextLink to="/packs/$name" params={{ name: "job" }} search={{}} size="sm">
+                  {t("jobs.more")}
+                </TextLink>
+              </Stack>
+            </Fold>
+          ) : null}
           {query.data.report_may_be_lost ? <Text size="sm">{t("jobs.lost")}</Text> : null}
           <Facts facts={facts.filter(([, value]) => value !== undefined)} />
           <Output label={t("jobs.output")} text={last?.output} />
           <Output label={t("jobs.log")} text={log?.output} />
-          {address ? (
-            <>
-              <Text size="sm">{t("jobs.call")}</Text>
-              <CopyableText value={`curl -fsS -m 30 --retry 3 ${address}`} />
-              <TextLink to="/packs/$name" params={{ name: "job" }} search={{}} size="sm">
-                {t("jobs.more")}
-              </TextLink>
-            </>
-          ) : null}
         </Stack>
       ) : null}
     </Card>

@@ -2,7 +2,7 @@
 import { Button } from "@mantine/core";
 import { IconTrash } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
-import { Link } from "@tanstack/react-router";
+import { Link, useNavigate } from "@tanstack/react-router";
 import { lazy, Suspense, useEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Done } from "../../api/changes";
@@ -31,8 +31,7 @@ interface PackPanelProps {
   given: Given;
   /** Leaves out the services that are monitored already. */
   formOnly?: boolean;
-  /** Gets what was written, unless the form was cancelled. */
-  close: (saved?: Done) => void;
+  close: () => void;
 }
 
 export function PackPanel({ name, ...content }: PackPanelProps) {
@@ -56,6 +55,13 @@ export function PackPanel({ name, ...content }: PackPanelProps) {
 function Content({ pack, given, formOnly = false, close }: Omit<PackPanelProps, "name"> & { pack: Pack }) {
   const { t } = useTranslation();
   const may = useMayChange(kindOf(pack));
+  const navigate = useNavigate();
+  // A job does nothing until it calls the address on its page.
+  const finish = (saved?: Done) => {
+    const job = saved?.changes?.find(({ kind }) => kind === "job");
+    if (job) void navigate({ to: "/monitors/$id", params: { id: `job:${job.name}` }, search: {} });
+    else close();
+  };
   const form = useRef<HTMLDivElement>(null);
   useEffect(() => {
     // The pack may arrive after the drawer has placed the focus; the mark covers the opposite order.
@@ -92,7 +98,7 @@ function Content({ pack, given, formOnly = false, close }: Omit<PackPanelProps, 
         <NeedsRight kind={kindOf(pack)}>
           {formOnly ? null : <h3 className={panel.section}>{t("packs.new")}</h3>}
           <div ref={form} className={style.form}>
-            <PackForm pack={pack} given={given} close={close} />
+            <PackForm pack={pack} given={given} close={finish} />
           </div>
         </NeedsRight>
       ) : null}

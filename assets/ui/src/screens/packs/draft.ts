@@ -2,6 +2,8 @@
 import type { Filled, Pack, PackField, ServiceForm } from "../../api/packs";
 import { type Fault, first } from "../../parts/form/rules";
 import type { Faults } from "../../parts/form/useFields";
+import type { Kind } from "../../parts/kindWords";
+import { ownZone } from "../../parts/zones";
 
 /** `name` is the service's name; no pack field uses that key. */
 export type Draft = Record<string, string | string[]>;
@@ -29,7 +31,8 @@ export function draftOf(pack: Pack, { host, fill = [] }: Given = {}): Draft {
   const start = (field: PackField): string | string[] => {
     if (field.type === "hosts" && !field.advanced && host !== undefined) return [host];
     const known = fill.find((pair) => field.type !== "secret" && pair.startsWith(`${field.name}=`));
-    const text = known?.slice(field.name.length + 1) ?? field.default;
+    const isCronZone = pack.name === "job" && field.name === "zone";
+    const text = known?.slice(field.name.length + 1) ?? (isCronZone ? ownZone() : field.default);
     return isList(field) ? listOf({ it: text }, "it") : text;
   };
   return { ...Object.fromEntries(pack.fields.map((field) => [field.name, start(field)])), name: "" };
@@ -88,8 +91,10 @@ export function changeOf(pack: Pack, start: Draft, draft: Draft, removed: readon
 }
 
 /** The object kind that a user must be allowed to declare in order to use the pack. */
-export function kindOf({ name, program, fields }: Pack): "exporter" | "target" | "job" | "rule-group" {
+export function kindOf({ name, program, fields }: Pack): Kind {
   if (program) return "exporter";
   if (name === "job" || name === "push") return "job";
+  // Its targets set a parameter of the scrape, which only operators of all projects may do.
+  if (name === "dns") return "scrape-job";
   return fields.some(({ type }) => type === "list") ? "target" : "rule-group";
 }

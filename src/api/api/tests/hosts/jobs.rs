@@ -21,7 +21,8 @@ async fn reports_are_stored_for_the_right_address_and_only_writers_learn_it() {
     };
     let address = status(&olga).await["address"].as_str().unwrap().to_owned();
     let path = &address[address.find("/ping/").unwrap()..];
-    assert_eq!(status(&vera).await["address"], Value::Null);
+    assert!(status(&olga).await["command"].as_str().unwrap().contains(&address));
+    assert!(!status(&vera).await.to_string().contains(path));
     let call = async |method: &str, ending: &str, body: Vec<u8>| {
         let request = Request::builder().method(method).uri(format!("{path}{ending}"));
         let response = send(&site.router, request.body(Body::from(body)).unwrap()).await;
