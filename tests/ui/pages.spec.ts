@@ -36,7 +36,7 @@ lookAt([
     name: "revision",
     path: async (api) => `/system/history/${(await ask(api, "history?limit=1")).items[0].revision}`,
     en: "History",
-    zh: "配置历史",
+    zh: "历史与审计",
     drawer: true,
   },
   { name: "packs", path: "/packs", en: "Services", zh: "服务监控" },

@@ -41,6 +41,9 @@ pub(crate) struct HistoryLine {
     pub action: String,
     /// Unified diff of the object as YAML.
     pub diff: String,
+    /// The client's roles allow undoing it.
+    #[serde(default)]
+    pub may_revert: bool,
 }
 
 /// A page of the history, newest first.
@@ -96,7 +99,7 @@ async fn history(
         };
         let next = entries.last().filter(|_| more).map(|last| last.revision.to_string());
         let matching = entries.iter().filter(|entry| filter.matches(entry, &deps));
-        let items = matching.map(|entry| line(entry, &deps)).collect();
+        let items = matching.map(|entry| line(entry, &deps, &identity)).collect();
         Ok(History { items, next })
     };
     let page = tokio::task::spawn_blocking(page)
@@ -191,7 +194,7 @@ async fn one_revision(
         entries.retain(|entry| visible(entry, &visibility));
     }
     Ok(axum::Json(History {
-        items: entries.iter().map(|entry| line(entry, &deps)).collect(),
+        items: entries.iter().map(|entry| line(entry, &deps, &identity)).collect(),
         next: None,
     }))
 }
@@ -243,7 +246,7 @@ fn entries_of(deps: &Deps, text: &str) -> Result<Vec<HistoryEntry>, Problem> {
     if entries.is_empty() { Err(no_revision(text)) } else { Ok(entries) }
 }
 
-fn line(entry: &HistoryEntry, deps: &Deps) -> HistoryLine {
+fn line(entry: &HistoryEntry, deps: &Deps, identity: &Identity) -> HistoryLine {
     let action = match (&entry.before, &entry.after) {
         (None, _) => "create",
         (Some(_), Some(_)) => "update",
@@ -258,6 +261,7 @@ fn line(entry: &HistoryEntry, deps: &Deps) -> HistoryLine {
         name: entry.key.name.to_string(),
         action: action.into(),
         diff: diff(entry.before.as_deref(), entry.after.as_deref()),
+        may_revert: revert::is_allowed(entry, &deps.unconfined_state(), identity),
     }
 }
 

@@ -4,8 +4,12 @@ use super::{entries_of, no_revision};
 use axum::response::{IntoResponse as _, Response};
 use serde::{Deserialize, Serialize};
 use watchkeep_access::Identity;
-use watchkeep_admission::undo;
-use watchkeep_model::{Kind, audit::Verb, resource::Key};
+use watchkeep_admission::{
+    authorize::{may_change, may_touch},
+    undo,
+};
+use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, resource::Key};
+use watchkeep_store::HistoryEntry;
 use watchkeep_web::{
     change::{self, Author},
     context::INDEX,
@@ -72,6 +76,7 @@ pub(super) async fn revert(
         }
         reason = format!("revert of {text} in {key}");
     }
+    keep_supplied(&mut entries, &deps.unconfined_state(), &author.identity);
     let request = undo::request(&entries, force, author.request_to(Verb::Revert, &reason));
     let outcome = if dry_run {
         change::dry_run(&deps, &author, request).await?
@@ -85,6 +90,29 @@ pub(super) async fn revert(
         Some(index) => ([(INDEX, index)], response).into_response(),
         None => response.into_response(),
     })
+}
+
+/// Whether the client may change the object, both as it is now and as it was before.
+pub(super) fn is_allowed(entry: &HistoryEntry, state: &DeclaredState, identity: &Identity) -> bool {
+    let Key { kind, name } = &entry.key;
+    let needs_own_route = *kind == Kind::Token || (*kind == Kind::User && entry.before.is_none());
+    let before = entry.before.as_deref();
+    !needs_own_route
+        && may_touch(state, &entry.key, identity).is_ok()
+        && before
+            .is_none_or(|it| may_change(*kind, name.as_str(), &it.spec, state, identity).is_ok())
+}
+
+/// A first monitor brings shared objects that its author may not delete. They stay when the author undoes it.
+fn keep_supplied(entries: &mut Vec<HistoryEntry>, state: &DeclaredState, identity: &Identity) {
+    let is_supplied = |entry: &HistoryEntry| {
+        entry.before.is_none()
+            && entry.actor == identity.actor
+            && may_touch(state, &entry.key, identity).is_err()
+    };
+    if !entries.iter().all(is_supplied) {
+        entries.retain(|entry| !is_supplied(entry));
+    }
 }
 
 fn key_of(query: &RevertQuery) -> Result<Option<Key>, Problem> {

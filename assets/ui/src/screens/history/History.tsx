@@ -1,38 +1,40 @@
-/** Every change: who, when, what, why. The newest first; any two can be compared. */
+/** Who did what, newest first: changes, which can be compared and reverted, and the rest of the audit log. */
 import { Button, Group, Select, TextInput } from "@mantine/core";
 import { useDebouncedCallback } from "@mantine/hooks";
-import { IconArrowsDiff, IconHistoryOff } from "@tabler/icons-react";
-import { useQuery } from "@tanstack/react-query";
+import { IconArrowsDiff, IconDownload, IconHistoryOff } from "@tabler/icons-react";
+import { useInfiniteQuery } from "@tanstack/react-query";
 import { getRouteApi, Outlet } from "@tanstack/react-router";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
-import { history } from "../../api/queries";
+import { type ActivityFilter, activity, exportAddress } from "../../api/audit";
+import { useMayEverywhere } from "../../app/session";
 import { Card } from "../../parts/Card";
 import { Empty } from "../../parts/Empty";
 import { kinds, useKindWords } from "../../parts/kindWords";
 import { Loading } from "../../parts/Loading";
-import { ButtonLink, CloseLink } from "../../parts/links";
+import { CloseLink } from "../../parts/links";
 import { Page } from "../../parts/Page";
 import { SearchBox } from "../../parts/SearchBox";
 import { Stale } from "../../parts/Stale";
 import { Compare } from "./Compare";
 import { HistoryList } from "./HistoryList";
+import { RecordPanel } from "./RecordPanel";
+import { Verify } from "./Verify";
+import { useVerbWords, verbs } from "./verbWords";
 
 const route = getRouteApi("/system/history");
 
 export function History() {
   const { t } = useTranslation();
-  const { word } = useKindWords();
-  const { q, kind, name, by, before, rev, against } = route.useSearch();
+  const search = route.useSearch();
+  const { record, rev, against } = search;
   const navigate = route.useNavigate();
-  const query = useQuery(history({ q, kind, name, by, before }));
+  const isAdmin = useMayEverywhere("admin");
+  const query = useInfiniteQuery(activity(search));
+  const items = query.data?.pages.flatMap((page) => page.items) ?? [];
   const [chosen, setChosen] = useState<string[]>([]);
-  const filter = (change: Partial<Record<"q" | "kind" | "name" | "by", string>>) =>
-    void navigate({
-      to: ".",
-      search: (old) => ({ ...old, before: undefined, ...change }),
-      replace: true,
-    });
+  const close = () =>
+    void navigate({ to: ".", search: (old) => ({ ...old, record: undefined, rev: undefined, against: undefined }) });
   const compare = (pair: readonly string[]) => {
     const [older, newer] = [...pair].sort((a, b) => Number(a) - Number(b));
     void navigate({ to: ".", search: (old) => ({ ...old, rev: newer, against: older }) });
@@ -42,91 +44,109 @@ export function History() {
       old.includes(revision) ? old.filter((each) => each !== revision) : [...old.slice(-1), revision],
     );
 
-  return (
-    <Page
-      title={t("history.title")}
-      lead={t("history.lead")}
-      actions={
+  const actions = (
+    <>
+      <Button
+        variant="default"
+        leftSection={<IconArrowsDiff size={16} aria-hidden />}
+        disabled={chosen.length !== 2}
+        title={chosen.length === 2 ? "" : t("history.choose_two")}
+        onClick={() => compare(chosen)}
+      >
+        {t("history.compare")}
+      </Button>
+      {isAdmin ? (
         <Button
+          component="a"
+          href={exportAddress()}
+          download="watchkeep-audit.jsonl"
           variant="default"
-          leftSection={<IconArrowsDiff size={16} aria-hidden />}
-          disabled={chosen.length !== 2}
-          title={chosen.length === 2 ? "" : t("history.choose_two")}
-          onClick={() => compare(chosen)}
+          leftSection={<IconDownload size={16} aria-hidden />}
         >
-          {t("history.compare", { count: chosen.length })}
+          {t("history.export")}
         </Button>
-      }
-    >
-      <Group gap="sm">
-        <SearchBox label={t("history.search")} value={q ?? ""} search={(text) => filter({ q: text })} />
-        <Select
-          aria-label={t("history.filter_kind")}
-          placeholder={t("history.any_kind")}
-          data={kinds.map((value) => ({ value, label: word(value) }))}
-          value={kind ?? null}
-          onChange={(value) => filter({ kind: value ?? "", name: "" })}
-          clearable
-          clearButtonProps={{ "aria-label": t("action.clear") }}
-          searchable
-          w={180}
-        />
-        <By value={by ?? ""} change={(value) => filter({ by: value })} />
-        {name ? (
-          <Group gap={4}>
-            {t("history.only", { object: [kind ? word(kind) : "", name].filter(Boolean).join(" ") })}
-            <CloseLink
-              to="/system/history"
-              search={{ kind: undefined, name: undefined }}
-              aria-label={t("history.all")}
-            />
-          </Group>
-        ) : null}
-      </Group>
+      ) : null}
+      {isAdmin ? <Verify /> : null}
+    </>
+  );
+  return (
+    <Page title={t("nav.history")} lead={t("history.lead")} actions={actions}>
+      <Filters />
       <Stale query={query} title={t("history.failed")} />
       <Card flush>
-        {query.data === undefined ? (
-          query.error ? null : (
-            <Loading rows={8} />
-          )
-        ) : query.data.items.length === 0 ? (
+        {query.isPending ? (
+          <Loading rows={8} />
+        ) : items.length > 0 || query.hasNextPage ? (
+          <HistoryList items={items} busy={query.isPlaceholderData} chosen={chosen} toggle={toggle} />
+        ) : query.error ? null : (
           <Empty icon={IconHistoryOff} title={t("history.none")} />
-        ) : (
-          <HistoryList
-            items={query.data.items}
-            busy={query.isPlaceholderData}
-            chosen={chosen}
-            toggle={toggle}
-          />
         )}
       </Card>
-      <Group>
-        {before ? (
-          <ButtonLink to="/system/history" search={{ q, kind, name, by }} variant="default">
-            {t("history.newest")}
-          </ButtonLink>
-        ) : null}
-        {query.data?.next ? (
-          <ButtonLink
-            to="/system/history"
-            search={{ q, kind, name, by, before: query.data.next }}
-            variant="default"
-          >
+      {query.hasNextPage ? (
+        <Group>
+          <Button variant="default" loading={query.isFetchingNextPage} onClick={() => void query.fetchNextPage()}>
             {t("history.older")}
-          </ButtonLink>
-        ) : null}
-      </Group>
-      {rev && against ? (
-        <Compare
-          revision={rev}
-          against={against}
-          close={() =>
-            void navigate({ to: ".", search: (old) => ({ ...old, rev: undefined, against: undefined }) })
-          }
-        />
+          </Button>
+        </Group>
       ) : null}
+      {rev && against ? <Compare revision={rev} against={against} close={close} /> : null}
+      {record ? <RecordPanel seq={record} close={close} /> : null}
       <Outlet />
     </Page>
+  );
+}
+
+function Filters() {
+  const { t } = useTranslation();
+  const { word } = useKindWords();
+  const verbWord = useVerbWords();
+  const { q, kind, name, by, verb, outcome } = route.useSearch();
+  const navigate = route.useNavigate();
+  const filter = (change: ActivityFilter) =>
+    void navigate({ to: ".", search: (old) => ({ ...old, ...change }), replace: true });
+  const select = { clearable: true, clearButtonProps: { "aria-label": t("action.clear") }, searchable: true, w: 210 };
+  return (
+    <Group gap="sm">
+      <SearchBox label={t("history.search")} value={q ?? ""} search={(text) => filter({ q: text })} />
+      <Select
+        {...select}
+        aria-label={t("history.filter_verb")}
+        placeholder={t("history.changes")}
+        data={["all", ...verbs].map((value) => ({
+          value,
+          label: value === "all" ? t("history.everything") : verbWord(value),
+        }))}
+        value={verb ?? null}
+        onChange={(value) => filter({ verb: value ?? undefined, outcome: value ? outcome : undefined })}
+      />
+      <Select
+        {...select}
+        aria-label={t("history.filter_outcome")}
+        placeholder={t("history.any_outcome")}
+        data={[
+          { value: "done", label: t("history.outcome.done") },
+          { value: "refused", label: t("history.outcome.refused") },
+        ]}
+        value={outcome ?? null}
+        onChange={(value) => filter({ outcome: value ?? undefined, verb: verb ?? "all" })}
+        w={150}
+      />
+      <Select
+        {...select}
+        aria-label={t("history.filter_kind")}
+        placeholder={t("history.any_kind")}
+        data={kinds.map((value) => ({ value, label: word(value) }))}
+        value={kind ?? null}
+        onChange={(value) => filter({ kind: value ?? "", name: "" })}
+      />
+      <By value={by ?? ""} change={(value) => filter({ by: value })} />
+      {name ? (
+        <Group gap={4}>
+          {t("history.only", { object: [kind ? word(kind) : "", name].filter(Boolean).join(" ") })}
+          <CloseLink to="/system/history" search={{ verb }} aria-label={t("history.all")} />
+        </Group>
+      ) : null}
+    </Group>
   );
 }
 

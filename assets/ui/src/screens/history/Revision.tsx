@@ -1,28 +1,21 @@
 /** The drawer of one revision: everything it changed, and the way back from all or one of it. */
-import { Alert, Group, Text } from "@mantine/core";
+import { Alert, Text } from "@mantine/core";
 import { IconArrowBackUp } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, useNavigate } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
 import { revision } from "../../api/queries";
 import type { HistoryEntry } from "../../api/types";
-import { useMayChangeSome } from "../../app/session";
 import { Ago } from "../../parts/Ago";
-import { Diff } from "../../parts/Diff";
 import { Facts } from "../../parts/Facts";
-import { useKindWords } from "../../parts/kindWords";
 import { Loading } from "../../parts/Loading";
 import { TextLink } from "../../parts/links";
 import { Panel } from "../../parts/Panel";
 import { Stale } from "../../parts/Stale";
-import { ActionChip } from "./ActionChip";
 import { isOwn } from "./actor";
-import style from "./History.module.css";
-import { Revert } from "./Revert";
+import { Changes } from "./Changes";
 
 const route = getRouteApi("/system/history/$revision");
-/** So many diffs are drawn; an import may have thousands. */
-const DRAWN = 100;
 
 export function Revision() {
   const { t } = useTranslation();
@@ -38,25 +31,16 @@ export function Revision() {
           <Loading />
         )
       ) : (
-        <Details id={id} entries={query.data.items} close={close} />
+        <Details entries={query.data.items} close={close} />
       )}
     </Panel>
   );
 }
 
-interface DetailsProps {
-  id: string;
-  entries: HistoryEntry[];
-  close: () => void;
-}
-
-function Details({ id, entries, close }: DetailsProps) {
+function Details({ entries, close }: { entries: HistoryEntry[]; close: () => void }) {
   const { t } = useTranslation();
-  const { word, within } = useKindWords();
-  const may = useMayChangeSome();
   const [first] = entries;
   if (first === undefined) return <Text c="dimmed">{t("history.none")}</Text>;
-  const several = entries.length > 1;
   const own = isOwn(first.actor);
   const undone = own ? /^revision (\d+)\b/.exec(first.why)?.[1] : undefined;
   return (
@@ -90,35 +74,7 @@ function Details({ id, entries, close }: DetailsProps) {
             : ([[t("history.column.why"), first.why || t("history.no_why")]] as [string, string][])),
         ]}
       />
-      {may ? (
-        <Group mt="md">
-          <Revert what={{ revision: id }} label={t(own ? "history.again" : "history.revert")} done={close} />
-        </Group>
-      ) : null}
-      {entries.slice(0, DRAWN).map((entry) => (
-        <div key={`${entry.kind} ${entry.name}`}>
-          <div className={style.head}>
-            <ActionChip action={entry.action} />
-            <span className={style.kind}>{word(entry.kind)}</span>
-            <b>{entry.name}</b>
-            {may && several ? (
-              <Revert
-                what={{ revision: id, object: { kind: entry.kind, name: entry.name } }}
-                label={t("history.revert_one")}
-                done={close}
-                size="compact-sm"
-                ml="auto"
-              />
-            ) : null}
-          </div>
-          <Diff text={entry.diff} label={t("review.diff", { object: within(entry.kind, entry.name) })} />
-        </div>
-      ))}
-      {entries.length > DRAWN ? (
-        <Text size="sm" c="dimmed" mt="md">
-          {t("review.more", { count: entries.length - DRAWN })}
-        </Text>
-      ) : null}
+      <Changes entries={entries} reverted={close} />
     </>
   );
 }

@@ -7,8 +7,8 @@ import { Chip } from "../../parts/Chip";
 export function OutcomeChip({ record }: { record: AuditRecord }) {
   const { t } = useTranslation();
   const { outcome, count, code } = record;
-  const word = t(`audit.outcome.${outcome}`);
-  const text = count > 1 ? t("audit.times", { word, times: count }) : word;
+  const word = t(`history.outcome.${outcome}`);
+  const text = count > 1 ? t("history.times", { word, times: count }) : word;
   return outcome === "refused" ? (
     <Chip tone="warning" icon={IconHandStop} text={text} title={code ?? ""} />
   ) : (

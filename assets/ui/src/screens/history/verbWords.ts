@@ -42,6 +42,6 @@ export function useVerbWords(): (verb: string) => string {
   const { t } = useTranslation();
   return (verb) => {
     const known = verbs.find((each) => each === verb);
-    return known === undefined ? verb : t(`audit.verb.${known}`);
+    return known === undefined ? verb : t(`history.verb.${known}`);
   };
 }

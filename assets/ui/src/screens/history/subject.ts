@@ -10,6 +10,6 @@ export function useSubject(): (record: AuditRecord) => string {
     const [first] = objects;
     if (first === undefined) return about ?? route ?? "";
     const named = called(first.kind, first.name);
-    return n_objects > 1 ? t("audit.and_more", { first: named, count: n_objects - 1 }) : named;
+    return n_objects > 1 ? t("history.and_more", { first: named, count: n_objects - 1 }) : named;
   };
 }

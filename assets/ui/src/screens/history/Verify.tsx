@@ -10,7 +10,7 @@ import { CopyButton } from "../../parts/Copy";
 import { Dialog } from "../../parts/Dialog";
 import { Loading } from "../../parts/Loading";
 import { ProblemBox } from "../../parts/Problem";
-import style from "./Audit.module.css";
+import style from "./History.module.css";
 
 export function Verify() {
   const { t } = useTranslation();
@@ -19,16 +19,17 @@ export function Verify() {
   return (
     <>
       <Button
+        variant="default"
         leftSection={<IconShieldCheck size={16} aria-hidden />}
         onClick={() => {
           setDialogOpen(true);
           verify.mutate();
         }}
       >
-        {t("audit.verify")}
+        {t("history.verify")}
       </Button>
       {dialogOpen ? (
-        <Dialog opened title={t("audit.verify_title")} close={() => setDialogOpen(false)} size={560}>
+        <Dialog opened title={t("history.verify_title")} close={() => setDialogOpen(false)} size={560}>
           {verify.error ? <ProblemBox error={verify.error} retry={() => verify.mutate()} /> : null}
           {verify.isPending ? <Loading /> : null}
           {verify.data ? <Verdict found={verify.data} /> : null}
@@ -47,21 +48,21 @@ function Verdict({ found }: { found: Verified }) {
         <div>
           <Text fw={650}>
             <IconShieldCheck size={18} aria-hidden className={style.holds} />{" "}
-            {t("audit.holds", { count: found.n_records })}
+            {t("history.holds", { count: found.n_records })}
           </Text>
-          <Text size="sm">{t("audit.holds_from", { first: found.first, last: found.last })}</Text>
+          <Text size="sm">{t("history.holds_from", { first: found.first, last: found.last })}</Text>
         </div>
       ) : (
         <Alert
           color="red"
           variant="outline"
           icon={<IconAlertOctagonFilled aria-hidden />}
-          title={t("audit.broken", { seq: found.broken })}
+          title={t("history.broken", { seq: found.broken })}
         >
           {found.reason}
         </Alert>
       )}
-      <Text size="sm">{t("audit.write_down")}</Text>
+      <Text size="sm">{t("history.write_down")}</Text>
       <div className={style.head}>
         <code className={style.hash}>{head}</code>
         <CopyButton value={head} />
