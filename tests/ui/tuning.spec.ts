@@ -3,7 +3,7 @@ import { counting } from "./hand";
 import { lookAt } from "./looks";
 import { cleanUp, entry, expect, expectAccessible, hostAt, picture, test } from "./portal";
 
-lookAt([{ name: "maintenance", path: "/maintenance", en: "Maintenance and dependencies", zh: "维护与依赖" }]);
+lookAt([{ name: "maintenance", path: "/maintenance", en: "Silences and maintenance", zh: "静默与维护" }]);
 
 cleanUp(async (api) => {
   for (const kind of ["thresholds", "maintenances", "dependencies"]) {
@@ -77,7 +77,7 @@ test("five hosts get a weekly maintenance in nine clicks, and a parent; both are
   await page.getByRole("button", { name: "Save", exact: true }).click();
   await expect(page.getByText("5 monitors now depend on sample-2.")).toBeVisible();
 
-  await page.getByRole("link", { name: "Maintenance and dependencies" }).click();
+  await page.goto("/maintenance");
   await expect(page.getByText(/^Weekly; next: .* \(UTC\)$/)).toBeVisible();
   await expect(page.getByText("Behind sample-2")).toBeVisible();
   await picture(page, "maintenance-list");
@@ -107,4 +107,12 @@ test("five hosts get a weekly maintenance in nine clicks, and a parent; both are
   await dialog.getByRole("button", { name: "Save", exact: true }).click();
   await expect(page.getByText(`4 monitors now depend on ${parent}.`)).toBeVisible();
   await expect(page.getByRole("group", { name: `Behind ${parent}` })).toBeVisible();
+
+  await page.getByRole("button", { name: "Add maintenance" }).click();
+  await dialog.getByRole("textbox", { name: "Reason" }).fill("New cable");
+  await dialog.getByRole("combobox", { name: "Monitors" }).fill(parent);
+  await page.getByRole("option", { name: parent }).click();
+  await page.keyboard.press("Tab");
+  await dialog.getByRole("button", { name: "Start now" }).click();
+  await expect(page.getByRole("group", { name: "New cable" })).toContainText("Active");
 });

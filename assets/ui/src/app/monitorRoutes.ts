@@ -1,5 +1,5 @@
 /** Addresses of the list of monitors, of the forms that add one, and of a monitor's page. */
-import { createRoute } from "@tanstack/react-router";
+import { createRoute, redirect } from "@tanstack/react-router";
 import { monitorStates, monitorTypes } from "../api/monitors";
 import type { GraphSearch } from "../parts/graphs/AddressGraphs";
 import { root } from "./root";
@@ -62,12 +62,9 @@ const one = createRoute({
 const maintenance = createRoute({
   getParentRoute: () => root,
   path: "/maintenance",
-  component: screen(
-    () => import("../screens/maintenance/MaintenancePage"),
-    "MaintenancePage",
-    "maintenance",
-    "dependencies",
-  ),
+  beforeLoad: () => {
+    throw redirect({ to: "/silences", search: {}, replace: true });
+  },
 });
 
 export const monitorRoutes = [

@@ -36,7 +36,7 @@ it("a developer picks a parent of the same project, and is told why not of anoth
     fireEvent.click(await screen.findByRole("option", { name }));
   };
   await pick("core");
-  screen.getByText(/takes an operator for all projects/);
+  screen.getByText(/Only an operator of all projects/);
   const save = screen.getByRole<HTMLButtonElement>("button", { name: "Save" });
   expect(save.disabled).toBe(true);
   await pick("switch");

@@ -63,8 +63,8 @@ export function MaintenanceDialog({ monitors: given, stored, onClose }: Maintena
     <Dialog opened title={t("maintenance.title")} close={onClose} size={480}>
       <form onSubmit={submit}>
         <Stack gap="sm">
-          {stored ? (
-            <MonitorsField project={stored.spec.project} value={monitors} change={setMonitors} />
+          {stored || given.length === 0 ? (
+            <MonitorsField project={stored?.spec.project} value={monitors} change={setMonitors} />
           ) : (
             <Text size="sm">{t("maintenance.lead", { names: nameList(monitors, i18n.language) })}</Text>
           )}

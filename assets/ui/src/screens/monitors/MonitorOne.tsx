@@ -15,8 +15,7 @@ import { Loading } from "../../parts/Loading";
 import { ButtonLink } from "../../parts/links";
 import { Page } from "../../parts/Page";
 import { Stale } from "../../parts/Stale";
-import { DependencyList } from "../dependencies/DependencyList";
-import { MaintenanceList } from "../maintenance/MaintenanceList";
+import { MonitorMaintenance } from "../maintenance/MonitorMaintenance";
 import { MonitorChecks } from "../thresholds/MonitorChecks";
 import { EditMonitor } from "./EditMonitor";
 import { MonitorDetails } from "./MonitorDetails";
@@ -97,6 +96,7 @@ function MonitorPage({ monitor, paused, setPaused, children }: MonitorPageProps)
       {children}
       <MonitorStatus monitor={monitor} events={events.data} edit={() => edit(true)} />
       <Suspense>{host ? <HostNotices name={host} paused={paused} /> : null}</Suspense>
+      <Suspense>{source.kind === "job" ? <JobRuns name={source.name} paused={paused} /> : null}</Suspense>
       <section aria-label={t("monitors.graphs")}>
         <Suspense fallback={<Loading rows={8} />}>
           <LazyGraphs
@@ -113,16 +113,10 @@ function MonitorPage({ monitor, paused, setPaused, children }: MonitorPageProps)
         <div className={style.stack}>
           <MonitorEvents monitor={monitor} query={events} />
           <MonitorChecks monitor={monitor} paused={paused} />
-          {source.kind === "job" ? (
-            <Suspense fallback={<Loading rows={4} />}>
-              <JobRuns name={source.name} paused={paused} />
-            </Suspense>
-          ) : null}
         </div>
         <div className={style.stack}>
           <MonitorDetails monitor={monitor} paused={paused} />
-          <MaintenanceList monitor={monitor} />
-          <DependencyList monitor={monitor} />
+          <MonitorMaintenance id={id} />
           <Suspense>{host ? <HostCards name={host} paused={paused} /> : null}</Suspense>
         </div>
       </div>

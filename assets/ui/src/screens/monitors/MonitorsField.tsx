@@ -41,7 +41,7 @@ export function MonitorsField({ project, value, change }: MonitorsFieldProps) {
         data={choices.map(({ id, title }) => ({ value: id, label: title }))}
         value={ids}
         onChange={(next) => change(named(next, choices))}
-        error={ids.length === 0 ? t("form.invalid.required") : undefined}
+        withAsterisk
         searchable
         hidePickedOptions
         searchValue={search}
