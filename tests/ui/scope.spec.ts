@@ -89,12 +89,13 @@ test.describe("somebody with a scope", () => {
     await page.keyboard.press("Control+Space");
     await expect(offered.filter({ hasText: host }).first()).toBeVisible();
     await expect(offered.filter({ hasText: OTHERS })).toHaveCount(0);
-    await page.goto("/monitors/add/service/http");
-    await expect(page.getByRole("dialog").getByText("Your role does not allow this")).toBeVisible();
+    await page.goto("/monitors/add");
+    await expect(page.getByRole("link", { name: /^Website/ })).toBeVisible();
+    await expect(page.getByRole("button", { name: /^Linux machine.*Administrator/ })).toBeDisabled();
     await page.goto("/projects/payments");
     await expect(page.getByText("Project not found")).toBeVisible();
     await entry(page, "Settings").click();
-    await expect(page.getByRole("navigation", { name: "Pages of this section" }).getByRole("link")).toHaveText(["History", "Audit"]);
+    await expect(page.getByRole("heading", { name: "History and audit", level: 1 })).toBeVisible();
     await page.getByRole("button", { name: /^Account of/ }).click();
     await expect(page.getByText("Developer · web-shop")).toBeVisible();
     await page.keyboard.press("Escape");

@@ -132,6 +132,7 @@ async fn monitor(
         batch.rows.extend(rows);
     }
     let shared = shared(&deps.unconfined_state(), pack, declaration.shared, identity)?;
+    batch.supplied = supplied(&deps.unconfined_state(), pack, &shared);
     let unknown = unknown_hosts(&deps.unconfined_state(), &declaration.own);
     let own = declaration.own.into_iter().map(|it| own_put(&deps.unconfined_state(), pack, it));
     batch.puts = new_project.into_iter().chain(own).chain(shared).collect();
@@ -331,6 +332,18 @@ fn shared(
         }
     }
     Ok(puts)
+}
+
+/// The shared objects of a built-in pack come with its monitor, whoever may add that. The leader would add the alerts
+/// anyway; a scrape job gives access to the nodes' prober, so it depends on the setting.
+fn supplied(state: &DeclaredState, pack: &Pack, shared: &[Put]) -> BTreeSet<Key> {
+    if state.get(Kind::PackDefinition, pack.name.as_str()).is_some()
+        || pack::built_in::get(pack.name.as_str()).is_none()
+    {
+        return BTreeSet::new();
+    }
+    let with_job = state.settings().developers_edit_targets;
+    shared.iter().map(Put::key).filter(|key| with_job || key.kind != Kind::ScrapeJob).collect()
 }
 
 #[derive(Debug, Default, Deserialize, utoipa::IntoParams)]

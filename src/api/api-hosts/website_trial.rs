@@ -37,7 +37,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[serde(deny_unknown_fields, default)]
 struct WebsiteTrial {
     address: String,
-    /// The monitor's; it decides which addresses the client may try.
+    /// The monitor's; it decides which addresses the client may try. Empty = any of the client's.
     project: String,
     /// Accepted status codes and ranges; none = 200 to 299.
     status: Vec<String>,
@@ -77,7 +77,10 @@ async fn try_website(
     let url =
         url.ok_or_else(|| invalid("address", "must begin with https:// or http://".to_owned()))?;
     // A client may test only an address that it could also monitor.
-    let spec = json!({"job": "blackbox-http", "project": trial.project, "targets": [trial.address], "check": {}});
+    let visible = deps.state();
+    let first_project = || visible.of(Kind::Project).next().map(|it| it.name.to_string());
+    let project = Some(trial.project.clone()).filter(|it| !it.is_empty()).or_else(first_project);
+    let spec = json!({"job": "blackbox-http", "project": project.unwrap_or_default(), "targets": [trial.address], "check": {}});
     let name = format!("trial-{:x}", watchkeep_base::unguessable::id128()).parse();
     let name = name.map_err(|error| Problem::internal(format!("{error}")))?;
     let put = Put::new(Declared { kind: Kind::Target, name, labels: Labels::new(), spec });

@@ -169,6 +169,15 @@ impl Pack {
         !self.is_single() && !self.fields.iter().any(is_place)
     }
 
+    /// The spec of its shared scrape job, if that has this name.
+    #[must_use]
+    pub fn scrape_job(&self, name: &str) -> Option<&Value> {
+        self.shared
+            .iter()
+            .find(|it| it.kind == Kind::ScrapeJob && it.name == name)
+            .map(|it| &it.spec)
+    }
+
     /// The field of this name.
     #[must_use]
     pub fn field(&self, name: &str) -> Option<&Field> {

@@ -32,6 +32,7 @@ boot.session = {
 const go = openPortal();
 
 const refused = "Your role does not allow this";
+const forTargets = "Operator. Developers need the setting “Developers edit monitors”, from an administrator";
 
 /** What an address shows, in a drawer or on a page of this title. */
 async function open(path: string, title: string, onPage: boolean) {
@@ -43,8 +44,8 @@ async function open(path: string, title: string, onPage: boolean) {
 
 describe("the form of something new", () => {
   it.each([
-    ["/targets/add", "Add many targets", true, "Operator"],
-    ["/targets/new", "Add target", false, "Operator"],
+    ["/targets/add", "Add many targets", true, forTargets],
+    ["/targets/new", "Add target", false, forTargets],
     ["/exporters/new", "Install an exporter", false, "Operator"],
     ["/sources/new", "Add source", false, "Operator"],
     ["/remote-storages/new", "Add remote storage", false, "Operator"],
@@ -63,7 +64,7 @@ describe("the form of something new", () => {
       .getAllByRole("link")
       .filter((link) => !link.closest("nav"))
       .map((link) => link.textContent);
-    expect(links).toEqual(["Rules", "Dashboards", "Silences"]);
+    expect(links).toEqual(["Rules", "Dashboards", "Silences and maintenance"]);
   });
 
   it("is there for those who may", async () => {

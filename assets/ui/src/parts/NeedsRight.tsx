@@ -6,7 +6,7 @@ import { Group } from "@mantine/core";
 import { IconLock } from "@tabler/icons-react";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
-import { useMayChange, useSession } from "../app/session";
+import { useMayChange, useMaySomewhere, useSession } from "../app/session";
 import { Card } from "./Card";
 import { Empty } from "./Empty";
 import type { Kind } from "./kindWords";
@@ -14,6 +14,39 @@ import { ButtonLink } from "./links";
 
 /** Kinds that only administrators create. */
 const byAdmins: readonly Kind[] = ["region", "role", "settings", "token", "user"];
+
+/** Kinds that developers change in their projects; see `src/auth/access/policy.rs`. */
+const byDevelopers: readonly Kind[] = [
+  "channel",
+  "dashboard",
+  "dependency",
+  "job",
+  "maintenance",
+  "policy",
+  "receiver",
+  "rotation",
+  "route",
+  "rule-group",
+  "rule-test",
+  "secret",
+  "silence",
+  "threshold",
+  "time-interval",
+];
+
+/** Says whom to ask for a change of a kind; `undefined` if the user may make it. */
+export function useMissingRight(): (kind: Kind) => string | undefined {
+  const { t } = useTranslation();
+  const changes = useSession().session?.changes ?? [];
+  const isOperator = useMaySomewhere("operator");
+  return (kind) => {
+    if (changes.includes(kind)) return undefined;
+    if (kind === "target") return t("problem.ask_target");
+    if (byAdmins.includes(kind)) return t("problem.ask", { role: t("role.admin") });
+    if (isOperator) return t("problem.ask_everywhere");
+    return t("problem.ask", { role: t(byDevelopers.includes(kind) ? "role.developer" : "role.operator") });
+  };
+}
 
 /** Screens where users change their own objects. */
 const places = [
@@ -47,12 +80,12 @@ function Instead({ kind }: { kind: Kind }) {
   const { t } = useTranslation();
   const changes = useSession().session?.changes ?? [];
   const own = places.filter((place) => changes.includes(place.kind));
-  const role = t(byAdmins.includes(kind) ? "role.admin" : "role.operator");
+  const missingRight = useMissingRight();
   return (
     <Empty
       icon={IconLock}
       title={t("problem.forbidden")}
-      text={[t("problem.ask", { role }), own.length > 0 ? t("problem.instead") : ""].join(" ")}
+      text={[missingRight(kind), own.length > 0 ? t("problem.instead") : ""].join(" ")}
       action={
         <Group gap="xs" justify="center">
           {own.map(({ to, text }) => (

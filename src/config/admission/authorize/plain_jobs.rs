@@ -3,6 +3,9 @@
 //! Jobs belong to no project, so operators maintain them. But the first target of a new service needs one. A plain
 //! job has only a name, so it is created with that target, and all projects may use it. A job with settings is only
 //! for the projects that have targets in it: it may send requests elsewhere, or reveal something about them.
+//!
+//! With the setting `developers_edit_targets`, a first target also needs no operator for the job of a built-in pack, or
+//! for the project `default`.
 
 use crate::{Expect, Put};
 use serde_json::{Map, Value, json};
@@ -13,11 +16,40 @@ use watchkeep_model::{
     label::Labels,
     resource::{Declared, Key},
 };
+use watchkeep_pack::built_in;
 use watchkeep_protocol::problem::ProblemItem;
 
 /// Whether a scrape job has no settings: Prometheus' defaults hold.
-pub(super) fn is_plain(job: &Value) -> bool {
+fn is_plain(job: &Value) -> bool {
     job.as_object().is_some_and(Map::is_empty)
+}
+
+/// Whether any project may put targets into this job. A pack's job may not exist yet.
+pub(super) fn is_open(state: &DeclaredState, name: &str) -> bool {
+    let stored = state.get(Kind::ScrapeJob, name).map(|job| &*job.spec);
+    let is_as_built_in = || {
+        let original = built_in::all().iter().find_map(|pack| pack.scrape_job(name));
+        original
+            .is_some_and(|it| stored.is_none_or(|job| without_timing(job) == without_timing(it)))
+    };
+    stored.is_some_and(is_plain) || (state.settings().developers_edit_targets && is_as_built_in())
+}
+
+fn without_timing(job: &Value) -> BTreeMap<&String, &Value> {
+    let fields = job.as_object().into_iter().flatten();
+    fields
+        .filter(|(name, _)| !matches!(name.as_str(), "scrape_interval" | "scrape_timeout"))
+        .collect()
+}
+
+/// Whether this creates the project `default` without dimensions, which would put it into the scope of other accounts.
+pub(super) fn is_default_project(state: &DeclaredState, declared: &Declared) -> bool {
+    declared.kind == Kind::Project
+        && declared.name.as_str() == "default"
+        && declared.labels.is_empty()
+        && declared.spec.as_object().is_some_and(|spec| spec.keys().all(|field| field == "title"))
+        && state.get(Kind::Project, "default").is_none()
+        && state.settings().developers_edit_targets
 }
 
 /// The error for an existing job that the author may not use.

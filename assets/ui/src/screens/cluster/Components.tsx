@@ -6,9 +6,9 @@ import { Ago } from "../../parts/Ago";
 import { Card } from "../../parts/Card";
 import { ProcessChip } from "../../parts/Chip";
 import { Empty } from "../../parts/Empty";
-import { TextLink } from "../../parts/links";
 import { Table } from "../../parts/Table";
 import style from "./Cluster.module.css";
+import { LogLink } from "./LogLink";
 
 export function Components({ status }: { status: Status }) {
   const { t } = useTranslation();
@@ -56,7 +56,6 @@ export function Components({ status }: { status: Status }) {
 }
 
 function Row({ component, node }: { component: Component; node: string }) {
-  const { t } = useTranslation();
   return (
     <tr>
       <td>
@@ -76,15 +75,7 @@ function Row({ component, node }: { component: Component; node: string }) {
         <Ago at={component.since} />
       </td>
       <td>
-        <TextLink
-          to="/system/cluster/$node/$component"
-          params={{ node: component.node, component: component.name }}
-          search={true}
-          size="sm"
-          aria-label={t("cluster.log_of", { component: component.name, node })}
-        >
-          {t("cluster.log")}
-        </TextLink>
+        <LogLink node={component.node} nodeName={node} component={component.name} />
       </td>
     </tr>
   );

@@ -12,11 +12,11 @@ import { Card } from "../../parts/Card";
 import { Chip } from "../../parts/Chip";
 import { CopyButton } from "../../parts/Copy";
 import { Fold } from "../../parts/Fold";
-import { TextLink } from "../../parts/links";
 import { Stale } from "../../parts/Stale";
 import { Table } from "../../parts/Table";
 import { AddMachine } from "./AddMachine";
 import style from "./Cluster.module.css";
+import { LogLink } from "./LogLink";
 import { JoinTokens } from "./JoinTokens";
 import { apart, isSilent } from "./member";
 import { NodeChip } from "./NodeChip";
@@ -146,15 +146,7 @@ function Row({ member, status, ask }: RowProps) {
       </td>
       <td data-wide>{t("cluster.ready_of", { ready, all: own.length })}</td>
       <td data-nowrap>
-        <TextLink
-          to="/system/cluster/$node/$component"
-          params={{ node: member.id, component: "watchkeep" }}
-          search={true}
-          size="sm"
-          aria-label={t("cluster.log_of", { component: "watchkeep", node: name })}
-        >
-          {t("cluster.log")}
-        </TextLink>
+        <LogLink node={member.id} nodeName={name} component="watchkeep" />
       </td>
       {ask ? (
         <td>

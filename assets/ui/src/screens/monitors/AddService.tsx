@@ -20,7 +20,7 @@ export function AddService() {
       name={pack}
       given={{ fill: only === undefined ? [] : [`project=${only}`] }}
       formOnly
-      close={(saved) => back(saved?.changes?.find(({ kind }) => kind === "target" || kind === "exporter"))}
+      close={back}
     />
   );
 }

@@ -4,5 +4,5 @@ import { useBackToList } from "./useBackToList";
 
 export function AddTarget() {
   const back = useBackToList();
-  return <NewTargetPanel close={() => back()} added={(name) => back({ kind: "target", name })} />;
+  return <NewTargetPanel close={back} added={back} />;
 }

@@ -5,7 +5,7 @@ import { lazy, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Monitor } from "../../api/monitors";
 import { texts } from "../../app/i18n";
-import { useMayChange } from "../../app/session";
+import { useMayChangeThis } from "../../app/session";
 import { ButtonLink } from "../../parts/links";
 import { silenceMatchers } from "./silenceMatchers";
 
@@ -30,9 +30,14 @@ interface MonitorActionsProps {
   size: "xs" | "sm";
 }
 
+/** A monitor without a project needs the right for shared objects. */
+function useMayChangeAll(kind: string, monitors: Monitor[]) {
+  return useMayChangeThis(kind, monitors.find(({ project }) => !project) ?? monitors[0]);
+}
+
 export function MonitorActions({ monitors, size }: MonitorActionsProps) {
   const { t } = useTranslation();
-  const maySilence = useMayChange("silence");
+  const maySilence = useMayChangeAll("silence", monitors);
   const matchers = silenceMatchers(monitors);
   const action = (kind: keyof typeof dialogs) => <ActionButton kind={kind} monitors={monitors} size={size} />;
   return (
@@ -59,7 +64,7 @@ export function ActionButton({ kind, monitors, size }: MonitorActionsProps & { k
   const { t } = useTranslation();
   const [open, setOpen] = useState(false);
   const Icon = icons[kind];
-  if (!useMayChange(kind)) return null;
+  if (!useMayChangeAll(kind, monitors)) return null;
   return (
     <>
       <Button

@@ -1,11 +1,12 @@
 /** The actions at the top of a monitor's page. The rare ones are in a menu. */
-import { Button, Menu } from "@mantine/core";
+import { Button, Menu, Tooltip } from "@mantine/core";
 import { IconChevronDown, IconPencil } from "@tabler/icons-react";
 import { useNavigate } from "@tanstack/react-router";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Monitor } from "../../api/monitors";
 import { useSession } from "../../app/session";
+import { useMissingRight } from "../../parts/NeedsRight";
 import { NotifyMeDialog } from "../first/NotifyMe";
 import { ActionButton, ActionDialog } from "./MonitorActions";
 import { RemoveMonitor } from "./RemoveMonitor";
@@ -20,9 +21,11 @@ interface MonitorMenuProps {
 export function MonitorMenu({ monitor, edit, setRemoving }: MonitorMenuProps) {
   const { t } = useTranslation();
   const navigate = useNavigate();
-  const changes = useSession().session?.changes ?? [];
+  const { session } = useSession();
+  const changes = (monitor.project ? session?.changes : session?.changes_shared) ?? [];
+  const missingRight = useMissingRight()(monitor.source.kind);
   const [open, setOpen] = useState<"dependency" | "notify" | "remove">();
-  const { labels, project, source } = monitor;
+  const { labels, project } = monitor;
   const close = () => setOpen(undefined);
   const items: [needs: string[], text: string, act: () => void][] = [
     [["dependency"], t("monitors.action.dependency"), () => setOpen("dependency")],
@@ -37,33 +40,38 @@ export function MonitorMenu({ monitor, edit, setRemoving }: MonitorMenuProps) {
       t("monitors.new_rule"),
       () => void navigate({ to: "/rules/new", search: { project: project || undefined } }),
     ],
-    [[source.kind], t("monitors.remove"), () => setOpen("remove")],
   ];
   const allowed = items.filter(([needs]) => needs.every((kind) => changes.includes(kind)));
   return (
     <>
-      {changes.includes(source.kind) ? (
-        <Button variant="default" leftSection={<IconPencil size={16} aria-hidden />} onClick={edit}>
+      <Tooltip label={missingRight} disabled={!missingRight} multiline maw={280}>
+        <Button
+          variant="default"
+          leftSection={<IconPencil size={16} aria-hidden />}
+          {...(missingRight ? { "data-disabled": true, "aria-disabled": true } : { onClick: edit })}
+        >
           {t("action.edit")}
         </Button>
-      ) : null}
+      </Tooltip>
       <ActionButton kind="maintenance" monitors={[monitor]} size="sm" />
-      {allowed.length > 0 ? (
-        <Menu position="bottom-end">
-          <Menu.Target>
-            <Button variant="default" rightSection={<IconChevronDown size={15} aria-hidden />}>
-              {t("action.more")}
-            </Button>
-          </Menu.Target>
-          <Menu.Dropdown>
-            {allowed.map(([, text, act]) => (
-              <Menu.Item key={text} onClick={act}>
-                {text}
-              </Menu.Item>
-            ))}
-          </Menu.Dropdown>
-        </Menu>
-      ) : null}
+      <Menu position="bottom-end">
+        <Menu.Target>
+          <Button variant="default" rightSection={<IconChevronDown size={15} aria-hidden />}>
+            {t("action.more")}
+          </Button>
+        </Menu.Target>
+        <Menu.Dropdown>
+          {allowed.map(([, text, act]) => (
+            <Menu.Item key={text} onClick={act}>
+              {text}
+            </Menu.Item>
+          ))}
+          <Menu.Item disabled={Boolean(missingRight)} onClick={() => setOpen("remove")}>
+            {t("monitors.remove")}
+          </Menu.Item>
+          {missingRight ? <Menu.Label maw={280}>{missingRight}</Menu.Label> : null}
+        </Menu.Dropdown>
+      </Menu>
       {open === "dependency" ? <ActionDialog kind="dependency" monitors={[monitor]} close={close} /> : null}
       {open === "notify" ? (
         <NotifyMeDialog

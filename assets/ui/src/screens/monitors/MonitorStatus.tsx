@@ -81,6 +81,7 @@ export function MonitorStatus({ monitor, events, edit }: MonitorStatusProps) {
 function WhoKnows({ monitor }: { monitor: Monitor }) {
   const { t, i18n } = useTranslation();
   const { alerts, held_back, notifies, down_alerts, offered_pack } = monitor;
+  const mayRoute = useMayChange("route");
   const firing = alerts.find(({ state }) => state === "firing");
   if (firing) return <Handling fingerprint={firing.fingerprint} />;
   if (held_back.length > 0)
@@ -89,14 +90,14 @@ function WhoKnows({ monitor }: { monitor: Monitor }) {
     return (
       <div>
         <p className={style.warning}>{t("monitors.no_alert")}</p>
-        {offered_pack ? <AddAlerts pack={offered_pack} /> : <p>{t("monitors.no_alert_note")}</p>}
+        {offered_pack ? <AddAlerts pack={offered_pack} monitor={monitor} /> : <p>{t("monitors.no_alert_note")}</p>}
       </div>
     );
   }
   if (notifies.length === 0) {
     return (
       <p className={style.warning}>
-        {t("monitors.nobody_note")} <Link to="/routes">{t("nav.routes")}</Link>
+        {t("monitors.nobody_note")} {mayRoute ? <Link to="/routes">{t("nav.routes")}</Link> : null}
       </p>
     );
   }

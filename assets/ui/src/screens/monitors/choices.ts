@@ -9,6 +9,7 @@ import {
 import type { NavigateOptions } from "@tanstack/react-router";
 import type { TFunction } from "i18next";
 import type { Pack } from "../../api/packs";
+import type { Kind } from "../../parts/kindWords";
 import { kindOf } from "../packs/draft";
 import { typeIcons } from "./typeIcons";
 
@@ -30,6 +31,8 @@ export interface Choice {
   /** Further search terms. */
   keywords: string;
   link: NavigateOptions;
+  /** Whom to ask, if the user may not add it. */
+  missingRight: string | undefined;
 }
 
 /** Packs offered at the top level, under their own name. */
@@ -44,10 +47,8 @@ function groupOf({ name, type }: Pack): Group {
 export function allChoices(
   t: TFunction,
   packs: readonly Pack[],
-  changes: readonly string[],
-  isAdmin: boolean,
+  missingRight: (kind: Kind) => string | undefined,
 ): Choice[] {
-  const may = (kind: string) => changes.includes(kind);
   const own = (
     name: "website" | "machine" | "windows" | "job" | "target" | "many" | "exporter" | "source",
   ) => ({
@@ -60,61 +61,64 @@ export function allChoices(
     ...(isDirect(pack.name) ? own(direct[pack.name]) : { title: pack.title, about: pack.about }),
     keywords: `${pack.name} ${pack.title} ${pack.about}`,
     link: { to: "/monitors/add/service/$pack", params: { pack: pack.name } },
+    missingRight: missingRight(kindOf(pack)),
   });
-  // Alert-only packs come with their first monitor. All others except jobs declare objects for all projects.
-  const offered = packs.filter(
-    (pack) =>
-      !pack.single && may(kindOf(pack)) && (kindOf(pack) === "job" || may("target") || may("exporter")),
-  );
+  // Alert-only packs come with their first monitor.
+  const offered = packs.filter((pack) => !pack.single);
   const named = (...names: string[]) =>
     names.flatMap((name) => offered.filter((it) => it.name === name)).map(ofPack);
-  const other = (isAllowed: boolean, choice: Choice) => (isAllowed ? [choice] : []);
   return [
     ...named("http"),
-    ...other(isAdmin, {
+    {
       group: undefined,
       icon: typeIcons.machine,
       ...own("machine"),
-      keywords: "host server node",
+      keywords: "host agent server node",
       link: { to: "/monitors/add/host" },
-    }),
+      missingRight: missingRight("token"),
+    },
     ...named("windows", "job"),
-    ...other(may("target"), {
+    {
       group: "application",
       icon: typeIcons.application,
       ...own("target"),
       keywords: "target prometheus",
       link: { to: "/monitors/add/target" },
-    }),
+      missingRight: missingRight("target"),
+    },
     ...offered.filter(({ name }) => !isDirect(name)).map(ofPack),
-    ...other(may("exporter"), {
+    {
       group: "application",
       icon: IconPackage,
       ...own("exporter"),
       keywords: "exporter",
       link: { to: "/exporters/new" },
-    }),
-    ...other(may("target"), {
+      missingRight: missingRight("exporter"),
+    },
+    {
       group: "list",
       icon: IconTable,
       ...own("many"),
       keywords: "import csv excel",
       link: { to: "/targets/add" },
-    }),
-    ...other(may("source"), {
+      missingRight: missingRight("target"),
+    },
+    {
       group: "list",
       icon: IconDatabaseImport,
       ...own("source"),
       keywords: "source cmdb",
       link: { to: "/sources/new" },
-    }),
+      missingRight: missingRight("source"),
+    },
   ];
 }
 
-/** Those with the words in their title first. */
+/** First what the user may add, then those with the words in their title. */
 export function matching(choices: readonly Choice[], text: string): Choice[] {
   const words = text.trim().toLowerCase().split(/\s+/);
   const has = (haystack: string) => words.every((word) => haystack.toLowerCase().includes(word));
   const found = choices.filter(({ title, about, keywords }) => has(`${title} ${about} ${keywords}`));
-  return found.sort((a, b) => Number(has(b.title)) - Number(has(a.title)));
+  const rank = ({ title, missingRight }: Choice) => (missingRight ? 0 : 2) + Number(has(title));
+  return found.sort((a, b) => rank(b) - rank(a));
 }

@@ -14,7 +14,7 @@ import {
   type ServiceForm,
 } from "../../api/packs";
 import { known } from "../../app/i18n";
-import { useMayEverywhere } from "../../app/session";
+import { useMayChange, useMayChangeShared } from "../../app/session";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { Fold } from "../../parts/Fold";
 import { FormButtons } from "../../parts/form/FormButtons";
@@ -45,7 +45,8 @@ export function PackForm({ pack, given, stored, close }: PackFormProps) {
   const { t, i18n } = useTranslation();
   const language = known(i18n.language);
   const [start] = useState(() => (stored ? storedDraftOf(pack, stored) : draftOf(pack, given)));
-  const hasDefaultProject = useMayEverywhere("operator") && !stored;
+  const hasDefaultProject = useMayChangeShared("target") && !stored;
+  const mayUseHosts = useMayChange("exporter");
   const hasProjects = Boolean(useQuery(objects("project")).data?.total);
   const sealed = stored?.sealed ?? [];
   const defaulted = pack.fields
@@ -100,7 +101,7 @@ export function PackForm({ pack, given, stored, close }: PackFormProps) {
       </Alert>
     );
   }
-  const advanced = pack.fields.filter((it) => it.advanced);
+  const advanced = pack.fields.filter((it) => it.advanced && (it.type !== "hosts" || mayUseHosts));
   const [lead, ...rest] = pack.fields.filter((it) => !it.advanced);
   const title =
     textOf(draft, "name").trim() ||

@@ -4,6 +4,7 @@ import { IconSend } from "@tabler/icons-react";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { type RemoteStorageSpec, type Tried, tryStorage } from "../../api/remoteStorages";
+import { useMayChange } from "../../app/session";
 import { ProblemBox } from "../../parts/Problem";
 import style from "./Remote.module.css";
 
@@ -19,6 +20,7 @@ export function TryIt({ name, spec, settle }: TryItProps) {
   const [busy, setBusy] = useState(false);
   const [tried, setTried] = useState<Tried | null>(null);
   const [error, setError] = useState<unknown>(null);
+  if (!useMayChange("remote-storage")) return null;
   const act = async () => {
     if (!settle()) return;
     setBusy(true);

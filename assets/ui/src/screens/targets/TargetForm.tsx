@@ -6,13 +6,13 @@ import { useTranslation } from "react-i18next";
 import type { Declared, Done } from "../../api/changes";
 import { plan } from "../../api/changes";
 import { objects } from "../../api/objects";
-import { projects, scrapeJobs } from "../../api/queries";
+import { scrapeJobs } from "../../api/queries";
 import type { Plan } from "../../api/types";
-import { useMayEverywhere } from "../../app/session";
+import { useMayChange, useMayChangeShared, useMayEverywhere } from "../../app/session";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { ProblemBox } from "../../parts/Problem";
-import { type Draft, documentsOf, type Field, faultsOf, nameFor, usualOf } from "./draft";
+import { type Draft, defaultJob, defaultProject, documentsOf, type Field, faultsOf, nameFor } from "./draft";
 
 /** An error takes the place of the help: a click on a button must not miss because a line appeared. */
 const ORDER: ("label" | "description" | "error" | "input")[] = ["label", "description", "error", "input"];
@@ -36,23 +36,28 @@ interface TargetFormProps {
 /** The draft, its errors and each field's props. */
 function useTarget(start: Draft, fixedName: boolean) {
   const { t } = useTranslation();
-  const [allJobs, allProjects] = [useQuery(scrapeJobs()).data, useQuery(projects()).data];
+  const [allJobs, allProjects] = [useQuery(scrapeJobs()).data, useQuery(objects("project")).data];
   const jobs = (allJobs?.items ?? []).map((job) => job.name);
   const known = (allProjects?.items ?? []).map((project) => project.name);
   const [typed, setDraft] = useState(start);
   const [chosen, setChosen] = useState<ReadonlySet<"job" | "project">>(new Set());
   const [left, setLeft] = useState<ReadonlySet<Field>>(new Set());
 
-  // Preselects the only choice until the user changes it.
-  const usual = (field: "job" | "project", names: string[], read: boolean) =>
-    typed[field] === "" && !chosen.has(field) ? usualOf(field, names, read) : typed[field];
+  const orDefault = (field: "job" | "project", value: string) =>
+    typed[field] === "" && !chosen.has(field) ? value : typed[field];
+  const project = orDefault("project", defaultProject(known, allProjects !== undefined));
+  // A confined user cannot see which names other projects have taken.
+  const prefix = useMayChangeShared("target") ? "" : project;
+  const name = nameFor(typed.title) || nameFor(typed.addresses[0] ?? "");
   const draft = {
     ...typed,
-    name: fixedName ? typed.name : nameFor(typed.title) || nameFor(typed.addresses[0] ?? ""),
-    job: usual("job", jobs, allJobs !== undefined),
-    project: usual("project", known, allProjects !== undefined),
+    name: fixedName ? typed.name : name && nameFor(`${prefix} ${name}`),
+    job: orDefault("job", allJobs ? defaultJob(typed.addresses[0]) : ""),
+    project,
   };
   const faults = faultsOf(draft);
+  const mayAddProject = useMayChange("project") || known.length === 0;
+  if (!mayAddProject && !known.includes(project)) faults.project ??= "project";
   const set = (change: Partial<Draft>) => setDraft((before) => ({ ...before, ...change }));
   return {
     draft,
@@ -234,7 +239,8 @@ interface ChoiceProps {
 
 /** Selects an existing value or a new one, which is marked as new. */
 function Choice({ name, label, words, fresh, value, known, change, leave }: ChoiceProps) {
-  const isNew = value !== "" && words.error === undefined && !known.includes(value);
+  const mayAdd = useMayChange("project") || name === "job";
+  const isNew = mayAdd && value !== "" && words.error === undefined && !known.includes(value);
   return (
     <div>
       <Autocomplete

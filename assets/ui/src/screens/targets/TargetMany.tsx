@@ -16,7 +16,7 @@ import { download } from "../../parts/download";
 import { NeedsRight } from "../../parts/NeedsRight";
 import { Page } from "../../parts/Page";
 import { ProblemBox } from "../../parts/Problem";
-import { usualOf } from "./draft";
+import { defaultProject } from "./draft";
 import { documentsOf, notesOf, rowsOf } from "./many";
 import { RowTable } from "./RowTable";
 import style from "./Targets.module.css";
@@ -50,7 +50,7 @@ function Many() {
     project: scope.project,
     port: "",
   });
-  const project = entered.project ?? usualOf("project", known, all !== undefined);
+  const project = entered.project ?? defaultProject(known, all !== undefined);
   const usual = useMemo(() => ({ ...entered, project }), [entered, project]);
   const [{ text, edition }, setWritten] = useState({ text: "", edition: 0 });
   /** The rows below do not match the new text until it has been parsed again. */

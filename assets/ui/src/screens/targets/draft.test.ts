@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { documentsOf, draftOf, emptyDraft, faultsOf, isAddress, nameFor, specOf, usualOf } from "./draft";
+import { defaultJob, defaultProject, documentsOf, draftOf, emptyDraft, faultsOf, isAddress, nameFor, specOf } from "./draft";
 
 const good = {
   name: "web-1",
@@ -19,12 +19,12 @@ describe("a target's draft", () => {
     }
   });
 
-  it("begins with what goes without saying, once that is known", () => {
-    expect(usualOf("project", [], true)).toBe("default");
-    expect(usualOf("job", [], true)).toBe("node");
-    expect(usualOf("project", [], false)).toBe("");
-    expect(usualOf("project", ["shop"], true)).toBe("shop");
-    expect(usualOf("project", ["shop", "till"], true)).toBe("");
+  it("has defaults for project and job", () => {
+    expect(defaultProject([], true)).toBe("default");
+    expect(["db:9100", "api:8080"].map(defaultJob)).toEqual(["node", "app"]);
+    expect(defaultProject([], false)).toBe("");
+    expect(defaultProject(["shop"], true)).toBe("shop");
+    expect(defaultProject(["shop", "till"], true)).toBe("");
   });
 
   it("names every field that is wrong", () => {

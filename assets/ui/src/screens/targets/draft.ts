@@ -22,18 +22,18 @@ export interface Draft {
 
 export const emptyDraft: Draft = { name: "", title: "", job: "", project: "", addresses: [], labels: [] };
 
-/** The default project and job in a cluster that has none yet. */
-const FIRST = { job: "node", project: "default" };
-
-/** The default: the only existing value, or the initial one. Empty until all are `read`. */
-export function usualOf(field: "job" | "project", names: readonly string[], read: boolean): string {
-  const [only = FIRST[field], ...others] = names;
-  return read && others.length === 0 ? only : "";
+/** The only project, or `default` where there is none. Empty until they are loaded. */
+export function defaultProject(names: readonly string[], isLoaded: boolean): string {
+  const [only = "default", ...others] = names;
+  return isLoaded && others.length === 0 ? only : "";
 }
+
+/** The job decides the monitor's type and alerts: `node` would make a machine of an application. */
+export const defaultJob = (address = "") => (address.endsWith(":9100") ? "node" : "app");
 
 export type Field = keyof Draft;
 /** The key below `targets.invalid` that says what is wrong. */
-export type Fault = "name" | "required" | "addresses" | "address" | "label" | "labels_twice";
+export type Fault = "name" | "project" | "required" | "addresses" | "address" | "label" | "labels_twice";
 
 const NAME = /^[a-z0-9]([a-z0-9._-]{0,251}[a-z0-9])?$/;
 const LABEL = /^[a-zA-Z_][a-zA-Z0-9_]*=/;

@@ -2,6 +2,7 @@
 
 mod consul;
 mod deployments;
+mod developers;
 mod jobs;
 mod machines;
 mod pack_alerts;

@@ -1,0 +1,161 @@
+//! Developers manage the websites and metrics endpoints of their projects, without an operator.
+
+use crate::testing::site;
+use crate::tests::{tenants::*, *};
+use serde_json::json;
+use watchkeep_admission::pack_alerts::Keeper;
+use watchkeep_model::{Kind, spec::RoleName};
+use watchkeep_web::testing::site::*;
+
+const WEBSITES: &str = "/api/v1/packs/http/services";
+const APPLY: &str = "/api/v1/apply";
+const TRIAL: &str = "/api/v1/websites/trial";
+
+struct Client<'s> {
+    site: &'s Site,
+    token: String,
+}
+
+impl<'s> Client<'s> {
+    async fn new(site: &'s Site, name: &str, role: RoleName, scope: &[&str]) -> Self {
+        Self { site, token: create_token(site, name, role, scope).await }
+    }
+
+    async fn call(&self, status: u16, method: &str, path: &str, body: Value) -> Value {
+        let response = self.site.bearer(&self.token, method, path, body).await;
+        let text = String::from_utf8_lossy(&response.body);
+        assert_eq!(response.status, status, "{method} {path}: {text}");
+        serde_json::from_str(&text).unwrap_or_default()
+    }
+
+    async fn first_monitor(&self) -> Value {
+        self.call(200, "GET", "/api/v1/monitors", Value::Null).await["items"][0].clone()
+    }
+
+    /// The invalid CA ends a trial after its authorization, before it connects. Returns the first error's path.
+    async fn trial_error(&self, address: &str) -> Value {
+        let trial = json!({"address": address, "ca": "no certificate"});
+        self.call(422, "POST", TRIAL, trial).await["errors"][0]["path"].clone()
+    }
+}
+
+async fn cluster(is_on: bool, projects: &[&str]) -> Site {
+    let site = site().await;
+    site.put(Kind::Settings, "default", json!({"developers_edit_targets": is_on})).await;
+    for project in projects {
+        site.put(Kind::Project, project, json!({})).await;
+    }
+    site
+}
+
+fn website(name: &str) -> Value {
+    json!({"name": name, "values": {"targets": format!("https://{name}.example/")}})
+}
+
+fn endpoint(project: &str, address: &str) -> Value {
+    let spec = json!({"job": "app", "project": project, "targets": [address]});
+    json!([{"kind": "scrape-job", "name": "app", "spec": {}}, {"kind": "target", "name": "api", "spec": spec}])
+}
+
+#[tokio::test]
+async fn the_first_website_is_tried_added_edited_and_removed() {
+    for (projects, scope) in [(vec!["shop", "bank"], vec![MATCHER]), (vec![], vec![])] {
+        let site = cluster(true, &projects).await;
+        let dev = Client::new(&site, "dev", RoleName::Developer, &scope).await;
+        assert_eq!(dev.trial_error("https://front.example/").await, "ca");
+        let mut form = website("front");
+        form["values"]["user"] = "ann".into();
+        form["secrets"] = json!({"password": "first-password"});
+        dev.call(200, "POST", &format!("{WEBSITES}?dry_run=true"), form.clone()).await;
+        dev.call(200, "POST", WEBSITES, form).await;
+        assert_eq!(dev.first_monitor().await["down_alerts"], json!(["WebsiteDown"]));
+
+        let colleague = Client::new(&site, "colleague", RoleName::Developer, &scope).await;
+        let path = format!("{WEBSITES}/front");
+        colleague.call(200, "PATCH", &path, json!({"title": "Shop front"})).await;
+        colleague.call(200, "PATCH", &path, json!({"secrets": {"password": "another-one"}})).await;
+        assert_eq!(dev.first_monitor().await["title"], "Shop front");
+        dev.call(204, "DELETE", &path, Value::Null).await;
+        assert!(site.store.state().get(Kind::Secret, "front-password").is_none());
+        dev.call(200, "POST", WEBSITES, website("next")).await;
+    }
+}
+
+#[tokio::test]
+async fn the_first_endpoint_gets_an_alert() {
+    let site = cluster(true, &["shop"]).await;
+    let dev = Client::new(&site, "dev", RoleName::Developer, &[MATCHER]).await;
+    dev.call(200, "POST", APPLY, endpoint("shop", "api.example:8080")).await;
+    Keeper(site.state.deps().unwrap().admission.clone()).reconcile().await.unwrap();
+    assert_eq!(dev.first_monitor().await["down_alerts"][0], "EndpointDown");
+    dev.call(200, "POST", APPLY, endpoint("shop", "api.example:8081")).await;
+    dev.call(204, "DELETE", "/api/v1/targets/api", Value::Null).await;
+}
+
+#[tokio::test]
+async fn undoing_a_first_monitor_leaves_the_shared_objects() {
+    let site = cluster(true, &[]).await;
+    let dev = Client::new(&site, "dev", RoleName::Developer, &[]).await;
+    let added = dev.call(200, "POST", WEBSITES, website("front")).await;
+    let path = format!("/api/v1/history/{}", added["index"].as_str().unwrap());
+    let changes = dev.call(200, "GET", &path, Value::Null).await;
+    for change in changes["items"].as_array().unwrap() {
+        assert_eq!(change["may_revert"], change["kind"] == "target", "{change}");
+    }
+    let rules = format!("{path}/revert?kind=rule-group&name=blackbox-http");
+    dev.call(403, "POST", &rules, Value::Null).await;
+    dev.call(200, "POST", &format!("{path}/revert"), Value::Null).await;
+    assert!(site.store.state().get(Kind::Target, "front").is_none());
+    assert!(site.store.state().get(Kind::RuleGroup, "blackbox-http").is_some());
+}
+
+#[tokio::test]
+async fn the_guards_of_a_confined_operator_hold() {
+    let site = cluster(true, &["shop", "bank"]).await;
+    site.put(Kind::ScrapeJob, "app", json!({})).await;
+    let ledger = json!({"job": "app", "project": "bank", "targets": ["ledger.example:80"]});
+    site.put(Kind::Target, "ledger", ledger).await;
+    let confined = Client::new(&site, "dev", RoleName::Developer, &[MATCHER]).await;
+    let unconfined = Client::new(&site, "all", RoleName::Developer, &[]).await;
+    for dev in [&confined, &unconfined] {
+        let mut redirected = endpoint("shop", "api.example:80");
+        redirected[1]["spec"]["labels"] = json!({"__address__": "ledger.example:80"});
+        for batch in [endpoint("shop", "localhost:9090"), redirected] {
+            assert_eq!(dev.call(422, "POST", APPLY, batch).await["errors"][0]["code"], "WK-1028");
+        }
+        assert_ne!(dev.trial_error("http://localhost:9090/").await, "ca");
+        let job = json!({"kind": "scrape-job", "name": "own", "spec": {"metrics_path": "/x"}});
+        let project = json!({"kind": "project", "name": "default", "spec": {"system": "bank"}});
+        for document in [job, project] {
+            dev.call(403, "POST", APPLY, json!([document])).await;
+        }
+        dev.call(403, "POST", "/api/v1/packs/node/services", json!({})).await;
+    }
+    confined.call(403, "POST", APPLY, endpoint("bank", "api.example:80")).await;
+    let taken = confined.call(422, "POST", APPLY, endpoint("shop", "ledger.example:80")).await;
+    assert_eq!(taken["errors"][0]["code"], "WK-1029");
+
+    site.put(Kind::ScrapeJob, "blackbox-http", json!({"proxy_url": "http://bank.example"})).await;
+    assert_ne!(confined.trial_error("https://front.example/").await, "ca", "the job was changed");
+}
+
+#[tokio::test]
+async fn without_the_setting_targets_need_an_operator() {
+    let site = cluster(false, &["shop"]).await;
+    let operator = Client::new(&site, "op", RoleName::Operator, &[MATCHER]).await;
+    operator.call(403, "POST", WEBSITES, website("front")).await;
+    let global = Client::new(&site, "global", RoleName::Operator, &[]).await;
+    global.call(200, "POST", WEBSITES, website("front")).await;
+    let path = format!("{WEBSITES}/front");
+    for (name, scope) in [("dev", vec![MATCHER]), ("all", vec![])] {
+        let dev = Client::new(&site, name, RoleName::Developer, &scope).await;
+        dev.call(403, "POST", WEBSITES, website("next")).await;
+        dev.call(403, "POST", TRIAL, json!({})).await;
+        dev.call(403, "POST", APPLY, endpoint("shop", "api.example:80")).await;
+        dev.call(403, "POST", APPLY, json!([{"kind": "project", "name": "default", "spec": {}}]))
+            .await;
+        dev.call(403, "PATCH", &path, json!({"title": "Mine"})).await;
+        dev.call(403, "DELETE", &path, Value::Null).await;
+        dev.call(200, "POST", "/api/v1/packs/job/services", json!({"name": name})).await;
+    }
+}
