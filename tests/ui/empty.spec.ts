@@ -45,6 +45,7 @@ test("a newcomer is notified of a website and a machine, and changes both", asyn
     await picture(page, "empty-website");
     await page.getByRole("button", { name: "Save", exact: true }).click();
     await expect(page.getByText("Now monitoring My Shop 商店.")).toBeVisible();
+    await expect(page).toHaveURL(/\/monitors$/);
     expect((await counts()).pointer).toBe(8);
     await hurryRules(api, "http");
     await expect(page.getByRole("row", { name: /My Shop 商店/ })).toContainText(/Up.*值班 群/);
@@ -126,6 +127,7 @@ test("a newcomer is notified of a website and a machine, and changes both", asyn
     await test.step("the first machine gets a name and a project", async () => {
       await page.getByRole("link", { name: "web-1" }).click();
       await expect(state).toContainText(/Up.*If it goes down, the alert goes to 值班 群/);
+      await expect(page.getByRole("link", { name: "Default", exact: true })).toBeVisible();
       await hurryRules(api, "node");
       const machinePage = page.url();
       await page.goto("/projects");

@@ -28,8 +28,8 @@ test.skip(!program, "WATCHKEEP_TEST_BIN names no program");
 /** Enrols the real agent as the portal says, and runs it until `use` is done with its page. */
 async function withHost(page: Page, api: APIRequestContext, use: (panel: Locator) => Promise<void>) {
   await page.goto("/hosts");
-  await page.getByRole("button", { name: "Add hosts" }).click();
-  const dialog = page.getByRole("dialog", { name: "Add hosts" });
+  await page.getByRole("button", { name: "Add Linux machines" }).click();
+  const dialog = page.getByRole("dialog", { name: "Add Linux machines" });
   await expect(dialog.getByLabel("Number of machines")).toBeFocused();
   await expectAccessible(page);
   await page.keyboard.press("Enter");
@@ -73,6 +73,7 @@ async function withHost(page: Page, api: APIRequestContext, use: (panel: Locator
     await api.delete(`/api/v1/exporters/${probes}`);
     await api.delete(`/api/v1/packs/redis/services/redis-${name}`);
     await api.delete(`/api/v1/hosts/${name}`);
+    await api.delete("/api/v1/projects/default");
   }
 }
 
@@ -108,14 +109,14 @@ test("what runs on a host is monitored, and an exporter is installed there", LON
     // Twenty of a hundred more are to have it, and each says why it cannot.
     expect((await api.post("/api/v1/apply", { data: fleet })).ok()).toBe(true);
     const began = Date.now();
-    await one.getByRole("button", { name: "Install on more hosts" }).click();
-    const more = page.getByRole("dialog", { name: `Install ${probes} on more hosts` });
-    await more.getByRole("combobox", { name: "Hosts by label" }).fill(`rack="${name}"`);
+    await one.getByRole("button", { name: "Install on more machines" }).click();
+    const more = page.getByRole("dialog", { name: `Install ${probes} on more machines` });
+    await more.getByRole("combobox", { name: "Machines by label" }).fill(`rack="${name}"`);
     await page.keyboard.press("Enter");
-    await more.getByRole("button", { name: "Check the hosts" }).click();
+    await more.getByRole("button", { name: "Check the machines" }).click();
     await expect(more.getByText("Its agent has not reported yet.")).toHaveCount(20);
     console.log(`3 clicks, ${(Date.now() - began) / 1000} s: why 20 of 100 hosts cannot run an exporter`);
-    await expect(more.getByRole("button", { name: "Start on 0 hosts" })).toBeDisabled();
+    await expect(more.getByRole("button", { name: "Start on 0 machines" })).toBeDisabled();
     await expectAccessible(page);
     await picture(page, "exporter-more");
     await more.getByRole("button", { name: "Cancel" }).click();

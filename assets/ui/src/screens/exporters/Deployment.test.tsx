@@ -22,10 +22,10 @@ it("a page that is opened anew shows how far an exporter has come", async () => 
       </QueryClientProvider>,
     );
   open();
-  expect(await screen.findByText("Being installed: 2 of 8 hosts")).toBeVisible();
+  expect(await screen.findByText("Being installed: 2 of 8 machines")).toBeVisible();
   // Nothing of the page before is left.
   cleanup();
   deployment.reached = 5;
   open();
-  expect(await screen.findByText("Being installed: 5 of 8 hosts")).toBeVisible();
+  expect(await screen.findByText("Being installed: 5 of 8 machines")).toBeVisible();
 });

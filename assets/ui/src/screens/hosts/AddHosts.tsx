@@ -4,8 +4,11 @@ import { IconKey } from "@tabler/icons-react";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
 import { useTranslation } from "react-i18next";
+import { create } from "../../api/changes";
 import { hostInstaller } from "../../api/hosts";
 import { makeJoinToken } from "../../api/members";
+import { objects } from "../../api/objects";
+import { useScope } from "../../app/useScope";
 import { Dialog } from "../../parts/Dialog";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { CopyableText, OneTimeSecret } from "../../parts/OneTimeSecret";
@@ -22,8 +25,20 @@ export function AddHosts({ close }: { close: () => void }) {
   const [count, setCount] = useState("1");
   const [only, setOnly] = useState("");
   const [outbound, setOutbound] = useState(false);
+  const scope = useScope();
+  // As for other monitors: the only project, or else `default`.
+  const ensureProject = async () => {
+    const { items } = await queries.fetchQuery({ ...objects("project"), staleTime: 0 });
+    const known = items.length === 1 ? items[0] : items.find(({ name }) => name === "default");
+    if (known) return known.name;
+    await create("projects", { kind: "project", name: "default", spec: { title: t("hosts.default_project") } });
+    return "default";
+  };
   const token = useMutation({
-    mutationFn: () => makeJoinToken(DAY_S, Number(count), "host", only.split(/[\s,]+/).filter(Boolean)),
+    mutationFn: async () => {
+      const addresses = only.split(/[\s,]+/).filter(Boolean);
+      return makeJoinToken(DAY_S, Number(count), "host", addresses, scope.project ?? (await ensureProject()));
+    },
     onSettled: () => queries.invalidateQueries({ queryKey: ["join-tokens"] }),
   });
   const invalid = !/^\d+$/.test(count) || Number(count) < 1 || Number(count) > MOST;
