@@ -47,11 +47,11 @@ test("memory, samples and disk of every node are drawn, over a time that the add
 test("by keyboard: a token for a new machine, with what to run there; then it is revoked", async ({ page, api }) => {
   const address = "127.0.0.78";
   await page.goto("/system/cluster");
-  const add = page.getByRole("button", { name: "Add a machine" });
+  const add = page.getByRole("button", { name: "Add a node" });
   await expect(add).toBeVisible();
   await add.focus();
   await page.keyboard.press("Enter");
-  const dialog = page.getByRole("dialog", { name: "Add a machine" });
+  const dialog = page.getByRole("dialog", { name: "Add a node" });
   const field = dialog.getByLabel("Address of the new machine");
   await expect(field).toBeFocused();
   await page.keyboard.type("not; an address");
@@ -139,7 +139,7 @@ test("an upgrade says how far every node is and what it waits for, and can be st
   const list = page.getByRole("region", { name: "Upgrade to 9.8.7" });
   await expect(list.getByRole("row")).toHaveCount(4);
   await expect(list.getByRole("row").filter({ hasText: "n2" })).toContainText("Upgrading");
-  await expect(page.getByText("Waiting for alertmanager on n2 to get its state back.")).toBeVisible();
+  await expect(page.getByText("Waiting for alertmanager on n2 to restore its state.")).toBeVisible();
   await expectAccessible(page);
   await picture(page, "upgrade");
   await page.getByRole("button", { name: "Stop the upgrade" }).click();

@@ -122,7 +122,7 @@ test("a copy is changed by keys and saved, beside what somebody else saved meanw
   });
   expect(theirs.ok(), await theirs.text()).toBe(true);
   await page.getByRole("button", { name: "Save", exact: true }).click();
-  const conflict = page.getByRole("dialog", { name: "Somebody else saved this dashboard" });
+  const conflict = page.getByRole("dialog", { name: "Another user saved this dashboard" });
   await expect(conflict.getByText("“Targets up” was added")).toBeVisible();
   await expectAccessible(page);
   await picture(page, "dashboard-conflict");
@@ -160,8 +160,8 @@ test("a pasted export says what becomes of each panel, takes a query from Explor
   await expect(panel(page, "Sites").getByRole("row", { name: "A count(up)" })).toBeVisible();
 
   await page.goto("/explore?e=up");
-  await page.getByRole("button", { name: "Put on a dashboard" }).click();
-  const choice = page.getByRole("dialog", { name: "Put on a dashboard" });
+  await page.getByRole("button", { name: "Add to a dashboard" }).click();
+  const choice = page.getByRole("dialog", { name: "Add to a dashboard" });
   await choice.getByRole("combobox", { name: "Dashboard" }).fill(title);
   await page.getByRole("option", { name: title }).click();
   await choice.getByRole("button", { name: "Add", exact: true }).click();

@@ -22,12 +22,12 @@ test("the overview hangs on a wall without an account, until its link is ended",
   await page.goto("/");
   await page.getByRole("button", { name: "Show on a wall" }).click();
   const dialog = page.getByRole("dialog", { name: "Show Overview on a wall" });
-  await dialog.getByRole("button", { name: "Make a link" }).click();
+  await dialog.getByRole("button", { name: "Create a link" }).click();
   await expect(dialog.getByRole("textbox", { name: "Screen" })).toBeFocused();
   await dialog.getByRole("textbox", { name: "Screen" }).fill(mark);
   await expectAccessible(page);
   await picture(page, "wall-dialog");
-  await dialog.getByRole("button", { name: "Make a link" }).click();
+  await dialog.getByRole("button", { name: "Create a link" }).click();
   const address = (await dialog.locator("code").textContent()) ?? "";
   const token = new URL(address).hash.slice(1);
   expect(token).toMatch(/^wka1\./);
@@ -65,9 +65,9 @@ test("the overview hangs on a wall without an account, until its link is ended",
   await copied.dispose();
 
   await page.getByRole("button", { name: "Show on a wall" }).click();
-  await dialog.getByRole("button", { name: `End the link of ${mark}` }).click();
+  await dialog.getByRole("button", { name: `Revoke the link of ${mark}` }).click();
   await expect(dialog.getByText(mark)).toHaveCount(0);
-  await expect(screen.getByRole("heading", { name: "This link has ended" })).toBeVisible();
+  await expect(screen.getByRole("heading", { name: "This link is no longer valid" })).toBeVisible();
   await picture(screen, "wall-ended");
   await screen.context().close();
 });

@@ -127,7 +127,7 @@ describe("a dashboard of one's own", () => {
     stored.set("mine", { revision: "2", spec: { title: "Mine", panels: theirs } });
     await userEvent.click(screen.getByRole("button", { name: "Save" }));
     const conflict = within(
-      await screen.findByRole("dialog", { name: "Somebody else saved this dashboard" }),
+      await screen.findByRole("dialog", { name: "Another user saved this dashboard" }),
     );
     expect(conflict.getByText("“Renamed” was changed")).toBeInTheDocument();
     expect(conflict.getByText("“Second” was changed")).toBeInTheDocument();
