@@ -9,7 +9,7 @@ about:
 fields:
   - name: hosts
     type: hosts
-    title: {en: Hosts, zh: 主机}
+    title: {en: Machines, zh: 主机}
   - name: check
     title: {en: Name of the check, zh: 检查名称}
     help:

@@ -9,7 +9,7 @@ about:
 fields:
   - name: hosts
     type: hosts
-    title: {en: Hosts, zh: 主机}
+    title: {en: Machines, zh: 主机}
     help: {en: "Each must allow it with a file; see What to prepare.", zh: 每台主机都必须通过一个文件允许读取，见“需要准备什么”。}
   - name: project
     type: project

@@ -9,7 +9,7 @@ about:
 fields:
   - name: hosts
     type: hosts
-    title: {en: Hosts, zh: 主机}
+    title: {en: Machines, zh: 主机}
     help: {en: All nodes of the cluster. The exporter is installed there., zh: 集群的所有节点，采集器会安装在这些主机上。}
   - name: address
     title: {en: Server address, zh: 服务地址}

@@ -17,7 +17,7 @@ fields:
     title: {en: Project, zh: 项目}
   - name: hosts
     type: hosts
-    title: {en: Check from hosts, zh: 从这些主机检查}
+    title: {en: Check from machines, zh: 从这些主机检查}
     help: {en: "For what the nodes cannot reach, as in an office. Default: the nodes, which alone can test it before saving.", zh: 用于节点无法访问的地址，例如办公室内部。默认由节点检查；只有这时才能在保存前测试。}
     optional: true
     advanced: true

@@ -127,8 +127,8 @@ manual:
     watchkeep job backup
     ```
 
-    With this command or in the portal, the first job of a cluster takes an operator, because it also declares the alert
-    rules. A first `job` that is applied as YAML [brings them](monitor.md#alerts-come-with-the-monitors), too.
+    The job's page has a `curl` command that includes the cluster's CA, so it outlasts renewals of certificates. Copy it
+    again if you change to a certificate of your own. It calls one node, unless `public_url` is a virtual address or a proxy.
 
     `watchkeep job` shows the address, as does the job's page. Put it into a file that only the job can read, one line
     for each node that it may call. `watchkeep run` then reports the start, the exit code and the last 10,000 bytes of
@@ -182,7 +182,7 @@ manual:
     watchkeep job backup
     ```
 
-    用这条命令或在门户中添加集群的第一个任务时，需要由运维人员操作，因为它同时声明告警规则。以 YAML 应用的第一个 `job` 同样会[带来这些规则](monitor.md#告警随监控项添加)。
+    任务的页面提供一条包含集群 CA 的 `curl` 命令，证书续期后仍然有效。改用自己的证书后请重新复制。除非 `public_url` 是虚拟地址或代理，它只调用一个节点。
 
     `watchkeep job` 和任务的页面都会显示这个地址。请把它写入只有该任务能读取的文件，每个可调用的节点一行。之后 `watchkeep run` 会报告开始时间、退出码和最后 10,000 字节的输出，项目中的所有人都能看到这些输出。即使没有节点响应，命令也会照常运行；结束报告会重试 40 秒。
 

@@ -9,7 +9,7 @@ about:
 fields:
   - name: hosts
     type: hosts
-    title: {en: Hosts, zh: 主机}
+    title: {en: Machines, zh: 主机}
     help: {en: One is enough for a cluster. The exporter is installed there., zh: 每个集群一台即可，采集器会安装在该主机上。}
   - name: address
     title: {en: Address of a broker, zh: Broker 地址}

@@ -9,7 +9,7 @@ about:
 fields:
   - name: hosts
     type: hosts
-    title: {en: Hosts, zh: 主机}
+    title: {en: Machines, zh: 主机}
     help: {en: All members that hold data. The exporter is installed there., zh: 所有保存数据的成员，采集器会安装在这些主机上。}
   - name: address
     title: {en: Server address, zh: MongoDB 地址}

@@ -148,7 +148,7 @@ manual:
     ```
 
     The second line shows the addresses and the token, as does the sender's page. Every node takes them. Send the token as
-    a bearer token, or as the password of any user. The first sender takes an operator, and restarts each Prometheus once.
+    a bearer token, or as the password of any user. The first sender restarts each Prometheus once.
 
     Every series gets the label `sender` and the project's dimensions. Such a label with another value is renamed, as to
     `exported_project`. Names that begin with `ALERTS`, `watchkeep_` or `region:` and the job `watchkeep` are refused.
@@ -216,7 +216,7 @@ manual:
     watchkeep job k8s
     ```
 
-    第二行命令和发送方的页面都会显示地址和令牌，每个节点都可以接收。令牌可以作为 Bearer 令牌发送，也可以作为任意用户名的密码。第一个发送方需要由运维人员添加，添加后每个 Prometheus 会重启一次。
+    第二行命令和发送方的页面都会显示地址和令牌，每个节点都可以接收。令牌可以作为 Bearer 令牌发送，也可以作为任意用户名的密码。添加第一个发送方后，每个 Prometheus 会重启一次。
 
     每条序列都会加上 `sender` 标签和项目的维度。取值不同的同名标签会被改名，例如改为 `exported_project`。以 `ALERTS`、`watchkeep_` 或 `region:` 开头的指标，以及 `job` 为 `watchkeep` 的指标会被拒绝。
 

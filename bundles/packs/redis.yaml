@@ -9,7 +9,7 @@ about:
 fields:
   - name: hosts
     type: hosts
-    title: {en: Hosts, zh: 主机}
+    title: {en: Machines, zh: 主机}
     help: {en: "The exporter is installed there, beside the server.", zh: 采集器会安装在这些主机上，与 Redis 同机运行。}
   - name: address
     title: {en: Server address, zh: Redis 地址}

@@ -9,7 +9,7 @@ about:
 fields:
   - name: hosts
     type: hosts
-    title: {en: Hosts, zh: 主机}
+    title: {en: Machines, zh: 主机}
   - name: units
     title: {en: Units, zh: 单元}
     help: {en: "A regular expression for their whole names", zh: 匹配完整单元名的正则表达式}

@@ -255,8 +255,7 @@ manual:
     Run the line in PowerShell as administrator. It asks for the token, or takes `$env:WATCHKEEP_TOKEN`. It knows the node by
     its certificate, downloads the installer from it, checks the sum, opens the firewall for the nodes alone, and adds
     the machine to the token's project, or to `default` if there is none yet. Revoke the token afterwards: the machines
-    do not keep it. The first machine brings the job and the alerts for all projects, so its token must have no scope.
-    For further machines, a token with `--scope 'project="shop"'` is enough.
+    do not keep it. If the project exists, a token with `--scope 'project="shop"'` is enough.
 
     Run a new line when nodes have been added, for other collectors, or for a newer exporter. Each run replaces the
     options of the exporter's service, also those of an installation by hand, so repeat `-Collectors`. Append to the line:
@@ -288,7 +287,6 @@ manual:
     | if it does not work | what to do |
     | --- | --- |
     | the line fails with an error about TLS or trust | the node has a new certificate: get the line again |
-    | the token may not change a rule group | the first machine brings the alerts for all projects: an operator of all projects adds it |
     | `msiexec failed` | the message has the reason from the installer's log, and the log's path; 1618 means that another installation is running |
     | the machine is down | the nodes must reach its port 9182; a group policy may override local firewall rules |
     | CPU or disks are missing | its performance counters are broken: run `lodctr /R` as administrator |
@@ -304,7 +302,7 @@ manual:
     watchkeep monitor windows
     ```
 
-    以管理员身份在 PowerShell 中运行这一行命令。它会询问令牌，或读取 `$env:WATCHKEEP_TOKEN`。它通过证书确认节点的身份，从节点下载安装包并核对校验和，只对节点开放防火墙，然后把机器添加到令牌所属的项目；还没有项目时添加到 `default`。机器不会保存令牌，用完后请吊销。第一台机器会带来适用于所有项目的采集任务和告警，因此它的令牌不能限定范围。之后的机器使用带 `--scope 'project="shop"'` 的令牌即可。
+    以管理员身份在 PowerShell 中运行这一行命令。它会询问令牌，或读取 `$env:WATCHKEEP_TOKEN`。它通过证书确认节点的身份，从节点下载安装包并核对校验和，只对节点开放防火墙，然后把机器添加到令牌所属的项目；还没有项目时添加到 `default`。机器不会保存令牌，用完后请吊销。项目已存在时，使用带 `--scope 'project="shop"'` 的令牌即可。
 
     增加节点、更换采集器或更新 exporter 时，请重新获取并运行命令。每次运行都会替换 exporter 服务的选项（包括手动安装时设置的），因此需要再次加上 `-Collectors`。命令末尾可以追加：
 
@@ -332,7 +330,6 @@ manual:
     | 遇到的问题 | 处理方法 |
     | --- | --- |
     | 命令报告 TLS 或信任错误 | 节点的证书已更换，请重新获取命令 |
-    | 令牌无权修改规则组 | 第一台机器会带来适用于所有项目的告警，需要由所有项目的运维人员添加 |
     | `msiexec failed` | 消息中有安装日志给出的原因和日志的路径；1618 表示另一个安装正在进行 |
     | 主机显示为故障 | 节点必须能访问它的 9182 端口；组策略可能覆盖本地的防火墙规则 |
     | 缺少 CPU 或磁盘数据 | 性能计数器已损坏，请以管理员身份运行 `lodctr /R` |

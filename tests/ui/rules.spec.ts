@@ -12,7 +12,7 @@ lookAt([
   { name: "rule-tests", path: "/rules/hosts/HostDown?tab=tests", en: "HostDown", zh: "HostDown", isDefault: true },
   { name: "targets", path: "/targets", en: "Targets", zh: "采集目标" },
   { name: "targets-add", path: "/targets/add", en: "Add many targets", zh: "批量添加采集目标" },
-  { name: "history", path: "/system/history", en: "History", zh: "配置历史" },
+  { name: "history", path: "/system/history", en: "History", zh: "历史与审计" },
 ]);
 
 // The server keeps a draft for the account, and the editor would restore that of an earlier test.
@@ -324,7 +324,7 @@ test("a rule that somebody else saves meanwhile shows both versions, and nothing
   const summary = page.getByRole("textbox", { name: "Summary", exact: true });
   await summary.fill("It has gone");
   await put(api, group, rule("10m", "It does not answer"));
-  const notice = page.getByRole("alert").filter({ hasText: "Somebody else has changed this" });
+  const notice = page.getByRole("alert").filter({ hasText: "Another user has changed this" });
   const differs = notice.getByRole("row").filter({ hasText: "Summary" });
   await expect(differs).toContainText("It does not answer");
   await expect(differs).toContainText("It has gone");

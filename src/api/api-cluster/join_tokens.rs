@@ -11,7 +11,7 @@ use watchkeep_base::clock::now;
 use watchkeep_base::unguessable;
 use watchkeep_membership::rows;
 use watchkeep_model::{
-    UnixMs,
+    Name, UnixMs,
     audit::Verb,
     spec::RoleName,
     standing::{HOST_ROLE, JoinToken, NODE_ROLE, token_text},
@@ -31,6 +31,7 @@ const MAX_USES: u32 = 1000;
 const MAX_ADDRESSES: usize = 1000;
 /// Nodes below this feature level ignore the addresses of a host's token.
 const HOST_ADDRESSES_LEVEL: u32 = 4;
+const HOST_PROJECT_LEVEL: u32 = 7;
 /// An expired token is deleted after this time. Until then `token list` shows it.
 const KEPT_MS: u64 = 30 * DAY_S * 1000;
 
@@ -55,6 +56,10 @@ pub(crate) struct NewJoinToken {
     /// Valid only for machines at these IP addresses; none = for any.
     #[serde(default)]
     addresses: Vec<String>,
+    /// The project that hosts join, if it exists when they enrol. Ignored below feature level 7.
+    #[serde(default)]
+    #[schema(value_type = Option<String>)]
+    project: Option<Name>,
 }
 
 const fn a_day() -> u64 {
@@ -122,6 +127,7 @@ async fn make(
     let secret = unguessable::text::<24>();
     let (created, expires) = (now(), UnixMs(now().0 + new.expires_in_s * 1000));
     let role = new.role.clone();
+    let has_project = deps.store.state().meta.feature_level >= HOST_PROJECT_LEVEL;
     let token = JoinToken {
         role: new.role,
         hash: HEXLOWER.encode(&Sha256::digest(secret.as_bytes())),
@@ -130,6 +136,7 @@ async fn make(
         by: identity.actor.clone(),
         expires,
         uses_left: Some(new.uses),
+        project: new.project.filter(|_| has_project).map(|it| it.to_string()),
     };
     let put = rows::put_token(&id, &token).map_err(|e| Problem::internal(e.to_string()))?;
     let expired = rows::tokens(&deps.store)?.into_iter();

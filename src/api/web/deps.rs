@@ -37,6 +37,15 @@ pub struct Program {
     pub arch: &'static str,
 }
 
+/// A certificate of the public port that the cluster's CA has issued.
+#[derive(Debug, Clone)]
+pub struct ClusterCertificate {
+    /// PEM.
+    pub ca: String,
+    /// The host names and IP addresses that it is valid for.
+    pub names: Vec<String>,
+}
+
 /// What the install scripts of hosts download.
 pub trait Installer: Send + Sync + 'static {
     /// Opens the binary of this node.
@@ -47,6 +56,9 @@ pub trait Installer: Send + Sync + 'static {
 
     /// The pin for PowerShell, which cannot read the key's bytes: the SHA-256 of the certificate, in Base64.
     fn certificate_pin(&self) -> Option<String>;
+
+    /// `None` without TLS, and with a certificate of the operator.
+    fn cluster_certificate(&self) -> Option<ClusterCertificate>;
 
     /// Opens the installer of `windows_exporter`, and returns its version too; `None` if no bundle on this node contains it.
     fn for_windows(&self) -> BoxFuture<'_, std::io::Result<Option<(Program, String)>>>;

@@ -7,7 +7,7 @@ use std::{fs::File, io, path::PathBuf, sync::Arc};
 use tokio::sync::{Mutex, OnceCell};
 use watchkeep_bundle::{Arch, catalog::WINDOWS_EXPORTER, embed, sum};
 use watchkeep_upgrade::Intake;
-use watchkeep_web::deps::{Installer, Program};
+use watchkeep_web::deps::{ClusterCertificate, Installer, Program};
 
 /// Leads to the running program also after its file was replaced.
 const OWN: &str = "/proc/self/exe";
@@ -86,6 +86,10 @@ impl Installer for OwnProgram {
 
     fn pin(&self) -> Option<String> {
         self.public.pin()
+    }
+
+    fn cluster_certificate(&self) -> Option<ClusterCertificate> {
+        self.public.cluster_certificate()
     }
 
     fn certificate_pin(&self) -> Option<String> {

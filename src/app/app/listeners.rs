@@ -28,7 +28,7 @@ use watchkeep_peer::{
 };
 use watchkeep_render::CertificatePaths;
 use watchkeep_task::{Runner, TaskSpec};
-use watchkeep_web::listener::PublicTls;
+use watchkeep_web::{deps::ClusterCertificate, listener::PublicTls};
 
 /// Why a certificate cannot be used or made.
 #[derive(Debug, thiserror::Error)]
@@ -116,6 +116,8 @@ pub struct PublicListener {
     pub own: bool,
     /// The current certificate, for pinning; `None` without TLS.
     certificate: watch::Sender<Option<CertificateDer<'static>>>,
+    /// PEM of the cluster CA, if it has issued that certificate.
+    ca: watch::Sender<Option<String>>,
     virtual_address: watch::Sender<Option<IpAddr>>,
 }
 
@@ -137,6 +139,7 @@ impl PublicListener {
                 swap: None,
                 own: false,
                 certificate,
+                ca: watch::Sender::default(),
                 virtual_address,
             });
         }
@@ -157,6 +160,7 @@ impl PublicListener {
             swap: Some(swap),
             own,
             certificate,
+            ca: watch::Sender::default(),
             virtual_address,
         })
     }
@@ -176,6 +180,14 @@ impl PublicListener {
     #[must_use]
     pub fn certificate_pin(&self) -> Option<String> {
         self.certificate.borrow().as_ref().map(|der| BASE64.encode(&Sha256::digest(der)))
+    }
+
+    /// `None` unless the cluster CA has issued its certificate.
+    #[must_use]
+    pub fn cluster_certificate(&self) -> Option<ClusterCertificate> {
+        let ca = self.ca.borrow().clone()?;
+        let names = self.certificate.borrow().as_ref().map(cert::names)?;
+        Some(ClusterCertificate { ca, names })
     }
 
     /// Switches to a certificate of the cluster CA, unless the operator gave one.
@@ -199,6 +211,7 @@ impl PublicListener {
         let (config, certificate) = server_config(&issued, Some(authority))?;
         swap.send_replace(Arc::new(config));
         self.certificate.send_replace(certificate);
+        self.ca.send_replace(Some(authority.pem().to_owned()));
         Ok(())
     }
 }

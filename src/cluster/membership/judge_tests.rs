@@ -41,6 +41,7 @@ impl Scenario {
                 by: "ann".into(),
                 expires: UnixMs(1000),
                 uses_left: Some(1),
+                project: None,
             },
             standings: BTreeMap::new(),
             silent: 0,

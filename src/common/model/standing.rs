@@ -56,6 +56,9 @@ pub struct JoinToken {
     /// Remaining uses; `None` = unlimited.
     #[serde(default)]
     pub uses_left: Option<u32>,
+    /// The project that its hosts join. Level 7.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub project: Option<String>,
 }
 
 /// A join token that cannot be used. The message is for the machine that presented it.

@@ -1,6 +1,6 @@
 //! A request to change declared objects.
 
-use super::document::Positions;
+use super::{document::Positions, recipients::{Choice, Subject}};
 use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind, Name, Revision, UnixMs,
@@ -47,10 +47,14 @@ pub struct Request {
     pub puts: Vec<Put>,
     /// Objects to remove; none of them also in `puts`.
     pub deletes: Vec<Delete>,
+    /// Recipients to choose, which [`super::recipients::add_choices`] turns into puts and deletes.
+    pub choices: Vec<(Subject, Choice)>,
     /// Private rows written together with it, when something is written at all.
     pub rows: Vec<Change>,
     /// Secrets among `puts` that get a new value in `rows`. They count as changed, also if their spec does not.
     pub new_values: BTreeSet<Key>,
+    /// Those of `puts` whose content comes from the product, not from the author, who needs no right for them.
+    pub supplied: BTreeSet<Key>,
     /// Accounts without a password, which do not count as a remaining admin. Filled in by
     /// [`super::Admission`].
     pub without_password: BTreeSet<Name>,

@@ -1,25 +1,36 @@
 /** The audit log, and the verification of its hash chain. */
-import { infiniteQueryOptions, queryOptions } from "@tanstack/react-query";
+import { infiniteQueryOptions, keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { address, get } from "./http";
-import type { AuditPage, Verified } from "./types";
+import type { AuditPage, AuditRecord, HistoryEntry, Verified } from "./types";
 
-export interface AuditFilter {
+export interface ActivityFilter {
   q?: string | undefined;
-  actor?: string | undefined;
+  by?: string | undefined;
+  /** A verb of the audit, or `all`. Without it, only changes are listed. */
   verb?: string | undefined;
   outcome?: string | undefined;
   kind?: string | undefined;
   name?: string | undefined;
 }
 
-/** Newest first, page after page. A page may be short, and still have a next one. */
-export const audit = (filter: AuditFilter) =>
+export type Activity = HistoryEntry | AuditRecord;
+type ActivityPage = { items: Activity[]; next?: string | null };
+
+/**
+ * Newest first. A page may be short, and still have a next one. Changes are read from the history, which unlike the audit
+ * has their content, and every object of a large import.
+ */
+export const activity = ({ q, kind, name, by, verb, outcome }: ActivityFilter) =>
   infiniteQueryOptions({
-    queryKey: ["audit", filter],
-    queryFn: ({ signal, pageParam }) =>
-      get<AuditPage>("/api/v1/audit", { ...filter, limit: 50, cursor: pageParam }, signal),
+    queryKey: ["history", "activity", { q, kind, name, by, verb, outcome }],
+    queryFn: ({ signal, pageParam }) => {
+      const shared = { q, kind, name, limit: 50, cursor: pageParam || undefined };
+      const own = verb ? { actor: by, verb: verb === "all" ? undefined : verb, outcome } : { by };
+      return get<ActivityPage>(verb ? "/api/v1/audit" : "/api/v1/history", { ...shared, ...own }, signal);
+    },
     initialPageParam: "",
     getNextPageParam: (last) => last.next ?? undefined,
+    placeholderData: keepPreviousData,
   });
 
 /** Verifies the whole chain on the node that responds. */

@@ -16,10 +16,11 @@ export function makeJoinToken(
   uses: number,
   role: "node" | "host" = "node",
   addresses: string[] = [],
+  project?: string,
 ): Promise<MadeJoinToken> {
   // A node of an older version refuses a field that it does not know.
   const only = addresses.length > 0 ? { addresses } : {};
-  return call("POST", "/api/v1/join-tokens", { body: { role, expires_in_s, uses, ...only } });
+  return call("POST", "/api/v1/join-tokens", { body: { role, expires_in_s, uses, project, ...only } });
 }
 
 export function revokeJoinToken(id: string): Promise<void> {

@@ -3,7 +3,6 @@
  * the screens that name it. Its keys begin with the area: `t("cluster.title")`.
  */
 import type account from "../locales/en/account.json";
-import type audit from "../locales/en/audit.json";
 import type channels from "../locales/en/channels.json";
 import type cluster from "../locales/en/cluster.json";
 import type dashboards from "../locales/en/dashboards.json";
@@ -45,7 +44,6 @@ import type wall from "../locales/en/wall.json";
 
 export interface Areas {
   account: typeof account;
-  audit: typeof audit;
   channels: typeof channels;
   cluster: typeof cluster;
   dashboards: typeof dashboards;

@@ -1,5 +1,6 @@
 /** Every address of the portal. Screens are loaded when they are first needed. */
 import { createRoute, createRouter } from "@tanstack/react-router";
+import type { ActivityFilter } from "../api/audit";
 import { firstAlerts, scopeOf } from "../api/queries";
 import type { GraphSearch } from "../parts/graphs/AddressGraphs";
 import type { Grouping } from "../screens/alerts/group";
@@ -21,12 +22,6 @@ import * as search from "./search";
 import { systemRoutes } from "./systemRoutes";
 import { type TimeSearch, timeSearch } from "./timeRange";
 
-const home = createRoute({
-  getParentRoute: () => root,
-  path: "/",
-  component: screen(() => import("../screens/home/Home"), "Home", "projects"),
-});
-
 interface TargetSearch {
   q?: string | undefined;
   state?: string | undefined;
@@ -44,13 +39,10 @@ interface AlertSearch {
   acknowledged?: string | undefined;
   group?: Grouping | undefined;
 }
-interface HistorySearch {
-  q?: string | undefined;
-  kind?: string | undefined;
-  name?: string | undefined;
-  by?: string | undefined;
-  before?: string | undefined;
-  /** Two revisions to compare, the newer one first. */
+interface HistorySearch extends ActivityFilter {
+  /** The number of the open audit record. */
+  record?: string | undefined;
+  /** Two revisions to compare. */
   rev?: string | undefined;
   against?: string | undefined;
 }
@@ -142,7 +134,9 @@ const history = createRoute({
     kind: search.text(raw.kind),
     name: search.text(raw.name),
     by: search.text(raw.by),
-    before: search.text(raw.before),
+    verb: search.text(raw.verb),
+    outcome: search.oneOf(["done", "refused"] as const, raw.outcome),
+    record: search.text(raw.record),
     rev: search.text(raw.rev),
     against: search.text(raw.against),
   }),
@@ -156,7 +150,6 @@ const revision = createRoute({
 
 export const router = createRouter({
   routeTree: root.addChildren([
-    home,
     targets.addChildren([targetNew, targetOne]),
     targetMany,
     alerts.addChildren([alertOne]),

@@ -116,8 +116,3 @@ export function useMayChangeThis(kind: string, spec: object | undefined): boolea
   const owned = Boolean(project) || (projects.length > 0 && departments.length === 0);
   return shared || (own && owned);
 }
-
-/** Whether the user may change anything at all. */
-export function useMayChangeSome(): boolean {
-  return (useSession().session?.changes.length ?? 0) > 0;
-}

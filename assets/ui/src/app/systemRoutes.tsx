@@ -4,39 +4,29 @@ import { root } from "./root";
 import { screen } from "./screen";
 import * as search from "./search";
 
-interface AuditSearch {
-  q?: string | undefined;
-  actor?: string | undefined;
-  verb?: string | undefined;
-  outcome?: string | undefined;
-  kind?: string | undefined;
-  name?: string | undefined;
-}
 interface UsersSearch {
   tab?: UsersTab | undefined;
 }
 
-const outcomes = ["done", "refused"] as const;
 const usersTabs = ["roles", "sign_in"] as const;
 export type UsersTab = (typeof usersTabs)[number];
 
+/** The audit is a part of the history's page. */
+function toHistory(raw: search.Raw, record?: string): never {
+  const [q, by, verb = "all", outcome, kind, name] = ["q", "actor", "verb", "outcome", "kind", "name"].map((key) =>
+    search.text(raw[key]),
+  );
+  throw redirect({ to: "/system/history", search: { q, by, verb, outcome, kind, name, record }, replace: true });
+}
 const audit = createRoute({
   getParentRoute: () => root,
   path: "/system/audit",
-  validateSearch: (raw: search.Raw): AuditSearch => ({
-    q: search.text(raw.q),
-    actor: search.text(raw.actor),
-    verb: search.text(raw.verb),
-    outcome: search.oneOf(outcomes, raw.outcome),
-    kind: search.text(raw.kind),
-    name: search.text(raw.name),
-  }),
-  component: screen(() => import("../screens/audit/Audit"), "Audit", "audit", "history"),
+  beforeLoad: ({ location }) => toHistory(search.parse(location.searchStr)),
 });
 const record = createRoute({
-  getParentRoute: () => audit,
-  path: "$seq",
-  component: screen(() => import("../screens/audit/AuditOne"), "AuditOne", "audit", "history"),
+  getParentRoute: () => root,
+  path: "/system/audit/$seq",
+  beforeLoad: ({ location, params }) => toHistory(search.parse(location.searchStr), params.seq),
 });
 const account = createRoute({
   getParentRoute: () => root,
@@ -98,7 +88,8 @@ export const systemRoutes = [
   general,
   topology,
   storage,
-  audit.addChildren([record]),
+  audit,
+  record,
   account,
   regions,
   region,

@@ -44,7 +44,7 @@ const all: Section[] = [
     icon: IconLayoutDashboard,
     pages: [
       { to: "/", title: "nav.home", tab: "nav.tab_home", key: "h" },
-      { to: "/projects", title: "nav.projects", key: "j" },
+      { to: "/projects", title: "nav.projects", key: "j", secondary: true },
       { to: "/report", title: "nav.report" },
     ],
   },
@@ -62,7 +62,6 @@ const all: Section[] = [
     icon: IconActivityHeartbeat,
     pages: [
       { to: "/monitors", title: "nav.monitors", tab: "nav.tab_monitors", key: "m" },
-      { to: "/maintenance", title: "nav.maintenance" },
       { to: "/packs", title: "nav.packs", role: "viewer", orChanges: "target", secondary: true },
       { to: "/hosts", title: "nav.hosts", role: "viewer", secondary: true },
       { to: "/exporters", title: "nav.exporters", role: "viewer", secondary: true },
@@ -100,7 +99,6 @@ const all: Section[] = [
       { to: "/remote-storages", title: "nav.remote", role: "viewer" },
       { to: "/system/regions", title: "nav.regions", role: "viewer" },
       { to: "/system/history", title: "nav.history", key: "y" },
-      { to: "/system/audit", title: "nav.audit" },
     ],
   },
 ];

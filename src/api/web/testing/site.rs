@@ -55,6 +55,10 @@ impl Installer for FakeInstaller {
         Some("sha256//AbC=".into())
     }
 
+    fn cluster_certificate(&self) -> Option<crate::deps::ClusterCertificate> {
+        None
+    }
+
     fn certificate_pin(&self) -> Option<String> {
         Some("DeF=".into())
     }

@@ -219,6 +219,7 @@ impl Record {
             by: "formation".to_owned(),
             expires: UnixMs(self.formed.0 + HAND_OVER_MILLIS),
             uses_left: None,
+            project: None,
         })
     }
 }

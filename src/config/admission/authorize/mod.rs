@@ -14,11 +14,11 @@ mod rules;
 mod secret_binding;
 mod targets;
 
-pub use rights::{is_confined, may_touch};
+pub use rights::{is_confined, may_change, may_touch};
 pub use rules::confine as confine_rules;
 
 use crate::{Delete, Expect, Put, Request};
-use rights::{depends_on_owner, may_change, may_change_some, own_projects};
+use rights::{depends_on_owner, may_change_some, own_projects};
 use secret_binding::SecretBinding;
 use std::{cell::OnceCell, collections::BTreeSet, sync::Arc};
 use targets::Confinement;
@@ -99,7 +99,7 @@ impl Authorizer {
         }
         let batch = Batch::new(self, &state, &mut request.puts)?;
         let mut invalid = Vec::new();
-        for put in &mut request.puts {
+        for put in request.puts.iter_mut().filter(|put| !request.supplied.contains(&put.key())) {
             invalid.extend(batch.check_put(put)?);
         }
         if invalid.is_empty() { Ok(unseen) } else { Err(Denial::Invalid(invalid)) }
@@ -193,7 +193,9 @@ impl<'a> Batch<'a> {
     fn check_put(&self, put: &mut Put) -> Result<Vec<ProblemItem>, Denial> {
         let (key, identity) = (put.key(), self.identity);
         let stored = self.state.get(key.kind, key.name.as_str());
-        if !self.plain_jobs.contains(&key) {
+        let is_default_project = plain_jobs::is_default_project(self.state, &put.declared)
+            && !is_confined(Kind::Target, identity);
+        if !self.plain_jobs.contains(&key) && !is_default_project {
             may_change(
                 key.kind,
                 key.name.as_str(),
@@ -250,6 +252,9 @@ impl<'a> Batch<'a> {
         let mut invalid = Vec::new();
         for reference in references(declared.kind, &declared.spec) {
             let job = Some(reference.name.as_str()).filter(|_| reference.kind == Kind::ScrapeJob);
+            if job.is_some_and(|name| plain_jobs::is_open(self.state, name)) {
+                continue;
+            }
             let job = job.and_then(|name| self.state.get(Kind::ScrapeJob, name));
             let known = reference.key().is_some_and(|key| {
                 self.keys.contains(&key) || visible.get(key.kind, key.name.as_str()).is_some()
@@ -259,7 +264,7 @@ impl<'a> Batch<'a> {
                 && visible.get(Kind::Contact, &reference.name).is_some()
                 && !shows_addresses(self.state, &visible, &reference.name);
             if reveals_address
-                || (!known && !job.is_some_and(|job| plain_jobs::is_plain(&job.spec)))
+                || !known
             {
                 let path = format!("{}/{}/spec/{}", declared.kind, declared.name, reference.path);
                 let message = match job {

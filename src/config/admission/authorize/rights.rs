@@ -42,7 +42,10 @@ pub(super) fn may_change_some(kind: Kind, identity: &Identity) -> Result<(), Den
 }
 
 /// An object of a project needs the role in that project; a shared one needs it everywhere.
-pub(super) fn may_change(
+///
+/// # Errors
+/// The role or the scope that the author lacks.
+pub fn may_change(
     kind: Kind,
     name: &str,
     spec: &Value,

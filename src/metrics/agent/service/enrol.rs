@@ -101,8 +101,10 @@ impl Registry {
                 ..Note::done(UnixMs(now_unix_ms()), actor.clone(), Verb::Change)
             };
             let key = Key { kind: Kind::Host, name: name.clone() };
+            // The project may have been deleted since the token was made.
+            let project = after.project.clone().filter(|it| state.get(Kind::Project, it).is_some());
             let changes =
-                vec![rows::put_token(shown.0, &after)?, declared(name, &spec)?, (&note).into()];
+                vec![rows::put_token(shown.0, &after)?, declared(name, project, &spec)?, (&note).into()];
             let write = membership::command(
                 actor,
                 why,
@@ -156,9 +158,10 @@ impl Registry {
     }
 }
 
-fn declared(name: Name, spec: &Host) -> serde_json::Result<Change> {
+fn declared(name: Name, project: Option<String>, spec: &Host) -> serde_json::Result<Change> {
     let spec = serde_json::to_value(spec)?;
-    Ok(Change::Put { kind: Kind::Host, name, labels: Labels::new(), spec })
+    let labels: Labels = project.into_iter().map(|it| ("project".to_owned(), it)).collect();
+    Ok(Change::Put { kind: Kind::Host, name, labels, spec })
 }
 
 impl Registrar for Registry {

@@ -80,6 +80,7 @@ mod tests {
             by: "admin".into(),
             expires: UnixMs(100),
             uses_left: Some(1),
+            project: None,
         }
     }
 

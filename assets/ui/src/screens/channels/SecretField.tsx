@@ -10,6 +10,7 @@ import { objects } from "../../api/objects";
 import { Fold } from "../../parts/Fold";
 import { ObjectSelect } from "../../parts/form/inputs";
 import type { FieldProps } from "../../parts/form/useFields";
+import { useReadOnly } from "../../parts/form/ReadOnly";
 import { ProblemBox } from "../../parts/Problem";
 
 interface SecretFieldProps {
@@ -26,6 +27,13 @@ interface SecretFieldProps {
 }
 
 export function SecretField(props: SecretFieldProps) {
+  const { t } = useTranslation();
+  if (!useReadOnly()) return <SecretInput {...props} />;
+  // A viewer may not list secrets.
+  return props.value ? <Text size="sm">{t("channels.secret.named", { name: props.value })}</Text> : null;
+}
+
+function SecretInput(props: SecretFieldProps) {
   const { label, project, suggestion, value, change, field, required = false } = props;
   const { t } = useTranslation();
   const queries = useQueryClient();
