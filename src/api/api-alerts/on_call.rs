@@ -3,6 +3,7 @@
 use super::maintenance::TimeWindow;
 use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy};
+use watchkeep_admission::recipients::in_use;
 use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind, Resource, UnixMs,
@@ -75,6 +76,8 @@ pub(crate) struct OnCallRotation {
     next: Option<OnCallTurn>,
     /// The contact on call has no working channel, so others are notified, if there are any.
     unreachable: bool,
+    /// No route or step leads to it, so it gets no alerts.
+    unused: bool,
     /// Times in the next four weeks in which nobody is on call, or only a contact who is away.
     gaps: Vec<TimeWindow>,
     /// Day by day.
@@ -147,6 +150,7 @@ async fn on_call_list(
             now: shift_view(&state, &now),
             unreachable: on_call::unreachable(&deps.unconfined_state(), object.name.as_str(), at)
                 .is_some(),
+            unused: !in_use(&deps.unconfined_state()).has(Kind::Rotation, object.name.as_str()),
             gaps: gaps.into_iter().map(TimeWindow::from).collect(),
             days: listed_days.map(|it| day_view(&state, &schedule, &it)).collect(),
         })

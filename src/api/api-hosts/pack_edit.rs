@@ -3,7 +3,8 @@
 use super::{
     pack_list::objects,
     packs::{
-        MonitorOutcome, MonitorQuery, find, invalid_fields, respond, secret_rows, unknown_hosts,
+        MonitorOutcome, MonitorQuery, choices, find, invalid_fields, respond, secret_rows,
+        unknown_hosts,
     },
 };
 use axum::{
@@ -14,7 +15,7 @@ use axum::{
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use watchkeep_access::{Identity, Policy};
-use watchkeep_admission::{Delete, Expect, Put, packs::OfferedPacks};
+use watchkeep_admission::{Delete, Expect, Put, packs::OfferedPacks, recipients::Choice};
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{
     Kind, Name, Resource, cluster::DeclaredState, resource::Key, spec::RoleName,
@@ -62,6 +63,10 @@ struct ServiceChange {
     /// Passwords, by field.
     #[serde(default)]
     secrets: BTreeMap<String, String>,
+    /// Who gets its alerts, as `recipients` in `apply`.
+    #[serde(default)]
+    #[schema(value_type = Option<Object>)]
+    recipients: Option<Choice>,
 }
 
 fn objects_of<'s>(state: &'s DeclaredState, pack: &Pack, service: &str) -> Vec<&'s Resource> {
@@ -120,7 +125,7 @@ async fn edit_service(
     let author = Author::of(identity, &parts)?;
     let language = preferences::language(&deps, &author.identity, &parts.headers, query.language);
     let request = axum::extract::Request::from_parts(parts, body);
-    let SecretJson(ServiceChange { title, values, secrets }) =
+    let SecretJson(ServiceChange { title, values, secrets, recipients }) =
         SecretJson::from_request(request, &state).await?;
     deps.store.barrier(WRITE_DEADLINE).await?;
     let (offered, declared) = (OfferedPacks::read(&deps.store)?, deps.state());
@@ -161,6 +166,9 @@ async fn edit_service(
         .collect();
     batch.deletes =
         edit.deletes.into_iter().map(|key| Delete { expect: expect(&key), key }).collect();
+    let (written, stored) =
+        (batch.puts.iter().map(Put::key), current.iter().copied().map(Resource::key));
+    batch.choices = choices(written.chain(stored), recipients);
     if !unknown.is_empty() {
         // Authorization comes first: only who may change the exporter learns which hosts exist.
         change::dry_run(&deps, &author, batch).await?;

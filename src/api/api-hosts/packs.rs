@@ -19,6 +19,7 @@ use watchkeep_admission::{
     authorize::may_touch,
     pack_alerts::{self, Record},
     packs::OfferedPacks,
+    recipients::{Choice, Subject},
 };
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{
@@ -81,6 +82,10 @@ pub(crate) struct Monitored {
     /// Passwords, by field. They become values of secrets and are never shown again.
     #[serde(default)]
     secrets: BTreeMap<String, String>,
+    /// Who gets its alerts, as `recipients` in `apply`.
+    #[serde(default)]
+    #[schema(value_type = Option<Object>)]
+    recipients: Option<Choice>,
 }
 
 /// The result of adding or changing a service, or of its dry run.
@@ -120,6 +125,7 @@ async fn monitor(
         deps.store.barrier(WRITE_DEADLINE).await?;
     }
     let new_project = default_project::fill(&deps, pack, &mut form.values, language);
+    let recipients = form.recipients.take();
     let (service, mut declaration) = declared(&deps.unconfined_state(), pack, form, language)?;
     // With the pack's label, the definition is removed with the last service, like all shared objects.
     let labels = [(PACK.to_owned(), pack.name.to_string())].into();
@@ -136,6 +142,7 @@ async fn monitor(
     let unknown = unknown_hosts(&deps.unconfined_state(), &declaration.own);
     let own = declaration.own.into_iter().map(|it| own_put(&deps.unconfined_state(), pack, it));
     batch.puts = new_project.into_iter().chain(own).chain(shared).collect();
+    batch.choices = choices(batch.puts.iter().map(Put::key), recipients);
     let has_no_alerts = pack_alerts::withhold(&deps.store, pack, &mut batch.puts)?;
     if batch.puts.iter().any(|put| put.declared.kind == Kind::RuleGroup) {
         batch.rows.push(Record::Added.put(pack));
@@ -156,6 +163,15 @@ async fn monitor(
         )
     }));
     respond(&deps, &service, dry_run, outcome).await
+}
+
+/// The choice of `recipients` for the first of `keys` that declares monitors.
+pub(super) fn choices(
+    mut keys: impl Iterator<Item = Key>,
+    recipients: Option<Choice>,
+) -> Vec<(Subject, Choice)> {
+    let source = keys.find(|key| MONITOR_KINDS.contains(&key.kind));
+    source.map(Subject::of).zip(recipients).into_iter().collect()
 }
 
 pub(super) async fn respond(

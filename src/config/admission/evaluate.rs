@@ -9,6 +9,7 @@ use super::{
     plan::{Action, ObjectPlan, plan},
     preexisting_errors,
     prepare::{PreparedRequest, prepare},
+    recipients,
     request::{Put, Request},
     rule_checks, settings, shards, site_storage,
 };
@@ -137,14 +138,15 @@ impl Admission {
         request: &Request,
     ) -> Result<Outcome, SubmitError> {
         let base_state = Arc::clone(state);
-        let planned = {
-            let (state, request) = (Arc::clone(state), request.clone());
+        let mut planned = {
+            let (state, mut request) = (Arc::clone(state), request.clone());
             let facts = Arc::clone(&self.facts);
             move || {
                 if request.puts.iter().any(|put| put.declared.kind == Kind::RuleGroup) {
                     // The candidate inherits this cache; its own is dropped with it.
                     crate::rules::lint::recorded(&state);
                 }
+                recipients::follow(&state, &mut request);
                 let plan = plan(&state, &request);
                 let warnings = rule_checks::warnings(&plan, &*facts);
                 (plan, warnings)

@@ -26,6 +26,7 @@ pub mod packs;
 pub mod plan;
 pub mod programs;
 mod project_hint;
+pub mod recipients;
 pub mod request;
 pub mod rules;
 #[cfg(any(test, feature = "test-util"))]

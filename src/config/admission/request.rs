@@ -1,6 +1,9 @@
 //! A request to change declared objects.
 
-use super::{document::Positions, recipients::{Choice, Subject}};
+use super::{
+    document::Positions,
+    recipients::{Choice, Subject},
+};
 use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind, Name, Revision, UnixMs,

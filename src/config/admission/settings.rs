@@ -5,6 +5,7 @@
 
 use super::{
     plan::{Action, Plan},
+    recipients,
     request::{Expect, Put, Request},
 };
 use serde_json::{Value, json};
@@ -12,6 +13,7 @@ use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
+    label::Labels,
     resource::{Declared, Key},
     spec::Settings,
 };
@@ -69,12 +71,17 @@ pub(super) fn set_default_receiver(
     plan: &Plan,
     request: &mut Request,
 ) -> Option<(Key, String)> {
-    let is_shared = |spec: &Value| spec["project"].as_str().is_none_or(str::is_empty);
+    // The recipients of one machine must not get everything.
+    let is_shared = |spec: &Value, labels: &Labels| {
+        spec["project"].as_str().is_none_or(str::is_empty)
+            && !labels.contains_key(recipients::LABEL)
+    };
     let created = plan.objects.iter().filter(|object| object.action == Action::Create);
     let mut created = created.filter_map(|object| object.after.as_ref());
-    let receiver = created.find(|it| it.kind == Kind::Receiver && is_shared(&it.spec))?;
+    let receiver =
+        created.find(|it| it.kind == Kind::Receiver && is_shared(&it.spec, &it.labels))?;
     let key = Key { kind: Kind::Settings, name: NAME.parse().ok()? };
-    if state.of(Kind::Receiver).any(|it| is_shared(&it.spec))
+    if state.of(Kind::Receiver).any(|it| is_shared(&it.spec, &it.labels))
         || request.deletes.iter().any(|delete| delete.key == key)
     {
         return None;

@@ -1,6 +1,9 @@
-//! `/api/v1/routes/tree` and `/api/v1/routes/explain`: who is notified of which alerts, and why.
+//! `/api/v1/routes/tree`, `/api/v1/routes/explain` and `/api/v1/recipients`: who is notified of which alerts, and why.
 
+mod choice_route;
+mod choices;
 mod explain;
+mod options;
 mod part;
 mod recipients;
 mod tree;
@@ -13,4 +16,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router
         .add(Policy::Role(RoleName::Viewer), routes!(tree::routes_tree))
         .add(Policy::Within(RoleName::Viewer), routes!(explain::routes_explain))
+        .add(Policy::Within(RoleName::Viewer), routes!(choices::recipient_choices))
+        .add(Policy::Within(RoleName::Viewer), routes!(choices::recipient_choice))
+        .add(Policy::Within(RoleName::Viewer), routes!(options::recipient_options))
 }

@@ -15,6 +15,16 @@ pub struct Matching<'a> {
     children: Vec<Self>,
 }
 
+/// A branch that some or all of a set of alerts are routed to.
+#[derive(Debug)]
+pub struct PossibleRoute<'a> {
+    /// The child of the root that leads there, or the root itself.
+    pub top: &'a Branch,
+    pub leaf: &'a Branch,
+    /// The matchers on the way that only some of the alerts may satisfy.
+    pub conditions: Vec<&'a str>,
+}
+
 impl<'a> Matching<'a> {
     /// Compiles the matchers of `branch` and its descendants.
     ///
@@ -73,6 +83,53 @@ impl<'a> Matching<'a> {
         let receiver = self.branch.receiver.as_deref();
         found.extend(receiver.filter(|receiver| !child_matches && !found.contains(receiver)));
         self.tests.iter().all(|(name, _)| !is_unknown(name))
+    }
+
+    /// The routes of the alerts that have `labels`, and any values of other labels. Where `decided` says whether a
+    /// branch matches, its matchers are ignored.
+    #[must_use]
+    pub fn possible_routes(
+        &self,
+        labels: &Labels,
+        decided: &dyn Fn(&Branch) -> Option<bool>,
+    ) -> Vec<PossibleRoute<'a>> {
+        let (mut routes, mut is_taken) = (Vec::new(), false);
+        for child in &self.children {
+            let conditions = match decided(child.branch) {
+                Some(matches) => matches.then(Vec::new),
+                None => child.open_conditions(labels),
+            };
+            let Some(conditions) = conditions else { continue };
+            for mut route in child.possible_routes(labels, decided) {
+                route.conditions.splice(0..0, conditions.iter().copied());
+                routes.push(PossibleRoute { top: child.branch, ..route });
+            }
+            is_taken |= conditions.is_empty();
+            if conditions.is_empty() && !child.branch.continue_ {
+                break;
+            }
+        }
+        if !is_taken {
+            routes.push(PossibleRoute {
+                top: self.branch,
+                leaf: self.branch,
+                conditions: Vec::new(),
+            });
+        }
+        routes
+    }
+
+    /// The matchers on other labels than `labels`; `None` if one of the rest fails.
+    fn open_conditions(&self, labels: &Labels) -> Option<Vec<&'a str>> {
+        let mut open = Vec::new();
+        for (text, (name, test)) in self.branch.matchers.iter().zip(&self.tests) {
+            if !labels.contains_key(name) {
+                open.push(text.as_str());
+            } else if !test.holds(labels) {
+                return None;
+            }
+        }
+        Some(open)
     }
 
     /// Like [`Self::paths`], but the matchers in `assumed` are assumed to hold. They are compared as text, since a

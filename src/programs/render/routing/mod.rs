@@ -28,7 +28,7 @@ pub use explain::{
 };
 pub use inhibition::{ActiveInhibitions, equal};
 pub(crate) use inhibition::{InhibitRule, inhibit_rules};
-pub use matching::Matching;
+pub use matching::{Matching, PossibleRoute};
 pub use shift::{Notified, Shift, shifts};
 
 use watchkeep_model::{Kind, Name, spec::PolicyStep};
