@@ -22,7 +22,7 @@ test("a newcomer is notified of a website and a machine, and changes both", asyn
     await page.reload();
     await expect(page.getByRole("heading", { name: "First steps" })).toBeVisible();
     await picture(page, "empty-overview");
-    await page.getByRole("button", { name: "Choose a receiver" }).click();
+    await page.getByRole("button", { name: "Choose recipients" }).click();
     await page.getByRole("button", { name: "Webhook" }).click();
     await expect(name).toBeFocused();
     await page.keyboard.type("值班 群");

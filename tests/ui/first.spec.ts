@@ -54,13 +54,11 @@ test("a disk that fills up is told to me after three clicks, and that is one cha
   await prepare(api);
   const me = place.user;
   const made = [
-    `contacts/${me}`,
-    `channels/${me}-mail`,
     `receivers/${me}`,
     "rule-groups/notify-me",
     `routes/${me}-diskspacelow`,
   ];
-  declared.push(...made);
+  declared.push(`contacts/${me}`, ...made);
   const counts = await counting(page);
   await page.goto("/");
   await page.getByRole("button", { name: "Notify me…" }).click();
@@ -74,16 +72,16 @@ test("a disk that fills up is told to me after three clicks, and that is one cha
   await disk.click();
   const review = page.getByRole("dialog", { name: "A disk fills up" });
   await expect(review.getByText("Rule DiskSpaceLow will be added.")).toBeVisible();
-  await expect(review.getByText(`Will be notified: ${ADDRESS}.`)).toBeVisible();
+  await expect(review.getByText(/^Will be notified: \S/)).toBeVisible();
   await expectAccessible(page);
   await picture(page, "first-wish-review");
-  // Its mail server has a loopback address, which is blocked.
-  await review.getByRole("button", { name: "Save anyway" }).click();
-  await expect(page.getByText(`A disk fills up: ${ADDRESS} will be notified.`)).toBeVisible();
+  await review.getByRole("button", { name: "Apply" }).click();
+  await expect(page.getByText(/^A disk fills up: .+ will be notified/)).toBeVisible();
   const { pointer } = await counts();
   console.log(`clicks: notify me when a disk fills ${pointer}`);
   expect(pointer).toBe(3);
   for (const path of made) expect((await api.get(`/api/v1/${path}`)).status(), path).toBe(200);
+  expect((await (await api.get(`/api/v1/receivers/${me}`)).json()).spec.contacts).toEqual([me]);
 
   // Whoever asks again hears that it is so, and is not asked for the address.
   await page.getByRole("button", { name: "Notify me…" }).click();

@@ -4,15 +4,16 @@ import { lookAt } from "./looks";
 import { cleanUp, expect, expectAccessible, LONG, picture, save, test } from "./portal";
 
 const screens = [
-  { name: "routes", path: "/routes", en: "Routes & policies", zh: "路由与策略", isDefault: true },
-  { name: "policies", path: "/routes?tab=policies", en: "Routes & policies", zh: "路由与策略" },
-  { name: "intervals", path: "/routes?tab=intervals", en: "Routes & policies", zh: "路由与策略" },
-  { name: "inhibitions", path: "/routes?tab=inhibitions", en: "Routes & policies", zh: "路由与策略" },
-  { name: "advanced-routes", path: "/routes?tab=routes", en: "Routes & policies", zh: "路由与策略" },
-  { name: "policy-new", path: "/routes/policy", en: "Routes & policies", zh: "路由与策略" },
-  { name: "interval-new", path: "/routes/time-interval", en: "Routes & policies", zh: "路由与策略" },
+  { name: "recipients", path: "/recipients", en: "Who is notified", zh: "通知对象" },
+  { name: "routes", path: "/routes", en: "Advanced", zh: "高级", isDefault: true },
+  { name: "policies", path: "/routes?tab=policies", en: "Advanced", zh: "高级" },
+  { name: "intervals", path: "/routes?tab=intervals", en: "Advanced", zh: "高级" },
+  { name: "inhibitions", path: "/routes?tab=inhibitions", en: "Advanced", zh: "高级" },
+  { name: "advanced-routes", path: "/routes?tab=routes", en: "Advanced", zh: "高级" },
+  { name: "policy-new", path: "/routes/policy", en: "Advanced", zh: "高级" },
+  { name: "interval-new", path: "/routes/time-interval", en: "Advanced", zh: "高级" },
   { name: "people", path: "/people", en: "People", zh: "人员", isDefault: true },
-  { name: "receivers", path: "/people?tab=receivers", en: "People", zh: "人员", isDefault: true },
+  { name: "receivers", path: "/people?tab=receivers", en: "Advanced", zh: "高级", isDefault: true },
   { name: "channels", path: "/channels", en: "Channels", zh: "通知渠道" },
   { name: "channel-kinds", path: "/channels/new", en: "Channels", zh: "通知渠道" },
   { name: "channel-mail", path: "/channels/new?type=mail", en: "Channels", zh: "通知渠道", isDefault: true },
@@ -51,7 +52,7 @@ test("a policy says who would be told before it is saved, and can be undone", as
   await page.getByRole("combobox", { name: "Projects" }).click();
   await page.getByRole("option", { name: project.spec.title || project.name }).click();
   await page.keyboard.press("Escape");
-  await page.getByRole("combobox", { name: "Default receiver" }).click();
+  await page.getByRole("combobox", { name: "Receiver of other alerts" }).click();
   await page.getByRole("option", { name: receiver.spec.title || receiver.name, exact: true }).click();
   // A route of the sample may take these alerts first: the answer follows the order.
   await page.getByRole("button", { name: "Other conditions and order" }).click();
@@ -78,7 +79,7 @@ test("the review of a policy says from whom it takes alerts, and who gets them",
   await page.getByRole("combobox", { name: "Projects" }).click();
   await page.getByRole("option", { name: project.spec.title || project.name }).click();
   await page.keyboard.press("Escape");
-  await page.getByRole("combobox", { name: "Default receiver" }).click();
+  await page.getByRole("combobox", { name: "Receiver of other alerts" }).click();
   await page.getByRole("option", { name: receiver, exact: true }).click();
   await page.getByRole("button", { name: "Other conditions and order" }).click();
   await page.getByRole("textbox", { name: "Order" }).fill("-1");

@@ -1,7 +1,7 @@
 /** Being on call: the week of a rotation, a day that changes hands, and who gets the alert. */
 import type { APIRequestContext } from "@playwright/test";
 import { lookAt } from "./looks";
-import { cleanUp, expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
+import { cleanUp, expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, save, test } from "./portal";
 
 /** What a test declared; gone after it, the last first. */
 const declared: [string, string][] = [];
@@ -116,4 +116,23 @@ test("whoever is on call is named beforehand, and gets the alert", LONG, async (
   await expect(receipt.getByText(`${bo} (not on call)`)).toBeVisible();
   await expectAccessible(page);
   await picture(page, "receipt-on-call");
+});
+
+test("an unused rotation says so, and one dialog sends a project's alerts there", async ({ page, api }) => {
+  const { name, bo } = await nights(api);
+  await put(api, "projects", name, {});
+  await page.goto("/on-call");
+  const card = page.getByRole("heading", { name, exact: true }).locator("../..");
+  await card.getByRole("button", { name: "Send alerts here" }).click();
+  await page.getByRole("combobox", { name: "Alerts of" }).click();
+  await page.getByRole("option", { name, exact: true }).click();
+  await page.getByRole("combobox", { name: "then notify" }).click();
+  await page.getByRole("option", { name: bo }).click();
+  await expectAccessible(page);
+  await picture(page, "who-gets-this");
+  await save(page);
+  await expect(page.getByRole("dialog")).toHaveCount(0);
+  await expect(card.getByText("No alerts go here yet.")).toBeHidden();
+  await page.getByRole("link", { name: "Who is notified" }).click();
+  await expect(page.getByText(`${name}, then after 10m ${bo}`)).toBeVisible();
 });

@@ -11,7 +11,7 @@ import { cleanUp, expect, expectAccessible, hostAt, LONG, picture, saveBy, test 
 const most = {
   target: 6,
   rule: 10,
-  "route, receiver and channel": 9,
+  "recipients and channel": 9,
   "alert and receipt": 2,
   // With a reason; one without takes two.
   silence: 3,
@@ -42,7 +42,7 @@ cleanUp(async (api) => {
     for (const { name, spec } of items) {
       if (JSON.stringify(spec).includes(stem)) await api.delete(`/api/v1/silences/${name}`);
     }
-    for (const plural of ["policies", "receivers", "channels", "rule-groups"]) {
+    for (const plural of ["rule-groups", "channels"]) {
       await api.delete(`/api/v1/${plural}/${stem}`);
     }
     const targets = await (await api.get(`/api/v1/targets?project=${stem}`)).json();
@@ -76,7 +76,7 @@ for (const [manner, handOf, details] of [
     await expect(page.getByRole("heading", { name: "Needs attention" })).toBeVisible();
     await addTarget(walk);
     await writeRule(walk);
-    await chooseWhoIsTold(walk);
+    await chooseRecipients(walk);
     await seeReceipt(walk);
     await silence(walk);
     await revert(walk);
@@ -143,19 +143,13 @@ async function writeRule(walk: Walk) {
   await stop(walk, "rule-saved");
 }
 
-async function chooseWhoIsTold(walk: Walk) {
+async function chooseRecipients(walk: Walk) {
   const { page, hand, stem, hook, leg } = walk;
   const named = (name: string) => page.getByRole("dialog", { name });
-  await leg("route, receiver and channel", async () => {
-    await hand.press(page.getByRole("link", { name: "Add policy" }));
-    const policy = named("Add policy");
-    await expect(policy.getByRole("textbox", { name: "Name", exact: true }).first()).toBeFocused();
-    await page.keyboard.type(stem);
-    await hand.press(policy.getByRole("button", { name: "Add receiver" }));
-    const receiver = named("Add receiver");
-    await expect(receiver.getByRole("textbox", { name: "Name", exact: true })).toBeFocused();
-    await page.keyboard.type(stem);
-    await hand.press(receiver.getByRole("button", { name: "Add channel" }));
+  await leg("recipients and channel", async () => {
+    await hand.press(page.getByRole("button", { name: "Change recipients" }));
+    const form = named("Who is notified");
+    await hand.press(form.getByRole("button", { name: "Add channel" }));
     const channel = named("Add channel");
     await hand.press(channel.getByRole("button", { name: "Webhook", exact: true }));
     await expect(channel.getByRole("textbox", { name: "Name", exact: true })).toBeFocused();
@@ -164,13 +158,10 @@ async function chooseWhoIsTold(walk: Walk) {
     await stop(walk, "channel");
     await submit(walk, channel);
     await expect(channel).toBeHidden();
-    await submit(walk, receiver);
-    await expect(receiver).toBeHidden();
-    await expect(policy.getByText(`${stem} would be notified`)).toBeVisible();
-    await stop(walk, "policy");
-    await submit(walk, policy);
+    await stop(walk, "recipients");
+    await submit(walk, form);
   });
-  await expect(page.getByText(`${stem} was saved.`).last()).toBeVisible();
+  await expect(page.getByText(`${stem} would be notified`)).toBeVisible();
 }
 
 async function seeReceipt(walk: Walk) {

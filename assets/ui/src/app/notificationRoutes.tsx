@@ -1,5 +1,5 @@
 /** Routes of the notification screens: routing, people, channels, silences, notifications. */
-import { createRoute } from "@tanstack/react-router";
+import { createRoute, redirect } from "@tanstack/react-router";
 import { type RoutesTab, routesTabs } from "../screens/routes/tabs";
 import { root } from "./root";
 import { screen } from "./screen";
@@ -40,33 +40,47 @@ interface ChannelNewSearch {
 }
 
 const peopleTabs = ["receivers"] as const;
-export type PeopleTab = (typeof peopleTabs)[number];
+type PeopleTab = (typeof peopleTabs)[number];
 const silenceStates = ["active", "pending", "expired"] as const;
 const receiptStates = ["pending", "delivered", "accepted", "failed", "merged"] as const;
+
+const recipients = createRoute({
+  getParentRoute: () => root,
+  path: "/recipients",
+  component: screen(() => import("../screens/recipients/Recipients"), "Recipients", "recipients"),
+});
 
 const routes = createRoute({
   getParentRoute: () => root,
   path: "/routes",
   validateSearch: (raw: search.Raw): RoutesSearch => ({ tab: search.oneOf(routesTabs, raw.tab) }),
-  component: screen(() => import("../screens/routes/Routes"), "Routes", "routes"),
+  component: screen(() => import("../screens/routes/Routes"), "Routes", "routes", "people"),
 });
 const routesObject = () => import("../screens/routes/RoutesObject");
 const routesNew = createRoute({
   getParentRoute: () => routes,
   path: "$kind",
-  component: screen(routesObject, "RoutesObject", "routes", "people", "channels"),
+  component: screen(routesObject, "RoutesObject", "routes", "people", "recipients"),
 });
 const routesOne = createRoute({
   getParentRoute: () => routes,
   path: "$kind/$name",
-  component: screen(routesObject, "RoutesObject", "routes", "people", "channels"),
+  component: screen(routesObject, "RoutesObject", "routes", "people", "recipients"),
 });
 
 const people = createRoute({
   getParentRoute: () => root,
   path: "/people",
   validateSearch: (raw: search.Raw): PeopleSearch => ({ tab: search.oneOf(peopleTabs, raw.tab) }),
-  component: screen(() => import("../screens/people/People"), "People", "people", "users"),
+  // Receivers were on this page in earlier releases.
+  beforeLoad: ({ location, search: { tab } }) => {
+    const [drawer, name] = /\/people\/receiver(?:\/([^/]+))?$/.exec(location.pathname) ?? [];
+    const moved = { search: { tab: "receivers" }, replace: true } as const;
+    if (name) throw redirect({ to: "/routes/$kind/$name", params: { kind: "receiver", name }, ...moved });
+    if (drawer) throw redirect({ to: "/routes/$kind", params: { kind: "receiver" }, ...moved });
+    if (tab === "receivers") throw redirect({ to: "/routes", ...moved });
+  },
+  component: screen(() => import("../screens/people/People"), "People", "people", "users", "recipients"),
 });
 const peopleObject = () => import("../screens/people/PeopleObject");
 const peopleNew = createRoute({
@@ -84,7 +98,7 @@ const onCall = createRoute({
   getParentRoute: () => root,
   path: "/on-call",
   validateSearch: (raw: search.Raw): OnCallSearch => ({ week: search.text(raw.week) }),
-  component: screen(() => import("../screens/oncall/OnCall"), "OnCall", "oncall"),
+  component: screen(() => import("../screens/oncall/OnCall"), "OnCall", "oncall", "recipients"),
 });
 const rotation = () => import("../screens/oncall/Rotation");
 const rotationNew = createRoute({
@@ -101,7 +115,7 @@ const rotationOne = createRoute({
 const channels = createRoute({
   getParentRoute: () => root,
   path: "/channels",
-  component: screen(() => import("../screens/channels/Channels"), "Channels", "channels"),
+  component: screen(() => import("../screens/channels/Channels"), "Channels", "channels", "recipients"),
 });
 const channelNew = createRoute({
   getParentRoute: () => channels,
@@ -163,6 +177,7 @@ const notificationOne = createRoute({
 });
 
 export const notificationRoutes = [
+  recipients,
   routes.addChildren([routesNew, routesOne]),
   people.addChildren([peopleNew, peopleOne]),
   onCall.addChildren([rotationNew, rotationOne]),

@@ -3,7 +3,7 @@ import { Button, Group, UnstyledButton } from "@mantine/core";
 import { IconArrowLeft } from "@tabler/icons-react";
 import { useEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
-import type { Declared } from "../../api/changes";
+import type { Change, Declared } from "../../api/changes";
 import type { Way } from "../../parts/useReach";
 import style from "./Channels.module.css";
 import { Kind } from "./Kind";
@@ -15,7 +15,7 @@ interface ChannelFormProps {
   kind: Way | undefined;
   choose: (kind: Way | undefined) => void;
   /** Further objects to declare in the same change. */
-  along?: (channel: Declared) => Declared[];
+  along?: (channel: Declared) => Change[];
   /** Receives the created channel's name. */
   close: (name?: string) => void;
 }

@@ -1,4 +1,4 @@
-/** The channels: where each leads, who uses it, and its last delivery. */
+/** The channels: where each leads, whether it gets alerts, and its last delivery. */
 
 import { useQuery } from "@tanstack/react-query";
 import { Link, Outlet } from "@tanstack/react-router";
@@ -15,6 +15,7 @@ import { recipients } from "../../parts/useReach";
 import style from "./Channels.module.css";
 import { Kind } from "./Kind";
 import { NoFallbackChannel } from "./NoFallbackChannel";
+import { Unused } from "../recipients/Unused";
 
 /** The number of recent receipts searched. */
 const NEWEST = 500;
@@ -23,7 +24,6 @@ export function Channels() {
   const { t, i18n } = useTranslation();
   const contacts = useQuery(objects("contact")).data?.items ?? [];
   const receivers = useQuery(objects("receiver")).data?.items ?? [];
-  const users = [...receivers, ...contacts];
   const newest = useQuery(receipts(NEWEST)).data?.items;
   const list = (items: string[]) => new Intl.ListFormat(i18n.language, { style: "narrow" }).format(items);
   return (
@@ -41,7 +41,6 @@ export function Channels() {
             <th>{t("form.name")}</th>
             <th>{t("channels.type")}</th>
             <th>{t("channels.to")}</th>
-            <th data-wide>{t("channels.used_by")}</th>
             <th>{t("sent.last")}</th>
             <th>{t("sent.test")}</th>
           </tr>
@@ -56,12 +55,7 @@ export function Channels() {
             <td>
               <Kind kind={channel.spec.type} />
             </td>
-            <td className={style.to}>{list(recipients(channel.spec, contacts))}</td>
-            <td data-wide>
-              {list(users.filter(({ spec }) => spec.channels?.includes(channel.name)).map(titleOf)) || (
-                <span className={style.warn}>{t("channels.unused")}</span>
-              )}
-            </td>
+            <td className={style.to}>{list(recipients(channel.spec, contacts))}<Unused kind="channel" name={channel.name} /></td>
             <td>
               <LastSent receipts={newest?.filter((receipt) => receipt.channel === channel.name)} />
             </td>

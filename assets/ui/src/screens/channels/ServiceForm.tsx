@@ -1,7 +1,7 @@
 /** The form for any channel type, built from that type's field list. */
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
-import type { Declared } from "../../api/changes";
+import type { Change, Declared } from "../../api/changes";
 import type { Objects } from "../../api/objects";
 import { known } from "../../app/i18n";
 import { useMayChangeShared } from "../../app/session";
@@ -24,7 +24,7 @@ interface ServiceFormProps {
   kind: Way;
   existing: Objects["channel"] | undefined;
   /** Further objects to declare with a new channel. */
-  along?: ((channel: Declared) => Declared[]) | undefined;
+  along?: ((channel: Declared) => Change[]) | undefined;
   /** Receives the saved channel's name. */
   close: (name?: string) => void;
 }

@@ -19,7 +19,7 @@ import { ruleGroups, ruleTemplates } from "../../api/rules";
 import type { Labels, RuleTemplate } from "../../api/types";
 import { valuesAt } from "../../api/values";
 import { known } from "../../app/i18n";
-import { useMayChangeShared } from "../../app/session";
+import { useMayChange, useMayChangeShared } from "../../app/session";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { Dialog } from "../../parts/Dialog";
 import { ObjectSelect } from "../../parts/form/inputs";
@@ -33,6 +33,10 @@ import { jobsOf, measured, type Outcome, outcomeOf, projectOf, ruleFor, watchedB
 import { all, type Preset, readyOf, templateOf } from "./presets";
 import { RecipientFields } from "./RecipientFields";
 import { useRecipient } from "./useRecipient";
+import { objects } from "../../api/objects";
+import { DEFAULT, recipientChoice } from "../../api/recipients";
+import { receiverFor, recipientsOf } from "../recipients/receiver";
+import { routeWords } from "../recipients/words";
 
 const icons: Record<Preset, TablerIcon> = {
   disk: IconDatabaseExclamation,
@@ -43,7 +47,7 @@ const icons: Record<Preset, TablerIcon> = {
   certificate: IconCertificate,
 };
 
-interface WishesProps {
+interface AlertPresetsProps {
   /** The labels that scope it; empty for everything. */
   place: Labels;
   close: () => void;
@@ -53,13 +57,14 @@ interface WishesProps {
 interface Chosen {
   wish: Preset;
   outcome: Outcome;
+  recipient: string;
   /** The rules that already cover it. */
   rules: string[];
   /** The new rule. */
   rule: string | undefined;
 }
 
-export function AlertPresets({ place, close }: WishesProps) {
+export function AlertPresets({ place, close }: AlertPresetsProps) {
   const { t, i18n } = useTranslation();
   const queries = useQueryClient();
   const who = useRecipient();
@@ -78,13 +83,15 @@ export function AlertPresets({ place, close }: WishesProps) {
   const samples = measuredQuery.data?.samples ?? [];
   const own = projectOf(place, samples) || (shared ? "" : owner);
   const project = own || named;
+  const current = useQuery(recipientChoice(project ? `project/${project}` : DEFAULT)).data?.current;
+  const help = current ? t("first.who.now", { routes: routeWords(t, current).join("; ") }) : "";
   const ready =
-    groups.data !== undefined && who.ready && (measuredQuery.data ?? measuredQuery.error) !== null;
+    groups.data !== undefined && who.isReady && (measuredQuery.data ?? measuredQuery.error) !== null;
 
   const choose = async (preset: Preset) => {
     const template = templateOf(preset, usual);
     setChosen(null);
-    if (who.reached === undefined || (!shared && project === "")) return setMissing(true);
+    if (!who.isComplete || (!shared && project === "")) return setMissing(true);
     if (template === undefined || busy) return;
     setBusy(true);
     setError(null);
@@ -97,27 +104,31 @@ export function AlertPresets({ place, close }: WishesProps) {
       const rule = watched.open.length > 0 ? ruleFor(template, place, watched, except) : undefined;
       const labels = { ...place, ...(project === "" ? {} : { project }) };
       const alerts = [...watched.rules, ...(rule ? [rule] : [])];
-      const [tree, ...explanations] = await Promise.all([
-        queries.fetchQuery(routeTree()),
-        ...alerts.map((alert) =>
-          queries.fetchQuery(
-            explain({ labels: { ...alert.labels, ...labels, alertname: alert.alert ?? "" } }),
-          ),
+      const explanations = await Promise.all(
+        alerts.map((alert) =>
+          queries.fetchQuery(explain({ labels: { ...alert.labels, ...labels, alertname: alert.alert ?? "" } })),
         ),
-      ]);
+      );
+      const { ids, title: recipient } = await who.resolve();
+      const receivers = (await queries.fetchQuery(objects("receiver"))).items;
+      const receiver = receiverFor(ids, recipient, project, receivers);
+      const covering = receivers.filter(({ spec }) => ids.every((id) => recipientsOf(spec).includes(id)));
+      const isNarrow = project !== "" || place.instance !== undefined;
       const outcome = outcomeOf({
         rule,
         known: watched.rules,
         place,
         project,
         groups: items,
-        receiver: who.reached.receiver,
-        reach: who.reached.documents,
+        receiver: receiver.name,
+        covering: covering.map(({ name }) => name),
+        reach: receiver.documents,
         told: explanations,
-        whole: project !== "" || place.instance !== undefined || tree.children.length === 0,
+        // Only those who see all projects get here without one, and may read the tree.
+        whole: isNarrow || (await queries.fetchQuery(routeTree())).children.length === 0,
       });
       const rules = watched.rules.map(({ alert }) => alert ?? "");
-      setChosen({ wish: preset, outcome, rules, rule: rule?.alert ?? undefined });
+      setChosen({ wish: preset, outcome, recipient, rules, rule: rule?.alert ?? undefined });
     } catch (problem) {
       setError(problem);
     }
@@ -126,7 +137,7 @@ export function AlertPresets({ place, close }: WishesProps) {
 
   const list = (items: string[]) => new Intl.ListFormat(i18n.language, { style: "narrow" }).format(items);
   const localized = (text: RuleTemplate["about"] | undefined) => text?.[known(i18n.language)] ?? "";
-  const recipient = who.reached?.title ?? "";
+  const recipient = chosen?.recipient ?? "";
   const where = place.instance ?? place.project ?? "";
   const title = where === "" ? t("first.title") : t("first.title_of", { where });
   return (
@@ -136,7 +147,7 @@ export function AlertPresets({ place, close }: WishesProps) {
       <Stale query={measuredQuery} title={t("first.failed")} />
       {ready ? (
         <div className={style.dialog}>
-          <RecipientFields who={who} label={t("first.who.label")} missing={missing} />
+          <RecipientFields who={who} project={project} help={help} showsErrors={missing} />
           {shared || own ? null : (
             <ObjectSelect kind="project" label={t("dimension.project")} value={named} change={setNamed} />
           )}
@@ -208,13 +219,8 @@ function OutcomeNotice({ chosen, told }: { chosen: Chosen | null; told: string }
       ) : (
         <>
           {t("first.theirs", { rules, told: outcome.title })}{" "}
-          <TextLink
-            size="sm"
-            to="/people/$kind/$name"
-            params={{ kind: "receiver", name: outcome.receiver }}
-            search={true}
-          >
-            {t("first.join")}
+          <TextLink size="sm" to="/recipients">
+            {t("nav.recipients")}
           </TextLink>
         </>
       )}
@@ -247,6 +253,7 @@ function Lacking({ wish, anywhere }: { wish: Preset; anywhere: boolean }) {
   const { t } = useTranslation();
   const { pack } = readyOf(wish);
   const Icon = icons[wish];
+  const mayAdd = useMayChange("target");
   if (!anywhere || pack === undefined) return null;
   return (
     <div className={style.lacking}>
@@ -255,9 +262,9 @@ function Lacking({ wish, anywhere }: { wish: Preset; anywhere: boolean }) {
         {t(`first.of.${wish}`)}
         <span className={style.about}>
           {t("first.nothing")}{" "}
-          <TextLink size="sm" to="/packs/$name" params={{ name: pack }} search={{}}>
+          {mayAdd ? (<TextLink size="sm" to="/packs/$name" params={{ name: pack }} search={{}}>
             {t(`first.add.${wish as "website" | "certificate"}`)}
-          </TextLink>
+          </TextLink>) : null}
         </span>
       </span>
     </div>

@@ -15,6 +15,7 @@ import { ButtonLink } from "../../parts/links";
 import { ProblemBox } from "../../parts/Problem";
 import { TestButton } from "../../parts/TestButton";
 import style from "./First.module.css";
+import { useReceiverNames } from "../../parts/useReceiverNames";
 
 const forms = {
   name: lazy(() => import("./NameSite")),
@@ -23,7 +24,7 @@ const forms = {
     return { default: AddHosts };
   }),
   told: lazy(async () => {
-    const [module] = await Promise.all([import("./SendTo"), texts("channels")]);
+    const [module] = await Promise.all([import("./SendTo"), texts("channels", "recipients")]);
     return module;
   }),
   admin: lazy(async () => {
@@ -46,6 +47,7 @@ interface FirstStepsProps {
 export function FirstSteps({ steps, hold }: FirstStepsProps) {
   const { t } = useTranslation();
   const queries = useQueryClient();
+  const receiverNames = useReceiverNames();
   const [form, setForm] = useState<Form | null>(null);
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
@@ -102,7 +104,7 @@ export function FirstSteps({ steps, hold }: FirstStepsProps) {
           <Step done={steps.arrived} what="arrived">
             {steps.receiver ? (
               <>
-                <TestButton kind="receiver" name={steps.receiver} title={steps.receiver} />
+                <TestButton kind="receiver" name={steps.receiver} title={receiverNames([steps.receiver])} />
                 <Button size="xs" variant="light" loading={busy} onClick={() => void mark({ arrived: true })}>
                   {t("first.do.arrived")}
                 </Button>

@@ -7,7 +7,7 @@ import { texts } from "../../app/i18n";
 import { useMayChange } from "../../app/session";
 
 const AlertPresets = lazy(async () => {
-  const [module] = await Promise.all([import("./AlertPresets"), texts("first", "channels")]);
+  const [module] = await Promise.all([import("./AlertPresets"), texts("first", "recipients")]);
   return { default: module.AlertPresets };
 });
 

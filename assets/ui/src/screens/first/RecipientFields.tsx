@@ -1,75 +1,47 @@
-/** The fields that choose who is notified; missing objects are created inline. */
-import { Select, Stack, Text, TextInput } from "@mantine/core";
-import { lazy, useEffect, useRef } from "react";
+import { TextInput } from "@mantine/core";
+import { useEffect, useRef } from "react";
 import { useTranslation } from "react-i18next";
-import { useMayChange } from "../../app/session";
-import { AddInline } from "../../parts/form/AddInline";
-import { free, ME, receiverOf } from "./me";
-import type { WhoState } from "./useRecipient";
+import { RecipientSelect } from "../recipients/RecipientSelect";
+import { ME, type useRecipient } from "./useRecipient";
 
-const ChannelForm = lazy(async () => ({
-  default: (await import("../channels/ChannelForm")).ChannelFormInside,
-}));
-
-interface WhoProps {
-  who: WhoState;
-  label: string;
-  /** Shows the error for a missing value. */
-  missing: boolean;
+interface RecipientFieldsProps {
+  who: ReturnType<typeof useRecipient>;
+  project: string;
+  help: string;
+  showsErrors: boolean;
 }
 
-export function RecipientFields({ who, label, missing }: WhoProps) {
+export function RecipientFields({ who, project, help, showsErrors }: RecipientFieldsProps) {
   const { t } = useTranslation();
-  const may = useMayChange("channel");
-  const { receivers, byMail, value, choose, address, setAddress } = who;
-  const me = byMail ? [{ value: ME, label: t("first.who.me") }] : [];
-  const choices = [...me, ...receivers];
-  const taken = receivers.map((receiver) => receiver.value);
-  const lacks = missing && who.reached === undefined;
+  const error = showsErrors && !who.isComplete;
   const field = useRef<HTMLInputElement>(null);
-  const asks = address !== undefined;
+  const needsAddress = who.address !== undefined;
   useEffect(() => {
     // The one thing that has to be typed.
-    if (asks) field.current?.focus();
-  }, [asks]);
+    if (needsAddress) field.current?.focus();
+  }, [needsAddress]);
   return (
-    <Stack gap="xs">
-      {choices.length === 0 ? (
-        <Text size="sm" {...(lacks ? { c: "var(--mantine-color-error)", role: "alert" } : {})}>
-          {t("first.who.nobody")}
-        </Text>
-      ) : (
-        <Select
-          label={label}
-          data={choices}
-          value={value === "" ? null : value}
-          onChange={(chosen) => choose(chosen ?? "")}
-          placeholder={t("form.choose")}
-          searchable
-          allowDeselect={false}
-          nothingFoundMessage={t("form.nothing_found")}
-          error={lacks && value === "" ? t("form.invalid.required") : undefined}
-        />
-      )}
-      {address === undefined ? null : (
+    <>
+      <RecipientSelect
+        label={t("recipients.question")}
+        project={project}
+        value={who.value}
+        change={who.choose}
+        extra={who.offersMe ? [{ value: ME, label: t("first.who.me") }] : []}
+        field={error && !needsAddress ? { error: t("form.invalid.required") } : { description: help }}
+      />
+      {needsAddress ? (
         <TextInput
           type="email"
           autoComplete="email"
           label={t("first.who.address")}
-          description={lacks ? undefined : t("first.who.address_help")}
-          value={address}
+          description={error ? undefined : t("first.who.address_help")}
+          value={who.address}
           ref={field}
-          onChange={({ currentTarget }) => setAddress(currentTarget.value.trim())}
-          error={lacks ? t("form.invalid.mail") : undefined}
-        />
-      )}
-      {may ? (
-        <AddInline
-          text={t("first.who.add")}
-          added={(channel) => choose(free(channel, taken))}
-          form={(done) => <ChannelForm along={(channel) => [receiverOf(channel, taken)]} close={done} />}
+          onChange={({ currentTarget }) => who.setAddress(currentTarget.value.trim())}
+          error={error ? t("form.invalid.mail") : undefined}
         />
       ) : null}
-    </Stack>
+    </>
   );
 }

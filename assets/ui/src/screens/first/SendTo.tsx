@@ -1,64 +1,51 @@
-/**
- * Sets the default receiver. If nobody can be reached yet, a channel is described first, and both are saved in one
- * change.
- */
-import { Stack, Text } from "@mantine/core";
-import { useQuery } from "@tanstack/react-query";
+/** Chooses the default recipients. A cluster's first channel becomes the default in the change that adds it. */
+import { Stack } from "@mantine/core";
+import { useMutation } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { objects } from "../../api/objects";
+import { DEFAULT } from "../../api/recipients";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { Dialog } from "../../parts/Dialog";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { Loading } from "../../parts/Loading";
+import { ProblemBox } from "../../parts/Problem";
 import { ChannelFormInside } from "../channels/ChannelForm";
-import { receiverOf } from "./me";
 import { RecipientFields } from "./RecipientFields";
-import { toldByDefault } from "./settings";
 import { useRecipient } from "./useRecipient";
+
+const byDefault = (first: string[]) => [{ subject: DEFAULT, recipients: { first } }];
 
 export default function SendTo({ close }: { close: () => void }) {
   const { t } = useTranslation();
   const who = useRecipient();
-  const settings = useQuery(objects("settings"));
-  const [missing, setMissing] = useState(false);
-  const [dialogOpen, setDialogOpen] = useState(false);
-  const declared = settings.data?.items[0];
-  const { reached } = who;
+  const [showsErrors, showErrors] = useState(false);
+  const chosen = useMutation({ mutationFn: who.resolve });
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    // Ignore the submit of a form in a nested dialog.
-    event.stopPropagation();
-    if (reached) setDialogOpen(true);
-    else setMissing(true);
+    if (who.isComplete) chosen.mutate();
+    else showErrors(true);
   };
   return (
     <Dialog opened title={t("first.step.told")} close={close} size={640}>
-      {!who.ready || settings.isLoading ? (
+      {!who.isReady ? (
         <Loading rows={4} />
-      ) : who.receivers.length === 0 && !who.byMail ? (
-        <ChannelFormInside
-          along={(channel) => {
-            const receiver = receiverOf(channel, []);
-            return [receiver, toldByDefault(declared, receiver.name)];
-          }}
-          close={close}
-        />
-      ) : (
+      ) : who.hasChannel ? (
         <form onSubmit={submit} noValidate>
           <Stack gap="md">
-            <Text size="sm">{t("first.why.told")}</Text>
-            <RecipientFields who={who} label={t("first.who.label")} missing={missing} />
-            <FormButtons cancel={close} />
+            {chosen.error ? <ProblemBox error={chosen.error} /> : null}
+            <RecipientFields who={who} project="" help={t("first.why.told")} showsErrors={showsErrors} />
+            <FormButtons cancel={close} loading={chosen.isPending} />
           </Stack>
         </form>
+      ) : (
+        <ChannelFormInside along={({ name }) => byDefault([`channel/${name}`])} close={close} />
       )}
-      {dialogOpen && reached ? (
+      {chosen.data ? (
         <ApplyDialog
           title={t("first.step.told")}
-          documents={[...reached.documents, toldByDefault(declared, reached.receiver)]}
-          said={t("first.told_said", { told: reached.title })}
-          close={() => setDialogOpen(false)}
+          documents={byDefault(chosen.data.ids)}
+          said={t("first.told_said", { told: chosen.data.title })}
+          close={chosen.reset}
           done={close}
         />
       ) : null}

@@ -128,6 +128,7 @@ describe("a wish", () => {
     project: "",
     groups: [],
     receiver: "ann",
+    covering: ["ann"],
     reach: [],
     told: [routed(null, "default")],
     whole: true,
@@ -185,7 +186,6 @@ describe("a wish", () => {
     });
     expect(outcomeOf({ ...known, told: [routed("ops", "default")] })).toEqual({
       is: "theirs",
-      receiver: "ops",
       title: "ops",
     });
   });

@@ -112,6 +112,8 @@ export interface Asked {
   project: string;
   groups: readonly RuleGroup[];
   receiver: string;
+  /** The existing receivers that notify all chosen recipients. */
+  covering: readonly string[];
   /** The objects that create the receiver, if it does not exist. */
   reach: readonly Declared[];
   /** Who is notified of each of these alerts, in order. */
@@ -125,12 +127,12 @@ export type Outcome =
   /** Nothing needs to change. */
   | { is: "done" }
   /** The default receiver is notified, and a route would take these alerts away from it. */
-  | { is: "theirs"; receiver: string; title: string };
+  | { is: "theirs"; title: string };
 
 export function outcomeOf(request: Asked): Outcome {
-  const { rule, known, place, project, groups, receiver, reach, told, whole } = request;
+  const { rule, known, place, project, groups, receiver, covering, reach, told, whole } = request;
   const reached = told.every(({ labels, told: ways }) =>
-    ways.some((route) => route.active && route.receiver === receiver && (whole || isFor(route, labels))),
+    ways.some((route) => route.active && covering.includes(route.receiver ?? "") && (whole || isFor(route, labels))),
   );
   if (rule === undefined && reached) return { is: "done" };
   const byDefault = told
@@ -139,13 +141,13 @@ export function outcomeOf(request: Asked): Outcome {
     .find((route) => route.receiver && route.path.some(({ what }) => what === "default"));
   const theirs = byDefault?.receiver ?? receiver;
   if (!reached && theirs !== receiver) {
-    return { is: "theirs", receiver: theirs, title: byDefault?.receiver_title || theirs };
+    return { is: "theirs", title: byDefault?.receiver_title || theirs };
   }
   const alerts = [...known, ...(rule ? [rule] : [])].map(({ alert }) => alert ?? "");
   return {
     is: "change",
     documents: [
-      ...reach,
+      ...(reached ? [] : reach),
       ...(rule ? [groupWith(rule, project, groups)] : []),
       ...(reached ? [] : [routeFor(alerts, place, project, receiver, known.length > 0)]),
     ],

@@ -13,10 +13,3 @@ export function settingsWith(
     spec: { ...existing?.spec, ...change },
   };
 }
-
-/** Who is notified of what no policy or route takes. */
-export function toldByDefault(existing: Objects["settings"] | undefined, receiver: string): Declared {
-  return settingsWith(existing, {
-    alertmanager: { ...existing?.spec.alertmanager, default_receiver: receiver },
-  });
-}

@@ -16,6 +16,7 @@ import {
   labelled,
   valuesOf,
 } from "./labels";
+import { useWhoGets } from "../recipients/lazy";
 
 interface HostFormProps {
   existing: Objects["host"];
@@ -41,6 +42,7 @@ export function HostForm({ existing, close }: HostFormProps) {
   );
   const { draft, set, field } = fields;
   const projects = useQuery(objects("project")).data?.items ?? [];
+  const who = useWhoGets(`host/${name}`, draft.project);
   const given = givenBy(projects, draft);
   const document = {
     kind: "host",
@@ -86,7 +88,7 @@ export function HostForm({ existing, close }: HostFormProps) {
     );
   };
   return (
-    <Editor kind="host" existing={existing} fields={fields} document={document} close={close}>
+    <Editor kind="host" existing={existing} along={who.along} fields={fields} document={document} close={close}>
       {dimensions.map(input)}
       <Checkbox
         label={t("hosts.outbound")}
@@ -94,6 +96,7 @@ export function HostForm({ existing, close }: HostFormProps) {
         checked={draft.outbound}
         onChange={({ currentTarget: { checked } }) => set({ outbound: checked })}
       />
+      {who.field}
     </Editor>
   );
 }

@@ -9,6 +9,7 @@ import { first, isDuration } from "../../parts/form/rules";
 import { TextField } from "../../parts/form/TextField";
 import { useFields } from "../../parts/form/useFields";
 import { zones } from "../../parts/zones";
+import { useWhoGets } from "../recipients/lazy";
 
 export default function EditJobPanel({ name, close }: { name: string; close: () => void }) {
   return (
@@ -33,6 +34,7 @@ function JobForm({ existing, close }: { existing: Objects["job"]; close: () => v
     }),
   );
   const { draft, set } = fields;
+  const who = useWhoGets(`job/${name}`, "");
   const changed = {
     title: draft.title.trim() || undefined,
     schedule: draft.schedule.trim(),
@@ -43,7 +45,7 @@ function JobForm({ existing, close }: { existing: Objects["job"]; close: () => v
   };
   const document = { kind: "job", name, labels, spec: { ...spec, ...changed } };
   return (
-    <Editor kind="job" existing={existing} fields={fields} document={document} close={() => close()}>
+    <Editor kind="job" existing={existing} along={who.along} fields={fields} document={document} close={() => close()}>
       <TextField fields={fields} name="schedule" label={t("jobs.schedule")} help={t("jobs.schedule_help")} />
       <Select
         label={t("jobs.zone")}
@@ -69,6 +71,7 @@ function JobForm({ existing, close }: { existing: Objects["job"]; close: () => v
         checked={draft.renew}
         onChange={({ currentTarget: { checked } }) => set({ renew: checked })}
       />
+      {who.field}
     </Editor>
   );
 }

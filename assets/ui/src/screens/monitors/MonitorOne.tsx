@@ -23,6 +23,7 @@ import { MonitorEvents } from "./MonitorEvents";
 import { MonitorMenu } from "./MonitorMenu";
 import style from "./MonitorPage.module.css";
 import { MonitorStatus } from "./MonitorStatus";
+import { WhoGetsCard } from "../recipients/lazy";
 
 const route = getRouteApi("/monitors/$id");
 const JobRuns = lazy(async () => (await Promise.all([import("../jobs/JobRuns"), texts("jobs")]))[0]);
@@ -115,6 +116,7 @@ function MonitorPage({ monitor, paused, setPaused, children }: MonitorPageProps)
           <MonitorChecks monitor={monitor} paused={paused} />
         </div>
         <div className={style.stack}>
+          <WhoGetsCard subject={`${source.kind}/${source.name}`} project={monitor.project} />
           <MonitorDetails monitor={monitor} paused={paused} />
           <MonitorMaintenance id={id} />
           <Suspense>{host ? <HostCards name={host} paused={paused} /> : null}</Suspense>

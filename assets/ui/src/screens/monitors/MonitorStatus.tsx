@@ -97,7 +97,7 @@ function WhoKnows({ monitor }: { monitor: Monitor }) {
   if (notifies.length === 0) {
     return (
       <p className={style.warning}>
-        {t("monitors.nobody_note")} {mayRoute ? <Link to="/routes">{t("nav.routes")}</Link> : null}
+        {t("monitors.nobody_note")} {mayRoute ? <Link to="/recipients">{t("nav.recipients")}</Link> : null}
       </p>
     );
   }

@@ -15,7 +15,7 @@ import { Facts } from "../../parts/Facts";
 import { Loading } from "../../parts/Loading";
 import { Panel } from "../../parts/Panel";
 import panel from "../../parts/Panel.module.css";
-import { answerOf, answerWords, isWaiting, receiverWords } from "../../parts/receipt";
+import { answerOf, answerWords, isWaiting } from "../../parts/receipt";
 import { ServiceResponse } from "../../parts/ServiceResponse";
 import { Stale } from "../../parts/Stale";
 import { subjectOf } from "../../parts/subjectOf";
@@ -25,6 +25,8 @@ import { SIZE } from "./Notifications";
 import style from "./Notifications.module.css";
 import { personFacts, Waits } from "./Person";
 import { looks } from "./state";
+import { ChannelLink } from "../channels/ChannelLink";
+import { useReceiverNames } from "../../parts/useReceiverNames";
 
 const list = getRouteApi("/notifications");
 const route = getRouteApi("/notifications/$id");
@@ -59,6 +61,7 @@ export function NotificationOne() {
 function Details({ receipt }: { receipt: Receipt }) {
   const { t } = useTranslation();
   const [tone, icon] = looks[receipt.state];
+  const receiver = useReceiverNames()([receipt.receiver]);
   return (
     <>
       <Group gap="sm">
@@ -107,15 +110,13 @@ function Details({ receipt }: { receipt: Receipt }) {
       <h3 className={panel.section}>{t("notifications.more")}</h3>
       <Facts
         facts={[
-          [t("notifications.column.receiver"), receiverWords(t, receipt.receiver) || t("form.none")],
+          [t("notifications.column.receiver"), receiver || t("form.none")],
           [
             t("notifications.column.channel"),
             receipt.channel === "" ? (
               t("receipt.no_channel")
             ) : (
-              <Link key="channel" to="/channels/$name" params={{ name: receipt.channel }}>
-                {receipt.channel}
-              </Link>
+              <ChannelLink key="channel" name={receipt.channel} />
             ),
           ],
           [t("notifications.way"), receipt.type === "" ? t("form.none") : t(wayKey(receipt.type))],

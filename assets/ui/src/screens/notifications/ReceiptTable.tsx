@@ -1,10 +1,8 @@
 /** Receipts in a table, newest first. */
 
-import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
 import { useInstanceNames } from "../../api/instanceNames";
-import { objects, titleOf } from "../../api/objects";
 import type { Receipt } from "../../api/types";
 import { Ago } from "../../parts/Ago";
 import { Chip } from "../../parts/Chip";
@@ -16,6 +14,7 @@ import { useReceiverNames } from "../../parts/useReceiverNames";
 import style from "./Notifications.module.css";
 import { Waits } from "./Person";
 import { looks } from "./state";
+import { useChannelTitle } from "../channels/ChannelLink";
 
 /** The number of alerts named per message. */
 const NAMED = 2;
@@ -55,8 +54,7 @@ function Row({ receipt }: { receipt: Receipt }) {
   const latency = latencyOf(receipt);
   const channelType = receipt.type === "" ? "" : t(wayKey(receipt.type));
   const receiver = useReceiverNames()([receipt.receiver]) || t("form.none");
-  const stored = useQuery(objects("channel")).data?.items.find(({ name }) => name === receipt.channel);
-  const channel = stored ? titleOf(stored) : receipt.channel;
+  const channel = useChannelTitle(receipt.channel);
   const names = useInstanceNames();
   const details = new Set(
     receipt.alerts.flatMap(({ title, name, labels }) => (title ? name : (labels.instance ?? []))),

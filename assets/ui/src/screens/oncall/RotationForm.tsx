@@ -1,5 +1,5 @@
 /** A rotation: who takes turns, when they hand over, and on which days it is otherwise. */
-import { Autocomplete, Input, Select } from "@mantine/core";
+import { Autocomplete, Input, Select, Text } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { RotationResource } from "../../api/onCall";
@@ -17,6 +17,10 @@ import { type Weekday, weekdayChoices, weekdays } from "../../parts/weekdays";
 import { ownZone, zones } from "../../parts/zones";
 import { DaysFields } from "./DaysFields";
 import { areWhole, type DaysDraft, daysDraft, daysSpec } from "./draft";
+import { useQuery } from "@tanstack/react-query";
+import { Link } from "@tanstack/react-router";
+import { people } from "../../api/people";
+import { nameList } from "../../parts/nameList";
 
 interface Draft {
   name: string;
@@ -58,12 +62,13 @@ const faultsOf = ({
 
 interface RotationFormProps {
   existing: RotationResource | undefined;
-  close: () => void;
+  close: (name?: string) => void;
 }
 
 export function RotationForm({ existing, close }: RotationFormProps) {
   const { t, i18n } = useTranslation();
   const [owner, shared] = [useOwner("rotation"), useMayChangeShared("rotation")];
+  const unreachable = useQuery(people()).data?.items.filter((it) => it.unreachable) ?? [];
   const spec = existing?.spec;
   const [start] = useState<Draft>(() => ({
     name: existing?.name ?? "",
@@ -122,6 +127,13 @@ export function RotationForm({ existing, close }: RotationFormProps) {
         placeholder={t("form.choose")}
         required
       />
+      <Text size="sm" c="dimmed">
+        {unreachable.length > 0 ? t("oncall.no_address", { names: nameList(unreachable, i18n.language) }) : null}{" "}
+        {t("oncall.missing")}{" "}
+        <Link to="/people" target="_blank">
+          {t("nav.people")}
+        </Link>
+      </Text>
       <Row>
         <TextField
           fields={fields}

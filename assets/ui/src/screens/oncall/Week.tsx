@@ -11,6 +11,7 @@ import { ProblemBox } from "../../parts/Problem";
 import { useNow } from "../../parts/time";
 import style from "./OnCall.module.css";
 import { Swap } from "./Swap";
+import { Unused } from "../recipients/Unused";
 
 export const DAYS = 7;
 
@@ -57,6 +58,7 @@ export function Week({ rotation, object }: WeekProps) {
             })
           : null}
       </p>
+      <Unused kind="rotation" name={name} />
       {unreachable ? (
         <Alert color="yellow" variant="outline" icon={<IconBellOff aria-hidden />} my="sm" py="xs">
           {t("oncall.unreachable", { name: now.title })}{" "}

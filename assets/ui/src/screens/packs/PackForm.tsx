@@ -32,6 +32,7 @@ import {
   textOf,
 } from "./draft";
 import { WebsiteTrial } from "./WebsiteTrial";
+import { useWhoGets } from "../recipients/lazy";
 
 interface PackFormProps {
   pack: Pack;
@@ -56,6 +57,12 @@ export function PackForm({ pack, given, stored, close }: PackFormProps) {
     faultsOf(pack, draft, stored ? ["name", ...sealed] : defaulted),
   );
   const { draft, set, field, settle } = fields;
+  const own = pack.services.find((it) => it.name === stored?.service)?.objects;
+  const projectField = pack.fields.find(({ type }) => type === "project");
+  const who = useWhoGets(
+    own?.find((it) => /^(target|exporter|job)\//.test(it)) ?? "target",
+    projectField ? textOf(draft, projectField.name) || (hasDefaultProject && !projectField.optional ? "default" : "") : "",
+  );
   const [removed, setRemoved] = useState<readonly string[]>([]);
   const [saving, setSaving] = useState(false);
   const submit = (event: FormEvent) => {
@@ -117,7 +124,8 @@ export function PackForm({ pack, given, stored, close }: PackFormProps) {
       return before.length === 0 ? after.length > 0 : before.some((it) => !after.includes(it));
     });
   const isTriedByNode = pack.name === "http" && sealed.length === 0 && listOf(draft, "hosts").length === 0;
-  const body = stored ? changeOf(pack, start, draft, removed) : filledOf(pack, draft);
+  const filled = stored ? changeOf(pack, start, draft, removed) : filledOf(pack, draft);
+  const body = { ...filled, recipients: who.choice };
   return (
     <form onSubmit={submit} noValidate>
       <Stack gap="md">
@@ -130,6 +138,7 @@ export function PackForm({ pack, given, stored, close }: PackFormProps) {
         {inputs(lead ? [lead] : [])}
         {pack.single || pack.needs_name ? null : name}
         {inputs(rest)}
+        {pack.single ? null : who.field}
         {advanced.length > 0 ? (
           <Fold
             title={t("form.more")}

@@ -1,10 +1,9 @@
-/** The drawer of a person, team or receiver. */
+/** The drawer of a person or a team. */
 import { useNavigate, useParams } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
 import { Missing } from "../../app/Missing";
 import { ObjectPanel } from "../../parts/form/ObjectPanel";
 import { PersonPanel } from "./PersonPanel";
-import { ReceiverForm } from "./ReceiverForm";
 import { TeamForm } from "./TeamForm";
 
 export function PeopleObject() {
@@ -23,12 +22,6 @@ export function PeopleObject() {
     case "contact":
     case "user":
       return <PersonPanel key={name} by={kind} {...common} />;
-    case "receiver":
-      return (
-        <ObjectPanel key={name} kind="receiver" title={t("people.new.receivers")} {...common}>
-          {(existing) => <ReceiverForm existing={existing} close={leave} />}
-        </ObjectPanel>
-      );
     default:
       return <Missing />;
   }

@@ -17,6 +17,7 @@ import { useGrantWords } from "../users/grantWords";
 import { chosenIn } from "../users/selected";
 import style from "./People.module.css";
 import { paramsOf, Unreachable } from "./Unreachable";
+import { Unused } from "../recipients/Unused";
 
 export function PeopleTable() {
   const { t } = useTranslation();
@@ -45,6 +46,7 @@ export function PeopleTable() {
         <td>
           {addresses || (person.unreachable ? null : t("people.reachable"))}
           <Unreachable person={person} />
+          {person.contact && !person.unreachable ? <Unused kind="contact" name={person.contact} /> : null}
         </td>
         {isAdmin ? (
           <td>

@@ -11,6 +11,7 @@ import cells from "../../parts/Table.module.css";
 import { TestButton } from "../../parts/TestButton";
 import { useReach } from "../../parts/useReach";
 import style from "./People.module.css";
+import { ChannelLink } from "../channels/ChannelLink";
 
 /** So many of the newest receipts are looked through. */
 const NEWEST = 500;
@@ -38,7 +39,7 @@ export function Receivers() {
         <tr key={receiver.name}>
           <TitleCell object={receiver}>
             <Link
-              to="/people/$kind/$name"
+              to="/routes/$kind/$name"
               params={{ kind: "receiver", name: receiver.name }}
               search={true}
               className={cells.link}
@@ -48,11 +49,9 @@ export function Receivers() {
           </TitleCell>
           <td>
             {list(reach(receiver.name).people)}
-            {reach(receiver.name).channels.map(({ name, title, to }) => (
+            {reach(receiver.name).channels.map(({ name, to }) => (
               <div key={name}>
-                <Link to="/channels/$name" params={{ name }} className={cells.link}>
-                  {title}
-                </Link>{" "}
+                <ChannelLink name={name} />{" "}
                 <span className={style.quiet}>{list(to)}</span>
               </div>
             ))}

@@ -10,16 +10,16 @@ import { Card } from "../../parts/Card";
 import { ButtonLink } from "../../parts/links";
 import style from "./Projects.module.css";
 import { monitorCount } from "./words";
+import { ChooseButton } from "../recipients/ChooseButton";
 
 export function Checklist({ project }: { project: ProjectHealth }) {
   const { t } = useTranslation();
   const { targets, rules } = project;
   const labels = { project: project.project, severity: "critical" };
   const routing = useQuery({ ...explain({ labels }), retry: false });
-  const [writes, declares, organises] = [
+  const [writes, declares] = [
     useMayChange("rule-group"),
     useMayChange("target"),
-    useMayChange("policy"),
   ];
   const n = { targets: monitorCount(targets), rules: rules.total };
   const somebody = routing.data?.told.some(({ receiver }) => receiver) ?? undefined;
@@ -44,17 +44,7 @@ export function Checklist({ project }: { project: ProjectHealth }) {
           ) : null}
         </Step>
         <Step done={somebody} head={t("projects.steps.told")} text={t("projects.steps.told_text")}>
-          {organises ? (
-            <ButtonLink
-              to="/routes/$kind"
-              params={{ kind: "policy" }}
-              search={search}
-              size="xs"
-              variant="light"
-            >
-              {t("projects.steps.told_add")}
-            </ButtonLink>
-          ) : null}
+          <ChooseButton text={t("projects.steps.told_add")} subject={`project/${project.project}`} />
         </Step>
       </ol>
     </Card>

@@ -12,9 +12,9 @@ import { Facts } from "../../parts/Facts";
 import { ShareLine } from "../../parts/Spark";
 import { Checklist } from "./Checklist";
 import { Firing, Trend, UpCount } from "./cells";
-import { Duty } from "./Duty";
 import style from "./Projects.module.css";
 import { clock, nameOf, percent } from "./words";
+import { WhoGetsCard } from "../recipients/lazy";
 
 const STEP_S = 1800;
 
@@ -74,9 +74,7 @@ function State({ project }: { project: ProjectHealth }) {
         </Card>
       </div>
       <div className={style.stack}>
-        <Card title={t("projects.duty.title")}>
-          <Duty project={project} />
-        </Card>
+        <WhoGetsCard subject={`project/${project.project}`} />
         <Card title={t("projects.whose")}>
           <Facts
             facts={[

@@ -8,12 +8,14 @@ import { Loading } from "../../parts/Loading";
 import { ProblemBox } from "../../parts/Problem";
 import { Answer } from "../routes/Answer";
 import style from "./Projects.module.css";
+import { WhoGetsCard } from "../recipients/lazy";
 
 const severities = ["critical", "warning", "info"] as const;
 
 export function PeopleTab({ project }: { project: ProjectHealth }) {
   return (
     <div className={style.stack}>
+      <WhoGetsCard subject={`project/${project.project}`} />
       {severities.map((severity) => (
         <Recipients key={severity} project={project.project} severity={severity} />
       ))}

@@ -12,6 +12,7 @@ import { ObjectPanel } from "../../parts/form/ObjectPanel";
 import { first } from "../../parts/form/rules";
 import { TextField } from "../../parts/form/TextField";
 import { useFields } from "../../parts/form/useFields";
+import { useWhoGets } from "../recipients/lazy";
 
 const TeamForm = lazy(async () => {
   const [module] = await Promise.all([import("../people/TeamForm"), texts("people")]);
@@ -73,9 +74,10 @@ function ProjectForm({ existing, close }: { existing: Objects["project"] | undef
     existing,
   );
   const { draft, set, field } = fields;
+  const who = useWhoGets(existing ? `project/${existing.name}` : "project", "");
   const [mayAddDepartment, mayAddTeam] = [useMayChange("department"), useMayChange("team")];
   return (
-    <Editor kind="project" existing={existing} fields={fields} document={document} close={close}>
+    <Editor kind="project" existing={existing} fields={fields} document={document} along={who.along} close={close}>
       <ObjectSelect
         kind="department"
         label={t("dimension.department")}
@@ -112,6 +114,7 @@ function ProjectForm({ existing, close }: { existing: Objects["project"] | undef
         change={(owner) => set({ owner })}
         optional
       />
+      {who.field}
       <Fold title={t("form.more")} open={Boolean(draft.environment || draft.system || draft.module)}>
         <TextField
           fields={fields}

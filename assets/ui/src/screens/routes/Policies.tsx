@@ -6,6 +6,7 @@ import { Ago } from "../../parts/Ago";
 import { ObjectList, TitleCell } from "../../parts/ObjectList";
 import { ReachLine } from "../../parts/ReachLine";
 import style from "./Routes.module.css";
+import { useReceiverNames } from "../../parts/useReceiverNames";
 
 export function Policies() {
   const { t } = useTranslation();
@@ -35,6 +36,7 @@ export function Policies() {
 function Row({ policy }: { policy: Objects["policy"] }) {
   const { t, i18n } = useTranslation();
   const { projects = [], departments = [], lines = [] } = policy.spec;
+  const receiverNames = useReceiverNames();
   const whom = [...departments, ...projects];
   return (
     <tr>
@@ -65,7 +67,7 @@ function Row({ policy }: { policy: Objects["policy"] }) {
                 line.title ||
                 (line.severities ?? []).join(", ") ||
                 t("routes.policy.line", { number: at + 1 }),
-              receiver: line.receiver,
+              receiver: receiverNames([line.receiver]),
             })}
           </div>
         ))}

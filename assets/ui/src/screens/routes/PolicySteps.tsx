@@ -1,13 +1,13 @@
 /** The escalation steps of a line: who is notified next while nobody acknowledges. */
 import { Stack, Text, TextInput } from "@mantine/core";
 import { useTranslation } from "react-i18next";
-import { ObjectSelect } from "../../parts/form/inputs";
 import { Row } from "../../parts/form/Row";
 import { AddRow, RemoveRow } from "../../parts/form/RowButtons";
 import { isDuration } from "../../parts/form/rules";
 import { ReceiverSelect } from "../people/ReceiverSelect";
 import { emptyStep, type StepDraft } from "./policy";
 import style from "./Routes.module.css";
+import { nameOf } from "../recipients/receiver";
 
 interface PolicyStepsProps {
   steps: StepDraft[];
@@ -45,18 +45,9 @@ export function PolicySteps({ steps, change }: PolicyStepsProps) {
             />
             <ReceiverSelect
               label={t("routes.steps.receiver")}
-              value={receiver}
-              change={(receiver) => put(id, receiver === "" ? { receiver } : { receiver, rotation: null })}
-              optional={Boolean(rotation)}
-            />
-            <ObjectSelect
-              kind="rotation"
-              label={t("routes.steps.on_call")}
-              value={rotation ?? ""}
-              change={(rotation) =>
-                put(id, rotation === "" ? { rotation: null } : { receiver: "", rotation })
-              }
-              optional
+              value={rotation ? `rotation/${rotation}` : receiver}
+              change={(to) => put(id, to.includes("/") ? { receiver: "", rotation: nameOf(to) } : { receiver: to, rotation: null })}
+              takesRotation
             />
           </Row>
         </div>

@@ -12,8 +12,9 @@ import { Inhibitions } from "./Inhibitions";
 import { Intervals } from "./Intervals";
 import { Policies } from "./Policies";
 import { Told } from "./Told";
-import type { RoutesTab } from "./tabs";
+import { type RoutesTab, routesTabs } from "./tabs";
 import { Who } from "./Who";
+import { Receivers } from "../people/Receivers";
 
 const route = getRouteApi("/routes");
 /** The kind that a tab is about. */
@@ -22,6 +23,7 @@ const kinds: Record<RoutesTab, string> = {
   intervals: "time-interval",
   inhibitions: "inhibition",
   routes: "route",
+  receivers: "receiver",
 };
 
 export function Routes() {
@@ -29,7 +31,7 @@ export function Routes() {
   const { tab } = route.useSearch();
   // The tree spans all projects; a user limited to some sees only their objects.
   const whole = useMayEverywhere("viewer");
-  const all = [undefined, "policies", "intervals", "inhibitions", "routes"] as const;
+  const all = [undefined, ...routesTabs] as const;
   const tabs = whole ? all : all.filter((each) => each !== undefined && each !== "inhibitions");
   const shown = tab ?? (whole ? undefined : "policies");
   const kind = kinds[shown ?? "policies"];
@@ -77,6 +79,7 @@ export function Routes() {
       {shown === "intervals" ? <Intervals /> : null}
       {shown === "inhibitions" ? <Inhibitions /> : null}
       {shown === "routes" ? <AdvancedRoutes /> : null}
+      {shown === "receivers" ? <Receivers /> : null}
       <Outlet />
     </Page>
   );

@@ -1,4 +1,4 @@
-/** The drawer of a policy, time interval, inhibition or advanced route: new, or as it is. */
+/** The drawer of a policy, route, receiver, time interval or inhibition. */
 import { useNavigate, useParams } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
 import { Missing } from "../../app/Missing";
@@ -8,12 +8,14 @@ import { IntervalForm } from "./IntervalForm";
 import { PolicyForm } from "./PolicyForm";
 import { RouteForm } from "./RouteForm";
 import { type RoutesTab, routesTabs } from "./tabs";
+import { ReceiverForm } from "../people/ReceiverForm";
 
 const tabs: Record<string, RoutesTab> = {
   policy: "policies",
   "time-interval": "intervals",
   inhibition: "inhibitions",
   route: "routes",
+  receiver: "receivers",
 };
 
 const routesTab = (tab: unknown) => routesTabs.find((each) => each === tab);
@@ -51,6 +53,12 @@ export function RoutesObject() {
       return (
         <ObjectPanel key={name} kind="inhibition" {...panel}>
           {(existing) => <InhibitionForm existing={existing} close={leave} />}
+        </ObjectPanel>
+      );
+    case "receiver":
+      return (
+        <ObjectPanel key={name} kind="receiver" {...panel}>
+          {(existing) => <ReceiverForm existing={existing} close={leave} />}
         </ObjectPanel>
       );
     default:

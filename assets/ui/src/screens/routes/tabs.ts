@@ -1,3 +1,3 @@
 /** Views of the screen besides the tree. */
-export const routesTabs = ["policies", "intervals", "inhibitions", "routes"] as const;
+export const routesTabs = ["policies", "routes", "receivers", "intervals", "inhibitions"] as const;
 export type RoutesTab = (typeof routesTabs)[number];

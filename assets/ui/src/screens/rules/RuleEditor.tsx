@@ -20,6 +20,7 @@ import { withThreshold } from "./sentence";
 import { useLeaving } from "./useLeaving";
 import { useRuleValidation } from "./useRuleValidation";
 import type { StoredDraft } from "./useStoredDraft";
+import { useWhoGets } from "../recipients/lazy";
 
 const Preview = lazy(async () => ({ default: (await import("./Preview")).Preview }));
 const Changed = lazy(() => import("./Changed"));
@@ -49,6 +50,8 @@ export function RuleEditor({ stored, edited, template, saved, leave }: RuleEdito
   const [leaving, setLeaving] = useState(false);
   const [error, setError] = useState<unknown>(null);
   const validation = useRuleValidation(draft, range);
+  const alert = edited?.group.spec.rules[edited.index]?.alert;
+  const who = useWhoGets(alert ? `rule-group/${draft.group}/${alert}` : "rule-group", draft.project);
   const own = faultsOf(draft, edited?.group.spec.project === "");
 
   const faults: Partial<Record<Field, string>> = {};
@@ -70,12 +73,12 @@ export function RuleEditor({ stored, edited, template, saved, leave }: RuleEdito
     setError(null);
     try {
       const group = edited?.group ?? (await queries.fetchQuery(ruleGroupNamed(draft.group)));
-      setAsking(changeOf(draft, group ?? undefined, edited?.index));
+      setAsking(changeOf(draft, group ?? undefined, edited?.index, who.choice));
     } catch (problem) {
       setError(problem);
     }
   };
-  const go = () => (dirty ? setLeaving(true) : leave());
+  const go = () => (dirty || who.choice ? setLeaving(true) : leave());
   useHotkeys(
     [
       ["mod+S", () => void save()],
@@ -114,6 +117,7 @@ export function RuleEditor({ stored, edited, template, saved, leave }: RuleEdito
           judged={validation}
           fixed={edited !== undefined}
           template={template}
+          whoGets={who.field}
         />
         <div className={`${style.column} ${style.sticky}`}>
           <Suspense fallback={<Loading />}>

@@ -1,6 +1,6 @@
 /** A rule's fields, from what is watched to who is notified. */
 import { SegmentedControl, TextInput } from "@mantine/core";
-import { lazy, Suspense, useState } from "react";
+import { lazy, type ReactNode, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Metric, Rule } from "../../api/types";
 import { Card } from "../../parts/Card";
@@ -25,7 +25,7 @@ export interface RuleFormProps {
   fixed: boolean;
 }
 
-export function RuleForm(props: RuleFormProps & { template?: string | undefined }) {
+export function RuleForm(props: RuleFormProps & { template?: string | undefined; whoGets: ReactNode }) {
   const { draft, change, leave, faults, judged, fixed, template } = props;
   const { t } = useTranslation();
   const place = { draft, change, leave, faults, fixed };
@@ -78,6 +78,8 @@ export function RuleForm(props: RuleFormProps & { template?: string | undefined 
         <Card title={t("rules.form.who")}>
           {draft.project === "" && !fixed ? (
             <p className={style.help}>{t("rules.who.needs_project")}</p>
+          ) : draft.project !== "" && props.whoGets ? (
+            props.whoGets
           ) : (
             <Suspense>
               <DraftAudiences rule={judged.routed} />

@@ -24,6 +24,7 @@ import { RuleExceptions } from "./RuleExceptions";
 import { RuleStateChip } from "./RuleStateChip";
 import style from "./Rules.module.css";
 import { WhoGets } from "./WhoGets";
+import { WhoGetsCard } from "../recipients/lazy";
 
 /** Labels already shown for the rule, or the same across a project. */
 const commonLabels =
@@ -74,9 +75,10 @@ export function RuleNow({ rule, project, group, index }: RuleNowProps) {
               <ActiveTable active={seen.active.slice(0, LISTED)} />
             </Card>
           ) : null}
+          {alerting && project ? <WhoGetsCard subject={`rule-group/${group}/${rule.alert}`} /> : null}
           {alerting && seen ? (
-            <Card title={t("rules.form.who")}>
-              <WhoGets audiences={seen.audiences} offersPolicy />
+            <Card title={t("rules.who.now")}>
+              <WhoGets audiences={seen.audiences} />
             </Card>
           ) : null}
         </div>

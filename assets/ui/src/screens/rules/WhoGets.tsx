@@ -6,8 +6,6 @@ import { useTranslation } from "react-i18next";
 import { explain } from "../../api/notifications";
 import { type AudienceRequest, audiences } from "../../api/rules";
 import type { Labels, RuleAudience } from "../../api/types";
-import { useMayChange } from "../../app/session";
-import { ButtonLink } from "../../parts/links";
 import { useProblemText } from "../../parts/problemText";
 import { TestButton } from "../../parts/TestButton";
 import { Answer } from "../routes/Answer";
@@ -19,13 +17,7 @@ export function DraftAudiences({ rule }: { rule: AudienceRequest }) {
   return query.data ? <WhoGets audiences={query.data.items} /> : <Pending error={query.error} />;
 }
 
-interface WhoGetsProps {
-  audiences: readonly RuleAudience[];
-  /** Links to a new policy if nobody is notified. Off in forms, whose input would be lost. */
-  offersPolicy?: boolean;
-}
-
-export function WhoGets({ audiences, offersPolicy = false }: WhoGetsProps) {
+export function WhoGets({ audiences }: { audiences: readonly RuleAudience[] }) {
   const { t, i18n } = useTranslation();
   const [chosen, setChosen] = useState<string>();
   const keyOf = ({ labels }: RuleAudience) => JSON.stringify(labels);
@@ -57,7 +49,7 @@ export function WhoGets({ audiences, offersPolicy = false }: WhoGetsProps) {
           </Stack>
         </Radio.Group>
       ) : null}
-      <Route labels={shown.labels} project={offersPolicy ? shown.labels.project : undefined} />
+      <Route labels={shown.labels} />
     </>
   );
 }
@@ -69,10 +61,9 @@ function Pending({ error }: { error: Error | null }) {
   return <Text c="dimmed">{t("loading")}</Text>;
 }
 
-function Route({ labels, project }: { labels: Labels; project: string | undefined }) {
+function Route({ labels }: { labels: Labels }) {
   const { t } = useTranslation();
   const query = useQuery({ ...explain({ labels }), retry: false });
-  const may = useMayChange("policy");
   if (query.error || query.data === undefined) return <Pending error={query.error} />;
   const receivers = new Map(
     query.data.told.flatMap(({ receiver, receiver_title }) =>
@@ -86,11 +77,6 @@ function Route({ labels, project }: { labels: Labels; project: string | undefine
         {[...receivers].map(([name, title]) => (
           <TestButton key={name} kind="receiver" name={name} title={title} />
         ))}
-        {query.data.nobody && query.data.silences.length === 0 && project && may ? (
-          <ButtonLink to="/routes/$kind" params={{ kind: "policy" }} search={{ project }} size="xs">
-            {t("routes.new.policies")}
-          </ButtonLink>
-        ) : null}
       </Group>
     </>
   );

@@ -3,7 +3,7 @@ import { Alert, Autocomplete, Select, Stack, TagsInput, TextInput } from "@manti
 import { useQuery } from "@tanstack/react-query";
 import { type FormEvent, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
-import type { Declared, Done } from "../../api/changes";
+import type { Change, Done } from "../../api/changes";
 import { plan } from "../../api/changes";
 import { objects } from "../../api/objects";
 import { scrapeJobs } from "../../api/queries";
@@ -13,6 +13,7 @@ import { ApplyDialog } from "../../parts/ApplyDialog";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { ProblemBox } from "../../parts/Problem";
 import { type Draft, defaultJob, defaultProject, documentsOf, type Field, faultsOf, nameFor } from "./draft";
+import { useWhoGets } from "../recipients/lazy";
 
 /** An error takes the place of the help: a click on a button must not miss because a line appeared. */
 const ORDER: ("label" | "description" | "error" | "input")[] = ["label", "description", "error", "input"];
@@ -26,8 +27,7 @@ interface TargetFormProps {
   start: Draft;
   /** Editing: the name stays. */
   fixedName?: boolean;
-  /** The target is the last of the documents. */
-  write: (documents: Declared[], why: string) => Promise<Done>;
+  write: (documents: Change[], why: string) => Promise<Done>;
   said: (name: string) => string;
   done: (name: string) => void;
   cancel: () => void;
@@ -81,10 +81,11 @@ export function TargetForm({ start, fixedName = false, write, said, done, cancel
   const { t } = useTranslation();
   const target = useTarget(start, fixedName);
   const { draft, faults, known, set, choose, leave, words } = target;
+  const who = useWhoGets(fixedName ? `target/${start.name}` : "target", known.projects.includes(draft.project) ? draft.project : "");
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
   const [taken, setTaken] = useState(false);
-  const [change, setChange] = useState<{ plan: Plan; documents: Declared[]; name: string } | null>(null);
+  const [change, setChange] = useState<{ plan: Plan; documents: Change[]; name: string } | null>(null);
   const form = useRef<HTMLFormElement>(null);
 
   const check = async (event: FormEvent) => {
@@ -101,7 +102,7 @@ export function TargetForm({ start, fixedName = false, write, said, done, cancel
     setBusy(true);
     setError(null);
     try {
-      const documents = documentsOf(draft, known);
+      const documents = [...documentsOf(draft, known), ...who.along({ kind: "target", name: draft.name })];
       const planned = await plan(documents);
       // A new target must not overwrite an existing one of its name.
       const exists =
@@ -181,6 +182,7 @@ export function TargetForm({ start, fixedName = false, write, said, done, cancel
           onBlur={() => leave("labels")}
           acceptValueOnBlur
         />
+        {who.field}
         <ShardChoice value={draft.shard} change={(shard) => set({ shard })} />
         <FormButtons cancel={cancel} loading={busy} />
       </Stack>
