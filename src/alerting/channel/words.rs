@@ -244,7 +244,11 @@ pub(super) fn n_ended(language: Language, first: &AlertView, n: usize) -> String
 /// Ends a mail.
 pub(super) fn footer(language: Language, data: &Notification) -> String {
     let (to, cluster) = (&data.receiver, &data.cluster);
+    // The generated name of a choice's receiver means nothing to the reader.
+    let is_generated = to.starts_with("who.") || to.starts_with("then.");
     match language {
+        Language::En if is_generated => format!("Sent by cluster {cluster}"),
+        Language::Zh if is_generated => format!("由集群 {cluster} 发送"),
         Language::En => format!("Sent to {to} by cluster {cluster}"),
         Language::Zh => format!("由集群 {cluster} 发送给 {to}"),
     }

@@ -47,6 +47,9 @@ pub(crate) struct ApplyQuery {
 /// Apply a batch: all or nothing, or with `partial` all valid objects. JSON (an object or a list;
 /// `"delete": true` removes, `"if_match": "REVISION"` is refused when the object is not at that
 /// revision any more) or YAML (any number of documents).
+///
+/// A JSON list may also choose who gets the alerts of a subject of `/api/v1/recipients`, which writes receivers and a
+/// policy: `{"subject": "project/shop", "recipients": {"first": ["rotation/night"], "minutes": 10, "next": ["contact/ann"]}}`.
 #[utoipa::path(post, path = "/api/v1/apply", tag = "config", params(ApplyQuery),
     request_body(content((serde_json::Value = "application/json"), (String = "application/yaml"))),
     responses((status = 200, description = "Done, or what would be done", body = Applied)))]
@@ -67,7 +70,7 @@ async fn apply(
         batch.deletes.extend(pruned);
     }
     let base = author.request("applied");
-    let batch = Request { puts: batch.puts, deletes: batch.deletes, partial, ..base };
+    let batch = Request { puts: batch.puts, deletes: batch.deletes, choices: batch.choices, partial, ..base };
     apply_batch(&deps, &author, batch, parse_errors, dry_run).await
 }
 

@@ -16,7 +16,7 @@ use watchkeep_admission::{
     Action, Code, Conflict, Delete, Expect, FieldError, ObjectPlan, Outcome, Request, SubmitError,
     attempt_ids,
     authorize::{Authorizer, has_credential},
-    packs,
+    packs, recipients,
 };
 use watchkeep_base::clock::now;
 use watchkeep_base::unguessable;
@@ -121,6 +121,7 @@ pub async fn submit(
     mut request: Request,
 ) -> Result<Outcome, Problem> {
     let notes = add_pack_upgrades(deps, author, &mut request).await?;
+    let request = Box::pin(add_choices(deps, request)).await?;
     let authorizer = deps.authorizer(&author.identity);
     if authorizer.needs_current_state(&request) {
         deps.store.barrier(WRITE_DEADLINE).await?;
@@ -146,6 +147,16 @@ async fn add_pack_upgrades(
     author.identity.must_change(Kind::PackDefinition, "changing the definition of a pack")?;
     deps.store.barrier(WRITE_DEADLINE).await?;
     packs::add_upgrades(&deps.unconfined_state(), request).map_err(|error| refused(&[error]))
+}
+
+async fn add_choices(deps: &Deps, mut request: Request) -> Result<Request, Problem> {
+    if request.choices.is_empty() {
+        return Ok(request);
+    }
+    deps.store.barrier(WRITE_DEADLINE).await?;
+    let (state, visible) = (deps.unconfined_state(), deps.visible.clone());
+    let add = move || recipients::add_choices(&state, &visible, &mut request).map(|()| request);
+    off_runtime(add).await?.map_err(|error| refused(&[error]))
 }
 
 /// The request as its author may make it, and the objects to delete that the author cannot see.
@@ -219,6 +230,7 @@ pub async fn dry_run(
     mut request: Request,
 ) -> Result<Outcome, Problem> {
     let notes = add_pack_upgrades(deps, author, &mut request).await?;
+    let request = Box::pin(add_choices(deps, request)).await?;
     let (request, unseen) = authorize(deps.authorizer(&author.identity), request).await?;
     let own = own_keys(&request);
     let mut outcome = deps.admission.dry_run(request).await.map_err(submit_problem)?;

@@ -36,10 +36,16 @@ pub(super) fn on_call(common: &Common, args: &OnCallArgs) -> Outcome {
         return Ok(Exit::Done);
     }
     output::line(&output::table(&["rotation", "on call", "until", "next"], &rows))?;
-    for warning in response["items"].as_array().into_iter().flatten().filter_map(gap_warning) {
+    let rotations = response["items"].as_array().into_iter().flatten();
+    for warning in rotations.flat_map(|it| [unused_warning(it), gap_warning(it)]).flatten() {
         output::note(&warning);
     }
     Ok(Exit::Done)
+}
+
+fn unused_warning(rotation: &Value) -> Option<String> {
+    let name = rotation["name"].as_str().filter(|_| rotation["unused"] == true)?;
+    Some(format!("warning: no alerts go to {name} yet: choose it in the portal under \"Who gets this?\", or in a policy"))
 }
 
 fn gap_warning(rotation: &Value) -> Option<String> {
@@ -74,7 +80,9 @@ mod tests {
         assert_eq!(row(&rotation), cells);
         let alone = json!({"name": "day", "now": {"title": "cho", "until": null}, "next": null});
         assert_eq!(row(&alone), ["day", "cho", "", ""]);
-        assert_eq!(gap_warning(&alone), None);
+        assert_eq!((gap_warning(&alone), unused_warning(&alone)), (None, None));
+        let unused = unused_warning(&json!({"name": "day", "unused": true}));
+        assert!(unused.unwrap().contains("no alerts go to day"));
         let gap =
             json!({"name": "day", "now": {"title": ""}, "gaps": [{"from": "A", "until": "B"}]});
         assert_eq!(row(&gap)[1], "nobody");

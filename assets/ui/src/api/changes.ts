@@ -1,5 +1,6 @@
 /** Writes to the configuration. When the server refuses, every function throws `Problem` and nothing is changed. */
 import { call, type Params } from "./http";
+import type { Chosen } from "./recipients";
 import type { Labels, Plan, Schemas, TestResult } from "./types";
 
 /** An object to delete. */
@@ -21,6 +22,9 @@ export interface Declared<Spec = unknown> {
   spec: Spec;
 }
 
+/** An item of a batch. */
+export type Change = Declared | Removed | Chosen;
+
 /** The result of a write; `revision` is needed to undo it. */
 export interface Done {
   revision: string | undefined;
@@ -29,12 +33,12 @@ export interface Done {
 }
 
 /** A dry run of a batch: its changes and errors. Nothing is written. */
-export function plan(documents: (Declared | Removed)[]): Promise<Plan> {
+export function plan(documents: Change[]): Promise<Plan> {
   return call<Plan>("POST", "/api/v1/apply", { params: { dry_run: true }, body: documents });
 }
 
 /** Writes a batch, all or nothing; `why` is kept in the history. */
-export function apply(documents: (Declared | Removed)[], why = ""): Promise<Done> {
+export function apply(documents: Change[], why = ""): Promise<Done> {
   return write("POST", "/api/v1/apply", { body: documents, headers: reason(why) });
 }
 

@@ -4,7 +4,7 @@
  * A refusal opens the same dialog.
  */
 import { lazy, Suspense } from "react";
-import type { Declared, Done, Removed } from "../api/changes";
+import type { Change, Done } from "../api/changes";
 import type { Plan } from "../api/types";
 import { texts } from "../app/i18n";
 
@@ -15,7 +15,7 @@ export interface ApplyDialogProps {
   /** Always reviewed: it removes something, or can lock people out, in a way that its plan does not show. */
   confirm?: boolean;
   /** The objects to declare and to delete. */
-  documents: (Declared | Removed)[];
+  documents: Change[];
   /** What changes, in the user's words; without them the objects are named. */
   words?: readonly string[];
   /** The success message, shown with the undo button. */

@@ -54,7 +54,7 @@ const places = [
   { kind: "dashboard", to: "/dashboards", text: "nav.dashboards" },
   { kind: "target", to: "/monitors", text: "nav.monitors" },
   { kind: "channel", to: "/channels", text: "nav.channels" },
-  { kind: "policy", to: "/routes", text: "nav.routes" },
+  { kind: "policy", to: "/recipients", text: "nav.recipients" },
   { kind: "silence", to: "/silences", text: "nav.silences" },
 ] as const;
 

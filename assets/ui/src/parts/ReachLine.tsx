@@ -14,9 +14,10 @@ export function ReachLine({ receiver }: { receiver: string }) {
   });
   if (reach.people.length > 0) ways.unshift(list(reach.people));
   if (reach.rotation) ways.push(t("nav.on_call"));
+  if (!reach.known) return reach.title;
   return (
     <span className={style.line}>
-      <Link to="/people/$kind/$name" params={{ kind: "receiver", name: receiver }} className={style.link}>
+      <Link to="/routes/$kind/$name" params={{ kind: "receiver", name: receiver }} className={style.link}>
         {reach.title}
       </Link>
       {ways.length > 0 ? <span className={style.ways}>{ways.join(" · ")}</span> : null}

@@ -50,6 +50,11 @@ describe("who is notified before and after a change", () => {
     );
   });
 
+  it("names a new step, and no channels that stay", () => {
+    const after = [receiver("Ops", { steps: [{ after: "10m", title: "Ann" }] })];
+    expect(words({ before: [receiver("Ops")], after })).toContain("Ops → Ops (then after 10m Ann)");
+  });
+
   it("counts the projects that are too many to name", () => {
     const projects = Array.from({ length: 9 }, (_, at) => `p${at}`);
     expect(words({ projects, before: [receiver("A")], after: [receiver("B")] })).toContain("p4, and 4 more)");

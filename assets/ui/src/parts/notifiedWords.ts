@@ -25,9 +25,10 @@ export function notifiedWords(t: TFunction, language: string, line: NotifiedLine
   const projects = line.projects.map((name) => name || t("plan.notified.no_project"));
   const rest = projects.length - NAMED;
   const named = rest > 1 ? [...projects.slice(0, NAMED), t("review.more", { count: rest })] : projects;
-  // Where the same receivers are notified, it is their channels that differ.
+  // Where the same receivers are notified, their channels may differ.
   const titles = (side: NotifiedReceiver[]) => side.map(({ title }) => title).join("\n");
-  const channels = titles(line.before) === titles(line.after);
+  const members = (side: NotifiedReceiver[]) => side.flatMap((it) => it.channels).join("\n");
+  const channels = titles(line.before) === titles(line.after) && members(line.before) !== members(line.after);
   const side = (receivers: NotifiedReceiver[]) =>
     receivers.length === 0
       ? t("plan.notified.nobody")
@@ -40,7 +41,7 @@ export function notifiedWords(t: TFunction, language: string, line: NotifiedLine
   };
 }
 
-function severityWord(t: TFunction, severity: string): string {
+export function severityWord(t: TFunction, severity: string): string {
   const known = severityOf(severity);
   return known === severity ? t(`severity.${known}`) : severity;
 }
@@ -48,11 +49,12 @@ function severityWord(t: TFunction, severity: string): string {
 function receiverWords(
   t: TFunction,
   join: (items: string[]) => string,
-  { title, channels, within, except }: NotifiedReceiver,
+  { title, channels, steps, within, except }: NotifiedReceiver,
   withChannels: boolean,
 ): string {
   const more = [
-    ...(withChannels && channels.length > 0 ? [join(channels)] : []),
+    ...(withChannels && channels.some((it) => it !== title) ? [join(channels)] : []),
+    ...steps.map((step) => t("plan.notified.step", { after: step.after, title: step.title })),
     ...(within.length > 0 ? [t("plan.notified.within", { times: join(within) })] : []),
     ...(except.length > 0 ? [t("plan.notified.except", { times: join(except) })] : []),
   ];

@@ -31,6 +31,8 @@ export const sentAt = (receipt: Receipt) => receipt.ended ?? receipt.attempts.at
  * `role/admin` as the admins.
  */
 export function receiverWords(t: TFunction, receiver: string): string {
+  // Confined accounts cannot look up its title.
+  if (receiver === "who.settings.default") return t("receipt.default");
   const [kind, name] = receiver.split("/");
   if (name === undefined) return receiver;
   if (kind === "role") return t("receipt.admins");

@@ -81,10 +81,11 @@ const all: Section[] = [
     icon: IconSend,
     pages: [
       { to: "/notifications", title: "nav.notifications", tab: "nav.tab_notifications", key: "n" },
-      { to: "/routes", title: "nav.routes", key: "w", role: "viewer", orChanges: "route" },
+      { to: "/recipients", title: "nav.recipients", key: "w" },
       { to: "/people", title: "nav.people", key: "p" },
-      { to: "/channels", title: "nav.channels", key: "c", role: "viewer", orChanges: "channel" },
       { to: "/on-call", title: "nav.on_call", key: "o" },
+      { to: "/channels", title: "nav.channels", key: "c", role: "admin", orChanges: "channel" },
+      { to: "/routes", title: "nav.routes", tab: "nav.tab_routes", role: "viewer", orChanges: "route" },
     ],
   },
   {

@@ -13,7 +13,7 @@ use watchkeep_channel::{
     alert::{Alert, Status},
     message::{AlertExtras, AlertView, Escalation, Message, Notification},
 };
-use watchkeep_model::{UnixMs, firing::EndReason};
+use watchkeep_model::{UnixMs, cluster::DeclaredState, firing::EndReason, spec::Receiver};
 
 /// Alerts beyond this are counted, not shown.
 const MAX_BODY_BYTES: usize = 1 << 20;
@@ -103,6 +103,15 @@ fn escalation(delivery: &Delivery, episodes: &[Episode]) -> Option<Escalation> {
     let waited_ms = delivery.created.since(first);
     (!notified.is_empty())
         .then(|| Escalation { notified: notified.into_iter().collect(), waited_ms })
+}
+
+/// Names the receivers that have not acknowledged by their titles, since the names of many are generated.
+pub(crate) fn title_escalation(message: &mut Message, state: &DeclaredState) {
+    for name in message.data.escalation.iter_mut().flat_map(|it| &mut it.notified) {
+        if let Some(receiver) = state.spec::<Receiver>(name).filter(|it| !it.title.is_empty()) {
+            name.clone_from(&receiver.title);
+        }
+    }
 }
 
 const fn status(episode: &Episode) -> Status {

@@ -13,7 +13,7 @@ use crate::{
     audience::subscribers,
     cluster::encode,
     content::{
-        compose::compose,
+        compose::{compose, title_escalation},
         link,
         template::{self, TemplateFailure},
     },
@@ -84,6 +84,7 @@ pub(crate) async fn run(
             return finish(sending, &delivery, revision, &episodes, State::Failed, why).await;
         }
     };
+    title_escalation(&mut message, &state);
     link::add(&mut message, &delivery, rows, &state, node, &sending.signer);
     for alert in &mut message.data.alerts {
         if !subscribers::may_acknowledge(&state, &delivery.receiver, &alert.labels) {

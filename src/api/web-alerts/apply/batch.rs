@@ -1,10 +1,12 @@
 //! The objects in the body of a request: as JSON or YAML, to be put or deleted.
 
+use serde::Deserialize as _;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use watchkeep_admission::{
     Code, Delete, Expect, FieldError, Put, Request,
     document::{self, Parsed},
+    recipients::{Choice, Subject},
 };
 use watchkeep_base::text_file;
 use watchkeep_model::{Kind, Resource, Revision, cluster::DeclaredState, resource::Key};
@@ -31,7 +33,22 @@ pub(super) fn parse(mime: &str, body: &[u8]) -> Result<(Request, Vec<FieldError>
     if mime != "application/json" {
         return Err(unsupported(mime, "application/json or application/yaml"));
     }
-    Ok(read_json(json(text(body)?.as_bytes())?))
+    let mut value: Value = json(text(body)?.as_bytes())?;
+    let mut choices = Vec::new();
+    if let Some(items) = value.as_array_mut() {
+        let is_choice = |item: &Value| item.get("subject").is_some();
+        choices = items.iter().filter(|it| is_choice(it)).map(choice).collect::<Result<_, _>>()?;
+        items.retain(|it| !is_choice(it));
+    }
+    let (batch, errors) = read_json(value);
+    Ok((Request { choices, ..batch }, errors))
+}
+
+fn choice(item: &Value) -> Result<(Subject, Choice), Problem> {
+    let subject = item["subject"].as_str().and_then(Subject::parse);
+    subject.zip(Choice::deserialize(&item["recipients"]).ok()).ok_or_else(|| {
+        Problem::malformed("a choice needs a `subject` like project/shop, and `recipients` with `first`, `minutes` and `next`")
+    })
 }
 
 /// Reads one object or a list of them; `"delete": true` removes.

@@ -6,7 +6,7 @@ import { IconTrash } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { type FormEvent, type ReactNode, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { apply, create, type Declared, remove, replace } from "../../api/changes";
+import { apply, type Change, create, type Declared, remove, replace } from "../../api/changes";
 import { type ObjectKind, type Objects, objects, plurals, titleOf } from "../../api/objects";
 import { useMayChange, useMayChangeThis } from "../../app/session";
 import { ApplyDialog } from "../ApplyDialog";
@@ -27,8 +27,8 @@ interface EditorProps<Kind extends ObjectKind, Draft extends Named> {
   existing: Objects[Kind] | undefined;
   fields: Fields<Draft>;
   document: Declared;
-  /** Further objects to declare with a new one, in the same change. */
-  along?: ((document: Declared) => Declared[]) | undefined;
+  /** Further items of the same change. */
+  along?: ((document: Declared) => Change[]) | undefined;
   /** Receives the saved object's name, or nothing after a delete. */
   close: (name?: string) => void;
   /** Shown below the fields: the effect of the change. */
@@ -47,7 +47,7 @@ export function Editor<Kind extends ObjectKind, Draft extends Named>(props: Edit
   const may = existing ? mayThis : mayNew;
   const words = useKindWords();
   const title = existing ? titleOf(existing) : fields.draft.title || fields.draft.name;
-  const others = existing ? [] : (props.along?.(document) ?? []);
+  const others = props.along?.(document) ?? [];
   const [called, within] = [words.called(kind, title), words.within(kind, title)];
   const all = useQuery({ ...objects(kind), enabled: existing === undefined }).data?.items ?? [];
   const isTaken =
@@ -110,10 +110,10 @@ export function Editor<Kind extends ObjectKind, Draft extends Named>(props: Edit
           documents={[document, ...others]}
           said={t("form.saved", { object: called })}
           write={(why) =>
-            existing
-              ? replace(plurals[kind], document, existing.revision, why)
-              : others.length > 0
-                ? apply([document, ...others], why)
+            others.length > 0
+              ? apply([existing ? { ...document, if_match: existing.revision } : document, ...others], why)
+              : existing
+                ? replace(plurals[kind], document, existing.revision, why)
                 : create(plurals[kind], document, why)
           }
           close={() => setDialog(null)}

@@ -9,6 +9,7 @@ import { Fold } from "../../parts/Fold";
 import { Editor } from "../../parts/form/Editor";
 import { MatchersInput, ObjectSelect, ObjectsSelect } from "../../parts/form/inputs";
 import { useFields } from "../../parts/form/useFields";
+import { useWhoGets } from "../recipients/lazy";
 import { Stale } from "../../parts/Stale";
 import { type Draft, draftOf, faultsOf, specOf, startWith } from "./draft";
 import { SecretsFields } from "./SecretsFields";
@@ -26,6 +27,7 @@ export function ExporterForm({ existing, host, close }: ExporterFormProps) {
   const [read] = useState(existing);
   const fields = useFields<Draft>(draftOf(read, host), faultsOf);
   const { draft, set, field } = fields;
+  const who = useWhoGets(read ? `exporter/${read.name}` : "exporter", draft.project);
   const spec = specOf(draft, read?.spec);
   const programs = useQuery(exporterPrograms());
   const taken = useQuery(objects("exporter")).data?.items.map(({ name }) => name) ?? [];
@@ -39,8 +41,7 @@ export function ExporterForm({ existing, host, close }: ExporterFormProps) {
   return (
     <Editor
       kind="exporter"
-      existing={existing}
-      fields={fields}
+      existing={existing} along={who.along} fields={fields}
       document={{ kind: "exporter", name: draft.name, labels: read?.labels ?? {}, spec }}
       close={close}
     >
@@ -120,6 +121,7 @@ export function ExporterForm({ existing, host, close }: ExporterFormProps) {
           acceptValueOnBlur
         />
       </Fold>
+      {who.field}
     </Editor>
   );
 }

@@ -8,5 +8,6 @@ mod messages;
 mod notifications;
 mod on_call;
 mod project_notifications;
+mod recipients;
 mod routing;
 mod unrouted;
