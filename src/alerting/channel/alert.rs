@@ -2,7 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use watchkeep_model::{UnixMs, label::{CRITICAL_SEVERITIES, Labels}};
+use watchkeep_model::{
+    UnixMs,
+    label::{CRITICAL_SEVERITIES, Labels},
+};
 
 pub use watchkeep_model::fingerprint::{Fingerprint, NoFingerprint};
 

@@ -205,7 +205,12 @@ fn checks(
 }
 
 /// The sentence for a rule of a pack, with its present number.
-pub(crate) fn rule_title(state: &DeclaredState, group: &str, index: usize, language: Language) -> Option<String> {
+pub(crate) fn rule_title(
+    state: &DeclaredState,
+    group: &str,
+    index: usize,
+    language: Language,
+) -> Option<String> {
     let (object, packs) = (state.get(Kind::RuleGroup, group)?, Packs::of(state));
     let pack = packs.get(object.labels.get(PACK)?)?;
     let rule = object.spec::<RuleGroup>()?.rules.get(index)?;

@@ -2,8 +2,13 @@
 
 use axum::http::StatusCode;
 use watchkeep_health::alert::KnownAlert;
-use watchkeep_model::{person::{account_of, contact_of},
-    UnixMs, audit::Note, cluster::DeclaredState, fingerprint::Fingerprint, spec,
+use watchkeep_model::{
+    UnixMs,
+    audit::Note,
+    cluster::DeclaredState,
+    fingerprint::Fingerprint,
+    person::{account_of, contact_of},
+    spec,
 };
 use watchkeep_notify::{
     cluster::overlay::Overlay,

@@ -70,7 +70,13 @@ async fn apply(
         batch.deletes.extend(pruned);
     }
     let base = author.request("applied");
-    let batch = Request { puts: batch.puts, deletes: batch.deletes, choices: batch.choices, partial, ..base };
+    let batch = Request {
+        puts: batch.puts,
+        deletes: batch.deletes,
+        choices: batch.choices,
+        partial,
+        ..base
+    };
     apply_batch(&deps, &author, batch, parse_errors, dry_run).await
 }
 

@@ -29,7 +29,9 @@ use watchkeep_access::password;
 use watchkeep_admission::{self as admission, Admission, Put, Request, SubmitError, document};
 use watchkeep_base::{atomic_file, clock::now_unix_ms, random, shutdown::Shutdown, text_file};
 use watchkeep_cli::{apply, check};
-use watchkeep_model::{Kind, Name, Revision, UnixMs, cluster::DeclaredState, resource::Declared, spec::Settings};
+use watchkeep_model::{
+    Kind, Name, Revision, UnixMs, cluster::DeclaredState, resource::Declared, spec::Settings,
+};
 use watchkeep_provision::upstream::OPTIONAL;
 use watchkeep_render::NodeFacts;
 use watchkeep_store::{

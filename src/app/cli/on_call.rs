@@ -45,7 +45,9 @@ pub(super) fn on_call(common: &Common, args: &OnCallArgs) -> Outcome {
 
 fn unused_warning(rotation: &Value) -> Option<String> {
     let name = rotation["name"].as_str().filter(|_| rotation["unused"] == true)?;
-    Some(format!("warning: no alerts go to {name} yet: choose it in the portal under \"Who gets this?\", or in a policy"))
+    Some(format!(
+        "warning: no alerts go to {name} yet: choose it in the portal under \"Who gets this?\", or in a policy"
+    ))
 }
 
 fn gap_warning(rotation: &Value) -> Option<String> {

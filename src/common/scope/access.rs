@@ -194,7 +194,8 @@ mod tests {
     #[test]
     fn developers_edit_targets_only_where_the_settings_say_so() {
         let targets = |role, settings| {
-            let site = [("project/shop", "{}"), ("project/bank", "{}"), ("settings/default", settings)];
+            let site =
+                [("project/shop", "{}"), ("project/bank", "{}"), ("settings/default", settings)];
             let access = Access::of_user(&state(&site), &user(role, &[r#"project="shop""#], &[]));
             access.changing(Kind::Target, RoleName::Operator)
         };

@@ -52,7 +52,10 @@ mod tests {
         let rights = rights(&state(&[
             ("settings/default", settings),
             ("project/shop", "{}"),
-            ("contact/ann", r#"{"user": "oidc/ann", "external": {"groups": ["shop", "unmapped"]}}"#),
+            (
+                "contact/ann",
+                r#"{"user": "oidc/ann", "external": {"groups": ["shop", "unmapped"]}}"#,
+            ),
             ("contact/bo", r#"{"user": "ldap/bo", "external": {"groups": ["ops"]}}"#),
         ]));
         let visible: Vec<_> = rights.0.values().map(Access::visible).collect();

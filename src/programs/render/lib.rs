@@ -72,9 +72,10 @@ pub use share::is_moving;
 pub use web_config::PROBER;
 
 use process::Frame;
-use watchkeep_model::{person::has_subscribers, 
+use watchkeep_model::{
     Kind, NodeId,
     cluster::{DeclaredState, Member},
+    person::has_subscribers,
     resource::Key,
     spec::KindSpec,
     spec::Settings,
@@ -119,7 +120,10 @@ pub const NOT_READ: &[Kind] = &[
 pub fn surely_same(old: &DeclaredState, new: &DeclaredState) -> bool {
     let read = Kind::ALL.iter().filter(|kind| !NOT_READ.contains(kind));
     let read: Vec<Kind> = read.copied().collect();
-    old.meta == new.meta && old.members == new.members && old.shares(new, &read) && has_subscribers(old) == has_subscribers(new)
+    old.meta == new.meta
+        && old.members == new.members
+        && old.shares(new, &read)
+        && has_subscribers(old) == has_subscribers(new)
 }
 
 /// Why a state cannot be rendered.

@@ -23,6 +23,18 @@ export const overview = (scope: Scope, filter: OverviewFilter) =>
 /** The most projects that are loaded at once. */
 export const ALL_PROJECTS = 1000;
 
+export type Outage = Schemas["Page_CurrentOutage"]["items"][number];
+
+/** The monitors that are down now. */
+export const outages = (scope: Scope) =>
+  queryOptions({
+    queryKey: ["monitors", "outages", scope],
+    queryFn: ({ signal }) =>
+      get<{ items: Outage[] }>("/api/v1/outages", { ...scope, limit: ALL_PROJECTS }, signal),
+    refetchInterval: 10_000,
+    placeholderData: keepPreviousData,
+  });
+
 /** Availability and the load of machines between two instants. */
 export const periodReport = (scope: Scope, period: { from: string; to: string }) =>
   queryOptions({

@@ -38,7 +38,7 @@ export type ScrapeJobPage = Schemas["ScrapeJobPage"];
 
 /** `none`: the account's role was deleted. */
 export type Role = "none" | "viewer" | "developer" | "operator" | "admin";
-export type Session = Of<"Session", { role: Role; everywhere?: Role | null; home?: HomeView | null }>;
+export type Session = Of<"Session", { role: Role; everywhere?: Role | null }>;
 
 export type AuditObject = Schemas["AuditObject"];
 export type AuditRecord = Of<"AuditLine", { outcome: "done" | "refused" }>;
@@ -69,17 +69,14 @@ export type ProjectHealth = Narrow<
   Schemas["Page_ProjectHealth"]["items"][number],
   { state: ProjectState; why: Why[] }
 >;
-export type DepartmentHealth = Of<"DepartmentHealth", { state: ProjectState }>;
 /** One reason for a state. */
 export type Why = Schemas["Why"];
 export type Overview = Of<
   "Overview",
-  { items: ProjectHealth[]; departments: DepartmentHealth[]; lacking?: Lacking | null }
+  { items: ProjectHealth[]; lacking?: Lacking | null }
 >;
 /** Why a failure of notifications might go unnoticed. */
 export type Lacking = "no_channel" | "one_channel" | "dns";
-/** What the first page is about. */
-export type HomeView = "manager" | "developer" | "operations";
 
 export type AlertState = "firing" | "pending" | "silenced" | "inhibited";
 export type Alert = Of<

@@ -50,8 +50,19 @@ impl Signals {
     }
 
     /// The values for the instances that `matcher` selects, by default the latest.
-    pub(crate) async fn of_some(replicas: &Replicas, state: &DeclaredState, matcher: &str, at: Option<UnixMs>) -> Self {
-        Self::query(replicas, state, &parts(state, matcher), at.map_or(Evaluation::Now, Evaluation::At)).await
+    pub(crate) async fn of_some(
+        replicas: &Replicas,
+        state: &DeclaredState,
+        matcher: &str,
+        at: Option<UnixMs>,
+    ) -> Self {
+        Self::query(
+            replicas,
+            state,
+            &parts(state, matcher),
+            at.map_or(Evaluation::Now, Evaluation::At),
+        )
+        .await
     }
 
     /// Their worst values during `window`.

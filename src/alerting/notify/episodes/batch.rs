@@ -86,7 +86,8 @@ impl EpisodeBatch {
             }
             _ => {
                 let since = self.failing_since.get(&alert.fingerprint).copied();
-                let failing_since = since.filter(|at| span.floor <= Some(*at) && *at < span.starts_at);
+                let failing_since =
+                    since.filter(|at| span.floor <= Some(*at) && *at < span.starts_at);
                 let episode = Episode { failing_since, ..Episode::new(span, alert.clone()) };
                 let new = Entry { episode, revision: None, is_changed: true };
                 self.earlier.extend(self.latest.insert(alert.fingerprint, new));

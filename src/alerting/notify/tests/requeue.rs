@@ -31,7 +31,9 @@ async fn a_late_delivery_failure_triggers_the_fallback() {
     assert_eq!(node.post(&[("X", "firing", 1_000)], "").await, 200);
     assert_eq!(node.ended(1).await[0].state, State::Delivered);
     let cluster = Memory::node(&shared, 1);
-    let lost = |number: &str| put_back(&*cluster, &["another", "robot"], number, "failed:user block").unwrap();
+    let lost = |number: &str| {
+        put_back(&*cluster, &["another", "robot"], number, "failed:user block").unwrap()
+    };
     assert!(lost("msgid 20016383").is_none());
     let (conditions, changes) = lost("msgid 200163836").unwrap();
     cluster.write("test", conditions, changes, Duration::from_secs(2)).await.unwrap();

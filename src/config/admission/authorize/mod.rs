@@ -263,9 +263,7 @@ impl<'a> Batch<'a> {
             let reveals_address = (declared.kind, reference.kind) == (Kind::Channel, Kind::Contact)
                 && visible.get(Kind::Contact, &reference.name).is_some()
                 && !shows_addresses(self.state, &visible, &reference.name);
-            if reveals_address
-                || !known
-            {
+            if reveals_address || !known {
                 let path = format!("{}/{}/spec/{}", declared.kind, declared.name, reference.path);
                 let message = match job {
                     Some(job) => plain_jobs::taken(job.name.as_str()),

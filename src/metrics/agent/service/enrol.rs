@@ -103,8 +103,11 @@ impl Registry {
             let key = Key { kind: Kind::Host, name: name.clone() };
             // The project may have been deleted since the token was made.
             let project = after.project.clone().filter(|it| state.get(Kind::Project, it).is_some());
-            let changes =
-                vec![rows::put_token(shown.0, &after)?, declared(name, project, &spec)?, (&note).into()];
+            let changes = vec![
+                rows::put_token(shown.0, &after)?,
+                declared(name, project, &spec)?,
+                (&note).into(),
+            ];
             let write = membership::command(
                 actor,
                 why,

@@ -131,7 +131,7 @@ function Cells({ monitor, selection, isNarrow }: CellsProps) {
         <Notifies monitor={monitor} />
       </td>
       <td data-wide>
-        {usage?.memory != null || usage?.cpu != null ? <Usage usage={usage} /> : <DayBar day={monitor.day} />}
+        {usage?.memory != null || usage?.cpu != null ? <Usage usage={usage} /> : <DayBar monitor={monitor} />}
       </td>
       <td data-wide data-number data-nowrap>
         {availability == null ? "–" : percent(availability, i18n.language)}

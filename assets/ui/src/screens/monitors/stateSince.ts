@@ -10,7 +10,7 @@ export function stateSince(
   const since = {
     down: outage?.to ? undefined : outage?.from,
     up: outage?.to ? ends.toSorted().at(-1) : undefined,
-    degraded: alerts[0]?.starts_at,
+    degraded: alerts[0]?.failing_since ?? alerts[0]?.starts_at,
     maintenance: undefined,
     unknown: undefined,
   }[state];
