@@ -275,6 +275,8 @@ export interface paths {
          * Apply a batch: all or nothing, or with `partial` all valid objects. JSON (an object or a list;
          *     `"delete": true` removes, `"if_match": "REVISION"` is refused when the object is not at that
          *     revision any more) or YAML (any number of documents).
+         * @description A JSON list may also choose who gets the alerts of a subject of `/api/v1/recipients`, which writes receivers and a
+         *     policy: `{"subject": "project/shop", "recipients": {"first": ["rotation/night"], "minutes": 10, "next": ["contact/ann"]}}`.
          */
         post: operations["apply"];
         delete?: never;
@@ -1634,6 +1636,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/outages": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The monitors that are down. Projects take turns, so that one with many hides no other. */
+        get: operations["list_outages"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/overview": {
         parameters: {
             query?: never;
@@ -1771,6 +1790,23 @@ export interface paths {
         put?: never;
         /** Update a pack and the objects that it made. What people have changed in them stays, and is named in `warnings`. */
         post: operations["update_pack"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/people": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Contacts, joined with their accounts. */
+        get: operations["list_people"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -1922,6 +1958,57 @@ export interface paths {
         put?: never;
         /** Send a test over all channels of a receiver, and return each one's response. Leaves receipts. */
         post: operations["test_receiver"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/recipients": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The default recipients, and the projects, rules and monitors that have their own. */
+        get: operations["recipient_choices"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/recipients/choice": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Who gets the alerts of one subject. One that does not exist is treated as new. */
+        get: operations["recipient_choice"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/recipients/options": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The possible recipients, and which of them get no alerts. */
+        get: operations["recipient_options"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -2570,6 +2657,24 @@ export interface paths {
         post: operations["sign_in"];
         /** Sign out: the session ends on every node. */
         delete: operations["sign_out"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/session/contact": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** One's own name, addresses and subscriptions. */
+        get: operations["own_contact"];
+        /** Set one's own name, addresses and subscriptions. The contact is created if there is none. */
+        put: operations["set_own_contact"];
+        post?: never;
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -4407,6 +4512,10 @@ export interface components {
             };
             /** @description Of `resolved`, where it is known: `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`. */
             end_reason?: string | null;
+            /** @description Prometheus no longer has it, and its end is being confirmed. */
+            ending?: boolean;
+            /** @description RFC 3339: its first failed check, if that was before `starts_at`. */
+            failing_since?: string | null;
             /** @description Alertmanager's fingerprint of its labels. */
             fingerprint: string;
             /** @description The link to the rule's expression, as Prometheus wrote it. */
@@ -4440,6 +4549,8 @@ export interface components {
             state: string;
             /** @description What happened to it, oldest first; only for a single alert. */
             timeline?: components["schemas"]["TimelineEntry"][];
+            /** @description What is wrong, such as `Checkout: HTTP 500`; only if its summary is that of a pack or of Watchkeep itself. */
+            title?: string | null;
             /** @description RFC 3339. */
             updated_at: string;
         };
@@ -4451,6 +4562,8 @@ export interface components {
             at: string;
             /** @description For `resolved`, if known: `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`. */
             end_reason?: string | null;
+            /** @description For `resolved`: its first failed check, RFC 3339, if that was before `started`. */
+            failing_since?: string | null;
             /** @description As in Alertmanager. */
             fingerprint: string;
             /** @description `inactive`, `pending` or `firing`. */
@@ -4469,6 +4582,8 @@ export interface components {
             started?: string | null;
             /** @description `pending`, `firing`, `resolved`, or `inactive` for a pending alert that cleared. */
             state: string;
+            /** @description For `resolved`: what was wrong, such as `Checkout is down`; only for rules of packs and of Watchkeep itself. */
+            title?: string | null;
             /**
              * Format: double
              * @description The value of the expression; none if it is unknown or not finite.
@@ -4650,6 +4765,8 @@ export interface components {
         };
         /** @description The availability of projects. */
         Availability: {
+            /** @description RFC 3339: from when there is data, which can be later than `from`; none if there is no data. */
+            data_from?: string | null;
             /** @description RFC 3339. */
             from: string;
             /** @description Projects that have monitors, by name. */
@@ -4916,6 +5033,21 @@ export interface components {
              */
             rendered_index: number;
         };
+        /** @description What people set for themselves. An empty text removes the field. */
+        ContactDetails: {
+            /** @description Mail address. */
+            mail: string;
+            /** @description Phone number with its country code. */
+            phone: string;
+            /** @description As in the spec of a contact. */
+            subscriptions: Record<string, never>;
+            /** @description The display name. */
+            title: string;
+            /** @description Open ID at the WeChat official account. */
+            wechat: string;
+        };
+        /** @description A page of the monitors that are down. */
+        CurrentOutages: components["schemas"]["Page_CurrentOutage"];
         /** @description A page of dashboards: the declared ones, then the built-in ones, each by title. */
         DashboardList: components["schemas"]["Page_DashboardLine"];
         /** @description The projects of one department together. */
@@ -5221,6 +5353,8 @@ export interface components {
             diff: string;
             /** @description Kind of the object. */
             kind: string;
+            /** @description The client's roles allow undoing it. */
+            may_revert?: boolean;
             name: string;
             /** @description Revision of the change; several objects may share one. */
             revision: string;
@@ -5350,6 +5484,8 @@ export interface components {
         JobStatus: {
             /** @description The URL that the job calls; only for clients that may change the job. Every node accepts it. */
             address?: string | null;
+            /** @description A shell command that reports a success; only with `address`, and not for a sender. */
+            command?: string | null;
             /** @description When it becomes late: the end of the grace time, extended by outages of the cluster. */
             deadline: string;
             /** @description When the next run is due, without the grace time. */
@@ -5524,7 +5660,7 @@ export interface components {
             cpu_average?: number | null;
             /**
              * Format: double
-             * @description The CPU use in the busiest five minutes; for periods over a week, in a longer interval.
+             * @description The CPU use in the busiest five minutes.
              */
             cpu_peak?: number | null;
             /**
@@ -5777,6 +5913,8 @@ export interface components {
         };
         /** @description An alert about a monitor. */
         MonitorAlert: {
+            /** @description RFC 3339: its first failed check, if that was before `starts_at`. */
+            failing_since?: string | null;
             fingerprint: string;
             name: string;
             severity: string;
@@ -5960,6 +6098,8 @@ export interface components {
         Monitored: {
             /** @description Its id; else that is derived from the title, or from the pack and the place. */
             name?: string | null;
+            /** @description Who gets its alerts, as `recipients` in `apply`. */
+            recipients?: Record<string, never> | null;
             /** @description Passwords, by field. They become values of secrets and are never shown again. */
             secrets?: {
                 [key: string]: string;
@@ -6003,6 +6143,8 @@ export interface components {
              * @description Seconds until it expires: a minute to 30 days.
              */
             expires_in_s?: number;
+            /** @description The project that hosts join, if it exists when they enrol. Ignored below feature level 7. */
+            project?: string | null;
             /** @description What its holder becomes: `node`, a member of the cluster, or `host`, a monitored machine. */
             role: string;
             /**
@@ -6242,6 +6384,8 @@ export interface components {
             title: string;
             /** @description The contact on call has no working channel, so others are notified, if there are any. */
             unreachable: boolean;
+            /** @description No route or step leads to it, so it gets no alerts. */
+            unused: boolean;
         };
         /** @description An unbroken shift of one contact. */
         OnCallTurn: {
@@ -6275,6 +6419,14 @@ export interface components {
             notified_since: string;
             /** @description Critical alerts in scope that nobody was notified of, the oldest first; at most 20. */
             untold: components["schemas"]["Untold"][];
+        };
+        /** @description The contact of the person who is signed in. */
+        OwnContact: {
+            details: components["schemas"]["ContactDetails"];
+            /** @description Whether there is a channel that can send mail to them. */
+            has_mail_channel: boolean;
+            /** @description Its name; none = there is none yet. */
+            name?: string | null;
         };
         /** @description A field of a pack's form. */
         PackField: {
@@ -6352,6 +6504,10 @@ export interface components {
                 };
                 /** @description Of `resolved`, where it is known: `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`. */
                 end_reason?: string | null;
+                /** @description Prometheus no longer has it, and its end is being confirmed. */
+                ending?: boolean;
+                /** @description RFC 3339: its first failed check, if that was before `starts_at`. */
+                failing_since?: string | null;
                 /** @description Alertmanager's fingerprint of its labels. */
                 fingerprint: string;
                 /** @description The link to the rule's expression, as Prometheus wrote it. */
@@ -6385,8 +6541,42 @@ export interface components {
                 state: string;
                 /** @description What happened to it, oldest first; only for a single alert. */
                 timeline?: components["schemas"]["TimelineEntry"][];
+                /** @description What is wrong, such as `Checkout: HTTP 500`; only if its summary is that of a pack or of Watchkeep itself. */
+                title?: string | null;
                 /** @description RFC 3339. */
                 updated_at: string;
+            }[];
+            /** @description Pass it as `cursor` for the next page; absent on the last page. */
+            next?: string | null;
+            /** @description How many there are over all pages. */
+            total: number;
+        };
+        /** @description One page of a list. */
+        Page_CurrentOutage: {
+            /** @description How many items have which value, before the filter on that same field. */
+            facets?: {
+                [key: string]: {
+                    [key: string]: number;
+                };
+            };
+            /** @description The items of this page. */
+            items: {
+                acknowledged?: components["schemas"]["Acknowledged"] | null;
+                /** @description The fingerprints of its alerts. */
+                alerts: string[];
+                /** @description Title of the monitor that it depends on, if that is down too. */
+                behind?: string | null;
+                /** @description The monitor's id. */
+                id: string;
+                /** @description How many monitors are behind it in that way. */
+                n_behind: number;
+                /** @description Empty if it belongs to none. */
+                project: string;
+                /** @description What its checks say, in the language of the request. */
+                reason: string;
+                /** @description RFC 3339: its first failed check. Among very many or old outages, that of its alert; none without one. */
+                since?: string | null;
+                title: string;
             }[];
             /** @description Pass it as `cursor` for the next page; absent on the last page. */
             next?: string | null;
@@ -6572,6 +6762,8 @@ export interface components {
                  *     one that is not run.
                  */
                 state: string;
+                /** @description Its pack's sentence for it, such as `Disk more than 90% full`. */
+                title?: string | null;
                 /** @description RFC 3339: when its group was changed. */
                 updated: string;
             }[];
@@ -6631,7 +6823,7 @@ export interface components {
             /** @description The items of this page. */
             items: {
                 alerts: components["schemas"]["AlertCounts"];
-                /** @description RFC 3339: since when the oldest critical alert fires. */
+                /** @description RFC 3339: the first failed check of the oldest critical alert. */
                 critical_since?: string | null;
                 department?: components["schemas"]["Named"] | null;
                 environment?: string | null;
@@ -6685,12 +6877,27 @@ export interface components {
             code: string;
             password: string;
         };
+        /** @description The people whom the client may see. */
+        PeopleList: {
+            /** @description Sorted by title. */
+            items: components["schemas"]["PersonLine"][];
+        };
         /** @description A contact who is notified. */
         Person: {
             /** @description Name of the contact. */
             name: string;
             /** @description The display name; may be empty. */
             title: string;
+        };
+        /** @description A contact, an account, or both. */
+        PersonLine: {
+            /** @description Name of their contact; none = they have only an account. */
+            contact?: string | null;
+            /** @description The display name; defaults to the name. */
+            title: string;
+            unreachable?: components["schemas"]["UnreachableReason"] | null;
+            /** @description Their account. Only admins see it. */
+            user?: string | null;
         };
         /** @description What a silence would hide now. */
         Preview: {
@@ -6929,7 +7136,7 @@ export interface components {
             state: string;
             /** @description It was a test message. */
             test: boolean;
-            /** @description The recipient; empty for channels that have none. */
+            /** @description The recipient; empty for channels that have none. Confined clients get the name of `person` instead. */
             to: string;
             /** @description Type of the channel. */
             type: string;
@@ -6948,6 +7155,11 @@ export interface components {
             severity: string;
             /** @description `firing` or `resolved`. */
             status: string;
+            /**
+             * @description What was wrong, such as `Checkout is down`; only for rules of packs and of Watchkeep itself, and for the first ten
+             *     alerts of a receipt in `/api/v1/receipts`.
+             */
+            title?: string | null;
         };
         /** @description One attempt. */
         ReceiptAttempt: {
@@ -6998,6 +7210,80 @@ export interface components {
             items: components["schemas"]["Receipt"][];
             /** @description Give it as `before` for the next page. */
             next?: string | null;
+        };
+        /** @description Who gets the alerts of one subject. */
+        RecipientChoice: {
+            /** @description As `recipients` in `apply`. None if the client may not change it, or its policy was written by hand. */
+            choice?: Record<string, never> | null;
+            /** @description Where its alerts go, in the order of the route tree. */
+            current: components["schemas"]["RecipientRoute"][];
+            /** @description Its policy was written by hand. */
+            custom: boolean;
+            /** @description Where they would go without a choice. */
+            inherited: components["schemas"]["RecipientRoute"][];
+            /** @description The number of monitors that share the choice. */
+            n_monitors: number;
+            /** @description Empty if it belongs to no single project. */
+            project: string;
+            /** @description Empty for a new one. */
+            subject: string;
+            title: string;
+        };
+        /** @description The default, all subjects with a choice, and the projects that a policy or team decides on. */
+        RecipientChoices: {
+            items: components["schemas"]["RecipientChoice"][];
+        };
+        /** @description A person, rotation, team or channel. */
+        RecipientOption: {
+            /** @description `KIND/NAME`. */
+            id: string;
+            /** @description The only project that may use it; empty = all. */
+            project: string;
+            title: string;
+            /** @description It has no usable address. */
+            unreachable: boolean;
+            /** @description No alerts go to it. */
+            unused: boolean;
+        };
+        /** @description The possible recipients. */
+        RecipientOptions: {
+            /** @description Whether the cluster's feature level lets receivers name people and teams. */
+            allows_people: boolean;
+            items: components["schemas"]["RecipientOption"][];
+        };
+        /**
+         * @description What decides on a route: the subject's `own` choice, its `project`'s, any other `policy` or route, the project's
+         *     `team`, or the `default`.
+         * @enum {string}
+         */
+        RecipientOrigin: "own" | "project" | "policy" | "team" | "default";
+        /** @description Where some or all alerts of a subject go. */
+        RecipientRoute: {
+            /** @description Its alerts also go on to later policies. */
+            continues: boolean;
+            /** @description It is tried before the subject's own choice. */
+            earlier: boolean;
+            origin: components["schemas"]["RecipientOrigin"];
+            /** @description The title of the policy, route or team; empty if the client may not see it. */
+            origin_title: string;
+            /** @description It has further conditions. */
+            partial: boolean;
+            /** @description It takes only these severities; empty = all. */
+            severities: string[];
+            /** @description Who is notified next, as long as nobody acknowledges the alert. */
+            steps: components["schemas"]["RecipientStep"][];
+            /** @description It notifies only at certain times. */
+            timed: boolean;
+            /** @description The receiver's title; empty = nobody. */
+            title: string;
+            /** @description One of its recipients has no usable address. */
+            unreachable: boolean;
+        };
+        /** @description An escalation step. */
+        RecipientStep: {
+            /** @description The delay after the previous notification: `10m`. */
+            after: string;
+            title: string;
         };
         /** @description Alerts that fire in a region. */
         RegionAlerts: {
@@ -7412,6 +7698,8 @@ export interface components {
         };
         /** @description Fields that are left out stay as they are; empty ones are cleared. Never printed. */
         ServiceChange: {
+            /** @description Who gets its alerts, as `recipients` in `apply`. */
+            recipients?: Record<string, never> | null;
             /** @description Passwords, by field. */
             secrets?: {
                 [key: string]: string;
@@ -8050,6 +8338,11 @@ export interface components {
          * @enum {string}
          */
         Tried: "document" | "keys" | "secret" | "connect" | "bind" | "search";
+        /**
+         * @description Why a person cannot be notified.
+         * @enum {string}
+         */
+        UnreachableReason: "no_address" | "no_mail_channel" | "unusable_channels";
         /** @description Alerts of one project that would reach nobody. */
         UnroutedLine: {
             /** @description Names of the alerts; empty = any critical alert. */
@@ -8244,7 +8537,7 @@ export interface components {
             /** @default false */
             insecure: boolean;
             /**
-             * @description The monitor's; it decides which addresses the client may try.
+             * @description The monitor's; it decides which addresses the client may try. Empty = any of the client's.
              * @default
              */
             project: string;
@@ -8306,7 +8599,10 @@ export interface components {
         WhyQuestion: {
             /** @description RFC 3339; none = now. */
             at?: string | null;
-            /** @description Enough of the alert's labels to tell it from others. If several match, the one that was firing is meant. */
+            /**
+             * @description Enough of the alert's labels to tell it from others. If several match, the one that was firing is meant.
+             *     A scope of several projects needs `project`.
+             */
             labels?: components["schemas"]["BTreeMap"];
         };
         /** @description One stage. */
@@ -8321,8 +8617,9 @@ export interface components {
             verdict: string;
             /**
              * @description `rule`, `rule_dependency`, `rule_disabled`, `rule_missing`, `rule_unnamed`; `fired`, `pending`, `over`, `quiet`,
-             *     `forgotten`; `silenced`, `maintenance`, `inhibited`, `parent_down`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
-             *     `delivered`, `merged`, `failed`, `limited`, `quiet_hours`, `waiting`; `grouping`, `too_short`,
+             *     `forgotten`; `ended_recovered`, `ended_gone`, `ended_unmatched`, `ended_removed`, `ended_changed`, `ended_replaced`,
+             *     `open_no_data`; `silenced`, `maintenance`, `inhibited`, `parent_down`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
+             *     `delivered`, `merged`, `attempt_failed`, `failed`, `limited`, `quiet_hours`, `waiting`; `grouping`, `too_short`,
              *     `unwatched`, `no_data`, `outside_alertmanager`, `unexplained`; `nothing_sent`,
              *     `sent_forgotten`; `changed`.
              */
@@ -9337,16 +9634,23 @@ export interface components {
             title?: string;
             /** @description Mail address. */
             mail?: string | null;
-            /** @description Telephone number, E.164. */
+            /** @description Phone number with its country code. It is stored as E.164. */
             phone?: string | null;
+            /** @description Their open ID at the WeChat official account. */
+            wechat?: string | null;
             /**
-             * @description Names of their personal channels, the preferred one first. When on call they are notified over
-             *     the first, and over the next if that fails. Mail and text messages go to `mail` and `phone`,
-             *     not to the channel's own recipients.
+             * @description Names of their personal channels, the preferred one first; the next is used if one fails. Messages go to `mail`,
+             *     `phone` or `wechat`, not to the channel's own recipients. None = the cluster's mail channel.
              */
             channels?: string[];
             /** @description Hours in which notifications that are not urgent are held back. */
             quiet_hours?: components["schemas"]["QuietHours"] | null;
+            /** @description Their account: its name, `oidc/NAME` or `ldap/NAME`. None = the account with the contact's name. */
+            user?: string | null;
+            /** @description Recorded when an OIDC or LDAP account signs in. */
+            external?: components["schemas"]["ExternalAccount"] | null;
+            /** @description What they get by mail about the projects that their account may see. */
+            subscriptions?: components["schemas"]["Subscriptions"] | null;
         };
         /** @description Hours in which less severe notifications to a person are held back. They are sent together at the end. */
         QuietHours: {
@@ -9364,6 +9668,41 @@ export interface components {
         };
         /** @description The highest severity that quiet hours hold back. */
         QuietSeverity: "info" | "warning" | "critical";
+        /** @description What only a sign-in reveals about an OIDC or LDAP account. */
+        ExternalAccount: {
+            /**
+             * @description The OpenID provider's ID for the person, since it may reassign their name. Empty for LDAP.
+             * @default
+             */
+            subject: string;
+            /**
+             * @description They decide which projects the subscriptions cover.
+             * @default []
+             */
+            groups: string[];
+            /**
+             * @description Subscriptions pause from then until the next sign-in, since the person may have left. RFC 3339.
+             * @default 1970-01-01T00:00:00.000Z
+             */
+            expires: string;
+        };
+        /** @description What a person gets by mail, regardless of routes and policies. */
+        Subscriptions: {
+            /** @description Which alerts. */
+            alerts?: components["schemas"]["AlertSubscription"] | null;
+            /** @description The daily summary, after days with critical alerts. */
+            daily_summary?: boolean;
+            /** @description The availability report. */
+            report?: components["schemas"]["ReportSchedule"] | null;
+            /** @description The language of these mails. */
+            language?: components["schemas"]["Language"];
+        };
+        /** @description The alerts that a person subscribes to. */
+        AlertSubscription: "critical" | "unacknowledged";
+        /** @description Part of [`ScheduledReport`]. */
+        ReportSchedule: "weekly" | "monthly";
+        /** @description A language there are texts in. */
+        Language: "en" | "zh";
         /** @description Spec of a `team`. */
         Team: {
             /** @description Display name. */
@@ -10694,7 +11033,9 @@ export interface components {
                 [key: string]: components["schemas"]["TemplateWord"];
             };
             /** @description Open ids of followers. Each has a delivery of its own. */
-            to: string[];
+            to?: string[];
+            /** @description Names of contacts with a WeChat ID. */
+            contacts?: string[];
             /**
              * @description Name of the secret that holds the token of the account's server configuration. With it, WeChat reports
              *     failed deliveries, and a fallback channel takes over.
@@ -11026,8 +11367,6 @@ export interface components {
         };
         /** @description A JSON scalar. */
         WebhookValue: boolean | number | string;
-        /** @description A language there are texts in. */
-        Language: "en" | "zh";
         /** @description How the connection to a mail server is protected. */
         MailTls: "starttls" | "tls" | "none";
         /** @description How messages get to a syslog server. */
@@ -11109,7 +11448,7 @@ export interface components {
              */
             project?: string | null;
             /**
-             * @description Names of channels; each gets every notification. At least one, unless there is a `rotation`.
+             * @description Names of channels; each gets every notification. At least one, unless it has contacts, teams or a rotation.
              * @default []
              */
             channels: string[];
@@ -11118,6 +11457,10 @@ export interface components {
              *     accepted it within five minutes.
              */
             fallback?: string[];
+            /** @description Names of contacts. Each is notified over their own channels. */
+            contacts?: string[];
+            /** @description Names of teams. Their members are notified like `contacts`. */
+            teams?: string[];
             /** @description Name of a rotation. The person on call is notified as well, over their own channels. */
             rotation?: string | null;
             /**
@@ -11440,6 +11783,8 @@ export interface components {
              *     }
              */
             sign_in: components["schemas"]["SignInSettings"];
+            /** @description Developers may add and edit the websites and metrics endpoints of their projects. New clusters have it. */
+            developers_edit_targets?: boolean;
         };
         /** @description Part of [`Settings`]: an address that moves between nodes. */
         VirtualIp: {
@@ -11638,8 +11983,6 @@ export interface components {
             /** @description What it is written in. */
             language?: components["schemas"]["Language"];
         };
-        /** @description Part of [`ScheduledReport`]. */
-        ReportSchedule: "weekly" | "monthly";
         /** @description Part of [`ScheduledReport`]. */
         ReportGrouping: "department" | "owner";
         /** @description Part of [`Settings`]. */
@@ -18179,6 +18522,61 @@ export interface operations {
             };
         };
     };
+    list_outages: {
+        parameters: {
+            query?: {
+                /** @description Items per page, 1 to 1000. */
+                limit?: string;
+                /** @description Items to skip. */
+                offset?: string;
+                /** @description `next` of the previous page. */
+                cursor?: string;
+                /** @description Only this department. */
+                department?: string;
+                /** @description Only this project. */
+                project?: string;
+                /** @description Only projects of this owner. */
+                owner?: string;
+                /** @description Only this environment. */
+                environment?: string;
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
+                consistency?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One item per monitor */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CurrentOutages"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     overview: {
         parameters: {
             query?: {
@@ -18778,6 +19176,44 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Applied"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    list_people: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The people */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PeopleList"];
                 };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
@@ -19510,6 +19946,128 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["ChannelTest"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    recipient_choices: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The default first */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecipientChoices"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    recipient_choice: {
+        parameters: {
+            query?: {
+                /**
+                 * @description `project/NAME`, a monitor's source such as `target/NAME`, or `rule-group/NAME/ALERT`; only the kind for a new
+                 *     one. Defaults to `settings/default`.
+                 */
+                subject?: string;
+                /** @description The project that it is to belong to. */
+                project?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The choice and its result */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecipientChoice"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    recipient_options: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description By kind and name */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecipientOptions"];
                 };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
@@ -22310,6 +22868,93 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    own_contact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One's own contact */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OwnContact"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    set_own_contact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ContactDetails"];
+            };
+        };
+        responses: {
+            /** @description Saved */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
             503: {

@@ -71,10 +71,7 @@ export type ProjectHealth = Narrow<
 >;
 /** One reason for a state. */
 export type Why = Schemas["Why"];
-export type Overview = Of<
-  "Overview",
-  { items: ProjectHealth[]; lacking?: Lacking | null }
->;
+export type Overview = Of<"Overview", { items: ProjectHealth[]; lacking?: Lacking | null }>;
 /** Why a failure of notifications might go unnoticed. */
 export type Lacking = "no_channel" | "one_channel" | "dns";
 

@@ -136,7 +136,13 @@ const silences = createRoute({
     q: search.text(raw.q),
     state: search.someOf(silenceStates, raw.state),
   }),
-  component: screen(() => import("../screens/silences/Silences"), "Silences", "silences", "maintenance", "dependencies"),
+  component: screen(
+    () => import("../screens/silences/Silences"),
+    "Silences",
+    "silences",
+    "maintenance",
+    "dependencies",
+  ),
 });
 const silenceNew = createRoute({
   getParentRoute: () => silences,

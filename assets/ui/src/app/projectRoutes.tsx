@@ -1,6 +1,12 @@
 /** Addresses of the overview and of projects. */
 import { createRoute, redirect } from "@tanstack/react-router";
-import { type ProjectTab, projectGroupings, projectSorts, projectStates, projectTabs } from "../screens/projects/tabs";
+import {
+  type ProjectTab,
+  projectGroupings,
+  projectSorts,
+  projectStates,
+  projectTabs,
+} from "../screens/projects/tabs";
 import { root } from "./root";
 import { screen } from "./screen";
 import * as search from "./search";

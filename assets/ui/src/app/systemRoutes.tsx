@@ -13,10 +13,14 @@ export type UsersTab = (typeof usersTabs)[number];
 
 /** The audit is a part of the history's page. */
 function toHistory(raw: search.Raw, record?: string): never {
-  const [q, by, verb = "all", outcome, kind, name] = ["q", "actor", "verb", "outcome", "kind", "name"].map((key) =>
-    search.text(raw[key]),
+  const [q, by, verb = "all", outcome, kind, name] = ["q", "actor", "verb", "outcome", "kind", "name"].map(
+    (key) => search.text(raw[key]),
   );
-  throw redirect({ to: "/system/history", search: { q, by, verb, outcome, kind, name, record }, replace: true });
+  throw redirect({
+    to: "/system/history",
+    search: { q, by, verb, outcome, kind, name, record },
+    replace: true,
+  });
 }
 const audit = createRoute({
   getParentRoute: () => root,

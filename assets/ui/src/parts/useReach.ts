@@ -50,7 +50,13 @@ export function reachOf(
     ...teams.filter((each) => receiver.spec.teams?.includes(each.name)),
   ].map(titleOf);
   const rotation = receiver.spec.rotation ?? undefined;
-  return { title: titleOf(receiver), channels: reached, people, known: true, ...(rotation ? { rotation } : {}) };
+  return {
+    title: titleOf(receiver),
+    channels: reached,
+    people,
+    known: true,
+    ...(rotation ? { rotation } : {}),
+  };
 }
 
 /** The channel fields that name recipients. */

@@ -12,7 +12,11 @@ export function MailMe() {
   const [isOpen, setOpen] = useState(false);
   return (
     <>
-      <Button variant="default" leftSection={<IconMail size={16} aria-hidden />} onClick={() => setOpen(true)}>
+      <Button
+        variant="default"
+        leftSection={<IconMail size={16} aria-hidden />}
+        onClick={() => setOpen(true)}
+      >
         {t("action.mail_me")}
       </Button>
       <Suspense>{isOpen ? <MailMeDialog close={() => setOpen(false)} /> : null}</Suspense>

@@ -16,7 +16,10 @@ import { useSave } from "../../parts/useSave";
 import { AddressFields } from "../people/AddressFields";
 import { Unreachable } from "../people/Unreachable";
 
-const choices = { alerts: ["critical", "unacknowledged", "none"], report: ["weekly", "monthly", "none"] } as const;
+const choices = {
+  alerts: ["critical", "unacknowledged", "none"],
+  report: ["weekly", "monthly", "none"],
+} as const;
 
 export default function MailMeDialog({ close }: { close: () => void }) {
   const { t } = useTranslation();

@@ -103,7 +103,9 @@ export function AlertCells({ alert, selection, receipts, narrow }: AlertCellsPro
         {narrow ? (
           <span className={`${cells.sub} ${style.facts}`} data-wrap>
             <SeverityChip severity={alert.severity} />{" "}
-            {alert.state === "firing" && !alert.no_data && !alert.ending ? null : <AlertStateChip alert={alert} />}{" "}
+            {alert.state === "firing" && !alert.no_data && !alert.ending ? null : (
+              <AlertStateChip alert={alert} />
+            )}{" "}
             {`${title} ${detail}`.includes(subject) ? null : `${subject} · `}
             <Ago at={alertSince(alert)} />
             <Holder alert={alert} />

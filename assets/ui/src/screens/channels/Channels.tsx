@@ -12,10 +12,10 @@ import { Page } from "../../parts/Page";
 import cells from "../../parts/Table.module.css";
 import { TestButton } from "../../parts/TestButton";
 import { recipients } from "../../parts/useReach";
+import { Unused } from "../recipients/Unused";
 import style from "./Channels.module.css";
 import { Kind } from "./Kind";
 import { NoFallbackChannel } from "./NoFallbackChannel";
-import { Unused } from "../recipients/Unused";
 
 /** The number of recent receipts searched. */
 const NEWEST = 500;
@@ -55,7 +55,10 @@ export function Channels() {
             <td>
               <Kind kind={channel.spec.type} />
             </td>
-            <td className={style.to}>{list(recipients(channel.spec, contacts))}<Unused kind="channel" name={channel.name} /></td>
+            <td className={style.to}>
+              {list(recipients(channel.spec, contacts))}
+              <Unused kind="channel" name={channel.name} />
+            </td>
             <td>
               <LastSent receipts={newest?.filter((receipt) => receipt.channel === channel.name)} />
             </td>

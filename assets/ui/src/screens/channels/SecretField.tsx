@@ -9,8 +9,8 @@ import { setSecret } from "../../api/notifications";
 import { objects } from "../../api/objects";
 import { Fold } from "../../parts/Fold";
 import { ObjectSelect } from "../../parts/form/inputs";
-import type { FieldProps } from "../../parts/form/useFields";
 import { useReadOnly } from "../../parts/form/ReadOnly";
+import type { FieldProps } from "../../parts/form/useFields";
 import { ProblemBox } from "../../parts/Problem";
 
 interface SecretFieldProps {

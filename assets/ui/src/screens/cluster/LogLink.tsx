@@ -3,9 +3,17 @@ import { useTranslation } from "react-i18next";
 import { useMayEverywhere } from "../../app/session";
 import { TextLink } from "../../parts/links";
 
-export function LogLink({ node, nodeName, component }: { node: string; nodeName: string; component: string }) {
+export function LogLink({
+  node,
+  nodeName,
+  component,
+}: {
+  node: string;
+  nodeName: string;
+  component: string;
+}) {
   const { t } = useTranslation();
-  if (!useMayEverywhere("operator")) return <span title={t("problem.ask_everywhere")}>–</span>;
+  if (!useMayEverywhere("operator")) return <span title={t("problem.ask_everywhere")}>{"–"}</span>;
   return (
     <TextLink
       to="/system/cluster/$node/$component"

@@ -16,8 +16,8 @@ import { Stale } from "../../parts/Stale";
 import { Table } from "../../parts/Table";
 import { AddMachine } from "./AddMachine";
 import style from "./Cluster.module.css";
-import { LogLink } from "./LogLink";
 import { JoinTokens } from "./JoinTokens";
+import { LogLink } from "./LogLink";
 import { apart, isSilent } from "./member";
 import { NodeChip } from "./NodeChip";
 import { RemoveMember } from "./RemoveMember";
@@ -78,7 +78,12 @@ export function Members({ status }: { status: Status }) {
         <Fold title={t("cluster.members.details")}>
           {status.nodes.map(({ id, name, index, state_hash }) => (
             <div key={id}>
-              {t("cluster.members.detail", { name, id, index: index ?? "–", hash: state_hash?.slice(0, 10) ?? "–" })}
+              {t("cluster.members.detail", {
+                name,
+                id,
+                index: index ?? "–",
+                hash: state_hash?.slice(0, 10) ?? "–",
+              })}
             </div>
           ))}
           {query.data?.audit_head ? <AuditHead head={query.data.audit_head} /> : null}

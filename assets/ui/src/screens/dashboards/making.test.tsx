@@ -126,9 +126,7 @@ describe("a dashboard of one's own", () => {
     const theirs = [first, { ...stat(2, "Second"), description: "Theirs" }];
     stored.set("mine", { revision: "2", spec: { title: "Mine", panels: theirs } });
     await userEvent.click(screen.getByRole("button", { name: "Save" }));
-    const conflict = within(
-      await screen.findByRole("dialog", { name: "Another user saved this dashboard" }),
-    );
+    const conflict = within(await screen.findByRole("dialog", { name: "Another user saved this dashboard" }));
     expect(conflict.getByText("“Renamed” was changed")).toBeInTheDocument();
     expect(conflict.getByText("“Second” was changed")).toBeInTheDocument();
     await userEvent.click(conflict.getByRole("button", { name: "Keep both" }));

@@ -9,8 +9,8 @@ import { Fold } from "../../parts/Fold";
 import { Editor } from "../../parts/form/Editor";
 import { MatchersInput, ObjectSelect, ObjectsSelect } from "../../parts/form/inputs";
 import { useFields } from "../../parts/form/useFields";
-import { useWhoGets } from "../recipients/lazy";
 import { Stale } from "../../parts/Stale";
+import { useWhoGets } from "../recipients/lazy";
 import { type Draft, draftOf, faultsOf, specOf, startWith } from "./draft";
 import { SecretsFields } from "./SecretsFields";
 
@@ -41,7 +41,9 @@ export function ExporterForm({ existing, host, close }: ExporterFormProps) {
   return (
     <Editor
       kind="exporter"
-      existing={existing} along={who.along} fields={fields}
+      existing={existing}
+      along={who.along}
+      fields={fields}
       document={{ kind: "exporter", name: draft.name, labels: read?.labels ?? {}, spec }}
       close={close}
     >

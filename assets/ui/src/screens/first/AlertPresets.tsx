@@ -15,6 +15,8 @@ import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { explain, routeTree } from "../../api/notifications";
+import { objects } from "../../api/objects";
+import { DEFAULT, recipientChoice } from "../../api/recipients";
 import { ruleGroups, ruleTemplates } from "../../api/rules";
 import type { Labels, RuleTemplate } from "../../api/types";
 import { valuesAt } from "../../api/values";
@@ -28,15 +30,13 @@ import { Loading } from "../../parts/Loading";
 import { TextLink } from "../../parts/links";
 import { ProblemBox } from "../../parts/Problem";
 import { Stale } from "../../parts/Stale";
+import { receiverFor, recipientsOf } from "../recipients/receiver";
+import { routeWords } from "../recipients/words";
 import style from "./First.module.css";
 import { jobsOf, measured, type Outcome, outcomeOf, projectOf, ruleFor, watchedBy } from "./plan";
 import { all, type Preset, readyOf, templateOf } from "./presets";
 import { RecipientFields } from "./RecipientFields";
 import { useRecipient } from "./useRecipient";
-import { objects } from "../../api/objects";
-import { DEFAULT, recipientChoice } from "../../api/recipients";
-import { receiverFor, recipientsOf } from "../recipients/receiver";
-import { routeWords } from "../recipients/words";
 
 const icons: Record<Preset, TablerIcon> = {
   disk: IconDatabaseExclamation,
@@ -106,7 +106,9 @@ export function AlertPresets({ place, close }: AlertPresetsProps) {
       const alerts = [...watched.rules, ...(rule ? [rule] : [])];
       const explanations = await Promise.all(
         alerts.map((alert) =>
-          queries.fetchQuery(explain({ labels: { ...alert.labels, ...labels, alertname: alert.alert ?? "" } })),
+          queries.fetchQuery(
+            explain({ labels: { ...alert.labels, ...labels, alertname: alert.alert ?? "" } }),
+          ),
         ),
       );
       const { ids, title: recipient } = await who.resolve();
@@ -262,9 +264,11 @@ function Lacking({ wish, anywhere }: { wish: Preset; anywhere: boolean }) {
         {t(`first.of.${wish}`)}
         <span className={style.about}>
           {t("first.nothing")}{" "}
-          {mayAdd ? (<TextLink size="sm" to="/packs/$name" params={{ name: pack }} search={{}}>
-            {t(`first.add.${wish as "website" | "certificate"}`)}
-          </TextLink>) : null}
+          {mayAdd ? (
+            <TextLink size="sm" to="/packs/$name" params={{ name: pack }} search={{}}>
+              {t(`first.add.${wish as "website" | "certificate"}`)}
+            </TextLink>
+          ) : null}
         </span>
       </span>
     </div>

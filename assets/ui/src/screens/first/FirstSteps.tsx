@@ -14,8 +14,8 @@ import { Card } from "../../parts/Card";
 import { ButtonLink } from "../../parts/links";
 import { ProblemBox } from "../../parts/Problem";
 import { TestButton } from "../../parts/TestButton";
-import style from "./First.module.css";
 import { useReceiverNames } from "../../parts/useReceiverNames";
+import style from "./First.module.css";
 
 const forms = {
   name: lazy(() => import("./NameSite")),

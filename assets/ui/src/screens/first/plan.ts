@@ -132,7 +132,9 @@ export type Outcome =
 export function outcomeOf(request: Asked): Outcome {
   const { rule, known, place, project, groups, receiver, covering, reach, told, whole } = request;
   const reached = told.every(({ labels, told: ways }) =>
-    ways.some((route) => route.active && covering.includes(route.receiver ?? "") && (whole || isFor(route, labels))),
+    ways.some(
+      (route) => route.active && covering.includes(route.receiver ?? "") && (whole || isFor(route, labels)),
+    ),
   );
   if (rule === undefined && reached) return { is: "done" };
   const byDefault = told

@@ -13,7 +13,9 @@ export function useRecipient() {
   const [own, options] = [useQuery(ownContact()), useQuery(recipientOptions())];
   const [chosen, choose] = useState<string[]>();
   const [address, setAddress] = useState("");
-  const isReachable = options.data?.items.some((it) => it.id === `contact/${own.data?.name}` && !it.unreachable);
+  const isReachable = options.data?.items.some(
+    (it) => it.id === `contact/${own.data?.name}` && !it.unreachable,
+  );
   const offersMe = Boolean(options.data?.allows_people && (isReachable || own.data?.has_mail_channel));
   const value = chosen ?? (offersMe ? [ME] : []);
   const needsAddress = value.includes(ME) && !isReachable;

@@ -34,7 +34,10 @@ export function History() {
   const items = query.data?.pages.flatMap((page) => page.items) ?? [];
   const [chosen, setChosen] = useState<string[]>([]);
   const close = () =>
-    void navigate({ to: ".", search: (old) => ({ ...old, record: undefined, rev: undefined, against: undefined }) });
+    void navigate({
+      to: ".",
+      search: (old) => ({ ...old, record: undefined, rev: undefined, against: undefined }),
+    });
   const compare = (pair: readonly string[]) => {
     const [older, newer] = [...pair].sort((a, b) => Number(a) - Number(b));
     void navigate({ to: ".", search: (old) => ({ ...old, rev: newer, against: older }) });
@@ -84,7 +87,11 @@ export function History() {
       </Card>
       {query.hasNextPage ? (
         <Group>
-          <Button variant="default" loading={query.isFetchingNextPage} onClick={() => void query.fetchNextPage()}>
+          <Button
+            variant="default"
+            loading={query.isFetchingNextPage}
+            onClick={() => void query.fetchNextPage()}
+          >
             {t("history.older")}
           </Button>
         </Group>
@@ -104,7 +111,12 @@ function Filters() {
   const navigate = route.useNavigate();
   const filter = (change: ActivityFilter) =>
     void navigate({ to: ".", search: (old) => ({ ...old, ...change }), replace: true });
-  const select = { clearable: true, clearButtonProps: { "aria-label": t("action.clear") }, searchable: true, w: 210 };
+  const select = {
+    clearable: true,
+    clearButtonProps: { "aria-label": t("action.clear") },
+    searchable: true,
+    w: 210,
+  };
   return (
     <Group gap="sm">
       <SearchBox label={t("history.search")} value={q ?? ""} search={(text) => filter({ q: text })} />

@@ -58,18 +58,22 @@ export function HistoryList({ items, busy, chosen, toggle }: HistoryListProps) {
           </td>
           <td>
             {"seq" in entry ? (
-              <Link to="/system/history" search={(old) => ({ ...old, record: String(entry.seq) })} className={style.link}>
+              <Link
+                to="/system/history"
+                search={(old) => ({ ...old, record: String(entry.seq) })}
+                className={style.link}
+              >
                 {entry.seq}
               </Link>
             ) : (
               <Link
-              to="/system/history/$revision"
-              params={{ revision: entry.revision }}
-              search={true}
-              className={style.link}
-            >
-              {entry.revision}
-            </Link>
+                to="/system/history/$revision"
+                params={{ revision: entry.revision }}
+                search={true}
+                className={style.link}
+              >
+                {entry.revision}
+              </Link>
             )}
           </td>
           <td data-quiet data-nowrap>
@@ -91,7 +95,9 @@ export function HistoryList({ items, busy, chosen, toggle }: HistoryListProps) {
               <ActionChip action={entry.action} />
             )}
           </td>
-          <td className={style.subject}>{"seq" in entry ? subject(entry) : `${word(entry.kind)} ${entry.name}`}</td>
+          <td className={style.subject}>
+            {"seq" in entry ? subject(entry) : `${word(entry.kind)} ${entry.name}`}
+          </td>
           <td data-wide data-quiet>
             {"seq" in entry ? entry.from : entry.why}
           </td>

@@ -35,7 +35,11 @@ function Details({ record, close }: { record: AuditRecord; close: () => void }) 
   const { t } = useTranslation();
   const [verb, subject] = [useVerbWords(), useSubject()];
   const { called } = useKindWords();
-  const changes = useQuery({ ...revision(record.revision ?? ""), enabled: Boolean(record.revision), retry: false });
+  const changes = useQuery({
+    ...revision(record.revision ?? ""),
+    enabled: Boolean(record.revision),
+    retry: false,
+  });
   const facts: [string, ReactNode][] = [
     [t("history.column.when"), <Ago key="when" at={record.at} focusable />],
     [t("history.last"), record.last && <Ago key="last" at={record.last} focusable />],
@@ -51,7 +55,12 @@ function Details({ record, close }: { record: AuditRecord; close: () => void }) 
     [t("history.code"), record.code],
     [t("history.request"), record.request],
     [t("history.column.revision"), record.revision],
-    [t("history.hash"), <code key="hash" className={style.hash}>{record.hash}</code>],
+    [
+      t("history.hash"),
+      <code key="hash" className={style.hash}>
+        {record.hash}
+      </code>,
+    ],
   ];
   return (
     <>

@@ -78,7 +78,11 @@ export function Attention({ mood, outages, alerts, unknown, faults }: AttentionP
   );
   return (
     <Card title={t("home.attention.title")} action={links} flush={rows.length > 0}>
-      {rows.length > 0 ? <ul className={style.rows}>{rows}</ul> : <Text size="sm">{t("home.attention.none")}</Text>}
+      {rows.length > 0 ? (
+        <ul className={style.rows}>{rows}</ul>
+      ) : (
+        <Text size="sm">{t("home.attention.none")}</Text>
+      )}
     </Card>
   );
 }

@@ -110,7 +110,9 @@ function WallButton() {
         </ActionIcon>
       </Tooltip>
       <Suspense>
-        {isOpen ? <LazyShowOnWall page="overview" title={t("home.title")} close={() => setOpen(false)} /> : null}
+        {isOpen ? (
+          <LazyShowOnWall page="overview" title={t("home.title")} close={() => setOpen(false)} />
+        ) : null}
       </Suspense>
     </>
   );

@@ -31,7 +31,11 @@ export function AddHosts({ close }: { close: () => void }) {
     const { items } = await queries.fetchQuery({ ...objects("project"), staleTime: 0 });
     const known = items.length === 1 ? items[0] : items.find(({ name }) => name === "default");
     if (known) return known.name;
-    await create("projects", { kind: "project", name: "default", spec: { title: t("hosts.default_project") } });
+    await create("projects", {
+      kind: "project",
+      name: "default",
+      spec: { title: t("hosts.default_project") },
+    });
     return "default";
   };
   const token = useMutation({

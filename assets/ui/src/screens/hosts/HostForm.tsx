@@ -7,6 +7,7 @@ import { type Objects, objects } from "../../api/objects";
 import { Editor } from "../../parts/form/Editor";
 import { ObjectSelect } from "../../parts/form/inputs";
 import { useFields } from "../../parts/form/useFields";
+import { useWhoGets } from "../recipients/lazy";
 import {
   type Dimension,
   type DimensionValues,
@@ -16,7 +17,6 @@ import {
   labelled,
   valuesOf,
 } from "./labels";
-import { useWhoGets } from "../recipients/lazy";
 
 interface HostFormProps {
   existing: Objects["host"];
@@ -88,7 +88,14 @@ export function HostForm({ existing, close }: HostFormProps) {
     );
   };
   return (
-    <Editor kind="host" existing={existing} along={who.along} fields={fields} document={document} close={close}>
+    <Editor
+      kind="host"
+      existing={existing}
+      along={who.along}
+      fields={fields}
+      document={document}
+      close={close}
+    >
       {dimensions.map(input)}
       <Checkbox
         label={t("hosts.outbound")}

@@ -45,7 +45,14 @@ function JobForm({ existing, close }: { existing: Objects["job"]; close: () => v
   };
   const document = { kind: "job", name, labels, spec: { ...spec, ...changed } };
   return (
-    <Editor kind="job" existing={existing} along={who.along} fields={fields} document={document} close={() => close()}>
+    <Editor
+      kind="job"
+      existing={existing}
+      along={who.along}
+      fields={fields}
+      document={document}
+      close={() => close()}
+    >
       <TextField fields={fields} name="schedule" label={t("jobs.schedule")} help={t("jobs.schedule_help")} />
       <Select
         label={t("jobs.zone")}

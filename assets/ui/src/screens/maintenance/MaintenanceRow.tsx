@@ -38,7 +38,9 @@ export function MaintenanceRow({ maintenance }: { maintenance: ObservedMaintenan
       <EditButton
         kind="maintenance"
         name={name}
-        dialog={(stored, close) => <LazyMaintenanceDialog monitors={monitors} stored={stored} onClose={close} />}
+        dialog={(stored, close) => (
+          <LazyMaintenanceDialog monitors={monitors} stored={stored} onClose={close} />
+        )}
       />
       <DeleteButton
         title={t("maintenance.delete")}
@@ -61,7 +63,9 @@ export function MaintenanceRow({ maintenance }: { maintenance: ObservedMaintenan
       }
       notes={[
         title !== names && names,
-        outside_scope ? t("maintenance.outside_scope") : behind > 0 && t("maintenance.behind", { count: behind }),
+        outside_scope
+          ? t("maintenance.outside_scope")
+          : behind > 0 && t("maintenance.behind", { count: behind }),
         unmatched.length > 0 && t("maintenance.unmatched", { names: unmatched.join(", ") }),
       ]}
       actions={may && actions}

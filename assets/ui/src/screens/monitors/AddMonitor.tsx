@@ -72,7 +72,10 @@ export function AddMonitor() {
         })}
       </div>
       {text.trim() && shown.length === 0 ? (
-        <Empty title={t("form.nothing_found")} text={missingRight("target") ? "" : t("monitors.choice_none")} />
+        <Empty
+          title={t("form.nothing_found")}
+          text={missingRight("target") ? "" : t("monitors.choice_none")}
+        />
       ) : null}
       {group && !text.trim() ? (
         <Button
@@ -89,7 +92,12 @@ export function AddMonitor() {
   );
 }
 
-function Tile({ icon, title, about, missingRight }: Pick<Choice, "icon" | "title" | "about" | "missingRight">) {
+function Tile({
+  icon,
+  title,
+  about,
+  missingRight,
+}: Pick<Choice, "icon" | "title" | "about" | "missingRight">) {
   const Icon = missingRight ? IconLock : icon;
   return (
     <>

@@ -16,6 +16,7 @@ import { ButtonLink } from "../../parts/links";
 import { Page } from "../../parts/Page";
 import { Stale } from "../../parts/Stale";
 import { MonitorMaintenance } from "../maintenance/MonitorMaintenance";
+import { WhoGetsCard } from "../recipients/lazy";
 import { MonitorChecks } from "../thresholds/MonitorChecks";
 import { EditMonitor } from "./EditMonitor";
 import { MonitorDetails } from "./MonitorDetails";
@@ -23,7 +24,6 @@ import { MonitorEvents } from "./MonitorEvents";
 import { MonitorMenu } from "./MonitorMenu";
 import style from "./MonitorPage.module.css";
 import { MonitorStatus } from "./MonitorStatus";
-import { WhoGetsCard } from "../recipients/lazy";
 
 const route = getRouteApi("/monitors/$id");
 const JobRuns = lazy(async () => (await Promise.all([import("../jobs/JobRuns"), texts("jobs")]))[0]);

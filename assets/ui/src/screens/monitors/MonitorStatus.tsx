@@ -90,7 +90,11 @@ function WhoKnows({ monitor }: { monitor: Monitor }) {
     return (
       <div>
         <p className={style.warning}>{t("monitors.no_alert")}</p>
-        {offered_pack ? <AddAlerts pack={offered_pack} monitor={monitor} /> : <p>{t("monitors.no_alert_note")}</p>}
+        {offered_pack ? (
+          <AddAlerts pack={offered_pack} monitor={monitor} />
+        ) : (
+          <p>{t("monitors.no_alert_note")}</p>
+        )}
       </div>
     );
   }

@@ -21,12 +21,12 @@ import { Stale } from "../../parts/Stale";
 import { subjectOf } from "../../parts/subjectOf";
 import cells from "../../parts/Table.module.css";
 import { wayKey } from "../../parts/useReach";
+import { useReceiverNames } from "../../parts/useReceiverNames";
+import { ChannelLink } from "../channels/ChannelLink";
 import { SIZE } from "./Notifications";
 import style from "./Notifications.module.css";
 import { personFacts, Waits } from "./Person";
 import { looks } from "./state";
-import { ChannelLink } from "../channels/ChannelLink";
-import { useReceiverNames } from "../../parts/useReceiverNames";
 
 const list = getRouteApi("/notifications");
 const route = getRouteApi("/notifications/$id");

@@ -11,10 +11,10 @@ import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
 import { wayKey } from "../../parts/useReach";
 import { useReceiverNames } from "../../parts/useReceiverNames";
+import { useChannelTitle } from "../channels/ChannelLink";
 import style from "./Notifications.module.css";
 import { Waits } from "./Person";
 import { looks } from "./state";
-import { useChannelTitle } from "../channels/ChannelLink";
 
 /** The number of alerts named per message. */
 const NAMED = 2;

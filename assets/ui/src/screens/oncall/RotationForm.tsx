@@ -1,8 +1,11 @@
 /** A rotation: who takes turns, when they hand over, and on which days it is otherwise. */
 import { Autocomplete, Input, Select, Text } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+import { Link } from "@tanstack/react-router";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { RotationResource } from "../../api/onCall";
+import { people } from "../../api/people";
 import { useMayChangeShared } from "../../app/session";
 import { isDate, mondayOf, today } from "../../parts/days";
 import { Facets } from "../../parts/Facets";
@@ -13,14 +16,11 @@ import { Row } from "../../parts/form/Row";
 import { first, isName, ownerFault } from "../../parts/form/rules";
 import { TextField } from "../../parts/form/TextField";
 import { type Faults, useFields } from "../../parts/form/useFields";
+import { nameList } from "../../parts/nameList";
 import { type Weekday, weekdayChoices, weekdays } from "../../parts/weekdays";
 import { ownZone, zones } from "../../parts/zones";
 import { DaysFields } from "./DaysFields";
 import { areWhole, type DaysDraft, daysDraft, daysSpec } from "./draft";
-import { useQuery } from "@tanstack/react-query";
-import { Link } from "@tanstack/react-router";
-import { people } from "../../api/people";
-import { nameList } from "../../parts/nameList";
 
 interface Draft {
   name: string;
@@ -128,7 +128,9 @@ export function RotationForm({ existing, close }: RotationFormProps) {
         required
       />
       <Text size="sm" c="dimmed">
-        {unreachable.length > 0 ? t("oncall.no_address", { names: nameList(unreachable, i18n.language) }) : null}{" "}
+        {unreachable.length > 0
+          ? t("oncall.no_address", { names: nameList(unreachable, i18n.language) })
+          : null}{" "}
         {t("oncall.missing")}{" "}
         <Link to="/people" target="_blank">
           {t("nav.people")}

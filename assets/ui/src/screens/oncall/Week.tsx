@@ -9,9 +9,9 @@ import { Card } from "../../parts/Card";
 import { midnight, shiftsOf } from "../../parts/days";
 import { ProblemBox } from "../../parts/Problem";
 import { useNow } from "../../parts/time";
+import { Unused } from "../recipients/Unused";
 import style from "./OnCall.module.css";
 import { Swap } from "./Swap";
-import { Unused } from "../recipients/Unused";
 
 export const DAYS = 7;
 

@@ -20,6 +20,7 @@ import { Fold } from "../../parts/Fold";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { ObjectSelect, ObjectsSelect } from "../../parts/form/inputs";
 import { type Fields, useFields } from "../../parts/form/useFields";
+import { useWhoGets } from "../recipients/lazy";
 import {
   changeOf,
   type Draft,
@@ -32,7 +33,6 @@ import {
   textOf,
 } from "./draft";
 import { WebsiteTrial } from "./WebsiteTrial";
-import { useWhoGets } from "../recipients/lazy";
 
 interface PackFormProps {
   pack: Pack;
@@ -61,7 +61,9 @@ export function PackForm({ pack, given, stored, close }: PackFormProps) {
   const projectField = pack.fields.find(({ type }) => type === "project");
   const who = useWhoGets(
     own?.find((it) => /^(target|exporter|job)\//.test(it)) ?? "target",
-    projectField ? textOf(draft, projectField.name) || (hasDefaultProject && !projectField.optional ? "default" : "") : "",
+    projectField
+      ? textOf(draft, projectField.name) || (hasDefaultProject && !projectField.optional ? "default" : "")
+      : "",
   );
   const [removed, setRemoved] = useState<readonly string[]>([]);
   const [saving, setSaving] = useState(false);

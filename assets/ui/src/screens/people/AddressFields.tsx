@@ -21,8 +21,19 @@ export function AddressFields({ fields }: AddressFieldsProps) {
       <TextField<Addresses> fields={fields} name="title" label={t("form.name")} data-autofocus />
       <TextField<Addresses> fields={fields} name="mail" type="email" label={t("people.contact.mail")} />
       <Row>
-        <TextField<Addresses> fields={fields} name="phone" type="tel" label={t("people.contact.phone")} help={t("people.contact.phone_help")} />
-        <TextField<Addresses> fields={fields} name="wechat" label={t("people.contact.wechat")} help={t("people.contact.wechat_help")} />
+        <TextField<Addresses>
+          fields={fields}
+          name="phone"
+          type="tel"
+          label={t("people.contact.phone")}
+          help={t("people.contact.phone_help")}
+        />
+        <TextField<Addresses>
+          fields={fields}
+          name="wechat"
+          label={t("people.contact.wechat")}
+          help={t("people.contact.wechat_help")}
+        />
       </Row>
     </>
   );

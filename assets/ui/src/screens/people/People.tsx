@@ -11,7 +11,11 @@ import { Teams } from "./Teams";
 export function People() {
   const { t } = useTranslation();
   const add = useMayChange("contact") ? (
-    <ButtonLink to="/people/$kind" params={{ kind: "contact" }} leftSection={<IconPlus size={16} aria-hidden />}>
+    <ButtonLink
+      to="/people/$kind"
+      params={{ kind: "contact" }}
+      leftSection={<IconPlus size={16} aria-hidden />}
+    >
       {t("people.new.person")}
     </ButtonLink>
   ) : null;

@@ -13,11 +13,11 @@ import { Loading } from "../../parts/Loading";
 import { Stale } from "../../parts/Stale";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
+import { Unused } from "../recipients/Unused";
 import { useGrantWords } from "../users/grantWords";
 import { chosenIn } from "../users/selected";
 import style from "./People.module.css";
 import { paramsOf, Unreachable } from "./Unreachable";
-import { Unused } from "../recipients/Unused";
 
 export function PeopleTable() {
   const { t } = useTranslation();

@@ -40,7 +40,8 @@ export function PersonForm({ everyone, created, close, ...stored }: PersonFormPr
   const isNewAccount = draft.addsAccount && !user;
   const isTaken = isNewAccount && dialog === null && everyone.some((it) => it.user === username);
   // An account gets its contact with the first address, so that it can still be joined to an existing one.
-  const hasContact = contact || !user || [draft.mail, draft.phone, draft.wechat, draft.from, ...draft.channels].some(Boolean);
+  const hasContact =
+    contact || !user || [draft.mail, draft.phone, draft.wechat, draft.from, ...draft.channels].some(Boolean);
   const documents = [
     ...(hasContact ? [pinned(person.document, contact)] : []),
     ...(user ? [pinned(account.document, user)] : []),
@@ -64,7 +65,9 @@ export function PersonForm({ everyone, created, close, ...stored }: PersonFormPr
         {dialog === null ? (person.notice ?? account.notice) : null}
         <ReadOnly fixed={!may}>
           <AddressFields fields={fields} />
-          {isAdmin ? <SignInFields fields={fields} everyone={everyone} isTaken={isTaken} {...stored} /> : null}
+          {isAdmin ? (
+            <SignInFields fields={fields} everyone={everyone} isTaken={isTaken} {...stored} />
+          ) : null}
           {may ? <ChannelFields fields={fields} /> : null}
         </ReadOnly>
         <Group justify="flex-end">

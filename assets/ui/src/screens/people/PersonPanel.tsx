@@ -30,7 +30,10 @@ export function PersonPanel({ by, name, close }: PersonPanelProps) {
   const list = useQuery(people());
   const everyone = list.data?.items ?? [];
   const person = name === undefined ? undefined : everyone.find((it) => it[by] === name);
-  const contact = useQuery({ ...object("contact", person?.contact ?? ""), enabled: Boolean(person?.contact) });
+  const contact = useQuery({
+    ...object("contact", person?.contact ?? ""),
+    enabled: Boolean(person?.contact),
+  });
   const accounts = useQuery({ ...users(), enabled: useMayChange("user") });
   const user = accounts.data?.items.find((it) => it.name === person?.user);
   const waiting = [list, contact, accounts].find((it) => it.isLoading || it.isLoadingError);

@@ -12,9 +12,9 @@ import { first, isName, ownerFault } from "../../parts/form/rules";
 import { type Faults, useFields } from "../../parts/form/useFields";
 import { TextLink } from "../../parts/links";
 import { TestButton } from "../../parts/TestButton";
-import { OwnText } from "./OwnText";
 import { RecipientSelect } from "../recipients/RecipientSelect";
 import { receiverFields, recipientsOf } from "../recipients/receiver";
+import { OwnText } from "./OwnText";
 
 interface Draft {
   name: string;

@@ -28,16 +28,29 @@ interface ReceiverSelectProps {
   takesRotation?: boolean;
 }
 
-export function ReceiverSelect({ label, value, change, field, optional = false, takesRotation }: ReceiverSelectProps) {
+export function ReceiverSelect({
+  label,
+  value,
+  change,
+  field,
+  optional = false,
+  takesRotation,
+}: ReceiverSelectProps) {
   const { t } = useTranslation();
-  const [may, shared, owner] = [useMayChange("receiver"), useMayChangeShared("receiver"), useOwner("receiver")];
+  const [may, shared, owner] = [
+    useMayChange("receiver"),
+    useMayChangeShared("receiver"),
+    useOwner("receiver"),
+  ];
   const [added, setAdded] = useState<ReturnType<typeof receiverFor>>();
   const receivers = useQuery(objects("receiver")).data?.items ?? [];
   const { items = [], allows_people = false } = useQuery(recipientOptions()).data ?? {};
   const isDirect = (id: string) => takesRotation && kindOf(id) === "rotation";
   const offered = (kind: string) =>
     items
-      .filter(({ id, project }) => kindOf(id) === kind && (isDirect(id) || (may && (shared || owner || project))))
+      .filter(
+        ({ id, project }) => kindOf(id) === kind && (isDirect(id) || (may && (shared || owner || project))),
+      )
       .map(({ id, title }) => ({ value: id, label: title }));
   const listed = receivers.filter((it) => isReusable(it) || it.name === value);
   const groups = [

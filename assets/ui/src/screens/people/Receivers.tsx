@@ -10,8 +10,8 @@ import { ObjectList, TitleCell } from "../../parts/ObjectList";
 import cells from "../../parts/Table.module.css";
 import { TestButton } from "../../parts/TestButton";
 import { useReach } from "../../parts/useReach";
-import style from "./People.module.css";
 import { ChannelLink } from "../channels/ChannelLink";
+import style from "./People.module.css";
 
 /** So many of the newest receipts are looked through. */
 const NEWEST = 500;
@@ -51,8 +51,7 @@ export function Receivers() {
             {list(reach(receiver.name).people)}
             {reach(receiver.name).channels.map(({ name, to }) => (
               <div key={name}>
-                <ChannelLink name={name} />{" "}
-                <span className={style.quiet}>{list(to)}</span>
+                <ChannelLink name={name} /> <span className={style.quiet}>{list(to)}</span>
               </div>
             ))}
             {rotations

@@ -52,7 +52,12 @@ export function SignInFields({ fields, everyone, isTaken, contact, user }: SignI
         />
       )}
       {user || draft.addsAccount ? (
-        <Grant role={draft.role} scope={draft.scope} change={set} field={field("scope", t("users.scope_help"))} />
+        <Grant
+          role={draft.role}
+          scope={draft.scope}
+          change={set}
+          field={field("scope", t("users.scope_help"))}
+        />
       ) : null}
       {user ? (
         <>

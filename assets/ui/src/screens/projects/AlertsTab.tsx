@@ -71,9 +71,7 @@ function Row({ alert }: { alert: Alert }) {
         <Link to="/alerts/$fingerprint" params={{ fingerprint: alert.fingerprint }} className={cells.link}>
           {alertText(alert).title}
         </Link>
-        <span className={cells.sub}>
-          {alertText(alert).detail || subjectOf(alert)}
-        </span>
+        <span className={cells.sub}>{alertText(alert).detail || subjectOf(alert)}</span>
       </td>
       <td>
         <AlertStateChip alert={alert} />

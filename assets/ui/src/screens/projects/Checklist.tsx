@@ -8,19 +8,16 @@ import type { ProjectHealth } from "../../api/types";
 import { useMayChange } from "../../app/session";
 import { Card } from "../../parts/Card";
 import { ButtonLink } from "../../parts/links";
+import { ChooseButton } from "../recipients/ChooseButton";
 import style from "./Projects.module.css";
 import { monitorCount } from "./words";
-import { ChooseButton } from "../recipients/ChooseButton";
 
 export function Checklist({ project }: { project: ProjectHealth }) {
   const { t } = useTranslation();
   const { targets, rules } = project;
   const labels = { project: project.project, severity: "critical" };
   const routing = useQuery({ ...explain({ labels }), retry: false });
-  const [writes, declares] = [
-    useMayChange("rule-group"),
-    useMayChange("target"),
-  ];
+  const [writes, declares] = [useMayChange("rule-group"), useMayChange("target")];
   const n = { targets: monitorCount(targets), rules: rules.total };
   const somebody = routing.data?.told.some(({ receiver }) => receiver) ?? undefined;
   // Still loading, or nothing is missing.

@@ -10,11 +10,11 @@ import { texts } from "../../app/i18n";
 import { Card } from "../../parts/Card";
 import { Facts } from "../../parts/Facts";
 import { ShareLine } from "../../parts/Spark";
+import { WhoGetsCard } from "../recipients/lazy";
 import { Checklist } from "./Checklist";
 import { Firing, Trend, UpCount } from "./cells";
 import style from "./Projects.module.css";
 import { clock, nameOf, percent } from "./words";
-import { WhoGetsCard } from "../recipients/lazy";
 
 const STEP_S = 1800;
 

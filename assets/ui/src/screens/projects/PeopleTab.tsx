@@ -6,9 +6,9 @@ import type { ProjectHealth } from "../../api/types";
 import { Card } from "../../parts/Card";
 import { Loading } from "../../parts/Loading";
 import { ProblemBox } from "../../parts/Problem";
+import { WhoGetsCard } from "../recipients/lazy";
 import { Answer } from "../routes/Answer";
 import style from "./Projects.module.css";
-import { WhoGetsCard } from "../recipients/lazy";
 
 const severities = ["critical", "warning", "info"] as const;
 

@@ -25,7 +25,12 @@ export function DownMonitors({ project, outages }: { project: ProjectHealth; out
         </div>
       ))}
       {more > 0 ? (
-        <Link to="/projects/$id" params={{ id: project.project }} search={{ tab: "targets" }} className={style.problem}>
+        <Link
+          to="/projects/$id"
+          params={{ id: project.project }}
+          search={{ tab: "targets" }}
+          className={style.problem}
+        >
           {t("projects.n_more_down", { count: more })}
         </Link>
       ) : null}
@@ -33,12 +38,20 @@ export function DownMonitors({ project, outages }: { project: ProjectHealth; out
   );
 }
 
-export function NotificationGaps({ project: { project, untold, notifications, rules } }: { project: ProjectHealth }) {
+export function NotificationGaps({
+  project: { project, untold, notifications, rules },
+}: {
+  project: ProjectHealth;
+}) {
   const { t } = useTranslation();
   return (
     <>
       {untold ? (
-        <Link to="/alerts/$fingerprint" params={{ fingerprint: untold.fingerprint }} className={style.problem}>
+        <Link
+          to="/alerts/$fingerprint"
+          params={{ fingerprint: untold.fingerprint }}
+          className={style.problem}
+        >
           {t("projects.gap.unnotified")}
         </Link>
       ) : null}

@@ -77,7 +77,14 @@ function ProjectForm({ existing, close }: { existing: Objects["project"] | undef
   const who = useWhoGets(existing ? `project/${existing.name}` : "project", "");
   const [mayAddDepartment, mayAddTeam] = [useMayChange("department"), useMayChange("team")];
   return (
-    <Editor kind="project" existing={existing} fields={fields} document={document} along={who.along} close={close}>
+    <Editor
+      kind="project"
+      existing={existing}
+      fields={fields}
+      document={document}
+      along={who.along}
+      close={close}
+    >
       <ObjectSelect
         kind="department"
         label={t("dimension.department")}

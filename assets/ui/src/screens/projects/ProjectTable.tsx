@@ -82,7 +82,9 @@ function GroupRow({ group, isOpen, toggle }: { group: ProjectGroup; isOpen: bool
           {group.title}
         </UnstyledButton>{" "}
         <span className={style.quiet}>
-          {count > 0 ? t("projects.home.not_well", { count, total }) : t("home.projects.count", { count: total })}
+          {count > 0
+            ? t("projects.home.not_well", { count, total })
+            : t("home.projects.count", { count: total })}
         </span>
       </td>
     </tr>

@@ -31,7 +31,11 @@ export function Projects() {
   const by = oneOf(projectGroupings, search.by);
   const navigate = route.useNavigate();
   const change = (next: Partial<typeof search>) =>
-    void navigate({ search: (before) => ({ ...before, p: undefined, ...next }), replace: true, resetScroll: false });
+    void navigate({
+      search: (before) => ({ ...before, p: undefined, ...next }),
+      replace: true,
+      resetScroll: false,
+    });
   const query = useQuery(overview(scope, { q, state, sort, limit: ALL_PROJECTS }));
   const { items = [], total = 0, facets } = query.data ?? {};
   const isFiltered = q !== undefined || state !== undefined;
@@ -48,11 +52,20 @@ export function Projects() {
       {total > 1 || isFiltered || query.isPlaceholderData ? (
         <div className={style.filters} data-actions>
           <FilterBar
-            search={<SearchBox label={t("projects.search")} value={q ?? ""} search={(text) => change({ q: text })} />}
+            search={
+              <SearchBox
+                label={t("projects.search")}
+                value={q ?? ""}
+                search={(text) => change({ q: text })}
+              />
+            }
           >
             <Select
               aria-label={t("projects.group_by")}
-              data={(["none", ...projectGroupings] as const).map((value) => ({ value, label: t(`projects.group.${value}`) }))}
+              data={(["none", ...projectGroupings] as const).map((value) => ({
+                value,
+                label: t(`projects.group.${value}`),
+              }))}
               value={by ?? "none"}
               onChange={(value) => change({ by: oneOf(projectGroupings, value) })}
               allowDeselect={false}
@@ -64,11 +77,18 @@ export function Projects() {
               choose={(values) => change({ state: values.join(",") })}
               values={projectStates
                 .filter((value) => facets?.state?.[value] || state?.includes(value))
-                .map((value) => ({ value, text: t(`projects.state.${value}`), count: facets?.state?.[value] ?? 0 }))}
+                .map((value) => ({
+                  value,
+                  text: t(`projects.state.${value}`),
+                  count: facets?.state?.[value] ?? 0,
+                }))}
             />
             <Select
               aria-label={t("projects.sort_by")}
-              data={(["state", ...projectSorts] as const).map((value) => ({ value, label: t(`projects.sort.${value}`) }))}
+              data={(["state", ...projectSorts] as const).map((value) => ({
+                value,
+                label: t(`projects.sort.${value}`),
+              }))}
               value={sort ?? "state"}
               onChange={(value) => change({ sort: oneOf(projectSorts, value) })}
               allowDeselect={false}

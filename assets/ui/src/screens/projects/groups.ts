@@ -21,7 +21,12 @@ export function groupsOf(projects: readonly ProjectHealth[], by: ProjectGrouping
   const groups = new Map<string, ProjectGroup>();
   for (const project of projects) {
     const name = project[by]?.name ?? "";
-    const group: ProjectGroup = groups.get(name) ?? { name, title: nameOf(project[by]), state: "ok", projects: [] };
+    const group: ProjectGroup = groups.get(name) ?? {
+      name,
+      title: nameOf(project[by]),
+      state: "ok",
+      projects: [],
+    };
     if (rank(project) < rank(group)) group.state = project.state;
     group.projects.push(project);
     groups.set(name, group);

@@ -45,7 +45,12 @@ describe("the sentence about a project", () => {
 });
 
 it("a share never rounds up to all", () => {
-  expect([0.99999, 2 / 3, 1, 0].map((share) => percent(share, "en"))).toEqual(["99.99%", "66%", "100%", "0%"]);
+  expect([0.99999, 2 / 3, 1, 0].map((share) => percent(share, "en"))).toEqual([
+    "99.99%",
+    "66%",
+    "100%",
+    "0%",
+  ]);
 });
 
 it("a time before midnight has its day", () => {

@@ -49,7 +49,9 @@ export const sinceText = (t: TFunction, language: string, at: string) =>
 /** A link in a channel's message does not tell who pressed it, only the channel. */
 export function handlerText(t: TFunction, handler: Outage["acknowledged"]): string {
   if (!handler) return t("projects.handler.nobody");
-  return t(`projects.handler.${handler.by.startsWith("channel/") ? "channel" : "person"}`, { name: handler.name });
+  return t(`projects.handler.${handler.by.startsWith("channel/") ? "channel" : "person"}`, {
+    name: handler.name,
+  });
 }
 
 /** `HTTP 500 · since 14:02 · Ann is handling it` */

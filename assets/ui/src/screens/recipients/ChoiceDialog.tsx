@@ -29,7 +29,8 @@ export default function ChoiceDialog({ subject: given, add, close }: ChoiceDialo
     ...(offersDefault ? [{ value: DEFAULT, label: t("recipients.default") }] : []),
     ...projects.map((it) => ({ value: `project/${it.name}`, label: titleOf(it) })),
   ];
-  const subject = given ?? selected ?? (offersDefault || subjects.length === 1 ? subjects[0]?.value : undefined);
+  const subject =
+    given ?? selected ?? (offersDefault || subjects.length === 1 ? subjects[0]?.value : undefined);
   return (
     <Dialog opened title={t("recipients.title")} close={close} size={620}>
       {given ? null : (
@@ -50,12 +51,21 @@ export default function ChoiceDialog({ subject: given, add, close }: ChoiceDialo
   );
 }
 
-function ChoiceForm({ subject, add, close }: { subject: string; add: string | undefined; close: () => void }) {
+function ChoiceForm({
+  subject,
+  add,
+  close,
+}: {
+  subject: string;
+  add: string | undefined;
+  close: () => void;
+}) {
   const { t } = useTranslation();
   const [edited, change] = useState<Choice>();
   const [saving, setSaving] = useState<Choice>();
   const stored = useQuery(recipientChoice(subject)).data?.choice;
-  const choice = edited ?? (stored && add ? { ...stored, first: normalized([...stored.first, add]) } : undefined);
+  const choice =
+    edited ?? (stored && add ? { ...stored, first: normalized([...stored.first, add]) } : undefined);
   const submit = (event: FormEvent) => {
     event.preventDefault();
     if (choice) setSaving(choice);

@@ -26,7 +26,9 @@ export default function ChoiceField({ subject, project, edited, change }: Choice
   const choice = edited ?? data.choice;
   const lacksProject = data.subject === "" && project === "";
   const routes = routeWords(t, data.inherited).join("; ");
-  const ifEmpty = lacksProject ? t(subject === "project" ? "recipients.as_default" : "recipients.as_project") : t("recipients.if_empty", { routes });
+  const ifEmpty = lacksProject
+    ? t(subject === "project" ? "recipients.as_default" : "recipients.as_project")
+    : t("recipients.if_empty", { routes });
   return (
     <Stack gap="xs">
       <RecipientSelect

@@ -4,7 +4,9 @@ import { texts } from "../../app/i18n";
 import { useMayChange } from "../../app/session";
 import type { ChoiceDialogProps } from "./ChoiceDialog";
 
-const ChoiceDialog = lazy(async () => (await Promise.all([import("./ChoiceDialog"), texts("recipients")]))[0]);
+const ChoiceDialog = lazy(
+  async () => (await Promise.all([import("./ChoiceDialog"), texts("recipients")]))[0],
+);
 
 export function ChooseButton({ text, ...props }: Omit<ChoiceDialogProps, "close"> & { text: string }) {
   const [isOpen, setOpen] = useState(false);

@@ -33,7 +33,15 @@ interface RecipientSelectProps {
   isSecondary?: boolean;
 }
 
-export function RecipientSelect({ label, project, value, change, field, extra = [], isSecondary }: RecipientSelectProps) {
+export function RecipientSelect({
+  label,
+  project,
+  value,
+  change,
+  field,
+  extra = [],
+  isSecondary,
+}: RecipientSelectProps) {
   const { t, i18n } = useTranslation();
   const [isOpen, setOpen] = useState(false);
   const [addsRotations, addsChannels] = [useMayChange("rotation"), useMayChange("channel")];
@@ -43,7 +51,11 @@ export function RecipientSelect({ label, project, value, change, field, extra = 
     group: t(`recipients.kind.${kind}`),
     items: usable
       .filter(({ id }) => kindOf(id) === kind)
-      .map((it) => ({ value: it.id, label: it.title, disabled: !allows_people && ["contact", "team"].includes(kind) })),
+      .map((it) => ({
+        value: it.id,
+        label: it.title,
+        disabled: !allows_people && ["contact", "team"].includes(kind),
+      })),
   }));
   const unreachable = usable.filter((it) => it.unreachable && value.includes(it.id));
   const set = (recipients: string[]) => {

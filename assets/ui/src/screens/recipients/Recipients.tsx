@@ -17,7 +17,9 @@ export function Recipients() {
   const { t } = useTranslation();
   const query = useQuery(recipientChoices());
   const { project } = useScope();
-  const items = query.data?.items.filter((it) => !project || it.project === project || it.subject === DEFAULT);
+  const items = query.data?.items.filter(
+    (it) => !project || it.project === project || it.subject === DEFAULT,
+  );
   const head = (
     <tr>
       <th>{t("recipients.subject")}</th>
@@ -25,7 +27,11 @@ export function Recipients() {
     </tr>
   );
   return (
-    <Page title={t("recipients.title")} lead={t("recipients.lead")} actions={<ChooseButton text={t("recipients.for_project")} />}>
+    <Page
+      title={t("recipients.title")}
+      lead={t("recipients.lead")}
+      actions={<ChooseButton text={t("recipients.for_project")} />}
+    >
       <Stale query={query} title={t("recipients.failed")} />
       <Card flush>
         {query.isPending ? <Loading /> : null}
@@ -49,7 +55,11 @@ function Row({ item }: { item: RecipientChoice }) {
       <td>
         {subject === DEFAULT ? t("recipients.default") : title}
         <Text size="xs" c="dimmed">
-          {subject.startsWith("project/") ? t("dimension.project") : project ? <ProjectTitle name={project} /> : null}
+          {subject.startsWith("project/") ? (
+            t("dimension.project")
+          ) : project ? (
+            <ProjectTitle name={project} />
+          ) : null}
         </Text>
       </td>
       <td>

@@ -31,7 +31,12 @@ export function receiverFields(recipients: string[]) {
 export const isReusable = ({ labels }: Objects["receiver"]) => !labels?.recipients_of;
 
 /** The receiver of a project for exactly these recipients, with its document if it is new. */
-export function receiverFor(recipients: string[], title: string, project: string, all: Objects["receiver"][]): { name: string; documents: Declared[] } {
+export function receiverFor(
+  recipients: string[],
+  title: string,
+  project: string,
+  all: Objects["receiver"][],
+): { name: string; documents: Declared[] } {
   const key = (ids: string[]) => [...ids].sort().join();
   const same = all.filter((it) => isReusable(it) && key(recipientsOf(it.spec)) === key(recipients));
   const found = same.find(({ spec }) => (spec.project ?? "") === project);

@@ -4,8 +4,16 @@ import type { RecipientRoute } from "../../api/recipients";
 import { effectOf, routeWords } from "./words";
 
 const route = (title: string, more: Partial<RecipientRoute>): RecipientRoute => ({
-  title, origin: "policy", origin_title: "", steps: [], severities: [],
-  partial: false, timed: false, earlier: false, continues: false, unreachable: false,
+  title,
+  origin: "policy",
+  origin_title: "",
+  steps: [],
+  severities: [],
+  partial: false,
+  timed: false,
+  earlier: false,
+  continues: false,
+  unreachable: false,
   ...more,
 });
 const critical = route("NOC", { severities: ["critical"], origin_title: "Site", earlier: true });
@@ -19,7 +27,16 @@ it("names conditions, steps and origins", () => {
 });
 
 it("says what comes before a choice, and what it replaces", () => {
-  const [log, later, all] = [route("Log", { earlier: true, continues: true }), route("Ops", {}), route("All", { earlier: true })];
-  expect(effectOf([critical, log, later])).toEqual({ overridden: [], except: [critical], also: [log], replaced: [later] });
+  const [log, later, all] = [
+    route("Log", { earlier: true, continues: true }),
+    route("Ops", {}),
+    route("All", { earlier: true }),
+  ];
+  expect(effectOf([critical, log, later])).toEqual({
+    overridden: [],
+    except: [critical],
+    also: [log],
+    replaced: [later],
+  });
   expect(effectOf([critical, all])).toMatchObject({ overridden: [critical, all], except: [] });
 });

@@ -109,7 +109,11 @@ export function MachineTable({ machines, projects, file }: MachineTableProps) {
     ...machines.map((it) => [it.title, projectOf(it), ...LOADS.map((load) => rounded(it[load]))]),
   ];
   return (
-    <Card title={t("report.machines")} action={<CsvButton file={file} suffix="-machines" lines={lines} />} flush>
+    <Card
+      title={t("report.machines")}
+      action={<CsvButton file={file} suffix="-machines" lines={lines} />}
+      flush
+    >
       <Table
         label={t("report.machines")}
         head={

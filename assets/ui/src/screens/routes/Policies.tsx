@@ -5,8 +5,8 @@ import { type Objects, titleOf } from "../../api/objects";
 import { Ago } from "../../parts/Ago";
 import { ObjectList, TitleCell } from "../../parts/ObjectList";
 import { ReachLine } from "../../parts/ReachLine";
-import style from "./Routes.module.css";
 import { useReceiverNames } from "../../parts/useReceiverNames";
+import style from "./Routes.module.css";
 
 export function Policies() {
   const { t } = useTranslation();

@@ -5,9 +5,9 @@ import { Row } from "../../parts/form/Row";
 import { AddRow, RemoveRow } from "../../parts/form/RowButtons";
 import { isDuration } from "../../parts/form/rules";
 import { ReceiverSelect } from "../people/ReceiverSelect";
+import { nameOf } from "../recipients/receiver";
 import { emptyStep, type StepDraft } from "./policy";
 import style from "./Routes.module.css";
-import { nameOf } from "../recipients/receiver";
 
 interface PolicyStepsProps {
   steps: StepDraft[];
@@ -46,7 +46,14 @@ export function PolicySteps({ steps, change }: PolicyStepsProps) {
             <ReceiverSelect
               label={t("routes.steps.receiver")}
               value={rotation ? `rotation/${rotation}` : receiver}
-              change={(to) => put(id, to.includes("/") ? { receiver: "", rotation: nameOf(to) } : { receiver: to, rotation: null })}
+              change={(to) =>
+                put(
+                  id,
+                  to.includes("/")
+                    ? { receiver: "", rotation: nameOf(to) }
+                    : { receiver: to, rotation: null },
+                )
+              }
               takesRotation
             />
           </Row>

@@ -7,6 +7,7 @@ import { Card } from "../../parts/Card";
 import { ButtonLink } from "../../parts/links";
 import { Page } from "../../parts/Page";
 import { Tabs, tab as tabClass } from "../../parts/Tabs";
+import { Receivers } from "../people/Receivers";
 import { AdvancedRoutes } from "./AdvancedRoutes";
 import { Inhibitions } from "./Inhibitions";
 import { Intervals } from "./Intervals";
@@ -14,7 +15,6 @@ import { Policies } from "./Policies";
 import { Told } from "./Told";
 import { type RoutesTab, routesTabs } from "./tabs";
 import { Who } from "./Who";
-import { Receivers } from "../people/Receivers";
 
 const route = getRouteApi("/routes");
 /** The kind that a tab is about. */

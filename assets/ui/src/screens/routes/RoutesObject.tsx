@@ -3,12 +3,12 @@ import { useNavigate, useParams } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
 import { Missing } from "../../app/Missing";
 import { ObjectPanel } from "../../parts/form/ObjectPanel";
+import { ReceiverForm } from "../people/ReceiverForm";
 import { InhibitionForm } from "./InhibitionForm";
 import { IntervalForm } from "./IntervalForm";
 import { PolicyForm } from "./PolicyForm";
 import { RouteForm } from "./RouteForm";
 import { type RoutesTab, routesTabs } from "./tabs";
-import { ReceiverForm } from "../people/ReceiverForm";
 
 const tabs: Record<string, RoutesTab> = {
   policy: "policies",

@@ -11,6 +11,7 @@ import { ruleGroupNamed } from "../../api/rules";
 import type { PreviewRange, RuleGroup, Preview as Tried } from "../../api/types";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { Loading } from "../../parts/Loading";
+import { useWhoGets } from "../recipients/lazy";
 import { type Field, faultsOf, type RuleDraft } from "./draft";
 import { RuleForm } from "./RuleForm";
 import style from "./Rules.module.css";
@@ -20,7 +21,6 @@ import { withThreshold } from "./sentence";
 import { useLeaving } from "./useLeaving";
 import { useRuleValidation } from "./useRuleValidation";
 import type { StoredDraft } from "./useStoredDraft";
-import { useWhoGets } from "../recipients/lazy";
 
 const Preview = lazy(async () => ({ default: (await import("./Preview")).Preview }));
 const Changed = lazy(() => import("./Changed"));

@@ -19,12 +19,12 @@ import { Stale } from "../../parts/Stale";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
 import { thresholdLast, watched } from "../../parts/threshold";
+import { WhoGetsCard } from "../recipients/lazy";
 import { Preview } from "./Preview";
 import { RuleExceptions } from "./RuleExceptions";
 import { RuleStateChip } from "./RuleStateChip";
 import style from "./Rules.module.css";
 import { WhoGets } from "./WhoGets";
-import { WhoGetsCard } from "../recipients/lazy";
 
 /** Labels already shown for the rule, or the same across a project. */
 const commonLabels =

@@ -62,7 +62,6 @@ function Pending({ error }: { error: Error | null }) {
 }
 
 function Route({ labels }: { labels: Labels }) {
-  const { t } = useTranslation();
   const query = useQuery({ ...explain({ labels }), retry: false });
   if (query.error || query.data === undefined) return <Pending error={query.error} />;
   const receivers = new Map(

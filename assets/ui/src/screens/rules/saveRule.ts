@@ -1,9 +1,9 @@
 /** A rule becomes a change of the group that holds it. */
 import { apply, type Change, create, type Declared, type Done, replace } from "../../api/changes";
+import type { Choice } from "../../api/recipients";
 import type { Rule, RuleGroup } from "../../api/types";
 import type { RuleDraft } from "./draft";
 import { ruleOf } from "./draft";
-import type { Choice } from "../../api/recipients";
 
 export interface RuleChange {
   documents: Change[];
@@ -15,20 +15,29 @@ export interface RuleChange {
 }
 
 /** `group` is what exists under the draft's group name; `index` the place of the rule in it. */
-export function changeOf(draft: RuleDraft, group: RuleGroup | undefined, index?: number, recipients?: Choice): RuleChange {
+export function changeOf(
+  draft: RuleDraft,
+  group: RuleGroup | undefined,
+  index?: number,
+  recipients?: Choice,
+): RuleChange {
   const after = ruleOf(draft);
   const old = group?.spec.rules ?? [];
   const rules = index === undefined ? [...old, after] : old.map((rule, at) => (at === index ? after : rule));
   const spec = group ? { ...group.spec, rules } : { project: draft.project, rules };
   const document = documentOf(draft.group, group, spec);
-  const chosen = recipients && after.alert ? [{ subject: `rule-group/${draft.group}/${after.alert}`, recipients }] : [];
+  const chosen =
+    recipients && after.alert ? [{ subject: `rule-group/${draft.group}/${after.alert}`, recipients }] : [];
   return {
     documents: [document, ...chosen],
     before: index === undefined ? undefined : old[index],
     after,
     write: (why) => {
-      if (chosen.length > 0) return apply([group ? { ...document, if_match: group.revision } : document, ...chosen], why);
-      return group ? replace("rule-groups", document, group.revision, why) : create("rule-groups", document, why);
+      if (chosen.length > 0)
+        return apply([group ? { ...document, if_match: group.revision } : document, ...chosen], why);
+      return group
+        ? replace("rule-groups", document, group.revision, why)
+        : create("rule-groups", document, why);
     },
   };
 }

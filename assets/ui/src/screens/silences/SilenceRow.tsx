@@ -23,14 +23,21 @@ const acts = [
 ] as const;
 const small = { size: "compact-sm", variant: "default" };
 
-export function SilenceRow({ silence, start }: { silence: ObservedSilence; start: (act: SilenceAct) => void }) {
+export function SilenceRow({
+  silence,
+  start,
+}: {
+  silence: ObservedSilence;
+  start: (act: SilenceAct) => void;
+}) {
   const { t } = useTranslation();
   const { name, state, matchers, missing_on, starts_at, ends_at } = silence;
   const project = matchers.find((it) => it.name === "project" && it.isEqual !== false)?.value;
   const may = useMayChangeThis("silence", { project });
   const [tone, icon] = looks[state];
   const isActive = state === "active";
-  const error = missing_on.length > 0 ? t("silences.missing_on", { nodes: missing_on.join(", ") }) : silence.error;
+  const error =
+    missing_on.length > 0 ? t("silences.missing_on", { nodes: missing_on.join(", ") }) : silence.error;
   const actions = (
     <>
       {state === "expired"
@@ -53,13 +60,20 @@ export function SilenceRow({ silence, start }: { silence: ObservedSilence; start
       kind="silence"
       title={silence.comment || name}
       chip={<Chip tone={tone} icon={icon} text={t(`silences.state.${state}`)} />}
-      notes={[t("silences.by", { name: silence.by }), isActive && t("silences.hides", { count: silence.hides })]}
+      notes={[
+        t("silences.by", { name: silence.by }),
+        isActive && t("silences.hides", { count: silence.hides }),
+      ]}
       actions={may && actions}
     >
       <code>{textsOf(matchers).join(", ")}</code>
       <span>
         {t(`silences.when.${state}`)}{" "}
-        {state === "expired" ? <Ago at={ends_at} /> : <Until at={isActive ? ends_at : starts_at} soon={isActive} />}
+        {state === "expired" ? (
+          <Ago at={ends_at} />
+        ) : (
+          <Until at={isActive ? ends_at : starts_at} soon={isActive} />
+        )}
       </span>
       {isActive && error ? (
         <Text size="xs" c="var(--wk-critical)">

@@ -40,7 +40,9 @@ export function Silences() {
   const filter = (change: Partial<Record<"q" | "state", string>>) =>
     void navigate({ to: ".", search: (before) => ({ ...before, ...change }), replace: true });
   const words = q?.toLowerCase().split(/\s+/) ?? [];
-  const all = items.filter(({ texts }) => words.every((word) => texts.join(" ").toLowerCase().includes(word)));
+  const all = items.filter(({ texts }) =>
+    words.every((word) => texts.join(" ").toLowerCase().includes(word)),
+  );
   const wanted: readonly string[] = state === undefined ? CURRENT : list<SilenceState>(state);
   const shown = all.filter((it) => wanted.includes(it.state));
   return (
@@ -121,7 +123,11 @@ function AddButtons() {
   return (
     <>
       {mayPlan ? (
-        <Button variant="default" leftSection={<IconTool size={16} aria-hidden />} onClick={() => setPlanning(true)}>
+        <Button
+          variant="default"
+          leftSection={<IconTool size={16} aria-hidden />}
+          onClick={() => setPlanning(true)}
+        >
           {t("maintenance.add")}
         </Button>
       ) : null}
@@ -130,7 +136,9 @@ function AddButtons() {
           {t("silences.new")}
         </ButtonLink>
       ) : null}
-      <Suspense>{isPlanning ? <LazyMaintenanceDialog monitors={[]} onClose={() => setPlanning(false)} /> : null}</Suspense>
+      <Suspense>
+        {isPlanning ? <LazyMaintenanceDialog monitors={[]} onClose={() => setPlanning(false)} /> : null}
+      </Suspense>
     </>
   );
 }

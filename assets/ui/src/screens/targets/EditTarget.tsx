@@ -17,7 +17,10 @@ export function EditTarget({ target, close }: { target: Target; close: () => voi
     const added = documents.filter(
       (it) => it.kind !== "target" && it.name !== (it.kind === "project" ? spec.project : spec.job),
     );
-    return apply([...added, ...choices, ...changed.map((it) => ({ ...it, labels, if_match: revision }))], why);
+    return apply(
+      [...added, ...choices, ...changed.map((it) => ({ ...it, labels, if_match: revision }))],
+      why,
+    );
   };
   return (
     <TargetForm

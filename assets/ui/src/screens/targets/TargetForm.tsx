@@ -12,8 +12,8 @@ import { useMayChange, useMayChangeShared, useMayEverywhere } from "../../app/se
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { ProblemBox } from "../../parts/Problem";
-import { type Draft, defaultJob, defaultProject, documentsOf, type Field, faultsOf, nameFor } from "./draft";
 import { useWhoGets } from "../recipients/lazy";
+import { type Draft, defaultJob, defaultProject, documentsOf, type Field, faultsOf, nameFor } from "./draft";
 
 /** An error takes the place of the help: a click on a button must not miss because a line appeared. */
 const ORDER: ("label" | "description" | "error" | "input")[] = ["label", "description", "error", "input"];
@@ -81,7 +81,10 @@ export function TargetForm({ start, fixedName = false, write, said, done, cancel
   const { t } = useTranslation();
   const target = useTarget(start, fixedName);
   const { draft, faults, known, set, choose, leave, words } = target;
-  const who = useWhoGets(fixedName ? `target/${start.name}` : "target", known.projects.includes(draft.project) ? draft.project : "");
+  const who = useWhoGets(
+    fixedName ? `target/${start.name}` : "target",
+    known.projects.includes(draft.project) ? draft.project : "",
+  );
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
   const [taken, setTaken] = useState(false);

@@ -1,5 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { defaultJob, defaultProject, documentsOf, draftOf, emptyDraft, faultsOf, isAddress, nameFor, specOf } from "./draft";
+import {
+  defaultJob,
+  defaultProject,
+  documentsOf,
+  draftOf,
+  emptyDraft,
+  faultsOf,
+  isAddress,
+  nameFor,
+  specOf,
+} from "./draft";
 
 const good = {
   name: "web-1",

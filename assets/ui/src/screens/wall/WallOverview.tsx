@@ -41,7 +41,11 @@ export default function WallOverview({ screen }: { screen: string }) {
       <main className={style.main}>
         <Sentence summary={summaryOf(data)} />
         {firing && firing.items.length > 0 ? (
-          <Card title={t("wall.firing")} note={firing.total > ALERTS ? t("wall.of", { total: firing.total }) : null} flush>
+          <Card
+            title={t("wall.firing")}
+            note={firing.total > ALERTS ? t("wall.of", { total: firing.total }) : null}
+            flush
+          >
             <ul className={home.rows}>
               {firing.items.map((alert) => (
                 <AlertRow key={alert.fingerprint} alert={alert} project={titleOf(alert.project)} />
@@ -52,7 +56,11 @@ export default function WallOverview({ screen }: { screen: string }) {
         <ul className={home.cards} aria-label={t("projects.title")}>
           {data.items.slice(0, PROJECTS).map((project) => (
             <li key={project.project} className={style.project}>
-              <Card title={titleOf(project.project)} note={nameOf(project.owner)} action={<StateChip state={project.state} />}>
+              <Card
+                title={titleOf(project.project)}
+                note={nameOf(project.owner)}
+                action={<StateChip state={project.state} />}
+              >
                 {sentence(t, i18n.language, project)}
               </Card>
             </li>
