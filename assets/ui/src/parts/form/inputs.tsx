@@ -3,12 +3,15 @@ import { MultiSelect, Select, TagsInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { type ObjectKind, objects, titleOf } from "../../api/objects";
+import { useMayChange } from "../../app/session";
 import { tidyMatcher } from "../matchers";
 import type { FieldProps } from "./useFields";
 
 /** The objects of a kind as options; a selected one is included even if it was deleted. */
 function useChoices(kind: ObjectKind, chosen: readonly string[]) {
-  const { data } = useQuery(objects(kind));
+  // Only those who may change channels and secrets may list them.
+  const enabled = useMayChange(kind) || (kind !== "channel" && kind !== "secret");
+  const { data } = useQuery({ ...objects(kind), enabled });
   const known = (data?.items ?? []).map((object) => ({ value: object.name, label: titleOf(object) }));
   const gone = chosen.filter((name) => name !== "" && !known.some(({ value }) => value === name));
   return [...known, ...gone.map((name) => ({ value: name, label: name }))];

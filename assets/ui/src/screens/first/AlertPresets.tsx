@@ -17,7 +17,7 @@ import { useTranslation } from "react-i18next";
 import { explain, routeTree } from "../../api/notifications";
 import { objects } from "../../api/objects";
 import { DEFAULT, recipientChoice } from "../../api/recipients";
-import { ruleGroups, ruleTemplates } from "../../api/rules";
+import { observedRules, ruleGroups, ruleTemplates } from "../../api/rules";
 import type { Labels, RuleTemplate } from "../../api/types";
 import { valuesAt } from "../../api/values";
 import { known } from "../../app/i18n";
@@ -100,7 +100,10 @@ export function AlertPresets({ place, close }: AlertPresetsProps) {
       // Fetched afresh, since another change may just have been made.
       const { items } = await queries.fetchQuery(ruleGroups());
       const jobs = jobsOf(template, samples, except);
-      const watched = watchedBy(template, place, project, jobs, items);
+      // A confined user sees the rules for all projects only in this list.
+      const observed = shared ? [] : (await queries.fetchQuery(observedRules({}, { limit: 1000 }))).items;
+      const forAll = { spec: { project: "", rules: observed.flatMap((it) => it.shared ?? []) } };
+      const watched = watchedBy(template, place, project, jobs, [...items, forAll]);
       const rule = watched.open.length > 0 ? ruleFor(template, place, watched, except) : undefined;
       const labels = { ...place, ...(project === "" ? {} : { project }) };
       const alerts = [...watched.rules, ...(rule ? [rule] : [])];

@@ -55,7 +55,7 @@ export function watchedBy(
   place: Labels,
   project: string,
   jobs: readonly string[],
-  groups: readonly RuleGroup[],
+  groups: readonly Pick<RuleGroup, "spec">[],
 ): Watched {
   const near = groups.filter(({ spec }) => !spec.project || spec.project === project);
   const rules = near.flatMap(({ spec }) => spec.rules).filter((rule) => isLike(rule, template));

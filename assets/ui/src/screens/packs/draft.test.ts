@@ -73,7 +73,7 @@ describe("the form of a pack", () => {
 
   it("is for those who may declare what it declares", () => {
     expect(kindOf(redis)).toBe("exporter");
-    expect(kindOf({ ...redis, program: null })).toBe("rule-group");
+    expect(kindOf({ ...redis, program: null })).toBe("scrape-job");
     expect(kindOf({ ...redis, program: null, fields: [field("targets", "list")] })).toBe("target");
   });
 });

@@ -94,7 +94,6 @@ export function changeOf(pack: Pack, start: Draft, draft: Draft, removed: readon
 export function kindOf({ name, program, fields }: Pack): Kind {
   if (program) return "exporter";
   if (name === "job" || name === "push") return "job";
-  // Its targets set a parameter of the scrape, which only operators of all projects may do.
-  if (name === "dns") return "scrape-job";
-  return fields.some(({ type }) => type === "list") ? "target" : "rule-group";
+  // Only operators of all projects may set a parameter of the scrape, as DNS checks do, or add alerts without a target.
+  return name !== "dns" && fields.some(({ type }) => type === "list") ? "target" : "scrape-job";
 }
