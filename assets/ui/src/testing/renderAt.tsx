@@ -4,6 +4,7 @@ import { QueryClient, QueryClientProvider } from "@tanstack/react-query";
 import { createMemoryHistory, createRootRoute, createRouter, RouterProvider } from "@tanstack/react-router";
 import { render } from "@testing-library/react";
 import type { ReactNode } from "react";
+import { SessionProvider } from "../app/session";
 
 /** Renders a screen that has queries and links as if it were at this URL. */
 export function renderAt(address: string, component: () => ReactNode) {
@@ -12,7 +13,9 @@ export function renderAt(address: string, component: () => ReactNode) {
   render(
     <QueryClientProvider client={new QueryClient()}>
       <MantineProvider env="test">
-        <RouterProvider router={router as never} />
+        <SessionProvider>
+          <RouterProvider router={router as never} />
+        </SessionProvider>
       </MantineProvider>
     </QueryClientProvider>,
   );
