@@ -47,7 +47,7 @@ async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
     let (start, end) = (seconds_ago(7 * DAY_S), seconds_ago(DAY_S));
     let old = site.dir().join("old");
     backfill(&old, (start..end).step_by(usize::try_from(STEP_S).unwrap()));
-    backfill(&old, [seconds_ago(40 * DAY_S)].into_iter());
+    backfill(&old, [seconds_ago(90 * DAY_S)].into_iter());
     let source = contents(&old);
     // Import through the node without a Prometheus, which has to forward everything.
     let node = &site.nodes[(0..3).find(|n| !replicas.contains(n)).unwrap()];
@@ -55,7 +55,7 @@ async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
     let (code, plan) = import(node, &old, &["--dry-run"]);
     assert_eq!((code, count(&plan, "too-old")), (3, 1), "{plan}");
     assert_eq!(plan["series"], json!({"": 1, "bank": 1, "shop": 2}), "{plan}");
-    assert!(plan["notes"][0].as_str().unwrap().contains("prometheus.retention_time=41d"), "{plan}");
+    assert!(plan["notes"][0].as_str().unwrap().contains("prometheus.retention_time=91d"), "{plan}");
     let n_blocks = count(&plan, "import");
     assert!(n_blocks > 2, "{plan}");
     assert_eq!(

@@ -7,7 +7,10 @@ import AlertThreshold from "./AlertThreshold";
 import { documentsOf, draftOf } from "./draft";
 import { MonitorChecks } from "./MonitorChecks";
 
-vi.mock("../../app/session", () => ({ useMayChangeThis: () => true }));
+vi.mock("../../app/session", async (original) => ({
+  ...(await original<object>()),
+  useMayChangeThis: () => true,
+}));
 vi.mock("../../parts/ApplyDialog", () => ({
   ApplyDialog: ({ documents }: { documents: unknown }) => (
     <pre data-testid="saved">{JSON.stringify(documents)}</pre>
