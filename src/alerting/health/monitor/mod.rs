@@ -86,8 +86,9 @@ impl Observation {
             }
         }
         for alerts in by_instance.values_mut() {
-            alerts.sort_by_key(|alert| {
-                (!degrades(alert), severity(&alert.severity) != Some("critical"))
+            alerts.sort_by_key(|&alert| {
+                let is_critical = severity(&alert.severity) == Some("critical");
+                (!degrades(alert), !is_critical, &alert.name, &alert.fingerprint)
             });
         }
         let (open, packs) = (self.catalog.open_windows(now), &*self.catalog.packs);

@@ -24,6 +24,7 @@ use watchkeep_health::{
 use watchkeep_model::spec::RoleName;
 use watchkeep_web::{
     AppState,
+    deps::Deps,
     error::Problem,
     extract::{Query, ScopedDeps},
     language,
@@ -92,11 +93,11 @@ async fn list_outages(
 
     let history = History { replicas: &replicas, state: &declared, catalog: &observation.catalog };
     let starts = optional(Box::pin(history.down_since(&page.items, now()))).await;
-    let worst: Vec<&KnownAlert> = page.items.iter().filter_map(worst_alert).collect();
-    let handlers = assignees(&deps, &worst)?;
+    let handlers = handlers(&deps, &page.items)?;
     let (texts, language) = (AlertTexts::of(&declared), language::of_response(&headers));
     let page = page.map(|status| {
-        let (monitor, alert) = (&status.entry.monitor, worst_alert(&status));
+        let ranked = acknowledged_first(&status.alerts, |it| handlers.contains_key(it));
+        let (monitor, alert) = (&status.entry.monitor, worst_alert(&ranked));
         let measured = starts.get(&monitor.id).map(ToString::to_string);
         CurrentOutage {
             id: monitor.id.clone(),
@@ -113,9 +114,30 @@ async fn list_outages(
     Ok(Json(CurrentOutages { page }))
 }
 
+/// Who has acknowledged the alerts of these monitors, by fingerprint.
+pub(super) fn handlers(
+    deps: &Deps,
+    statuses: &[Status<'_>],
+) -> Result<HashMap<String, Acknowledged>, Problem> {
+    let alerts: Vec<&KnownAlert> = statuses.iter().flat_map(|it| &it.alerts).copied().collect();
+    assignees(deps, &alerts)
+}
+
+/// Within each severity: several alerts can report one outage, and whoever acknowledges one of them handles it.
+pub(super) fn acknowledged_first<'o>(
+    worst_first: &[&'o KnownAlert],
+    is_acknowledged: impl Fn(&str) -> bool,
+) -> Vec<&'o KnownAlert> {
+    let mut alerts = worst_first.to_vec();
+    for peers in alerts.chunk_by_mut(|a, b| a.severity == b.severity) {
+        peers.sort_by_key(|alert| !is_acknowledged(&alert.fingerprint));
+    }
+    alerts
+}
+
 /// The alert that the monitor's page offers to acknowledge, or else a suppressed or pending one.
-fn worst_alert<'o>(status: &Status<'o>) -> Option<&'o KnownAlert> {
-    status.alerts.iter().copied().min_by_key(|alert| alert.state != "firing")
+fn worst_alert<'o>(alerts: &[&'o KnownAlert]) -> Option<&'o KnownAlert> {
+    alerts.iter().copied().min_by_key(|alert| alert.state != "firing")
 }
 
 /// The first monitor of each project, then the second of each. Within a project, those behind a parent come last.
@@ -131,4 +153,25 @@ fn down_in_turns<'o>(mut all: Vec<Status<'o>>, behind: &Behind<'_>) -> Vec<Statu
     }
     turns.sort_by_key(|(turn, _)| *turn);
     turns.into_iter().map(|(_, status)| status).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_outage_is_handled_through_any_of_its_worst_alerts_but_not_a_lesser_one() {
+        let alerts =
+            [("a", "critical"), ("b", "critical"), ("c", "warning")].map(|(id, severity)| {
+                KnownAlert {
+                    fingerprint: id.to_owned(),
+                    severity: severity.to_owned(),
+                    ..KnownAlert::default()
+                }
+            });
+        for (acknowledged, shown) in [("a", "a"), ("b", "b"), ("c", "a")] {
+            let ranked = acknowledged_first(&alerts.each_ref(), |it| it == acknowledged);
+            assert_eq!(worst_alert(&ranked).unwrap().fingerprint, shown);
+        }
+    }
 }

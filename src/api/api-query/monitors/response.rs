@@ -3,6 +3,7 @@
 use super::{
     behind::Behind,
     held_back::{HeldBackBy, ParentAlerts},
+    outages::{acknowledged_first, handlers},
 };
 use serde::Serialize;
 use std::{collections::HashSet, time::Duration};
@@ -177,6 +178,8 @@ pub(super) async fn monitors(
 ) -> Vec<Monitor> {
     let (state, replicas) = (deps.unconfined_state(), deps.replicas());
     let history = History { replicas: &replicas, state: &state, catalog: &observation.catalog };
+    // They only order the alerts, so the states are sent without them too.
+    let handlers = handlers(deps, statuses).unwrap_or_default();
     let statuses: Vec<&Status<'_>> = statuses.iter().collect();
     let (days, usage) =
         tokio::join!(optional(history.day(&statuses, now())), optional(history.usage(&statuses)));
@@ -191,9 +194,10 @@ pub(super) async fn monitors(
         down.retain(|rule| !rule.never);
         let offered = down.is_empty().then(|| rules.offered_pack(status)).flatten();
         let own = &status.entry.monitor;
+        let ranked = acknowledged_first(&status.alerts, |it| handlers.contains_key(it));
         Monitor {
             reason: reason(deps, status, &texts, language),
-            alerts: status.alerts.iter().map(|it| alert(it, &texts, language)).collect(),
+            alerts: ranked.iter().map(|it| alert(it, &texts, language)).collect(),
             behind: behind
                 .parent(&own.id)
                 .map(|it| MonitorParent { id: it.id.clone(), title: it.title.clone() }),
