@@ -85,8 +85,7 @@ test("counts agree everywhere, and the report has the minutes that the websites 
     const read = async (path: string) => (await (await api.get(`/api/v1/${path}`)).json()).items;
     const outage = (await read("outages")).find((it: { title: string }) => it.title === "Gate B");
     const event = (await read(`monitors/${outage.id}/events`)).find((it: { outage: boolean }) => it.outage);
-    // Both are measured in steps of five seconds.
-    expect(Math.abs(Date.parse(outage.since) - Date.parse(event.from))).toBeLessThanOrEqual(5_000);
+    expect(outage.since).toBe(event.from);
     await expect(entry(page, "Alerts")).toContainText("3");
     await picture(page, "counts-overview");
 

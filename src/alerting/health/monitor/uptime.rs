@@ -19,6 +19,8 @@ use watchkeep_model::{UnixMs, maintenance::Window};
 use watchkeep_pack::Packs;
 
 const MAX_STEP_MS: u64 = 60_000;
+/// Each divides a minute, so that an outage begins in the same minute in every period.
+const STEPS_MS: [u64; 4] = [MAX_STEP_MS, 30_000, 10_000, RECENT_STEP_MS];
 /// The last hour has shorter steps, since a step counts in full also where a new monitor had only a part of it.
 const RECENT_MS: u64 = 3_600_000;
 const RECENT_STEP_MS: u64 = 5_000;
@@ -95,7 +97,7 @@ impl History<'_> {
         period: Window,
     ) -> Result<Vec<Uptime>, MetricsError> {
         let length = period.end.since(period.start);
-        let step_ms = (length / MIN_STEPS / 1_000 * 1_000).clamp(1_000, MAX_STEP_MS);
+        let step_ms = STEPS_MS.into_iter().find(|it| it * MIN_STEPS <= length).unwrap_or(1_000);
         let windows = self.catalog.windows(period);
         let mut groups: BTreeMap<Vec<Window>, Vec<usize>> = BTreeMap::new();
         for (at, status) in monitors.iter().enumerate() {
@@ -277,19 +279,26 @@ fn chunks(gap: Window, step_ms: u64, n_steps: u64) -> Vec<Window> {
     chunks
 }
 
+/// Steps are aligned to the clock, so that outages do not move with the time of the request. What remains at the end is
+/// one shorter step.
 fn chunks_with_steps(
     gap: Window,
     end_of_period: UnixMs,
     step_ms: u64,
     n_steps: u64,
 ) -> Vec<(Window, u64)> {
-    let start = UnixMs(end_of_period.0.saturating_sub(RECENT_MS)).clamp(gap.start, gap.end);
-    let short_ms = step_ms.min(RECENT_STEP_MS);
-    let recent = chunks(Window { start, ..gap }, short_ms, n_steps);
-    let end = recent.last().map_or(gap.end, |it| it.start);
-    let earlier =
-        chunks(Window { end, ..gap }, step_ms, n_steps).into_iter().map(|it| (it, step_ms));
-    recent.into_iter().map(|it| (it, short_ms)).chain(earlier).collect()
+    let aligned = |at: u64, step_ms: u64| UnixMs(at - at % step_ms).max(gap.start);
+    let cut = |start, end, step_ms: u64| {
+        chunks(Window { start, end }, step_ms, n_steps).into_iter().map(move |it| (it, step_ms))
+    };
+    let (recent, short_ms) =
+        (end_of_period.0.saturating_sub(RECENT_MS), step_ms.min(RECENT_STEP_MS));
+    let long_end = aligned(recent.min(gap.end.0), step_ms);
+    let short_end = if gap.end.0 > recent { aligned(gap.end.0, short_ms) } else { long_end };
+    cut(short_end, gap.end, gap.end.since(short_end).max(1))
+        .chain(cut(long_end, short_end, short_ms))
+        .chain(cut(gap.start, long_end, step_ms))
+        .collect()
 }
 
 /// An outage fills the end of its first step, and the beginning of its last.
@@ -350,6 +359,20 @@ mod tests {
         let (hour, end) = (RECENT_MS, 3 * RECENT_MS);
         let found = chunks_with_steps(window((0, end)), UnixMs(end), MAX_STEP_MS, MAX_STEPS);
         assert_eq!(found, [(window((2 * hour, end)), 5_000), (window((0, 2 * hour)), 60_000)]);
+    }
+
+    #[test]
+    fn steps_do_not_move_with_the_time_of_the_request() {
+        let (hour, end) = (RECENT_MS, 3 * RECENT_MS);
+        for late in [1, 2_345, 4_999] {
+            let period = window((late, end + late));
+            let expected = [
+                (window((end, end + late)), late),
+                (window((2 * hour, end)), 5_000),
+                (window((60_000, 2 * hour)), 60_000),
+            ];
+            assert_eq!(chunks_with_steps(period, period.end, MAX_STEP_MS, MAX_STEPS), expected);
+        }
     }
 
     #[test]
