@@ -113,8 +113,11 @@ impl Status<'_> {
         let error = self.scrape.and_then(|scrape| scrape.error.as_deref()).unwrap_or_default();
         let has_exporter = self.entry.monitor.source.kind == Kind::Exporter;
         let is_device = has_exporter && self.monitor_type() == MonitorType::Device;
-        // The scrape port gives a refused SNMP login this status.
-        if is_device && error.contains("HTTP status 403") {
+        if error.is_empty() {
+            // The error of a past scrape is not kept.
+            UNREADABLE
+        } else if is_device && error.contains("HTTP status 403") {
+            // The scrape port gives a refused SNMP login this status.
             (
                 "The device refuses the login: the user name, a password or a protocol is wrong",
                 "设备拒绝登录：用户名、密码或协议有误",
@@ -131,20 +134,20 @@ impl Status<'_> {
             ("The exporter or its host does not respond", "采集器或其所在主机没有响应")
         } else if error.contains("connection refused") {
             ("The connection is refused", "连接被拒绝")
-        } else if error.is_empty()
-            || ["deadline exceeded", "no route to host", "status 502"]
-                .iter()
-                .any(|it| error.contains(it))
+        } else if ["deadline exceeded", "no route to host", "status 502"]
+            .iter()
+            .any(|it| error.contains(it))
         {
             ("Does not respond", "没有响应")
         } else if error.contains("no such host") {
             ("The name cannot be resolved", "无法解析域名")
         } else {
-            ("Its metrics cannot be read", "无法读取它的指标")
+            UNREADABLE
         }
     }
 }
 
+const UNREADABLE: (&str, &str) = ("Its metrics cannot be read", "无法读取它的指标");
 const CHECK_FAILS: (&str, &str) = ("The check fails", "检查未通过");
 
 impl Entry {

@@ -88,7 +88,7 @@ fn a_scrape_alone_shows_neither_a_website_nor_a_database_to_be_up() {
     assert_eq!(case.of("db-1"), "up machine: Responds");
     let case = Case { failed_scrapes: &["site", "cache"], ..Case::default() };
     assert_eq!(case.of("site"), "unknown website: Not checked: the prober does not respond");
-    assert_eq!(case.of("cache"), "down database: The exporter or its host does not respond");
+    assert_eq!(case.of("cache"), "down database: Its metrics cannot be read");
     assert_eq!(case.of("db-1"), "up machine: Responds");
 }
 
@@ -153,4 +153,10 @@ fn an_alert_degrades_its_monitor_even_if_it_is_silenced() {
         assert_eq!(case.of("db-1"), expected);
         assert_eq!(case.of("cache"), "up database: Responds");
     }
+}
+
+#[test]
+fn a_failed_scrape_without_its_error_claims_no_cause() {
+    let case = Case { failed_scrapes: &["imported"], ..Case::default() };
+    assert_eq!(case.of("imported"), "down application: Its metrics cannot be read");
 }
