@@ -32,6 +32,7 @@ pub struct TitledName {
 pub struct Project {
     pub name: String,
     pub department: Option<TitledName>,
+    /// Its own, or else its department's. The label `owner` is not inherited, since it grants access.
     pub owner: Option<TitledName>,
     pub team: Option<TitledName>,
     /// Its dimension labels.
@@ -106,10 +107,12 @@ impl DeclaredProjects {
 }
 
 fn project(state: &DeclaredState, name: &str, spec: spec::Project) -> Project {
+    let department = spec.department.as_deref().and_then(|it| state.get(Kind::Department, it));
+    let owner = spec.owner.or_else(|| department?.spec::<spec::Department>()?.owner.clone());
     Project {
         name: name.to_owned(),
         department: spec.department.map(|name| titled(state, Kind::Department, name)),
-        owner: spec.owner.map(|name| titled(state, Kind::Contact, name)),
+        owner: owner.map(|name| titled(state, Kind::Contact, name)),
         team: spec.team.map(|name| titled(state, Kind::Team, name)),
         labels: state.project_labels(name),
         ..Project::default()

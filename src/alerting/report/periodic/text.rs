@@ -231,6 +231,22 @@ Machines (average / peak)
     }
 
     #[test]
+    fn a_project_without_an_owner_has_that_of_its_department() {
+        let mut state = fixture::empty();
+        fixture::put(&mut state, Kind::Department, "retail", json!({"owner": "olga"}));
+        fixture::put(
+            &mut state,
+            Kind::Project,
+            "shop",
+            json!({"department": "retail", "owner": "ann"}),
+        );
+        fixture::put(&mut state, Kind::Project, "till", json!({"department": "retail"}));
+        let declared = DeclaredProjects::of(&state);
+        let owners = declared.projects.iter().filter_map(|it| it.owner.as_ref());
+        assert_eq!(owners.map(|it| it.name.as_str()).collect::<Vec<_>>(), ["ann", "olga"]);
+    }
+
+    #[test]
     fn projects_can_be_grouped_by_owner_and_written_in_chinese() {
         let spec =
             json!({"receiver": "r", "schedule": "weekly", "group_by": "owner", "language": "zh"});
