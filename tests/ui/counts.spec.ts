@@ -78,8 +78,8 @@ test("counts agree everywhere, and the report has the minutes that the websites 
 
   await test.step("overview, lists, project, report and command line agree", async () => {
     await page.goto("/");
-    await expect(page.getByRole("status").filter({ hasText: "critical alerts" })).toContainText(/2 critical.*1 warning.*3 monitors are down.*1 monitor is up/);
-    await expect(row("Projects", "Default")).toContainText(/1 \/ 6.*2 critical.*1 non-critical/);
+    await expect(page.getByRole("status").filter({ hasText: "critical alerts" })).toContainText(/2 critical.*1 warning.*3 monitors are down.*2 monitors are up/);
+    await expect(row("Projects", "Default")).toContainText(/2 \/ 6.*2 critical.*1 non-critical/);
     await expect(row("Projects", "Default")).toContainText(/Shop A HTTP 500 · since [^·]+ · nobody is handling it/);
     await expect(row("Projects", "Default")).toContainText("depends on Gate B");
     const read = async (path: string) => (await (await api.get(`/api/v1/${path}`)).json()).items;
@@ -104,7 +104,7 @@ test("counts agree everywhere, and the report has the minutes that the websites 
 
     await page.goto("/projects/default");
     await expect(page.getByRole("status").first()).toContainText("3 of 6 monitors are down");
-    await expect(page.getByRole("definition").filter({ hasText: "1 / 6" })).toBeVisible();
+    await expect(page.getByRole("definition").filter({ hasText: "2 / 6" })).toBeVisible();
     await expect(page.getByRole("definition").filter({ hasText: "2 critical" })).toContainText("1 non-critical");
 
     await page.goto("/report");

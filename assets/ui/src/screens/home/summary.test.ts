@@ -41,6 +41,10 @@ describe("the sentence of the overview", () => {
     expect(mood({ up: 3 }, {})).toBe("good");
   });
 
+  it("counts a monitor that works but has an alert as up", () => {
+    expect(summarise(monitors({ up: 2, degraded: 1 }), firing({ warning: 1 }), status()).up).toBe(3);
+  });
+
   it("leads to the first target where there is none", () => {
     expect(mood({}, {})).toBe("empty");
     expect(mood({ maintenance: 1 }, {})).toBe("good");

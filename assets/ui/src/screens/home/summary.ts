@@ -35,11 +35,11 @@ export function summarise(monitors: MonitorPage, firing: Alerts, status: Status)
     info,
     down: health.down,
     unknown: health.unknown,
-    up: health.up,
+    up: health.up + health.degraded,
     faults: status.faults.length,
   };
   const mood = moodOf(counts, status.cluster.quorum && canAlert(status));
-  return { mood: mood === "empty" && health.maintenance + health.degraded > 0 ? "good" : mood, ...counts };
+  return { mood: mood === "empty" && health.maintenance > 0 ? "good" : mood, ...counts };
 }
 
 /** `isAlerting`: rules are evaluated, and alerts are received. */

@@ -4,7 +4,7 @@ import { useTranslation } from "react-i18next";
 import type { ProjectHealth } from "../../api/types";
 import { Bars } from "../../parts/Spark";
 import style from "./Projects.module.css";
-import { monitorCount, upCount } from "./words";
+import { monitorCount } from "./words";
 
 export function UpCount({ of: { targets } }: { of: ProjectHealth }) {
   const { t } = useTranslation();
@@ -12,7 +12,7 @@ export function UpCount({ of: { targets } }: { of: ProjectHealth }) {
   if (total === 0) return <span className={style.quiet}>{t("projects.none")}</span>;
   return (
     <span data-bad={targets.down > 0 || undefined} className={style.count}>
-      {t("projects.up_of", { up: upCount(targets), total })}
+      {t("projects.up_of", { up: targets.up, total })}
     </span>
   );
 }

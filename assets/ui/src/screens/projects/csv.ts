@@ -3,7 +3,7 @@
 import type { TFunction } from "i18next";
 import type { ProjectHealth } from "../../api/types";
 import { csv } from "../../parts/csv";
-import { nameOf, upCount } from "./words";
+import { nameOf } from "./words";
 
 export function reportOf(t: TFunction, projects: readonly ProjectHealth[]): string {
   const head = [
@@ -33,7 +33,7 @@ export function reportOf(t: TFunction, projects: readonly ProjectHealth[]): stri
     nameOf(project.team),
     project.environment ?? "",
     t(`projects.state.${project.state}`),
-    upCount(project.targets),
+    project.targets.up,
     project.targets.down,
     project.targets.unknown,
     project.alerts.critical,

@@ -8,9 +8,6 @@ type HealthSummary = Pick<ProjectHealth, "why" | "targets" | "alerts" | "critica
 export const monitorCount = ({ up, down, unknown, maintenance = 0 }: HealthSummary["targets"]) =>
   up + down + unknown + maintenance;
 
-/** As in the list of monitors: the API counts the degraded ones among those that are up. */
-export const upCount = ({ up, degraded = 0 }: HealthSummary["targets"]) => up - degraded;
-
 /** One phrase per reason for the state, worst first; empty when healthy. */
 function reasons(t: TFunction, language: string, project: HealthSummary): string[] {
   const total = monitorCount(project.targets);
@@ -34,7 +31,7 @@ export function sentence(t: TFunction, language: string, project: HealthSummary)
 
 /** The text for a healthy project; informational alerts are still mentioned. */
 function wellWords(t: TFunction, { targets, alerts }: Pick<HealthSummary, "targets" | "alerts">): string {
-  const [up, maintenance] = [upCount(targets), targets.maintenance ?? 0];
+  const { up, maintenance = 0 } = targets;
   const parts = [
     up > 0 ? t("projects.well", { count: up }) : maintenance > 0 ? "" : t("projects.well_rules"),
     maintenance > 0 ? t("projects.in_maintenance", { count: maintenance }) : "",

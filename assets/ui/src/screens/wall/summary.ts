@@ -1,7 +1,6 @@
 /** Summarises all projects in the home page's terms. */
 import type { Overview } from "../../api/types";
 import { moodOf, type Summary } from "../home/summary";
-import { upCount } from "../projects/words";
 
 type Seen = Pick<Overview, "items" | "elsewhere" | "as_of" | "alertmanager">;
 
@@ -16,7 +15,7 @@ export function summaryOf({ items, elsewhere, as_of, alertmanager }: Seen): Summ
   for (const { targets } of items) {
     counts.down += targets.down;
     counts.unknown += targets.unknown;
-    counts.up += upCount(targets);
+    counts.up += targets.up;
   }
   return { mood: moodOf(counts, Boolean(as_of) && alertmanager), ...counts };
 }
