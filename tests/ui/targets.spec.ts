@@ -45,7 +45,7 @@ async function oneUp(api: APIRequestContext): Promise<Seen> {
 }
 
 async function fill(page: Page, target: Omit<Seen, "labels">, name: string, label: string) {
-  const form = page.getByRole("dialog", { name: "Add target" });
+  const form = page.getByRole("dialog", { name: "Add metrics endpoint" });
   await form.getByRole("combobox", { name: "Addresses" }).fill(target.address);
   await form.getByRole("combobox", { name: "Addresses" }).press("Enter");
   await form.getByRole("combobox", { name: "Scrape job" }).fill(target.job);
@@ -62,9 +62,9 @@ test("a target is added, seen scraped, deleted, and brought back", LONG, async (
   const name = fresh("portal");
 
   await page.goto("/targets");
-  await page.getByRole("link", { name: "Add target" }).click();
+  await page.getByRole("link", { name: "Add metrics endpoint" }).click();
   await saveBy(page, () => fill(page, like, name, `via=${name}`));
-  await expect(page.getByText(`Target ${name} was added.`)).toBeVisible();
+  await expect(page.getByText(`Metrics endpoint ${name} was added.`)).toBeVisible();
   await expect(page.getByRole("dialog", { name })).toBeVisible();
   await page.keyboard.press("Escape");
   await expect(page.getByRole("dialog")).toBeHidden();
@@ -115,7 +115,7 @@ test("what somebody else changes shows up by itself", async ({ page, api }) => {
 
 test("a form says what is wrong beside the field before it asks the server", LONG, async ({ page }) => {
   await page.goto("/targets/new");
-  const form = page.getByRole("dialog", { name: "Add target" });
+  const form = page.getByRole("dialog", { name: "Add metrics endpoint" });
   await form.getByRole("button", { name: "Save", exact: true }).click();
   await expect(form.getByText("Enter at least one address.")).toBeVisible();
   await expect(form.getByRole("combobox", { name: "Addresses" })).toBeFocused();

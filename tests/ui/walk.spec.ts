@@ -108,7 +108,7 @@ async function addTarget(walk: Walk) {
     await expect(page.getByRole("link", { name: /^Website/ })).toBeVisible();
     await hand.fill(page.getByRole("searchbox", { name: "Search what can be monitored" }), "endpoint");
     await hand.press(page.getByRole("link", { name: /^Metrics endpoint/ }));
-    const form = page.getByRole("dialog", { name: "Add target" });
+    const form = page.getByRole("dialog", { name: "Add metrics endpoint" });
     await expect(form.getByRole("combobox", { name: "Addresses" })).toBeFocused();
     await hand.fill(form.getByRole("combobox", { name: "Addresses" }), address);
     await page.keyboard.press("Enter");

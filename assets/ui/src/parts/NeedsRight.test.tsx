@@ -45,7 +45,7 @@ async function open(path: string, title: string, onPage: boolean) {
 describe("the form of something new", () => {
   it.each([
     ["/targets/add", "Add many targets", true, forTargets],
-    ["/targets/new", "Add target", false, forTargets],
+    ["/targets/new", "Add metrics endpoint", false, forTargets],
     ["/exporters/new", "Install an exporter", false, "Operator"],
     ["/sources/new", "Add source", false, "Operator"],
     ["/remote-storages/new", "Add remote storage", false, "Operator"],

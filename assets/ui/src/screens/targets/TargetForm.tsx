@@ -13,7 +13,16 @@ import { ApplyDialog } from "../../parts/ApplyDialog";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { ProblemBox } from "../../parts/Problem";
 import { useWhoGets } from "../recipients/lazy";
-import { type Draft, defaultJob, defaultProject, documentsOf, type Field, faultsOf, nameFor } from "./draft";
+import {
+  addressOf,
+  type Draft,
+  defaultJob,
+  defaultProject,
+  documentsOf,
+  type Field,
+  faultsOf,
+  nameFor,
+} from "./draft";
 
 /** An error takes the place of the help: a click on a button must not miss because a line appeared. */
 const ORDER: ("label" | "description" | "error" | "input")[] = ["label", "description", "error", "input"];
@@ -139,7 +148,7 @@ export function TargetForm({ start, fixedName = false, write, said, done, cancel
           placeholder={draft.addresses.length === 0 ? t("targets.form.addresses_example") : ""}
           splitChars={[",", " ", "\n", "\t", ";"]}
           value={draft.addresses}
-          onChange={(addresses) => set({ addresses })}
+          onChange={(texts) => set({ addresses: draft.isProbed ? texts : [...new Set(texts.map(addressOf))] })}
           onBlur={() => leave("addresses")}
           acceptValueOnBlur
           data-autofocus

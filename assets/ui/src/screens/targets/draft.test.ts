@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import {
+  addressOf,
   defaultJob,
   defaultProject,
   documentsOf,
@@ -80,4 +81,11 @@ it("edits a website without refusing its URL or losing its check", () => {
   const draft = draftOf("shop", spec as Parameters<typeof draftOf>[1]);
   expect(faultsOf(draft)).toEqual({});
   expect(specOf(draft)).toEqual(spec);
+});
+
+it("takes the address from a pasted URL, unless a part of it would be lost", () => {
+  expect(addressOf("http://192.0.2.61:9100/metrics")).toBe("192.0.2.61:9100");
+  expect(addressOf("http://[::1]/")).toBe("[::1]:80");
+  for (const url of ["https://a:1/metrics", "http://a:1/stats", "http://a:1/metrics?b", "http://u@a:1"])
+    expect(addressOf(url)).toBe(url);
 });
