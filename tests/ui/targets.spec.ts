@@ -119,9 +119,9 @@ test("a form says what is wrong beside the field before it asks the server", LON
   await form.getByRole("button", { name: "Save", exact: true }).click();
   await expect(form.getByText("Enter at least one address.")).toBeVisible();
   await expect(form.getByRole("combobox", { name: "Addresses" })).toBeFocused();
-  await form.getByRole("combobox", { name: "Addresses" }).fill("http://10.0.0.5/metrics");
+  await form.getByRole("combobox", { name: "Addresses" }).fill("https://10.0.0.5/stats");
   await form.getByRole("combobox", { name: "Addresses" }).press("Enter");
-  await expect(form.getByText("Write addresses as host:port")).toBeVisible();
+  await expect(form.getByText("Write host:port")).toBeVisible();
   await expectAccessible(page);
 });
 

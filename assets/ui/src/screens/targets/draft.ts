@@ -45,7 +45,7 @@ export function isAddress(text: string): boolean {
   return found !== null && port > 0 && port < 65_536;
 }
 
-/** `host:port` of a pasted URL. Another scheme or path needs a label, so such a URL stays as it is. */
+/** `host:port` of a pasted URL. Another scheme or path needs its own scrape job, so such a URL stays as it is. */
 export function addressOf(text: string): string {
   const host = /^http:\/\/([^/?#@]+)(\/|\/metrics)?$/.exec(text)?.[1];
   return host === undefined ? text : ([host, `${host}:80`].find(isAddress) ?? text);
