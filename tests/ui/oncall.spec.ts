@@ -134,5 +134,5 @@ test("an unused rotation says so, and one dialog sends a project's alerts there"
   await expect(page.getByRole("dialog")).toHaveCount(0);
   await expect(card.getByText("No alerts go here yet.")).toBeHidden();
   await page.getByRole("link", { name: "Who is notified" }).click();
-  await expect(page.getByText(`${name}, then after 10m ${bo}`)).toBeVisible();
+  await expect(page.getByText(`${name}; after 10 minutes without acknowledgement, ${bo}`)).toBeVisible();
 });

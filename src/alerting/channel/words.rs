@@ -95,9 +95,19 @@ pub(super) const fn message(language: Language) -> &'static str {
     }
 }
 
+/// Whether a receiver's name means anything to a reader. Generated ones do not, and a channel's test has none.
+pub(super) fn is_readable(receiver: &str) -> bool {
+    let generated = ["who.", "then.", "subscriber/"];
+    !receiver.is_empty() && !generated.iter().any(|prefix| receiver.starts_with(prefix))
+}
+
 /// The headline of a test.
 pub(super) fn test_headline(language: Language, to: &str) -> String {
     match language {
+        Language::En if !is_readable(to) => {
+            "TEST: this is a test message; no alert is firing".to_owned()
+        }
+        Language::Zh if !is_readable(to) => "测试：这是一条测试消息，并没有告警".to_owned(),
         Language::En => format!("TEST: this is a test message to {to}; no alert is firing"),
         Language::Zh => format!("测试：有人请求向 {to} 发送消息，并没有告警"),
     }
@@ -244,11 +254,9 @@ pub(super) fn n_ended(language: Language, first: &AlertView, n: usize) -> String
 /// Ends a mail.
 pub(super) fn footer(language: Language, data: &Notification) -> String {
     let (to, cluster) = (&data.receiver, &data.cluster);
-    // The generated name of a choice's receiver means nothing to the reader.
-    let is_generated = to.starts_with("who.") || to.starts_with("then.");
     match language {
-        Language::En if is_generated => format!("Sent by cluster {cluster}"),
-        Language::Zh if is_generated => format!("由集群 {cluster} 发送"),
+        Language::En if !is_readable(to) => format!("Sent by cluster {cluster}"),
+        Language::Zh if !is_readable(to) => format!("由集群 {cluster} 发送"),
         Language::En => format!("Sent to {to} by cluster {cluster}"),
         Language::Zh => format!("由集群 {cluster} 发送给 {to}"),
     }
@@ -386,6 +394,16 @@ pub(super) const fn link(language: Language, target: LinkTarget) -> &'static str
 mod tests {
     use super::*;
     use crate::testing::messages::alert;
+
+    #[test]
+    fn a_test_names_no_missing_or_generated_receiver() {
+        for to in ["", "who.project.shop", "then.project.shop", "subscriber/mei"] {
+            assert_eq!(
+                test_headline(Language::En, to),
+                "TEST: this is a test message; no alert is firing"
+            );
+        }
+    }
 
     #[test]
     fn the_acknowledging_user_is_named_after_the_times() {

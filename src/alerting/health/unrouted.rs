@@ -1,7 +1,8 @@
-//! Alerts that reach no receiver: those that fire, and those that a change would set up. Pure.
+//! Alerts that reach nobody: those that fire, and those that a change would set up. Pure.
 
 use super::{alert::KnownAlert, receivers::alert_labels};
 use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_admission::recipients::{lacks_addresses, title};
 use watchkeep_model::{
     Kind, Resource, UnixMs,
     cluster::DeclaredState,
@@ -14,8 +15,8 @@ use watchkeep_pack::PACK;
 use watchkeep_render::routing::{self, Matching};
 
 const CODE: &str = "WK-5020";
-const ADVICE: &str =
-    "add a policy or route, or set `alertmanager.default_receiver` in the settings";
+const ADVICE: &str = "check that the recipients have addresses, add a policy or route, or set \
+    `alertmanager.default_receiver` in the settings";
 /// The most alerts that a message names.
 const MAX_NAMED: usize = 5;
 
@@ -40,12 +41,32 @@ impl Unrouted {
     }
 }
 
-/// One fault for each project with firing alerts that Alertmanager routes to no receiver.
+/// The fault of default recipients without an address, whether or not an alert fires.
+#[must_use]
+pub fn default_fault(state: &DeclaredState) -> Option<Fault> {
+    let name = state.settings().alertmanager.default_receiver.as_deref()?;
+    let receiver = state.get(Kind::Receiver, name)?;
+    lacks_addresses(state, name).then(|| Fault {
+        code: CODE.to_owned(),
+        object: "settings/default".to_owned(),
+        message: format!(
+            "the default recipients ({}) cannot be notified: add an address or a mail channel, or \
+             choose others",
+            title(state, Kind::Receiver, name)
+        ),
+        since: receiver.updated,
+    })
+}
+
+/// One fault for each project with firing alerts that go to no receiver with an address.
 #[must_use]
 pub fn faults(state: &DeclaredState, alerts: &[KnownAlert]) -> Vec<Fault> {
     let mut by_project: BTreeMap<&str, Vec<&KnownAlert>> = BTreeMap::new();
     for alert in alerts {
-        if alert.state == "firing" && alert.receivers.is_empty() && wants_receiver(&alert.labels) {
+        if alert.state == "firing"
+            && alert.receivers.iter().all(|it| lacks_addresses(state, it))
+            && wants_receiver(&alert.labels)
+        {
             let is_declared = state.get(Kind::Project, &alert.project).is_some();
             by_project
                 .entry(if is_declared { &alert.project } else { "" })
@@ -73,9 +94,13 @@ pub fn faults(state: &DeclaredState, alerts: &[KnownAlert]) -> Vec<Fault> {
 /// label that only the series have, such as `instance`, counts as reaching its receiver.
 #[must_use]
 pub fn planned(state: &DeclaredState, changed: &[&Resource]) -> Vec<Unrouted> {
+    let affects_default =
+        changed.iter().any(|it| matches!(it.kind, Kind::Settings | Kind::Receiver | Kind::Channel));
+    let default = default_fault(state).filter(|_| affects_default).map(|_| (None, Labels::new()));
     let sources: BTreeSet<(Option<&String>, Labels)> = changed
         .iter()
         .flat_map(|it| series_dimensions(state, it).into_iter().map(|of| (it.labels.get(PACK), of)))
+        .chain(default)
         .collect();
     let groups: Vec<&&Resource> = changed.iter().filter(|it| it.kind == Kind::RuleGroup).collect();
     if sources.is_empty() && groups.is_empty() {
@@ -93,7 +118,8 @@ pub fn planned(state: &DeclaredState, changed: &[&Resource]) -> Vec<Unrouted> {
             None if DIMENSIONS.contains(&name) => dimensions.is_none(),
             None => name != "severity",
         };
-        if wants_receiver(&labels) && matching.possible_receivers(&labels, &is_unknown).is_empty() {
+        let receivers = matching.possible_receivers(&labels, &is_unknown);
+        if wants_receiver(&labels) && receivers.iter().all(|it| lacks_addresses(state, it)) {
             let project = labels.remove("project").unwrap_or_default();
             found.entry(project).or_default().extend(labels.remove("alertname"));
         }

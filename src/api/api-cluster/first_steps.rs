@@ -7,6 +7,7 @@ use axum::extract::State;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy};
+use watchkeep_admission::recipients::lacks_addresses;
 use watchkeep_backup::schedule::BACKED_UP_ROW;
 use watchkeep_base::clock::now;
 use watchkeep_model::{
@@ -70,7 +71,7 @@ impl FirstSteps {
             monitored: [Kind::Host, Kind::Target]
                 .iter()
                 .any(|kind| declared.of(*kind).next().is_some()),
-            receiver: first_receiver(&tree)
+            receiver: first_receiver(&declared, &tree)
                 .filter(|_| routes_all(&declared, &tree))
                 .map(str::to_owned),
             arrived: exists(ARRIVED)?,
@@ -83,20 +84,22 @@ impl FirstSteps {
     }
 }
 
-fn first_receiver(branch: &Branch) -> Option<&str> {
-    branch.receiver.as_deref().or_else(|| branch.children.iter().find_map(first_receiver))
+fn first_receiver<'a>(state: &DeclaredState, branch: &'a Branch) -> Option<&'a str> {
+    let own = branch.receiver.as_deref().filter(|it| !lacks_addresses(state, it));
+    own.or_else(|| branch.children.iter().find_map(|it| first_receiver(state, it)))
 }
 
 /// Whether a critical alert about each monitor can reach a receiver.
 fn routes_all(state: &DeclaredState, tree: &Branch) -> bool {
     let Ok(matching) = routing::Matching::of(tree) else { return false };
+    let is_usable = |receiver: &str| !lacks_addresses(state, receiver);
     let is_routed = |monitor: &monitor::Monitor| {
         let mut labels = monitor.labels.clone();
         labels.insert("severity".to_owned(), "critical".to_owned());
-        !matching.possible_receivers(&labels, &|name| name == "alertname").is_empty()
+        matching.possible_receivers(&labels, &|name| name == "alertname").into_iter().any(is_usable)
     };
     // The default receiver takes whatever is left.
-    tree.receiver.is_some() || monitor::all(state).iter().all(is_routed)
+    tree.receiver.as_deref().is_some_and(is_usable) || monitor::all(state).iter().all(is_routed)
 }
 
 /// Whether there is still an administrator if one's password is lost.

@@ -21,14 +21,16 @@ export function PlanView({ plan, words }: { plan: Plan; words?: readonly string[
   const { t } = useTranslation();
   const { called, within } = useKindWords();
   const changes = plan.changes.filter((change) => change.action !== "unchanged");
-  const named =
-    words ??
-    changes.slice(0, NAMED).map((change) =>
-      t(`plan.${change.action as "create" | "update" | "delete"}`, {
-        object: called(change.kind, change.name),
-      }),
-    );
-  const rest = words === undefined ? changes.length - named.length : 0;
+  // A choice of recipients is stored as several objects with generated names.
+  const sentences = new Set<string>(
+    changes.map(({ action, kind, name }) =>
+      /^(receiver|policy)\/(who|then)\./.test(`${kind}/${name}`)
+        ? t("plan.recipients")
+        : t(`plan.${action as "create" | "update" | "delete"}`, { object: called(kind, name) }),
+    ),
+  );
+  const named = words ?? [...sentences].slice(0, NAMED);
+  const rest = words === undefined ? sentences.size - named.length : 0;
   return (
     <Stack gap="sm">
       <Refused plan={plan} />

@@ -52,7 +52,9 @@ describe("who is notified before and after a change", () => {
 
   it("names a new step, and no channels that stay", () => {
     const after = [receiver("Ops", { steps: [{ after: "10m", title: "Ann" }] })];
-    expect(words({ before: [receiver("Ops")], after })).toContain("Ops → Ops (then after 10m Ann)");
+    expect(words({ before: [receiver("Ops")], after })).toContain(
+      "Ops → Ops (after 10 minutes without acknowledgement, Ann)",
+    );
   });
 
   it("counts the projects that are too many to name", () => {

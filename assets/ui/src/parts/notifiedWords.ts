@@ -1,5 +1,5 @@
 /** Who is notified before and after a change, in words: `Critical (shop): On call → Team Retail`. */
-import type { TFunction } from "i18next";
+import i18next, { type TFunction } from "i18next";
 import type { NotifiedLine, NotifiedReceiver } from "../api/types";
 import { severityOf } from "./severity";
 
@@ -54,9 +54,17 @@ function receiverWords(
 ): string {
   const more = [
     ...(withChannels && channels.some((it) => it !== title) ? [join(channels)] : []),
-    ...steps.map((step) => t("plan.notified.step", { after: step.after, title: step.title })),
+    ...steps.map((step) => t("plan.notified.step", { after: delayWords(step.after), title: step.title })),
     ...(within.length > 0 ? [t("plan.notified.within", { times: join(within) })] : []),
     ...(except.length > 0 ? [t("plan.notified.except", { times: join(except) })] : []),
   ];
   return more.length === 0 ? title : t("plan.notified.receiver", { title, more: more.join("; ") });
+}
+
+/** `10m` as "10 minutes". A delay of several units stays as it is. */
+export function delayWords(delay: string): string {
+  const [, count, letter] = /^(\d+)([smhd])$/.exec(delay) ?? [];
+  const unit = ["second", "minute", "hour", "day"].find((it) => it[0] === letter);
+  if (unit === undefined) return delay;
+  return Number(count).toLocaleString(i18next.language, { style: "unit", unit, unitDisplay: "long" });
 }

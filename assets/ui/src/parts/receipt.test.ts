@@ -36,3 +36,7 @@ test("whoever was told has no prefix of the API", () => {
   const words = receivers.map((name) => receiverWords(i18next.t, name));
   expect(words).toEqual(["ops", "On call · night", "li", "The admins", ""]);
 });
+
+test("a generated name is not shown", () => {
+  expect(receiverWords(i18next.t, "then.project.shop")).toBe("Chosen recipients");
+});

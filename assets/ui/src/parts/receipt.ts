@@ -31,8 +31,9 @@ export const sentAt = (receipt: Receipt) => receipt.ended ?? receipt.attempts.at
  * `role/admin` as the admins.
  */
 export function receiverWords(t: TFunction, receiver: string): string {
-  // Confined accounts cannot look up its title.
+  // Confined accounts cannot look up its title, and a removed choice has none.
   if (receiver === "who.settings.default") return t("receipt.default");
+  if (/^(who|then)\./.test(receiver)) return t("receipt.chosen");
   const [kind, name] = receiver.split("/");
   if (name === undefined) return receiver;
   if (kind === "role") return t("receipt.admins");

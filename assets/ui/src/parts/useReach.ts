@@ -93,7 +93,7 @@ export function recipients(
     ends.topic ?? "",
     ends.program ?? "",
   ].filter(Boolean);
-  if (recipients.length > 0) return recipients;
+  if (recipients.length > 0 || ends.type === "mail") return recipients;
   return ends.host ? [ends.host] : hostOf(ends.url ?? "");
 }
 

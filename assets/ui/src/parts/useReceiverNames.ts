@@ -7,8 +7,10 @@ import { receiverWords } from "./receipt";
 export function useReceiverNames(): (ids: readonly string[]) => string {
   const { t } = useTranslation();
   const all = useQuery(objects("receiver")).data?.items ?? [];
+  const contacts = useQuery(objects("contact")).data?.items ?? [];
   const nameOf = (id: string) => {
-    const receiver = all.find(({ name }) => name === id);
+    const person = /^(?:subscriber|contact)\/(.+)/.exec(id)?.[1];
+    const receiver = person ? contacts.find((it) => it.name === person) : all.find((it) => it.name === id);
     return receiver ? titleOf(receiver) : receiverWords(t, id);
   };
   return (ids) => ids.map(nameOf).join(", ");

@@ -61,6 +61,8 @@ fn headline(data: &Notification, language: Language) -> String {
     ];
     let counts = words::list(language, counts.into_iter().flatten());
     let text = match language {
+        Language::En if !words::is_readable(to) => format!("{counts} (cluster {cluster})"),
+        Language::Zh if !words::is_readable(to) => format!("{counts}（集群 {cluster}）"),
         Language::En => format!("{counts} for {to} (cluster {cluster})"),
         Language::Zh => format!("{counts}，接收者 {to}（集群 {cluster}）"),
     };

@@ -13,7 +13,7 @@ use watchkeep_channel::{
     alert::{Alert, Status},
     message::{AlertExtras, AlertView, Escalation, Message, Notification},
 };
-use watchkeep_model::{UnixMs, cluster::DeclaredState, firing::EndReason, spec::Receiver};
+use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, firing::EndReason};
 
 /// Alerts beyond this are counted, not shown.
 const MAX_BODY_BYTES: usize = 1 << 20;
@@ -105,11 +105,13 @@ fn escalation(delivery: &Delivery, episodes: &[Episode]) -> Option<Escalation> {
         .then(|| Escalation { notified: notified.into_iter().collect(), waited_ms })
 }
 
-/// Names the receivers that have not acknowledged by their titles, since the names of many are generated.
+/// Names the people and receivers that have not acknowledged by their titles, since the names of many are generated.
 pub(crate) fn title_escalation(message: &mut Message, state: &DeclaredState) {
     for name in message.data.escalation.iter_mut().flat_map(|it| &mut it.notified) {
-        if let Some(receiver) = state.spec::<Receiver>(name).filter(|it| !it.title.is_empty()) {
-            name.clone_from(&receiver.title);
+        let object = state.get(Kind::Receiver, name).or_else(|| state.get(Kind::Contact, name));
+        let title = object.and_then(|it| it.spec["title"].as_str());
+        if let Some(title) = title.filter(|it| !it.is_empty()) {
+            title.clone_into(name);
         }
     }
 }

@@ -114,10 +114,11 @@ pub(super) fn report(
     }
     let destinations = notice_destinations(&state, failed, now);
     let receiver = state.get(Kind::Receiver, &failed.receiver);
+    let title = receiver.and_then(|it| it.spec["title"].as_str()).filter(|it| !it.is_empty());
     let notice = Notice {
         receiver: ADMINS,
         destinations: &destinations,
-        text: &|language| text(failed, reason, language),
+        text: &|language| text(failed, title.unwrap_or(&failed.receiver), reason, language),
         link: link::portal(&state, cluster.node()).map(|portal| format!("{portal}/notifications")),
         project: receiver.and_then(|it| it.spec["project"].as_str()),
         key: Some(&key),
@@ -126,8 +127,8 @@ pub(super) fn report(
     Ok(())
 }
 
-fn text(failed: &Delivery, reason: &str, language: Language) -> (String, String) {
-    let Delivery { channel, receiver, to, .. } = failed;
+fn text(failed: &Delivery, receiver: &str, reason: &str, language: Language) -> (String, String) {
+    let Delivery { channel, to, .. } = failed;
     // The receiver's other channels get this too, and their readers may not see a person's address.
     let shown = failed.person.as_deref().filter(|_| !to.is_empty()).map_or(to, |it| &it.contact);
     let (reason, to) = (reason.replace(to, shown), shown);

@@ -23,6 +23,7 @@ struct GroupFaults(Mutex<Option<(Arc<DeclaredState>, Vec<Fault>)>>);
 pub(super) async fn faults(state: &AppState, deps: &Deps) -> Vec<Fault> {
     let (declared, cache) = (deps.unconfined_state(), state.cache::<GroupFaults>());
     let mut faults = unrouted_alerts(state, deps).await;
+    faults.extend(unrouted::default_fault(&declared));
     faults.extend(off_runtime(move || cache.of(declared)).await.unwrap_or_default());
     faults
 }

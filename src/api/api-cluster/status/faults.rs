@@ -39,7 +39,9 @@ pub(super) fn of(
     faults.extend(regions::faults(deps));
     let templates = failing_template::faults(&deps.store, state).unwrap_or_default();
     faults.extend(templates.iter().map(line));
-    faults.extend(state.of(Kind::Rotation).filter_map(|rotation| on_call_fault(state, rotation)));
+    // People are notified over channels that a confined client does not see.
+    let unconfined = deps.unconfined_state();
+    faults.extend(state.of(Kind::Rotation).filter_map(|it| on_call_fault(&unconfined, it)));
     faults
 }
 

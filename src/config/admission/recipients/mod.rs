@@ -21,7 +21,7 @@ pub use routes::Routes;
 pub use stored::{Stored, read, title};
 pub(crate) use subject::LABEL;
 pub use subject::{Scope, Subject};
-pub use usage::{InUse, in_use, is_reachable};
+pub use usage::{InUse, in_use, is_reachable, lacks_addresses};
 
 use crate::{Code, FieldError, Request};
 use serde::{Deserialize, Serialize};

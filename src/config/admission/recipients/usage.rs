@@ -136,3 +136,10 @@ pub fn is_reachable(state: &DeclaredState, kind: Kind, name: &str) -> bool {
         _ => parts.any(|(kind, name)| is_reachable(state, kind, name)),
     }
 }
+
+/// Whether a receiver has recipients, and none of them has an address.
+#[must_use]
+pub fn lacks_addresses(state: &DeclaredState, receiver: &str) -> bool {
+    let parts = parts(state, Kind::Receiver, receiver).unwrap_or_default();
+    !parts.is_empty() && !parts.into_iter().any(|(kind, name)| is_reachable(state, kind, name))
+}

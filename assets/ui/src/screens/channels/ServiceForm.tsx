@@ -15,7 +15,7 @@ import type { Way } from "../../parts/useReach";
 import style from "./Channels.module.css";
 import { documentOf, draftOf, faultsOf } from "./channel";
 import type { Draft } from "./draft";
-import type { Field } from "./fields";
+import { type Field, hasRecipients } from "./fields";
 import { SendingFields } from "./SendingFields";
 import { ServiceField } from "./ServiceField";
 import { services } from "./services";
@@ -23,7 +23,7 @@ import { services } from "./services";
 interface ServiceFormProps {
   kind: Way;
   existing: Objects["channel"] | undefined;
-  /** Further objects to declare with a new channel. */
+  /** Further objects to declare with a new channel. They send alerts to it, so it needs addresses. */
   along?: ((channel: Declared) => Change[]) | undefined;
   /** Receives the saved channel's name. */
   close: (name?: string) => void;
@@ -33,13 +33,17 @@ export function ServiceForm({ kind, existing, along, close }: ServiceFormProps) 
   const { t, i18n } = useTranslation();
   const [owner, shared] = [useOwner("channel"), useMayChangeShared("channel")];
   const [start] = useState(() => draftOf(kind, existing, owner, known(i18n.language)));
+  const needsTo = kind === "mail" && along !== undefined;
   const fields = useFields<Draft>(start, (draft) => ({
     ...faultsOf(kind, draft),
+    ...(needsTo && !hasRecipients(draft) ? { to: "recipients" as const } : {}),
     project: ownerFault(draft, shared),
   }));
   const { draft, set, field } = fields;
   const isRare = (of: Field) => of.isRare === true || Boolean(of.isRare?.(fields.draft));
-  const one = (of: Field) => <ServiceField key={of.name} kind={kind} of={of} fields={fields} />;
+  const shown = (of: Field): Field =>
+    needsTo && of.name === "to" ? { ...of, required: true, help: "to_required" } : of;
+  const one = (of: Field) => <ServiceField key={of.name} kind={kind} of={shown(of)} fields={fields} />;
   return (
     <Editor
       kind="channel"

@@ -5,6 +5,7 @@ import { Link } from "@tanstack/react-router";
 import { type ReactNode, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { OnCallDay, OnCallRotation, RotationResource } from "../../api/onCall";
+import { useMayChangeThis } from "../../app/session";
 import { Card } from "../../parts/Card";
 import { midnight, shiftsOf } from "../../parts/days";
 import { ProblemBox } from "../../parts/Problem";
@@ -36,6 +37,7 @@ export function Week({ rotation, object }: WeekProps) {
     hour12: false,
   });
   const when = (time: string) => hour.format(Date.parse(time));
+  const may = useMayChangeThis("rotation", object?.spec);
   const [gap] = gaps;
   const handover = days[0] && clock(days[0].from, i18n.language);
   const dated = (time: string) =>
@@ -45,7 +47,7 @@ export function Week({ rotation, object }: WeekProps) {
       title={title}
       action={
         <Link to="/on-call/$name" params={{ name }} search={true}>
-          {t("oncall.open")}
+          {t(may ? "action.edit" : "oncall.open")}
         </Link>
       }
     >

@@ -23,7 +23,7 @@ export function Teams() {
   ) : null;
   return (
     <Card title={t("people.tab.teams")} action={add}>
-      <Stack gap="sm">
+      <Stack gap="sm" fz="sm">
         <Stale query={query} title={t("list.failed")} />
         {query.data?.items.length === 0 ? t("people.team.none") : null}
         {query.data?.items.map((team) => (

@@ -43,11 +43,11 @@ export default function OwnershipPanel({
   );
 }
 
-/** Both have only texts, and leave out those that are empty. */
+/** These forms have only texts, and leave out those that are empty. */
 function useTexts<Field extends string>(
-  kind: "project" | "department",
+  kind: "project" | "department" | "contact",
   names: readonly Field[],
-  existing: Objects[typeof kind] | undefined,
+  existing: Objects["project" | "department"] | undefined,
 ) {
   const stored: Record<string, string | null | undefined> = { ...existing?.spec };
   const start = Object.fromEntries(["title", ...names].map((name) => [name, stored[name] ?? ""]));
@@ -114,13 +114,7 @@ function ProjectForm({ existing, close }: { existing: Objects["project"] | undef
           form={(done) => <TeamForm existing={undefined} close={done} />}
         />
       ) : null}
-      <ObjectSelect
-        kind="contact"
-        label={t("dimension.owner")}
-        value={draft.owner}
-        change={(owner) => set({ owner })}
-        optional
-      />
+      <OwnerSelect value={draft.owner} change={(owner) => set({ owner })} />
       {who.field}
       <Fold title={t("form.more")} open={Boolean(draft.environment || draft.system || draft.module)}>
         <TextField
@@ -141,13 +135,29 @@ function DepartmentForm({ existing, close }: { existing: Objects["department"] |
   const { fields, document } = useTexts("department", ["owner"], existing);
   return (
     <Editor kind="department" existing={existing} fields={fields} document={document} close={close}>
-      <ObjectSelect
-        kind="contact"
-        label={t("dimension.owner")}
-        value={fields.draft.owner}
-        change={(owner) => fields.set({ owner })}
-        optional
-      />
+      <OwnerSelect value={fields.draft.owner} change={(owner) => fields.set({ owner })} />
+    </Editor>
+  );
+}
+
+function OwnerSelect({ value, change }: { value: string; change: (owner: string) => void }) {
+  const { t } = useTranslation();
+  const mayAdd = useMayChange("contact");
+  const form = (done: Close) => <OwnerForm close={done} />;
+  return (
+    <>
+      <ObjectSelect kind="contact" label={t("dimension.owner")} value={value} change={change} optional />
+      {mayAdd ? <AddInline text={t("projects.form.new_person")} added={change} form={form} /> : null}
+    </>
+  );
+}
+
+function OwnerForm({ close }: { close: Close }) {
+  const { t } = useTranslation();
+  const { fields, document } = useTexts("contact", ["mail"], undefined);
+  return (
+    <Editor kind="contact" existing={undefined} fields={fields} document={document} close={close}>
+      <TextField fields={fields} name="mail" label={t("reach.mail")} />
     </Editor>
   );
 }

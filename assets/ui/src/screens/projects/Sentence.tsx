@@ -6,6 +6,7 @@ import { outages } from "../../api/overview";
 import { alerts } from "../../api/queries";
 import type { ProjectHealth } from "../../api/types";
 import { wayKey } from "../../parts/useReach";
+import { useReceiverNames } from "../../parts/useReceiverNames";
 import { type Notified, notifiedOf } from "./notified";
 import { DownMonitors } from "./Problems";
 import style from "./Projects.module.css";
@@ -36,11 +37,12 @@ function WasTold({ project }: { project: ProjectHealth }) {
   const scope = { project: project.project };
   const firing = useQuery(alerts(scope, { state: "firing", limit: 50 }));
   const sent = useQuery(notifications(scope, { limit: 200 }));
+  const namesOf = useReceiverNames();
   const worst = firing.data?.items[0];
   const labels = worst?.labels ?? scope;
   const routed = useQuery({ ...explain({ labels }), enabled: worst !== undefined, retry: false });
   if (firing.data === undefined || sent.data === undefined || worst === undefined) return null;
-  const notified = notifiedOf(firing.data.items, sent.data, routed.data);
+  const notified = notifiedOf(firing.data.items, sent.data, routed.data, namesOf);
   return (
     <p
       className={style.then}

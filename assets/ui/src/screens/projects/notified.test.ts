@@ -36,6 +36,11 @@ describe("who was told of what fires", () => {
     expect(notifiedOf(firing, page([sampleReceipt({})]), undefined).people).toEqual(["team"]);
   });
 
+  it("looks up the title of a receiver on another route", () => {
+    const sent = page([sampleReceipt({ receiver: "then.project.shop" })]);
+    expect(notifiedOf(firing, sent, routed, () => "Eli").people).toEqual(["Eli"]);
+  });
+
   it("takes neither an end, a test nor an earlier firing for having told", () => {
     const not = [
       sampleReceipt({ about: "resolved" }),

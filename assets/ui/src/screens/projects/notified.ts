@@ -11,11 +11,14 @@ export interface Notified {
   ways: string[];
 }
 
+type NamesOf = (receivers: string[]) => string;
+
 /** The best outcome among the alerts' receipts. `routed` provides the people behind receivers. */
 export function notifiedOf(
   firing: readonly Alert[],
   page: Receipts,
   routed: RouteExplanation | undefined,
+  namesOf: NamesOf = String,
 ): Notified {
   const starts = new Map(firing.map((alert) => [alert.fingerprint, Date.parse(alert.starts_at)]));
   const own = page.items.filter(
@@ -30,7 +33,7 @@ export function notifiedOf(
   const found = (...states: Receipt["state"][]) => own.filter(({ state }) => states.includes(state));
   const of = (what: Notified["what"], receipts: Receipt[]): Notified => ({
     what,
-    people: peopleOf(receipts, routed),
+    people: peopleOf(receipts, routed, namesOf),
     ways: [...new Set(receipts.map(({ type }) => type))],
   });
   const delivered = found("delivered", "accepted", "merged");
@@ -42,11 +45,12 @@ export function notifiedOf(
   return { what: page.next ? "unread" : "nobody", people: [], ways: [] };
 }
 
-function peopleOf(receipts: readonly Receipt[], routed: RouteExplanation | undefined): string[] {
-  const names = receipts.flatMap(({ receiver }) => {
+function peopleOf(receipts: readonly Receipt[], routed: RouteExplanation | undefined, namesOf: NamesOf) {
+  const names = receipts.flatMap(({ receiver, person }) => {
+    if (person) return [namesOf([`contact/${person.contact}`])];
     const route = routed?.told.find((one) => one.receiver === receiver);
     const people = route?.people.map(({ name, title }) => title || name) ?? [];
-    return people.length > 0 ? people : [route?.receiver_title || receiver];
+    return people.length > 0 ? people : [route?.receiver_title || namesOf([receiver])];
   });
   return [...new Set(names)];
 }

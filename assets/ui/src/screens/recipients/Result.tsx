@@ -15,7 +15,9 @@ export function Result({ of: { subject, choice, custom, current } }: { of: Recip
   return (
     <div>
       {routeWords(t, current).map((line) => (
-        <div key={line}>{line}</div>
+        <Text key={line} size="sm">
+          {line}
+        </Text>
       ))}
       <Text size="sm" c="var(--wk-warning)">
         {notes.filter(Boolean).join(" ")}

@@ -22,7 +22,7 @@ it("names conditions, steps and origins", () => {
   const project = route("Ann", { origin: "project", steps: [{ after: "10m", title: "Bo" }] });
   expect(routeWords(i18next.t, [critical, project])).toEqual([
     "Critical: NOC (by the policy Site)",
-    "Other alerts: Ann, then after 10m Bo (as the project)",
+    "Other alerts: Ann; after 10 minutes without acknowledgement, Bo (as the project)",
   ]);
 });
 

@@ -1,14 +1,16 @@
-/** Routes in words: "Critical: Ann, after 10m Bo (Retail)". */
+/** Routes in words: "Critical: Ann (as the project)". */
 import type { TFunction } from "i18next";
 import type { RecipientRoute } from "../../api/recipients";
-import { severityWord } from "../../parts/notifiedWords";
+import { delayWords, severityWord } from "../../parts/notifiedWords";
 
 const isConditional = (route: RecipientRoute) => route.partial || route.severities.length > 0;
 
 export function routeWords(t: TFunction, routes: RecipientRoute[]): string[] {
   const lines = routes.map((route, at) => {
     let who = route.title || t("recipients.nobody");
-    for (const step of route.steps) who = t("recipients.step", { who, after: step.after, next: step.title });
+    for (const step of route.steps) {
+      who = t("recipients.step", { who, after: delayWords(step.after), next: step.title });
+    }
     if (route.timed) who = t("recipients.timed", { who });
     if (route.origin !== "own") {
       const origin = route.origin === "policy" && route.origin_title ? "named" : route.origin;

@@ -74,7 +74,7 @@ function Way({ one }: { one: NotifiedReceiver }) {
       </div>
       {one.channels.map(({ name, type, title, to }) => (
         <div key={name}>
-          {t(type === "mail" ? "routes.who.by_mail" : "routes.who.by", {
+          {t(`routes.who.${type !== "mail" ? "by" : to.length > 0 ? "by_mail" : "no_address"}`, {
             channel: title || name,
             to: list(to),
           })}

@@ -126,3 +126,22 @@ async fn a_weekend_without_staff_is_a_gap_except_for_the_hours_of_a_swap() {
         {"contact": "", "title": "", "until": "2026-01-11T09:00:00.000Z"}]);
     assert_eq!(night["days"][0]["shifts"], shifts);
 }
+
+#[tokio::test]
+async fn a_shared_channel_that_a_confined_client_cannot_see_still_reaches_the_person_on_call() {
+    let site = site().await;
+    site.put(Kind::Project, "shop", json!({})).await;
+    site.put(Kind::User, "vera", json!({"role": "viewer", "scope": ["project=\"shop\""]})).await;
+    site.put(Kind::Contact, "bo", json!({"mail": "bo@example.org"})).await;
+    let rotation = json!({"project": "shop", "contacts": ["bo"], "starts": "2026-01-05"});
+    site.put(Kind::Rotation, "day", rotation).await;
+    let vera = site.cookie("vera").await;
+    let has_fault = async || {
+        let status = site.call(&vera, "GET", "/api/v1/status", Value::Null).await.json();
+        status["faults"].to_string().contains("WK-5004")
+    };
+    assert!(has_fault().await);
+    let mail = json!({"type": "mail", "host": "mail.example", "from": "wk@example.org"});
+    site.put(Kind::Channel, "mail", mail).await;
+    assert!(!has_fault().await);
+}

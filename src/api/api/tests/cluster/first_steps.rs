@@ -80,3 +80,19 @@ async fn a_backup_is_as_good_as_a_second_admin() {
     assert_eq!(saved.status, StatusCode::OK);
     assert_eq!(steps(&site, &admin).await["spare"], true);
 }
+
+#[tokio::test]
+async fn a_default_channel_without_addresses_is_a_fault_and_completes_no_step() {
+    let site = site().await;
+    let admin = site.cookie("admin").await;
+    site.put(Kind::Receiver, "ops", json!({"channels": ["mail"]})).await;
+    site.put(Kind::Settings, "default", json!({"alertmanager": {"default_receiver": "ops"}})).await;
+    let mut mail = json!({"type": "mail", "host": "mail.example", "from": "wk@example.org"});
+    for (to, is_done) in [(json!([]), false), (json!(["ops@example.org"]), true)] {
+        mail["to"] = to;
+        site.put(Kind::Channel, "mail", mail.clone()).await;
+        assert_eq!(steps(&site, &admin).await["receiver"].is_string(), is_done);
+        let status = site.call(&admin, "GET", "/api/v1/status", Value::Null).await.json();
+        assert_eq!(status["faults"].to_string().contains("WK-5020"), !is_done);
+    }
+}
