@@ -71,5 +71,6 @@ pub(super) fn round(
         doubtful: [].into(),
         recovering: [].into(),
         later_firings: [].into(),
+        origins: watchkeep_observe::rules::origins::Origins::default(),
     }
 }

@@ -63,6 +63,16 @@ pub async fn replaced_receiver(site: &Site, app: &App) {
     both_get_the_whole_outage(app).await;
 }
 
+/// Alertmanager still has the alert when it loads the new route.
+pub async fn removed_monitor(site: &Site, app: &App) {
+    app.fire().await;
+    site.delete(&format!("targets/{}", app.name)).await;
+    let policy = json!({"projects": [app.name], "receiver": app.own(OTHER)});
+    site.put(&format!("policies/{}", app.name), policy).await;
+    app.expect(TEAM, &["firing 1", "removed 1"]).await;
+    app.has_messages(OTHER, &[]).unwrap();
+}
+
 async fn both_get_the_whole_outage(app: &App) {
     app.expect_within(SOON, OTHER, &["firing 1"]).await;
     app.mend();

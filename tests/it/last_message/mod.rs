@@ -29,17 +29,20 @@ async fn messages_stay_true_through_relapses_edits_and_steps() {
         App::start("added-channel").await,
         App::start("swapped-channel").await,
         App::start("replaced-receiver").await,
+        App::start("removed-monitor").await,
         App::start("step-without-data").await.with_step(STEP).with_rule(warning),
         App::start("inhibited-step").await.with_step(STEP).with_rule(cause),
         App::start("removed-step").await.with_step(STEP),
     ];
     declare(&site, &apps.each_ref()).await;
-    let [relapse, refused, replica, added, swapped, replaced, no_data, inhibited, removed] = &apps;
+    let [relapse, refused, replica, added, swapped, replaced, gone, no_data, inhibited, removed] =
+        &apps;
 
     let edits = join_all([
         case(added, channels::edited_receiver(&site, added, &[TEAM, OTHER])),
         case(swapped, channels::edited_receiver(&site, swapped, &[OTHER])),
         case(replaced, channels::replaced_receiver(&site, replaced)),
+        case(gone, channels::removed_monitor(&site, gone)),
     ]);
     // An edit reloads Alertmanager, which then flushes every group and would hide a late message.
     let edits_then_relapse = async {

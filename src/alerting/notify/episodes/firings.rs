@@ -90,6 +90,19 @@ impl Table {
         self.round.as_ref().is_some_and(|round| round.recovering.contains(&alert.fingerprint))
     }
 
+    /// Whether the alert is about to end because its monitor or rule was removed.
+    pub(crate) fn is_just_removed(
+        &self,
+        alert: &Alert,
+        state: &DeclaredState,
+        now: UnixMs,
+    ) -> bool {
+        let round = self.round.as_ref().filter(|_| !self.has_outside_alertmanager);
+        round.is_some_and(|it| {
+            it.origins.is_just_removed(alert.fingerprint, &alert.labels, state, now)
+        })
+    }
+
     pub(crate) fn is_complete(&self) -> bool {
         self.round.as_ref().is_some_and(|round| round.coverage >= Coverage::Complete)
     }

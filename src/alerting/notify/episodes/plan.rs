@@ -212,6 +212,10 @@ impl<'a> Planner<'a, '_> {
             return;
         };
         let was_sent = submission.was_sent(Status::Firing);
+        // Its route may have gone in the same change. If it goes on firing, Alertmanager reports it again.
+        if open.is_some() && !was_sent && table.is_just_removed(alert, self.input.state, now) {
+            return;
+        }
         let arrival = Arrival { precedes_round: is_retry, is_doubtful: submission.doubt.is_some() };
         match table.verdict(alert, latest.as_ref(), arrival) {
             // A node without quorum has notified people already, so they need an end. A held alert is only in the

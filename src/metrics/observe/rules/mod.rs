@@ -12,6 +12,7 @@ pub mod ending;
 pub mod log;
 mod missed;
 pub mod observed;
+pub mod origins;
 mod orphans;
 mod queries;
 mod response;

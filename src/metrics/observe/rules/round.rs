@@ -2,6 +2,7 @@
 
 use super::{
     observed::State,
+    origins::Origins,
     snapshot::{Coverage, Snapshot},
     track::Active,
 };
@@ -37,6 +38,7 @@ pub struct Round {
     pub recovering: BTreeSet<Fingerprint>,
     /// For each alert without data, the firings about its instance that have begun since. They may report the cause.
     pub later_firings: HashMap<Fingerprint, Vec<Fingerprint>>,
+    pub origins: Origins,
 }
 
 impl Round {
@@ -61,7 +63,15 @@ impl Round {
             .filter(|(_, it)| it.is_kept && it.labels.contains_key(PARENT_LABEL));
         let recovering = kept.map(|(fingerprint, _)| *fingerprint).collect();
         let Snapshot { at, coverage, doubtful, .. } = snapshot;
-        Self { at, coverage, alerts, doubtful, recovering, later_firings: later_firings(table) }
+        Self {
+            at,
+            coverage,
+            alerts,
+            doubtful,
+            recovering,
+            later_firings: later_firings(table),
+            origins: Origins::default(),
+        }
     }
 
     #[must_use]

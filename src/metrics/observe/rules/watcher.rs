@@ -8,6 +8,7 @@ use super::{
     log::{Draft, LogState},
     missed::{self, Gap},
     observed::{self, ExternalLabels},
+    origins::Origins,
     orphans::SuspectsByReplica,
     queries::{QUERY_TIMEOUT, RoundQueries, rule_filter},
     round::{Round, Rounds},
@@ -197,7 +198,9 @@ impl FiringTracker {
             log = self.write(log, &[], watched).await?;
         }
         log.head.watched = watched;
-        self.rounds.publish(Some(Round::new(&log.active, snapshot)));
+        let last = self.rounds.latest();
+        let origins = Origins::new(last.as_ref().map(|it| &it.origins), &log.active, &state, now());
+        self.rounds.publish(Some(Round { origins, ..Round::new(&log.active, snapshot) }));
         term.log = Some(log);
         Ok(())
     }

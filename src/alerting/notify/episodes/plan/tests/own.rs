@@ -2,6 +2,14 @@
 
 use super::*;
 use NotificationKind::{Firing, Repeat, Resolved};
+use serde_json::json;
+use watchkeep_model::{Kind, fixture};
+use watchkeep_observe::rules::{
+    State,
+    origins::Origins,
+    round::Round,
+    track::{Active, TrackedAlert},
+};
 
 /// A webhook about `X` from a node's Prometheus, which began to fire at second 10.
 fn own(rehearsal: &Rehearsal, status: &str) -> Webhook {
@@ -134,4 +142,39 @@ fn a_false_all_clear_of_a_node_without_quorum_is_taken_back() {
         rehearsal.post("ops", &own(&rehearsal, "firing"), 81_000),
         [(Firing, "a".into(), 1)]
     );
+}
+
+#[test]
+fn the_alert_of_a_renamed_rule_reaches_a_new_receiver_only_if_it_goes_on_firing() {
+    let mut rehearsal = new();
+    let firing = own(&rehearsal, "firing");
+    let row = TrackedAlert::new(
+        firing.alerts[0].labels.clone(),
+        "web".into(),
+        State::Firing,
+        UnixMs(10_000),
+    );
+    let active = Active::from([(fingerprint("X"), row)]);
+    let declare = |it: &mut Rehearsal, name: &str| {
+        let group = json!({"rules": [{"alert": name, "expr": "x"}]});
+        fixture::put(&mut it.state, Kind::RuleGroup, "web", group);
+    };
+    let confirm = |it: &mut Rehearsal, at: UnixMs| {
+        let previous = it.table.round.as_ref().map(|last| &last.origins);
+        let origins = Origins::new(previous, &active, &it.state, at);
+        let alerts = [(fingerprint("X"), TableStatus::Confirmed, UnixMs(10_000))];
+        it.table.round = Some(Round { origins, ..round(at, Coverage::Steady, &alerts) }.into());
+    };
+    declare(&mut rehearsal, "X");
+    confirm(&mut rehearsal, UnixMs(20_000));
+    for receiver in ["first", "second"] {
+        assert_eq!(rehearsal.post(receiver, &firing, 21_000).len(), 2);
+    }
+    declare(&mut rehearsal, "Y");
+    assert_eq!(rehearsal.post("next", &firing, 22_000), [], "the round is older than the change");
+    confirm(&mut rehearsal, UnixMs(30_000));
+    assert_eq!(rehearsal.post("next", &firing, 31_000), []);
+    assert_eq!(rehearsal.n_held, 0, "an undo would release it");
+    confirm(&mut rehearsal, UnixMs(330_000));
+    assert_eq!(rehearsal.post("next", &firing, 331_000).len(), 2);
 }
