@@ -54,7 +54,11 @@ async fn export(
     let parts = kinds.iter().filter(readable).map(|kind| (*kind, visibility.state_for(*kind)));
     let parts: Vec<_> = parts.collect();
     let objects = parts.iter().flat_map(|(kind, part)| part.of(*kind));
-    let selected = objects.filter(|object| selector.holds(&object.labels));
+    // Applying an object that is shown only in part would erase the rest.
+    let whole = objects.filter(|it| {
+        state.get(it.kind, it.name.as_str()).is_none_or(|stored| *stored.spec == *it.spec)
+    });
+    let selected = whole.filter(|object| selector.holds(&object.labels));
     let text = document::to_yaml(selected).map_err(|error| Problem::internal(error.to_string()))?;
     let headers = [(header::CONTENT_TYPE, "application/yaml; charset=utf-8".to_owned())];
     Ok((headers, [(INDEX, state.index.to_string())], text).into_response())

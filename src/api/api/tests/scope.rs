@@ -248,3 +248,16 @@ async fn post_requests_reveal_nothing_of_the_other_tenant() {
     let page = tenants.get(&history).await.json();
     assert_eq!((&page["items"], &page["next"]), (&json!([]), &Value::Null), "{page}");
 }
+
+#[tokio::test]
+async fn an_export_leaves_out_people_whose_addresses_are_hidden() {
+    let Tenants { site, developer } = Tenants::new().await;
+    site.put(Kind::Contact, "colleague", json!({"mail": "colleague@example.org"})).await;
+    site.put(Kind::Receiver, "people", json!({"project": "shop", "contacts": ["colleague"]})).await;
+    for (path, is_listed) in [("/api/v1/contacts", true), ("/api/v1/export?kind=contact", false)] {
+        let response = site.bearer(&developer, "GET", path, Value::Null).await;
+        let text = String::from_utf8_lossy(&response.body);
+        assert_eq!(response.status, 200, "{path}: {text}");
+        assert_eq!(text.contains("colleague"), is_listed, "{path}: {text}");
+    }
+}
