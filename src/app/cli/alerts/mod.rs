@@ -17,6 +17,7 @@ use super::{
 };
 use clap::{Args, Subcommand};
 use serde_json::Value;
+use std::collections::{BTreeSet, HashMap};
 
 /// `watchkeep alert …`
 #[derive(Debug, Args)]
@@ -133,7 +134,7 @@ fn list(common: &Common, args: &ListArgs) -> Outcome {
         output::note(if query.is_empty() { "no alert is firing" } else { "no alert matches" });
     } else {
         let headings = ["severity", "state", "since", "fingerprint", "alert"];
-        output::line(&output::table(&headings, &items.map(row).collect::<Vec<_>>()))?;
+        output::line(&output::table(&headings, &distinct_rows(&items.collect::<Vec<_>>())))?;
     }
     for id in alerts["missing"].as_array().into_iter().flatten() {
         let status = client::run(client.get("/api/v1/status", &[]))?;
@@ -165,18 +166,43 @@ fn wide_row(alert: &Value) -> Vec<String> {
     row
 }
 
-fn row(alert: &Value) -> Vec<String> {
-    let [severity, fingerprint, name] =
-        ["severity", "fingerprint", "name"].map(|it| first_line(&alert[it]));
-    let since = first_line(alert.get("failing_since").unwrap_or(&alert["starts_at"]));
+fn description(alert: &Value) -> String {
+    let name = first_line(&alert["name"]);
     let subject = first_line(alert["monitor"].get("title").unwrap_or(&alert["labels"]["instance"]));
-    let mut text = match first_line(&alert["annotations"]["summary"]) {
+    match first_line(&alert["annotations"]["summary"]) {
         summary if summary.is_empty() => format!("{name} {subject}"),
         summary if alert["monitor"].is_null() || summary.contains(&subject) => {
             format!("{summary} ({name})")
         }
         summary => format!("{subject}: {summary} ({name})"),
-    };
+    }
+}
+
+/// Alerts with the same description also show the labels in which they differ.
+fn distinct_rows(alerts: &[&Value]) -> Vec<Vec<String>> {
+    let mut alike: HashMap<String, (&Value, BTreeSet<&String>)> = HashMap::new();
+    for alert in alerts {
+        let labels = &alert["labels"];
+        let (first, differing) =
+            alike.entry(description(alert)).or_insert_with(|| (labels, BTreeSet::new()));
+        let names = [*first, labels]
+            .into_iter()
+            .filter_map(Value::as_object)
+            .flat_map(serde_json::Map::keys);
+        differing.extend(names.filter(|name| first.get(*name) != labels.get(*name)));
+    }
+    alerts.iter().map(|alert| row(alert, &alike[&description(alert)].1)).collect()
+}
+
+fn row(alert: &Value, labels: &BTreeSet<&String>) -> Vec<String> {
+    let [severity, fingerprint] = ["severity", "fingerprint"].map(|it| first_line(&alert[it]));
+    let since = first_line(alert.get("failing_since").unwrap_or(&alert["starts_at"]));
+    let mut text = description(alert);
+    text.extend(
+        labels.iter().filter_map(|name| {
+            Some(format!(" {name}={}", first_line(alert["labels"].get(*name)?)))
+        }),
+    );
     text.extend(alert["acknowledged"]["name"].as_str().map(|it| format!(", acknowledged by {it}")));
     vec![severity, state(alert), since, fingerprint, text]
 }
@@ -189,4 +215,18 @@ fn rows(list: &Value, fields: &[&str]) -> Vec<Vec<String>> {
     };
     let row = |item: &Value| fields.iter().map(|field| cell(&item[field])).collect();
     list.as_array().into_iter().flatten().map(row).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn only_alerts_that_read_alike_show_labels() {
+        let alerts = [("a", "q1"), ("a", "q2"), ("b", "q3")].map(|(instance, queue)| json!({"name": "Long", "labels": {"instance": instance, "queue": queue}}));
+        let rows = distinct_rows(&alerts.each_ref());
+        let texts: Vec<_> = rows.iter().map(|row| row[4].as_str()).collect();
+        assert_eq!(texts, ["Long a queue=q1", "Long a queue=q2", "Long b"]);
+    }
 }

@@ -50,6 +50,8 @@ export function useColumns(): Column[] {
 
 interface AlertCellsProps {
   alert: Alert;
+  /** Those that distinguish it from similar alerts. */
+  labels?: string | undefined;
   selection: Selection;
   /** The newest receipts, to show who was notified; `undefined` while loading. */
   receipts: Receipts | undefined;
@@ -57,10 +59,11 @@ interface AlertCellsProps {
   narrow: boolean;
 }
 
-export function AlertCells({ alert, selection, receipts, narrow }: AlertCellsProps) {
+export function AlertCells({ alert, labels, selection, receipts, narrow }: AlertCellsProps) {
   const { t } = useTranslation();
   const subject = subjectOf(alert) ?? "";
-  const { title, detail } = alertText(alert);
+  const { title, detail: summary } = alertText(alert);
+  const detail = [labels, summary].filter(Boolean).join(" · ");
   const quiet = alert.state !== "firing";
   return (
     <>

@@ -10,7 +10,7 @@ import { ListTable } from "../../parts/LongTable";
 import { ProjectTitle } from "../../parts/ProjectTitle";
 import { AlertCells, ROW_HEIGHT, type Selection, useColumns } from "./AlertCells";
 import style from "./Alerts.module.css";
-import { type AlertGroup, type Grouping, grouped, type Line, linesOf } from "./group";
+import { type AlertGroup, differences, type Grouping, grouped, type Line, linesOf } from "./group";
 
 interface AlertGroupsProps {
   alerts: Alert[];
@@ -23,6 +23,7 @@ interface AlertGroupsProps {
 export function AlertGroups({ alerts, by, selection, receipts, busy }: AlertGroupsProps) {
   const { t } = useTranslation();
   const columns = useColumns();
+  const labels = differences(alerts);
   const [folded, setFolded] = useState<ReadonlySet<string>>(new Set());
   const fold = (key: string) =>
     setFolded(
@@ -49,6 +50,7 @@ export function AlertGroups({ alerts, by, selection, receipts, busy }: AlertGrou
         ) : (
           <AlertCells
             alert={line.alert}
+            labels={labels.get(line.alert)}
             selection={selection}
             receipts={receipts}
             narrow={spanned < columns.length}

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { sampleAlert as alert } from "../../testing/samples";
-import { grouped, linesOf } from "./group";
+import { differences, grouped, linesOf } from "./group";
 
 describe("groups of alerts", () => {
   it("puts the group with the worst alert first, then the larger one", () => {
@@ -52,4 +52,9 @@ describe("groups of alerts", () => {
     expect(linesOf(groups, true, new Set(["b"])).length).toBe(3);
     expect(linesOf(groups, false, new Set(["b"])).length).toBe(3);
   });
+});
+
+it("shows labels only for alerts that read the same", () => {
+  const alerts = ["Long", "Long", "Slow"].map((name, n) => alert({ name, labels: { queue: `q${n}` } }));
+  expect([...differences(alerts).values()]).toEqual(["queue=q0", "queue=q1", ""]);
 });

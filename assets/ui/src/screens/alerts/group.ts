@@ -1,6 +1,9 @@
 /** Alerts in groups, the worst first. */
 import type { Alert } from "../../api/types";
+import { alertText } from "../../parts/alertText";
+import { distinguishingLabels } from "../../parts/distinguishingLabels";
 import { severityRank } from "../../parts/severity";
+import { subjectOf } from "../../parts/subjectOf";
 
 export type Grouping = "project" | "alertname" | "none";
 
@@ -54,4 +57,22 @@ export function linesOf(groups: readonly AlertGroup[], heads: boolean, folded: R
     ...(heads ? [{ group }] : []),
     ...(heads && folded.has(group.key) ? [] : group.alerts.map((alert) => ({ alert }))),
   ]);
+}
+
+/** For each alert, the labels in which it differs from those whose rows read the same. */
+export function differences(alerts: readonly Alert[]): Map<Alert, string> {
+  const alike = new Map<string, Alert[]>();
+  for (const alert of alerts) {
+    const key = JSON.stringify([alertText(alert), subjectOf(alert), alert.project, alert.severity]);
+    alike.set(key, [...(alike.get(key) ?? []), alert]);
+  }
+  const texts = new Map<Alert, string>();
+  for (const members of alike.values()) {
+    const names = distinguishingLabels(members.map(({ labels }) => labels));
+    for (const alert of members) {
+      const own = names.filter((name) => alert.labels[name]);
+      texts.set(alert, own.map((name) => `${name}=${alert.labels[name]}`).join(" "));
+    }
+  }
+  return texts;
 }
