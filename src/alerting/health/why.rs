@@ -28,7 +28,7 @@ use watchkeep_model::{
 };
 use watchkeep_notify::{
     receipt::Receipt,
-    record::{episode::Episode, handling::ActionRecord},
+    record::{episode::Episode, handling::ActionRecord, person::is_subscription},
 };
 use watchkeep_observe::rules::{State, Transition};
 use watchkeep_render::routing::{self, MatchedRoute, Timing};
@@ -65,6 +65,8 @@ pub struct Evidence<'a> {
     pub end_reason: Option<EndReason>,
     /// It fires now, but its source has no data.
     pub no_data: bool,
+    /// Prometheus no longer has it, and its end is being confirmed.
+    pub is_ending: bool,
     /// False where the site's own Alertmanager gets the alerts.
     pub has_alertmanager: bool,
     /// The notifier's records of the alert's firings.
@@ -158,7 +160,9 @@ pub fn explain(evidence: &Evidence<'_>) -> Result<Explanation, MatcherError> {
         .iter()
         .any(|step| step.verdict == Verdict::Stopped && !matches!(step.what, "muted" | "outside"))
         || !explained.routes.iter().any(MatchedRoute::active);
-    if let (Some(since), false, [Step { what: "nothing_sent", .. }]) = (since, has_cause, &*sent) {
+    // Mail to subscribers does not explain why the receivers got nothing.
+    let is_unsent = sent.iter().all(|it| it.what == "nothing_sent" || is_subscription(&it.name));
+    if let Some(since) = since.filter(|_| is_unsent && !has_cause) {
         steps.push(cause(evidence, since, &explained.routes));
     }
     let is_notified = sent.iter().any(|step| matches!(step.what, "delivered" | "merged"));
@@ -245,9 +249,12 @@ fn fired(evidence: &Evidence<'_>) -> Step {
     }
 }
 
-/// Why the firing ended, or that only a lack of data keeps it open.
+/// Why the firing ended, or what keeps it open.
 fn ending(evidence: &Evidence<'_>, was_firing: bool) -> Option<Step> {
     let (at, reason) = match (was_firing, evidence.ended) {
+        (true, None) if evidence.is_ending => {
+            return Some(Step::new("open_ending", Verdict::Passed));
+        }
         (true, None) => {
             return evidence.no_data.then(|| Step::new("open_no_data", Verdict::Passed));
         }

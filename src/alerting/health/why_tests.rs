@@ -78,6 +78,7 @@ fn explain_with<'a>(
         ended: None,
         end_reason: None,
         no_data: false,
+        is_ending: false,
         has_alertmanager: true,
         episodes: &[],
         receipts,
@@ -247,6 +248,7 @@ fn a_maintenance_and_a_parent_that_was_down_are_named() {
             ended: None,
             end_reason: None,
             no_data: false,
+            is_ending: false,
             has_alertmanager: true,
             episodes: &[],
             receipts: &[],
@@ -280,6 +282,7 @@ fn an_alert_that_did_not_fire_differs_from_one_beyond_retention() {
         ended: None,
         end_reason: None,
         no_data: false,
+        is_ending: false,
         has_alertmanager: true,
         episodes: &[],
         receipts: &[],
@@ -436,4 +439,19 @@ proptest! {
         let is_notified = why.steps.iter().any(|it| matches!(it.what, "delivered" | "merged"));
         prop_assert_eq!(why.notified == Some(true), is_notified);
     }
+}
+
+#[test]
+fn the_wait_for_an_end_is_named() {
+    let (state, firing) = (site(), [change(&disk_full(), State::Firing, 10)]);
+    let why = explain_with(&state, &firing, &[], |it| it.is_ending = true);
+    assert!(why.steps[2].text().contains("five minutes"), "{why:?}");
+}
+
+#[test]
+fn mail_to_a_subscriber_does_not_hide_that_the_receivers_got_nothing() {
+    let firing = [change(&disk_full(), State::Firing, 10)];
+    let mail = Receipt { receiver: "subscriber/ann".into(), ..receipt("delivered", 9) };
+    let why = explain_now(&site(), &firing, &[mail]);
+    assert_eq!(steps(&why)[4..], ["unexplained", "delivered"]);
 }

@@ -28,7 +28,7 @@ use watchkeep_health::{
 use watchkeep_model::{
     NodeId, cluster::DeclaredState, label::Labels, maintenance::OpenWindows, spec::RoleName,
 };
-use watchkeep_notify::{receipt::Filter, record::episode::Episode};
+use watchkeep_notify::record::episode::Episode;
 use watchkeep_observe::rules::{AlertLog, Transition};
 use watchkeep_render::thresholds::{Thresholds, link};
 use watchkeep_silence::DeclaredSilence;
@@ -272,8 +272,8 @@ async fn alert(
     let title = titles.pop().flatten().or_else(|| {
         monitors.past_title(&alert.labels, None).filter(|_| alert.annotations.is_empty())
     });
-    let page = notifier::of(&deps).receipts(&Filter::routed(wanted), None, MAX_RECEIPTS)?;
-    let receipts: Vec<_> = page.receipts.into_iter().map(|it| it.masked(&deps.visible)).collect();
+    let receipts = notifier::alert_receipts(&deps, wanted, None, MAX_RECEIPTS)?;
+    let receipts: Vec<_> = receipts.into_iter().map(|it| it.masked(&deps.visible)).collect();
     let silences = DeclaredSilence::all(&deps.state());
     let (acknowledged, actions) = handling::of(&deps, wanted, &alert)?;
     let sources = timeline::TimelineSources {

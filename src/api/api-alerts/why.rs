@@ -11,7 +11,7 @@ use watchkeep_notify::{
     receipt,
     record::{delivery::DeliveryId, episode::Episode, handling},
 };
-use watchkeep_observe::rules::{AlertLog, Filter, State, Transition};
+use watchkeep_observe::rules::{AlertLog, Filter, State, Transition, track::TrackedAlert};
 use watchkeep_replica as replica;
 use watchkeep_scope::access::DIMENSIONS;
 use watchkeep_web::{
@@ -65,7 +65,8 @@ pub(crate) struct WhyAnswer {
 pub(crate) struct WhyStep {
     /// `rule`, `rule_dependency`, `rule_disabled`, `rule_missing`, `rule_unnamed`; `fired`, `pending`, `over`, `quiet`,
     /// `forgotten`; `ended_recovered`, `ended_gone`, `ended_unmatched`, `ended_removed`, `ended_changed`, `ended_replaced`,
-    /// `open_no_data`; `silenced`, `maintenance`, `inhibited`, `parent_down`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
+    /// `open_no_data`, `open_ending`;
+    /// `silenced`, `maintenance`, `inhibited`, `parent_down`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
     /// `delivered`, `merged`, `attempt_failed`, `failed`, `limited`, `quiet_hours`, `waiting`; `grouping`, `too_short`,
     /// `unwatched`, `no_data`, `outside_alertmanager`, `unexplained`; `nothing_sent`,
     /// `sent_forgotten`; `changed`.
@@ -164,6 +165,7 @@ fn explain(
         ended,
         end_reason: end.and_then(|(_, reason)| reason),
         no_data: table.get(&fingerprint).is_some_and(|it| it.no_data),
+        is_ending: table.get(&fingerprint).is_some_and(TrackedAlert::is_ending),
         has_alertmanager: !replica::candidates(&deps.replicas(), "alertmanager").is_empty(),
         episodes: &episodes,
         receipts: &receipts,
@@ -186,9 +188,8 @@ fn receipts_until(
     alert: Fingerprint,
     end: Option<UnixMs>,
 ) -> Result<Vec<receipt::Receipt>, Problem> {
-    let filter = receipt::Filter::routed(alert);
     let before = end.map(|end| DeliveryId::new(UnixMs(end.0.saturating_add(SKEW_MS)), u128::MAX));
-    let mut receipts = notifier::of(deps).receipts(&filter, before, MAX_RECEIPTS)?.receipts;
+    let mut receipts = notifier::alert_receipts(deps, alert, before, MAX_RECEIPTS)?;
     let mut wanted: Vec<_> = receipts.iter().filter_map(|it| it.merged_into).collect();
     while let Some(id) = wanted.pop() {
         if receipts.iter().all(|it| it.id != id)

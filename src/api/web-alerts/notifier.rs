@@ -12,7 +12,7 @@ use watchkeep_notify::{
         tally::Tally,
         {self},
     },
-    record::{delivery::DeliveryId, episode::Episode},
+    record::{delivery::DeliveryId, episode::Episode, person::is_subscription},
     secret::SecretError,
     sending::{
         push::{Push, PushError, Pushed},
@@ -33,6 +33,26 @@ pub fn handle(notifier: Arc<dyn Notify>) -> Arc<dyn Any + Send + Sync> {
 #[must_use]
 pub fn of(deps: &Deps) -> &Arc<dyn Notify> {
     deps.notifier.downcast_ref().expect("it was made by `notifier::handle`")
+}
+
+/// An alert's receipts, newest first. Those of subscribers come on top of `limit`, so that they crowd out no others.
+///
+/// # Errors
+/// The storage failed.
+pub fn alert_receipts(
+    deps: &Deps,
+    alert: Fingerprint,
+    before: Option<DeliveryId>,
+    limit: usize,
+) -> Result<Vec<receipt::Receipt>, StoreError> {
+    let all = Filter { fingerprint: Some(alert), ..Filter::default() };
+    let mut receipts = of(deps).receipts(&all, before, limit)?.receipts;
+    if receipts.len() >= limit {
+        receipts.retain(|it| is_subscription(&it.receiver));
+        receipts.extend(of(deps).receipts(&Filter::routed(alert), before, limit)?.receipts);
+        receipts.sort_by_key(|it| std::cmp::Reverse(it.created));
+    }
+    Ok(receipts)
 }
 
 /// The response of the alert intake.

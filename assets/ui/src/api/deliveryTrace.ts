@@ -22,6 +22,7 @@ export type TraceFinding =
   | "ended_changed"
   | "ended_replaced"
   | "open_no_data"
+  | "open_ending"
   | "silenced"
   | "maintenance"
   | "inhibited"

@@ -34,7 +34,8 @@ impl InPerson {
 pub(crate) const SUBSCRIBER: &str = "subscriber/";
 
 /// Whether a receiver's name stands for one subscriber or for all.
-pub(crate) fn is_subscription(receiver: &str) -> bool {
+#[must_use]
+pub fn is_subscription(receiver: &str) -> bool {
     receiver == SUBSCRIBERS || receiver.starts_with(SUBSCRIBER)
 }
 

@@ -81,6 +81,7 @@ function Details({ alert: one }: { alert: Alert }) {
           />
         </Text>
       </div>
+      {one.ending ? <p className={style.more}>{t("alerts.ending_help")}</p> : null}
       {one.monitor ? (
         <p className={style.more}>
           <TextLink to="/monitors/$id" params={{ id: one.monitor.id }} search={{}} fw={650}>

@@ -1,6 +1,6 @@
 import { cleanup, screen } from "@testing-library/react";
 import { afterEach, expect, it, vi } from "vitest";
-import type { Alert } from "../../api/types";
+import type { Alert, TimelineEntry } from "../../api/types";
 import { renderAt } from "../../testing/renderAt";
 import { sampleAlert } from "../../testing/samples";
 import { Receipts } from "./Receipts";
@@ -21,4 +21,14 @@ it.each(cases)("says why nobody was notified: %j %j", async (change, step, reaso
   const alert = sampleAlert({ ...change, labels: { alertname: "RedisDown" }, timeline: [] });
   renderAt("/", () => <Receipts alert={alert} />);
   expect(await screen.findByText(reason)).toBeVisible();
+});
+
+it("says that no route matches although a subscriber was mailed", async () => {
+  vi.stubGlobal("scrollTo", vi.fn());
+  vi.stubGlobal("fetch", async () => Response.json({ steps: [], items: [] }));
+  const mail = { what: "delivered", receiver: "subscriber/ann", at: "2026-01-01T00:00:00Z", text: "" };
+  const alert = sampleAlert({ state: "firing", receivers: [], timeline: [mail as TimelineEntry] });
+  renderAt("/", () => <Receipts alert={alert} />);
+  expect(await screen.findByText("No recipients besides subscribers")).toBeVisible();
+  expect(screen.getByText(/No route leads to a receiver/)).toBeVisible();
 });

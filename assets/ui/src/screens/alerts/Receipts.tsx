@@ -50,7 +50,8 @@ const ofDelivery: readonly TimelineEvent[] = ["queued", "sent", "delivered", "fa
 export function Receipts({ alert }: { alert: Alert }) {
   const { t } = useTranslation();
   const entries = withoutPassedSteps(alert.timeline ?? []);
-  const hasDelivery = entries.some(({ what }) => ofDelivery.includes(what));
+  const sent = entries.filter(({ what }) => ofDelivery.includes(what));
+  const hasDelivery = sent.some(({ receiver }) => !receiver?.startsWith("subscriber/"));
   return (
     <ol className={style.steps}>
       {entries.length === 0 ? <Step icon={IconFlame} head={t("receipt.fired")} at={alert.starts_at} /> : null}
@@ -59,7 +60,7 @@ export function Receipts({ alert }: { alert: Alert }) {
         <One key={at} entry={entry} />
       ))}
       {hasDelivery || alert.state === "pending" ? null : (
-        <Step icon={IconUserOff} head={t("receipt.none")}>
+        <Step icon={IconUserOff} head={t(sent.length ? "notifications.why.only_subscribers" : "receipt.none")}>
           <NotNotified key={alert.fingerprint} alert={alert} />
         </Step>
       )}
