@@ -450,7 +450,7 @@ fn the_wait_for_an_end_is_named() {
 
 #[test]
 fn mail_to_a_subscriber_does_not_hide_that_the_receivers_got_nothing() {
-    let firing = [change(&disk_full(), State::Firing, 10)];
+    let firing = [change(&disk_full(), State::Firing, 100)];
     let mail = Receipt { receiver: "subscriber/ann".into(), ..receipt("delivered", 9) };
     let why = explain_now(&site(), &firing, &[mail]);
     assert_eq!(steps(&why)[4..], ["unexplained", "delivered"]);
