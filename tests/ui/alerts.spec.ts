@@ -60,7 +60,7 @@ test("an alert that is over has its page, and stands in the list of past ones", 
   await picture(page, "alerts-past-phone");
   await page.getByRole("link", { name }).first().click();
   const drawer = page.getByRole("dialog", { name });
-  await expect(drawer.getByText("Rule or threshold changed").first()).toBeVisible();
+  await expect(drawer.getByText("Monitor or rule changed").first()).toBeVisible();
   await expect(drawer.getByText("Started firing")).toBeVisible();
   await expect(drawer.getByRole("button", { name: "Silence" })).toHaveCount(0);
   await expectAccessible(page);
