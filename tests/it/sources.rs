@@ -126,7 +126,11 @@ async fn a_bundle_waits_for_its_key_and_is_taken_at_once_when_the_cluster_trusts
     let (_, history) = node.call(&token, "GET", history, Value::Null).await.unwrap();
     let why = history["items"][0]["why"].as_str().unwrap_or_default();
     assert!(why.contains("bundle key") && why.contains("trusted"), "{history}");
-    assert_eq!(history["items"].as_array().unwrap().len(), 1, "{history}");
+    assert_eq!(
+        history["items"].as_array().unwrap().len(),
+        2,
+        "formation, and one change: {history}"
+    );
 
     // After a restart the key is trusted from the start: running programs are adopted, and none is missing.
     let config = node.stop();

@@ -93,9 +93,17 @@ pub async fn ensure_first_rows(
     };
     let mut command = command(formed, first::admin(options.conf), &hash)?;
     command.changes.push(first::formed_by_row(&mark));
+    let without_settings = Command { request: random_u128()?, ..command.clone() };
+    first::add_initial_settings(&mut command, formed.record.level);
     loop {
         match store.write(command.clone(), DEADLINE).await {
             Ok(_) => return Ok(true),
+            // A client of the socket has written settings during formation, and that write was acknowledged.
+            Err(WriteError::Precondition(failed))
+                if failed.position == without_settings.preconditions.len() =>
+            {
+                command.clone_from(&without_settings);
+            }
             Err(WriteError::Precondition(_)) => {
                 // Another node was first, so its password and settings apply.
                 first::clear_pending(data_dir);
@@ -153,7 +161,7 @@ fn command(formed: &FormedNode, name: Name, password_hash: &str) -> Result<Comma
     if let Some(token) = &formed.first_token {
         changes.push(row(Space::JoinToken, FORMATION_TOKEN_ID, token.clone()));
     }
-    changes.extend([put_user, first::initial_settings(formed.record.level)]);
+    changes.push(put_user);
     changes.push(row(Space::Credential, name.as_str(), password_hash.as_bytes().to_vec()));
     let at = UnixMs(now_unix_ms());
     let formed_by = Note { why: "formation".into(), ..Note::done(at, "system", Verb::Form) };

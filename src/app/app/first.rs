@@ -30,13 +30,16 @@ use watchkeep_admission::{self as admission, Admission, Put, Request, SubmitErro
 use watchkeep_base::{atomic_file, clock::now_unix_ms, random, shutdown::Shutdown, text_file};
 use watchkeep_cli::{apply, check};
 use watchkeep_model::{
-    Kind, Name, Revision, UnixMs, cluster::DeclaredState, resource::Declared, spec::Settings,
+    Kind, Name, Revision, UnixMs,
+    cluster::DeclaredState,
+    resource::{Declared, Key},
+    spec::Settings,
 };
 use watchkeep_provision::upstream::OPTIONAL;
 use watchkeep_render::NodeFacts;
 use watchkeep_store::{
     Store, WriteError,
-    command::{Change, Space},
+    command::{Change, Command, Precondition, Space},
 };
 
 /// Exists while settings and resources are still to be declared.
@@ -105,14 +108,12 @@ impl First {
     }
 }
 
-/// They are among the first rows, so that no client or program sees the cluster without them.
-pub(super) fn initial_settings(feature_level: u32) -> Change {
-    Change::Put {
-        kind: Kind::Settings,
-        name: SETTINGS.parse().expect("it is a name"),
-        labels: Default::default(),
-        spec: Settings::of_new_cluster(feature_level),
-    }
+/// They go with the first rows, so that Prometheus starts with them.
+pub(super) fn add_initial_settings(command: &mut Command, feature_level: u32) {
+    let (kind, name): (_, Name) = (Kind::Settings, SETTINGS.parse().expect("it is a name"));
+    command.preconditions.push(Precondition::Absent(Key { kind, name: name.clone() }));
+    let spec = Settings::of_new_cluster(feature_level);
+    command.changes.push(Change::Put { kind, name, labels: Default::default(), spec });
 }
 
 /// The row that records which node wrote the first rows.
