@@ -8618,7 +8618,8 @@ export interface components {
             /**
              * @description `rule`, `rule_dependency`, `rule_disabled`, `rule_missing`, `rule_unnamed`; `fired`, `pending`, `over`, `quiet`,
              *     `forgotten`; `ended_recovered`, `ended_gone`, `ended_unmatched`, `ended_removed`, `ended_changed`, `ended_replaced`,
-             *     `open_no_data`; `silenced`, `maintenance`, `inhibited`, `parent_down`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
+             *     `open_no_data`, `open_ending`;
+             *     `silenced`, `maintenance`, `inhibited`, `parent_down`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
              *     `delivered`, `merged`, `attempt_failed`, `failed`, `limited`, `quiet_hours`, `waiting`; `grouping`, `too_short`,
              *     `unwatched`, `no_data`, `outside_alertmanager`, `unexplained`; `nothing_sent`,
              *     `sent_forgotten`; `changed`.

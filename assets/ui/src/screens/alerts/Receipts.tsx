@@ -60,7 +60,10 @@ export function Receipts({ alert }: { alert: Alert }) {
         <One key={at} entry={entry} />
       ))}
       {hasDelivery || alert.state === "pending" ? null : (
-        <Step icon={IconUserOff} head={t(sent.length ? "notifications.why.only_subscribers" : "receipt.none")}>
+        <Step
+          icon={IconUserOff}
+          head={t(sent.length ? "notifications.why.only_subscribers" : "receipt.none")}
+        >
           <NotNotified key={alert.fingerprint} alert={alert} />
         </Step>
       )}

@@ -131,7 +131,6 @@ function ProjectForm({ existing, close }: { existing: Objects["project"] | undef
 }
 
 function DepartmentForm({ existing, close }: { existing: Objects["department"] | undefined; close: Close }) {
-  const { t } = useTranslation();
   const { fields, document } = useTexts("department", ["owner"], existing);
   return (
     <Editor kind="department" existing={existing} fields={fields} document={document} close={close}>

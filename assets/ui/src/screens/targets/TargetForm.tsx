@@ -148,7 +148,9 @@ export function TargetForm({ start, fixedName = false, write, said, done, cancel
           placeholder={draft.addresses.length === 0 ? t("targets.form.addresses_example") : ""}
           splitChars={[",", " ", "\n", "\t", ";"]}
           value={draft.addresses}
-          onChange={(texts) => set({ addresses: draft.isProbed ? texts : [...new Set(texts.map(addressOf))] })}
+          onChange={(texts) =>
+            set({ addresses: draft.isProbed ? texts : [...new Set(texts.map(addressOf))] })
+          }
           onBlur={() => leave("addresses")}
           acceptValueOnBlur
           data-autofocus
