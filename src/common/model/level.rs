@@ -150,7 +150,6 @@ pub const LATER: &[Later] = &[
     Later { since: 7, kind: Kind::Contact, path: "subscriptions" },
     Later { since: 7, kind: Kind::Receiver, path: "contacts" },
     Later { since: 7, kind: Kind::Receiver, path: "teams" },
-    Later { since: 7, kind: Kind::Channel, path: "(type=wechat)/-to" },
     Later { since: 7, kind: Kind::Channel, path: "(type=wechat)/contacts" },
 ];
 

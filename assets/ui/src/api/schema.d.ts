@@ -11033,8 +11033,8 @@ export interface components {
             params?: {
                 [key: string]: components["schemas"]["TemplateWord"];
             };
-            /** @description Open ids of followers. Each has a delivery of its own. */
-            to?: string[];
+            /** @description Open ids of followers. Each has a delivery of its own. It may be empty. */
+            to: string[];
             /** @description Names of contacts with a WeChat ID. */
             contacts?: string[];
             /**

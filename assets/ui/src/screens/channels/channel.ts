@@ -99,6 +99,7 @@ export function documentOf(kind: Way, draft: Draft, existing: Objects["channel"]
     if (value === undefined || !isAsked(field, draft)) continue;
     if (value !== usual || field.name in before) spec[field.name] = value;
   }
+  if (kind === "wechat") spec.to ??= [];
   if (draft.title.trim() !== "") spec.title = draft.title.trim();
   if (draft.project !== "") spec.project = draft.project;
   if (draft.daily_limit !== "") spec.daily_limit = Number(draft.daily_limit);

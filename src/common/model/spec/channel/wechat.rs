@@ -15,8 +15,7 @@ settings! {
         /// Content of the template's fields, by field name: `thing1: name`.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         pub params: BTreeMap<String, TemplateWord>,
-        /// Open ids of followers. Each has a delivery of its own.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        /// Open ids of followers. Each has a delivery of its own. It may be empty.
         pub to: Vec<String>,
         /// Names of contacts with a WeChat ID.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
