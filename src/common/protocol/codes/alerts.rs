@@ -61,12 +61,12 @@ pub(super) const PAGES: &[Page] = &[
     p(
         "WK-5020",
         "Alerts reach nobody",
-        "No policy, route or team leads from these alerts to a receiver, and there is no default receiver. They are shown, but nobody is notified.",
-        "Add a policy or route for them, or set `alertmanager.default_receiver` in the settings. Give an alert that is meant for no person the label `severity: none`.",
+        "No policy, route or team leads from these alerts to a receiver, and there is no default receiver; or none of the recipients has an address. They are shown, but nobody is notified.",
+        "Choose recipients under Notifications, Who is notified, or set `alertmanager.default_receiver` in the settings. Give an alert that is meant for no person the label `severity: none`.",
     )
     .zh(
         "告警无人接收",
-        "没有任何策略、路由或团队把这些告警交给接收人，也没有默认接收人。告警会显示出来，但不会通知任何人。",
+        "没有任何策略、路由或团队把这些告警交给接收人，也没有默认接收人；或者所有接收人都没有地址。告警会显示出来，但不会通知任何人。",
         "为这些告警添加策略或路由，或者在设置中指定 `alertmanager.default_receiver`。不需要通知任何人的告警，请加上标签 `severity: none`。",
     ),
 ];

@@ -86,7 +86,7 @@ export function Editor<Kind extends ObjectKind, Draft extends Named>(props: Edit
           />
           {children}
         </ReadOnly>
-        {preview}
+        {existing && !may ? null : preview}
         <Group justify="flex-end">
           {existing && may ? (
             <Button

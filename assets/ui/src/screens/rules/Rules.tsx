@@ -26,6 +26,7 @@ import { Facets } from "../../parts/Facets";
 import { FilterBar } from "../../parts/FilterBar";
 import { Loading } from "../../parts/Loading";
 import { ButtonLink } from "../../parts/links";
+import { useMissingRight } from "../../parts/NeedsRight";
 import { Page } from "../../parts/Page";
 import { SearchBox } from "../../parts/SearchBox";
 import { Stale } from "../../parts/Stale";
@@ -164,6 +165,7 @@ function Actions() {
 
 function Nothing({ filtered, clear }: { filtered: boolean; clear: () => void }) {
   const { t } = useTranslation();
+  const missingRight = useMissingRight()("rule-group");
   if (filtered) {
     return (
       <Empty
@@ -184,12 +186,14 @@ function Nothing({ filtered, clear }: { filtered: boolean; clear: () => void }) 
       title={t("rules.none")}
       text={t("rules.none_text")}
       action={
-        <Group>
-          <ButtonLink to="/rules/new">{t("rules.new")}</ButtonLink>
-          <ButtonLink to="/rules/import" variant="default">
-            {t("rules.import.action")}
-          </ButtonLink>
-        </Group>
+        missingRight ?? (
+          <Group>
+            <ButtonLink to="/rules/new">{t("rules.new")}</ButtonLink>
+            <ButtonLink to="/rules/import" variant="default">
+              {t("rules.import.action")}
+            </ButtonLink>
+          </Group>
+        )
       }
     />
   );
