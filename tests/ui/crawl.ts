@@ -80,8 +80,8 @@ class Crawler {
   constructor(page: Page, origin: string) {
     this.page = page;
     watch(page, origin, (problem) => {
-      // Forms are submitted as they open, so their content may be invalid.
-      if (!/status of (409|422)/.test(problem)) this.report(problem);
+      // Forms are submitted as they open, so their content may be invalid, and an old change may conflict with later ones.
+      if (!/status of (409|412|422)/.test(problem)) this.report(problem);
     });
     page.on("request", (it) => it.resourceType() === "eventsource" || /\/events(\?|$)|follow=/.test(it.url()) || this.requests.add(it));
     page.on("requestfinished", (it) => this.requests.delete(it));

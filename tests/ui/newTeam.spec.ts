@@ -124,6 +124,9 @@ test("a developer's alert reaches the person on call, and then the manager", asy
     await expect(own.getByRole("row").filter({ hasText: address })).toContainText(/Up.*Shop on call/);
     await press(address);
     await look("developer-monitor");
+    // A node reads the names of metrics only now and then.
+    const metrics = async () => (await own.request.get("/api/v1/rules/metrics?q=orders")).text();
+    await expect.poll(metrics).toContain("orders_waiting");
     await pointer(own).pick(own.getByRole("button", { name: "More", exact: true }), "New rule");
     await choose("Metric", "orders_waiting", "orders_waiting");
     await type("Number", "5");
