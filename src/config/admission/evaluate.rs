@@ -148,7 +148,8 @@ impl Admission {
                 }
                 recipients::follow(&state, &mut request);
                 let plan = plan(&state, &request);
-                let warnings = rule_checks::warnings(&plan, &*facts);
+                let mut warnings = rule_checks::warnings(&plan, &*facts);
+                warnings.extend(recipients::detached(&state, &plan));
                 (plan, warnings)
             }
         };

@@ -1,7 +1,10 @@
 //! Changes the objects of a choice in the same write that changes, moves, renames or removes its subject.
 
 use super::{KINDS, Stored, Subject, read, stored, supposed};
-use crate::{Put, Request, plan};
+use crate::{
+    Put, Request, plan,
+    plan::{Action, Plan},
+};
 use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind,
@@ -10,11 +13,18 @@ use watchkeep_model::{
     spec::RuleGroup,
 };
 use watchkeep_pack::MONITOR_KINDS;
+use watchkeep_scope::owner;
 
 /// Needs no rights of its own: it keeps the recipients, and the alerts that they were chosen for.
 pub(crate) fn follow(state: &DeclaredState, request: &mut Request) {
     let deleted = request.deletes.iter().map(|it| it.key.clone());
-    let changed: BTreeSet<Key> = request.puts.iter().map(Put::key).chain(deleted).collect();
+    // An exported file also has the objects of the choice, as they are.
+    let differs = |Put { declared, .. }: &&Put| {
+        let stored = state.get(declared.kind, declared.name.as_str());
+        stored.is_none_or(|it| *it.spec != declared.spec || it.labels != declared.labels)
+    };
+    let changed: BTreeSet<Key> =
+        request.puts.iter().filter(differs).map(Put::key).chain(deleted).collect();
     let kinds: BTreeSet<Kind> = changed.iter().map(|it| it.kind).collect();
     let affected = Subject::all(state).filter(|it| {
         (changed.contains(&it.key) || kinds.iter().any(|kind| depends_on(it, *kind)))
@@ -30,10 +40,37 @@ pub(crate) fn follow(state: &DeclaredState, request: &mut Request) {
     for subject in affected {
         let successor = successor(state, &after, &subject, &changed)
             .filter(|it| !is_written(it, &changed, request));
-        if let Some(documents) = updated(state, &after, &subject, successor.as_ref()) {
-            stored::replace(state, &subject, documents, request);
+        let Some(mut documents) = updated(state, &after, &subject, successor.as_ref()) else {
+            continue;
+        };
+        // A partial write would move the subject away from its recipients' project, and leave a stale policy behind.
+        let is_foreign = |it: &Declared| {
+            it.kind == Kind::Receiver
+                && !owner::misused(it.kind, it.name.as_str(), &it.spec, &after).is_empty()
+        };
+        if request.partial && documents.iter().any(is_foreign) {
+            documents.clear();
         }
+        let keys = stored::keys(&subject);
+        request.puts.retain(|put| !keys.contains(&put.key()));
+        stored::replace(state, &subject, documents, request);
     }
+}
+
+/// Warns of each choice that a plan turns into an ordinary policy.
+pub(crate) fn detached(before: &DeclaredState, plan: &Plan) -> Vec<String> {
+    let changed = plan.objects.iter().filter(|it| it.action == Action::Update);
+    let changed: BTreeSet<&Key> = changed.map(|it| &it.key).collect();
+    let is_detached = |it: &Subject| {
+        stored::keys(it).iter().chain([&it.key]).any(|key| changed.contains(key))
+            && read(&plan.candidate, it) == Stored::Custom
+            && read(before, it) != Stored::Custom
+    };
+    let warning = |it: Subject| {
+        let (policy, subject) = (it.name(), it.id());
+        format!("policy/{policy} no longer follows {subject}: check that it matches its alerts")
+    };
+    Subject::all(before).filter(is_detached).map(warning).collect()
 }
 
 /// Receivers are titled after their recipients, and a monitor's labels come from several objects.
@@ -64,10 +101,13 @@ fn updated(
         let (kind, name) = recipient.split_once('/')?;
         after.get(kind.parse().ok()?, name)?;
     }
-    let old =
-        stored::documents(before, (subject, subject), &subject.scope(before)?, &choice).ok()?;
-    let new =
-        stored::documents(after, (subject, successor), &successor.scope(after)?, &choice).ok()?;
+    let (old, new) = (subject.scope(before)?, successor.scope(after)?);
+    // One project's developer may have chosen, and must not get the alerts of hosts that other projects add.
+    if old.project().is_some() && new.projects.len() > 1 {
+        return None;
+    }
+    let old = stored::documents(before, (subject, subject), &old, &choice).ok()?;
+    let new = stored::documents(after, (subject, successor), &new, &choice).ok()?;
     (old != new).then_some(new)
 }
 

@@ -16,7 +16,7 @@ mod subject;
 mod tests;
 mod usage;
 
-pub(crate) use follow::follow;
+pub(crate) use follow::{detached, follow};
 pub use routes::Routes;
 pub use stored::{Stored, read, title};
 pub(crate) use subject::LABEL;

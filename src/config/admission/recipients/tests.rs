@@ -176,6 +176,49 @@ fn a_choice_follows_its_subject() {
 }
 
 #[test]
+fn a_choice_follows_an_edited_export_and_a_stale_one_is_named() {
+    let mut site = Site::new();
+    site.choose("target/web", "contact/ann", "").unwrap();
+    let mut file = request(&[("target/web", target("shop", "new:80"))]);
+    let exported = site.0.of(Kind::Policy).chain(site.0.of(Kind::Receiver));
+    file.puts.extend(exported.map(|it| Put::new(undo::declared(it))));
+    site.write(file.clone()).unwrap();
+    assert_eq!(site.notified("target/web", "Down"), "ann");
+    let warnings = detached(&site.0, &plan(&site.0, &file));
+    assert!(warnings.concat().contains("no longer follows target/web"), "{warnings:?}");
+}
+
+#[test]
+fn a_choice_does_not_spread_to_another_project() {
+    let mut site = Site::new();
+    for (name, project) in [("vm", "shop"), ("vault", "bank")] {
+        site.0.suppose(&Declared {
+            kind: Kind::Host,
+            name: name.parse().unwrap(),
+            labels: Labels::from([("project".to_owned(), project.to_owned())]),
+            spec: json!({"agent": name, "address": name}),
+        });
+    }
+    let exporter = |hosts: &[&str]| json!({"program": "redis_exporter", "hosts": hosts});
+    fixture::put(&mut site.0, Kind::Exporter, "db", exporter(&["vm"]));
+    site.choose("exporter/db", "contact/ann", "").unwrap();
+    let policy = site.0.get(Kind::Policy, "who.exporter.db").unwrap();
+    assert_eq!(policy.spec["projects"], json!(["shop"]));
+    let mut change = request(&[("exporter/db", exporter(&["vm", "vault"]))]);
+    follow(&site.0, &mut change);
+    assert_eq!((change.puts.len(), change.deletes.len()), (1, 0));
+}
+
+#[test]
+fn a_partial_write_removes_a_choice_that_cannot_move() {
+    let mut site = Site::new();
+    site.choose("target/web", "rotation/night", "").unwrap();
+    let moved = request(&[("target/web", target("bank", "web:80"))]);
+    site.write(Request { partial: true, ..moved }).unwrap();
+    assert_eq!((site.notified("target/web", "Down").as_str(), site.n_objects()), ("ops", 0));
+}
+
+#[test]
 fn a_choice_is_removed_with_its_subject() {
     for subject in ["target/web", "job/backup", "project/bank", "rule-group/rules/Slow"] {
         let mut site = Site::new();
