@@ -152,6 +152,8 @@ describe("channels in their form", () => {
     const specFields = Object.keys(documentOf(kind, draft, undefined).spec as object);
     const speaks = fields.some(({ as, when }) => as === "language" && when === undefined);
     const most = ["project", "type", "send_resolved", "timeout_seconds", ...(speaks ? ["language"] : [])];
+    // The API requires it, even if it is empty.
+    if (kind === "wechat") most.push("to");
     expect(specFields.sort()).toEqual(most.sort());
   });
 
