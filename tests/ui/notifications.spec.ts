@@ -211,7 +211,7 @@ test("a silence: what it hides, longer, over, from matchers in the address", asy
   const before = await names(api);
   await page.goto(`/silences/new?m=${encodeURIComponent('instance="nowhere:1"')}&d=30m`);
   await expect(page.getByText("Hides 0 alerts right now")).toBeVisible();
-  await page.getByLabel("Reason", { exact: true }).fill("moving the disk");
+  await page.getByRole("textbox", { name: "Reason", exact: true }).fill("moving the disk");
   await save(page);
   await expect(page.getByText('The silence for instance="nowhere:1" is active.')).toBeVisible();
   const [name = ""] = (await names(api)).filter((each) => !before.includes(each));
