@@ -14,9 +14,14 @@ import { FormButtons } from "../../parts/form/FormButtons";
 import { CopyableText, OneTimeSecret } from "../../parts/OneTimeSecret";
 import { ProblemBox } from "../../parts/Problem";
 import { Stale } from "../../parts/Stale";
+import { WhoGetsByProject } from "../recipients/lazy";
 
 const DAY_S = 24 * 3_600;
 const MOST = 1_000;
+
+/** As for other monitors: the only project, or else `default`. */
+const usualProject = (items: { name: string }[]) =>
+  items.length === 1 ? items[0] : items.find(({ name }) => name === "default");
 
 export function AddHosts({ close }: { close: () => void }) {
   const { t } = useTranslation();
@@ -26,10 +31,11 @@ export function AddHosts({ close }: { close: () => void }) {
   const [only, setOnly] = useState("");
   const [outbound, setOutbound] = useState(false);
   const scope = useScope();
-  // As for other monitors: the only project, or else `default`.
+  const projects = useQuery(objects("project")).data?.items;
+  const project = scope.project ?? (projects && (usualProject(projects)?.name ?? "default"));
   const ensureProject = async () => {
     const { items } = await queries.fetchQuery({ ...objects("project"), staleTime: 0 });
-    const known = items.length === 1 ? items[0] : items.find(({ name }) => name === "default");
+    const known = usualProject(items);
     if (known) return known.name;
     await create("projects", {
       kind: "project",
@@ -105,6 +111,7 @@ export function AddHosts({ close }: { close: () => void }) {
             >
               {t("hosts.make_token")}
             </FormButtons>
+            {project ? <WhoGetsByProject projects={[project]} /> : null}
           </Stack>
         </form>
       )}

@@ -68,6 +68,8 @@ function ChoiceForm({
     edited ?? (stored && add ? { ...stored, first: normalized([...stored.first, add]) } : undefined);
   const submit = (event: FormEvent) => {
     event.preventDefault();
+    // React would pass it on to a form from which the dialog was opened.
+    event.stopPropagation();
     if (choice) setSaving(choice);
     else close();
   };

@@ -6,6 +6,7 @@ import { useMayChange } from "../../app/session";
 
 const Field = lazy(async () => (await Promise.all([import("./ChoiceField"), texts("recipients")]))[0]);
 const Card = lazy(async () => (await Promise.all([import("./ChoiceCard"), texts("recipients")]))[0]);
+const Project = lazy(async () => (await Promise.all([import("./ProjectChoice"), texts("recipients")]))[0]);
 
 /** The field for the form of `subject`, which is only a kind while it is new. `choice` is set once it is edited. */
 export function useWhoGets(subject: string, project: string) {
@@ -23,5 +24,11 @@ export function useWhoGets(subject: string, project: string) {
 export const WhoGetsCard = (props: ComponentProps<typeof Card>) => (
   <Suspense>
     <Card {...props} />
+  </Suspense>
+);
+
+export const WhoGetsByProject = (props: ComponentProps<typeof Project>) => (
+  <Suspense>
+    <Project {...props} />
   </Suspense>
 );

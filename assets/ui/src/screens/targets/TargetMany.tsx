@@ -16,6 +16,7 @@ import { download } from "../../parts/download";
 import { NeedsRight } from "../../parts/NeedsRight";
 import { Page } from "../../parts/Page";
 import { ProblemBox } from "../../parts/Problem";
+import { WhoGetsByProject } from "../recipients/lazy";
 import { defaultProject } from "./draft";
 import { documentsOf, notesOf, rowsOf } from "./many";
 import { RowTable } from "./RowTable";
@@ -82,6 +83,7 @@ function Many() {
   const documents = useMemo(() => (asking && result ? documentsOf(result) : []), [asking, result]);
   const addresses = rows.reduce((sum, row) => sum + row.addresses.length, 0);
   const good = rows.length - bad.length;
+  const rowProjects = [...new Set(rows.map((row) => row.project).filter(Boolean))];
   const notes = result ? notesOf(result) : [];
 
   const correct = (line: number, raw: string) =>
@@ -162,6 +164,7 @@ function Many() {
           {t("targets.many.review", { count: good })}
         </Button>
       </Group>
+      {rowProjects.length > 0 ? <WhoGetsByProject projects={rowProjects} /> : null}
       {asking ? (
         <ApplyDialog
           confirm
