@@ -2,9 +2,8 @@
 
 use super::{
     destination::{Destination, OnCallChoice},
-    on_call, people, recipients,
+    on_call, recipients,
 };
-use crate::record::{delivery::Delivery, episode::Episode};
 use std::collections::BTreeSet;
 use watchkeep_channel as channel;
 use watchkeep_model::{
@@ -74,17 +73,6 @@ pub(crate) fn notice_destinations(
         .filter(usable)
         .chain(destinations(state, now, &usable));
     distinct(all.map(without_escalation))
-}
-
-/// Passes a failed message for [`ADMINS`] on to the next channel of the same contact.
-pub(crate) fn pass_on(
-    state: &DeclaredState,
-    failed: &Delivery,
-    episodes: &[Episode],
-    now: UnixMs,
-) -> Option<Delivery> {
-    let own = on_call::own_destinations(state, &failed.person.as_ref()?.contact, now);
-    people::next_channel(own, failed, episodes, now)
 }
 
 /// Removes duplicates, and the short expiry that is meant for a fallback, which [`ADMINS`] does not have.

@@ -2,6 +2,7 @@
 
 pub(crate) mod admins;
 pub mod destination;
+pub(crate) mod ladder;
 pub mod on_call;
 pub mod people;
 pub(crate) mod recipients;

@@ -13,16 +13,11 @@ use super::{
     recipients::FALLBACK_AFTER_MS,
 };
 use crate::record::{
-    delivery::Delivery,
     episode::Episode,
     person::{InPerson, NotNotified, Quiet, WhyNot},
 };
 use std::collections::{BTreeMap, BTreeSet};
-use watchkeep_channel::{
-    alert::Severity,
-    message::NotificationKind,
-    {self as channel},
-};
+use watchkeep_channel::alert::Severity;
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
@@ -182,30 +177,6 @@ pub(crate) fn former<'a>(
         Some(Destination { chosen: OnCallChoice::WasOnCall, ..destination })
     };
     former.into_iter().filter_map(destination).collect()
-}
-
-/// Passes a failed on-call message on to the rotation's next destination. Resolutions are not passed on, because
-/// the others never saw the alert.
-pub(crate) fn pass_on(
-    state: &DeclaredState,
-    failed: &Delivery,
-    episodes: &[Episode],
-    now: UnixMs,
-) -> Option<Delivery> {
-    let person = failed.person.as_deref().filter(|_| failed.about != NotificationKind::Resolved)?;
-    let ladder = ladder(state, &person.rotation, failed.created);
-    let is_failed = |destination: &Destination| {
-        destination.contact() == Some(person.contact.as_str())
-            && (&destination.channel, &destination.to) == (&failed.channel, &failed.to)
-    };
-    // If it is not found, a contact's channels have changed meanwhile, so start from the top.
-    let next = ladder.iter().position(is_failed).map_or(0, |position| position + 1);
-    let destination = ladder.into_iter().nth(next)?;
-    // Do not page anyone for an alert that has ended.
-    let is_over = episodes.iter().all(|episode| episode.span.ends_at.is_some());
-    destination
-        .following(failed, episodes, now)
-        .filter(|_| !(is_over && channel::pages(&destination.kind)))
 }
 
 #[cfg(test)]

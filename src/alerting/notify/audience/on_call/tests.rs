@@ -2,18 +2,21 @@
 
 use super::*;
 use crate::{
-    audience::people,
+    audience::ladder::pass_on,
     cluster::{Cluster as _, Rows as _},
     flow_tests::{Node, declared, within},
     receipt::State,
-    record::episode::read_episode,
+    record::{delivery::Delivery, episode::read_episode},
     testing::{
         Shared,
         decisions::{Decisions, at},
     },
 };
 use serde_json::{Value, json};
-use watchkeep_channel::testing::faulty::{FakeResponse, Faulty};
+use watchkeep_channel::{
+    message::NotificationKind,
+    testing::faulty::{FakeResponse, Faulty},
+};
 use watchkeep_demo::inbox::Inbox;
 use watchkeep_model::fixture::Declared;
 use watchkeep_store::command::Space;
@@ -205,7 +208,7 @@ async fn the_people_of_a_receiver_are_notified_once_over_their_own_channels() {
 
     let failed = sent.iter().find(|it| it.channel == "ann-1").unwrap();
     let episode = read_episode(&*decisions.0, failed.items[0]).unwrap().unwrap();
-    let next = people::pass_on(&decisions.0.state(), failed, &[episode], at(3));
+    let next = pass_on(&decisions.0.state(), failed, &[episode], at(3));
     assert_eq!(next.unwrap().channel, "ann-2");
     assert_eq!(decisions.post("resolved", 0, 4).await, [Resolved, Resolved]);
 }
