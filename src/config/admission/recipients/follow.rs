@@ -1,6 +1,6 @@
 //! Changes the objects of a choice in the same write that changes, moves, renames or removes its subject.
 
-use super::{KINDS, Stored, Subject, read, stored, supposed};
+use super::{Stored, Subject, impact::Impact, read, stored, supposed};
 use crate::{
     Put, Request, plan,
     plan::{Action, Plan},
@@ -12,7 +12,6 @@ use watchkeep_model::{
     resource::{Declared, Key},
     spec::RuleGroup,
 };
-use watchkeep_pack::MONITOR_KINDS;
 use watchkeep_scope::owner;
 
 /// Needs no rights of its own: it keeps the recipients, and the alerts that they were chosen for.
@@ -25,18 +24,19 @@ pub(crate) fn follow(state: &DeclaredState, request: &mut Request) {
     };
     let changed: BTreeSet<Key> =
         request.puts.iter().filter(differs).map(Put::key).chain(deleted).collect();
-    let kinds: BTreeSet<Kind> = changed.iter().map(|it| it.kind).collect();
-    let affected = Subject::all(state).filter(|it| {
-        (changed.contains(&it.key) || kinds.iter().any(|kind| depends_on(it, *kind)))
-            && stored::first_receiver(state, it) == it.name()
-            && !is_written(it, &changed, request)
-    });
+    let mut subjects =
+        Subject::all(state).filter(|it| stored::first_receiver(state, it) == it.name()).peekable();
+    if subjects.peek().is_none() {
+        return;
+    }
+    let after = supposed(state, request);
+    let impact = Impact::new(state, &after, &changed);
+    let affected = subjects.filter(|it| impact.affects(it) && !is_written(it, &changed, request));
     let affected: Vec<Subject> = affected.collect();
     if affected.is_empty() {
         return;
     }
-    let after =
-        if request.partial { plan(state, request).candidate } else { supposed(state, request) };
+    let after = if request.partial { plan(state, request).candidate } else { after };
     for subject in affected {
         let successor = successor(state, &after, &subject, &changed)
             .filter(|it| !is_written(it, &changed, request));
@@ -57,27 +57,31 @@ pub(crate) fn follow(state: &DeclaredState, request: &mut Request) {
     }
 }
 
-/// Warns of each choice that a plan turns into an ordinary policy.
-pub(crate) fn detached(before: &DeclaredState, plan: &Plan) -> Vec<String> {
-    let changed = plan.objects.iter().filter(|it| it.action == Action::Update);
+/// Warns of each choice that a plan turns into an ordinary policy, or removes as its subject changes projects.
+#[must_use]
+pub fn detached(before: &DeclaredState, plan: &Plan) -> Vec<String> {
+    let changed =
+        plan.objects.iter().filter(|it| matches!(it.action, Action::Update | Action::Delete));
     let changed: BTreeSet<&Key> = changed.map(|it| &it.key).collect();
-    let is_detached = |it: &Subject| {
-        stored::keys(it).iter().chain([&it.key]).any(|key| changed.contains(key))
-            && read(&plan.candidate, it) == Stored::Custom
-            && read(before, it) != Stored::Custom
-    };
-    let warning = |it: Subject| {
-        let (policy, subject) = (it.name(), it.id());
-        format!("policy/{policy} no longer follows {subject}: check that it matches its alerts")
-    };
-    Subject::all(before).filter(is_detached).map(warning).collect()
+    let is_changed =
+        |it: &Subject| stored::keys(it).iter().chain([&it.key]).any(|key| changed.contains(key));
+    let subjects = Subject::all(before).filter(is_changed);
+    subjects.filter_map(|it| warning(before, &plan.candidate, &it)).collect()
 }
 
-/// Receivers are titled after their recipients, and a monitor's labels come from several objects.
-fn depends_on(subject: &Subject, kind: Kind) -> bool {
-    let affects_monitors =
-        MONITOR_KINDS.contains(&kind) || matches!(kind, Kind::Project | Kind::ScrapeJob);
-    KINDS.contains(&kind) || (affects_monitors && MONITOR_KINDS.contains(&subject.key.kind))
+fn warning(before: &DeclaredState, after: &DeclaredState, subject: &Subject) -> Option<String> {
+    let (policy, id) = (subject.name(), subject.id());
+    if read(before, subject) == Stored::Custom {
+        return None;
+    }
+    if after.get(Kind::Policy, &policy).is_some() {
+        return (read(after, subject) == Stored::Custom).then(|| {
+            format!("policy/{policy} no longer follows {id}: check that it matches its alerts")
+        });
+    }
+    (subject.scope(after)?.projects != subject.scope(before)?.projects).then(|| {
+        format!("{id} moves to another project and loses its own recipients: check who is notified")
+    })
 }
 
 /// Whether the request itself decides on the subject's recipients.

@@ -9,6 +9,8 @@
 //! alone, and a label on another project's policy gains nothing.
 
 mod follow;
+mod impact;
+mod names;
 mod routes;
 mod stored;
 mod subject;
@@ -16,7 +18,9 @@ mod subject;
 mod tests;
 mod usage;
 
-pub(crate) use follow::{detached, follow};
+pub use follow::detached;
+pub(crate) use follow::follow;
+pub(crate) use names::misnamed;
 pub use routes::Routes;
 pub use stored::{Stored, read, title};
 pub(crate) use subject::LABEL;

@@ -214,7 +214,12 @@ fn a_partial_write_removes_a_choice_that_cannot_move() {
     let mut site = Site::new();
     site.choose("target/web", "rotation/night", "").unwrap();
     let moved = request(&[("target/web", target("bank", "web:80"))]);
-    site.write(Request { partial: true, ..moved }).unwrap();
+    let mut moved = Request { partial: true, ..moved };
+    follow(&site.0, &mut moved);
+    let plan = plan(&site.0, &moved);
+    let warnings = detached(&site.0, &plan).concat();
+    assert!(warnings.contains("target/web moves to another project and loses"), "{warnings}");
+    site.0 = plan.candidate;
     assert_eq!((site.notified("target/web", "Down").as_str(), site.n_objects()), ("ops", 0));
 }
 
@@ -284,5 +289,48 @@ fn the_routes_and_the_usage_agree_with_the_tree() {
         assert_eq!(titles.join(" > "), expected);
         assert_eq!(routes.is_earlier(routes.inherited()[0].top), is_earlier);
         assert_eq!(in_use(&site.0).has(Kind::Contact, "bo"), expected.contains("night"));
+    }
+}
+
+#[test]
+fn a_write_affects_only_the_choices_that_depend_on_it() {
+    let mut site = Site::new();
+    let subjects = ["target/web", "exporter/db"];
+    site.choose(subjects[0], "contact/ann", "").unwrap();
+    site.choose(subjects[1], "channel/mail", "").unwrap();
+    for (object, spec, expected) in [
+        ("target/api", target("shop", "new:80"), [false, false]),
+        ("target/api", target("shop", "web:80"), [true, false]),
+        ("host/new", json!({"agent": "a2", "address": "10.0.0.8"}), [false, false]),
+        ("host/vm", Value::Null, [false, true]),
+        ("project/bank", json!({"owner": "li"}), [false, false]),
+        ("project/shop", json!({"owner": "li"}), [true, true]),
+        ("scrape-job/new", json!({}), [false, false]),
+        ("contact/bo", json!({}), [false, false]),
+        ("contact/ann", json!({}), [true, false]),
+    ] {
+        let after = supposed(&site.0, &request(&[(object, spec)]));
+        let changed = std::collections::BTreeSet::from([key(object)]);
+        let impact = impact::Impact::new(&site.0, &after, &changed);
+        assert_eq!(subjects.map(|it| impact.affects(&Subject::of(key(it)))), expected, "{object}");
+    }
+}
+
+#[test]
+fn the_names_of_a_choice_are_reserved_for_its_project() {
+    let mut site = Site::new();
+    fixture::put(&mut site.0, Kind::Receiver, "who.target.old", json!({"project": "bank"}));
+    for (object, subject, project, n_refused) in [
+        ("receiver/then.target.web", "target/web", "shop", 0),
+        ("receiver/then.target.web", "target/web", "bank", 1),
+        ("receiver/who.target.web", "project/bank", "bank", 1),
+        ("receiver/who.target.later", "target/later", "bank", 1),
+        ("receiver/who.settings.default", "settings/default", "bank", 1),
+        ("receiver/who.target.old", "", "bank", 0),
+        ("receiver/who.int", "", "bank", 0),
+    ] {
+        let mut request = request(&[(object, json!({"project": project}))]);
+        request.puts[0].declared.labels.insert(LABEL.to_owned(), subject.to_owned());
+        assert_eq!(misnamed(&site.0, &request, |_| true).len(), n_refused, "{object}, {project}");
     }
 }

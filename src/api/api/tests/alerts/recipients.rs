@@ -74,3 +74,17 @@ async fn a_website_is_added_and_removed_with_its_recipients() {
     site.call(&admin, "DELETE", "/api/v1/packs/http/services/front", Value::Null).await;
     assert_eq!(tenants.get("/api/v1/policies/who.target.front").await.status, 404);
 }
+
+#[tokio::test]
+async fn a_confined_developer_cannot_take_the_name_of_another_choice() {
+    let tenants = Tenants::new().await;
+    for (name, status) in [("who.project.bank", 403), ("then.project.bank", 403), ("who.int", 201)]
+    {
+        let spec = json!({"project": "shop", "channels": ["of-shop-own-hook"]});
+        assert_eq!(
+            tenants.put(&format!("/api/v1/receivers/{name}"), spec).await.status,
+            status,
+            "{name}"
+        );
+    }
+}
