@@ -259,6 +259,11 @@ impl Puller {
         if outcome.written.is_none() {
             return Ok(Some(pull));
         }
+        for warning in watchkeep_admission::recipients::detached(&outcome.base_state, &outcome.plan)
+        {
+            tracing::warn!(source = name.as_str(), warning, "a sync changed who is notified");
+            pull.notes.insert(0, warning);
+        }
         let n = |wanted: Action| {
             let done = outcome.plan.objects.iter().filter(|it| it.action == wanted);
             done.filter(|it| it.key.kind == Kind::Target).count()

@@ -2,10 +2,7 @@
 
 use super::{fallback, related_deliveries::FailoverGuard, term::SendingTerm, undelivered};
 use crate::{
-    audience::{
-        admins::{self, ADMINS},
-        on_call, people,
-    },
+    audience::{admins::ADMINS, ladder},
     cluster::{decode, encode},
     receipt::{Receipt, State},
     record::{
@@ -189,16 +186,11 @@ async fn pass_on(
     episodes: &[Episode],
 ) -> Option<Vec<Delivery>> {
     let (state, now) = (sending.cluster.state(), UnixMs(now_unix_ms()));
-    if failed.person.as_ref().is_some_and(|person| !person.rotation.is_empty()) {
-        return on_call::pass_on(&state, failed, episodes, now).map(|next| vec![next]);
-    }
-    if failed.receiver == ADMINS {
-        return admins::pass_on(&state, failed, episodes, now).map(|next| vec![next]);
-    }
-    if let Some(next) = people::pass_on(&state, failed, episodes, now) {
+    if let Some(next) = ladder::pass_on(&state, failed, episodes, now) {
         return Some(vec![next]);
     }
-    if !fallback::is_followed(&state, failed) {
+    let is_on_call = failed.person.as_ref().is_some_and(|person| !person.rotation.is_empty());
+    if is_on_call || failed.receiver == ADMINS || !fallback::is_followed(&state, failed) {
         return None;
     }
     let others = guard.others(&sending.cluster, failed).await;

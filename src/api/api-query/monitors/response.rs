@@ -7,6 +7,7 @@ use super::{
 };
 use serde::Serialize;
 use std::{collections::HashSet, time::Duration};
+use watchkeep_admission::recipients::lacks_addresses;
 use watchkeep_base::clock::now;
 use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_health::{
@@ -254,7 +255,7 @@ fn notifies(
         receiver: name.to_owned(),
         title: receivers::title(state, name),
     };
-    names.map(receiver).collect()
+    names.filter(|name| !lacks_addresses(state, name)).map(receiver).collect()
 }
 
 fn monitor(

@@ -135,6 +135,26 @@ pub fn all(state: &DeclaredState) -> Arc<Monitors> {
     state.cached(&SOURCES, compute)
 }
 
+/// The monitors of one object, without [`Monitor::distinct`], which requires [`all`].
+#[must_use]
+pub fn of_source(state: &DeclaredState, source: &Key) -> Vec<Monitor> {
+    let Some(object) = state.get(source.kind, source.name.as_str()) else { return Vec::new() };
+    match source.kind {
+        Kind::Host => of_host(object, state).into_iter().collect(),
+        Kind::Target => targets::monitors(object, state),
+        Kind::Job => vec![of_job(object, state)],
+        Kind::Exporter => {
+            let Some(exporter) = object.spec::<Exporter>() else { return Vec::new() };
+            let own = exporter::monitors(object, exporter, state);
+            if exporter.asks.is_none() {
+                return own;
+            }
+            exporter::remote_monitors(object, exporter, &own).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
 fn read(state: &DeclaredState, targets: &TargetMonitors) -> Monitors {
     let hosts = state.of(Kind::Host).filter_map(|it| of_host(it, state)).map(Arc::new);
     let mut listed: Vec<_> = hosts.chain(targets.iter().cloned()).collect();

@@ -43,6 +43,11 @@ impl TargetMonitors {
     }
 }
 
+pub(super) fn monitors(object: &Resource, state: &DeclaredState) -> Vec<Monitor> {
+    let entry = Entry::of(object, state, &mut HashMap::new());
+    entry.into_iter().flat_map(|it| it.monitors).map(Arc::unwrap_or_clone).collect()
+}
+
 impl Entry {
     fn of(
         object: &Resource,

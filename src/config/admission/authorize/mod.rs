@@ -6,6 +6,7 @@
 //! | references | names of objects that the author cannot see | here |
 //! | secret binding | sending a password to another server | `secret_binding` |
 //! | confinement | targets inside the cluster, rules that read other projects | `targets`, `rules` |
+//! | names | taking the name of another project's choice of recipients | `recipients` |
 //! | pinning | a write over another revision than the one that was checked | here |
 
 pub mod plain_jobs;
@@ -17,7 +18,7 @@ mod targets;
 pub use rights::{is_confined, may_change, may_touch};
 pub use rules::confine as confine_rules;
 
-use crate::{Delete, Expect, Put, Request};
+use crate::{Delete, Expect, Put, Request, recipients};
 use rights::{depends_on_owner, may_change_some, own_projects};
 use secret_binding::SecretBinding;
 use std::{cell::OnceCell, collections::BTreeSet, sync::Arc};
@@ -102,7 +103,16 @@ impl Authorizer {
         for put in request.puts.iter_mut().filter(|put| !request.supplied.contains(&put.key())) {
             invalid.extend(batch.check_put(put)?);
         }
-        if invalid.is_empty() { Ok(unseen) } else { Err(Denial::Invalid(invalid)) }
+        if !invalid.is_empty() {
+            return Err(Denial::Invalid(invalid));
+        }
+        let is_checked = |kind| depends_on_owner(kind, &self.identity);
+        if let Some(key) = recipients::misnamed(&state, request, is_checked).first() {
+            return Err(Denial::Forbidden(format!(
+                "the name of {key} is reserved for \"Who gets this?\": choose another name"
+            )));
+        }
+        Ok(unseen)
     }
 
     /// The secret binding alone, for a connection test: it sends the password, but stores nothing.

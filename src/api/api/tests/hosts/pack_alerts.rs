@@ -96,3 +96,12 @@ async fn a_project_cannot_add_alerts_for_all_projects() {
     let refused = site.bearer(&developer, "POST", "/api/v1/packs/tcp/alerts", Value::Null).await;
     assert_eq!(refused.status, StatusCode::FORBIDDEN);
 }
+
+#[tokio::test]
+async fn a_receiver_without_addresses_is_not_listed() {
+    let site = shop().await;
+    add_port(&site, "mail").await;
+    let mail = json!({"type": "mail", "host": "mail.example", "from": "w@mail.example"});
+    site.put(Kind::Channel, "hook", mail).await;
+    assert_eq!(alerting(&site).await, json!([["PortClosed"], null, null]));
+}
