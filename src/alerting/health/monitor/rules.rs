@@ -2,11 +2,13 @@
 
 use super::{ProbeFailure, Reason, Status};
 use promql_parser::parser::Expr;
-use std::sync::{Arc, OnceLock};
+use std::{
+    collections::HashMap,
+    sync::{Arc, OnceLock},
+};
 use watchkeep_model::{
     Kind, Resource,
     cluster::DeclaredState,
-    derived::PerObject,
     duration::duration_ms,
     label::Labels,
     language::Language,
@@ -48,9 +50,10 @@ impl WatchingRule {
 /// The alerting rules of one state. Making it is cheap: what is parsed is cached with the state.
 pub struct Rules {
     state: Arc<DeclaredState>,
-    groups: Arc<PerObject<ParsedGroup>>,
-    /// For each rule of `groups`, once it is needed.
-    alert_rules: Vec<Vec<Lazy<AlertRule>>>,
+    /// By the project whose series they read, so that a site-wide outage does not try every rule on every monitor.
+    project_groups: HashMap<String, Vec<Group>>,
+    /// Those that read all series.
+    shared_groups: Vec<Group>,
     thresholds: Arc<CachedThresholds>,
     /// For each pack: the rules as they would be with the pack's missing alerts added, if any are missing.
     completed: Vec<(Arc<Pack>, Lazy<Self>)>,
@@ -60,7 +63,14 @@ type Lazy<T> = OnceLock<Option<Box<T>>>;
 
 struct CachedThresholds(Thresholds);
 
+struct Group {
+    parsed: Arc<ParsedGroup>,
+    /// For each rule, once it is needed.
+    alert_rules: Vec<Lazy<AlertRule>>,
+}
+
 struct ParsedGroup {
+    name: String,
     pack: Option<String>,
     /// Without its rules; `None` if it is invalid.
     spec: Option<RuleGroup>,
@@ -74,19 +84,32 @@ impl ParsedGroup {
         let rules = spec.as_mut().map(|it| std::mem::take(&mut it.rules)).unwrap_or_default();
         let rules = rules.into_iter().filter(|rule| rule.alert.is_some() && !rule.disabled);
         let rules = rules.filter_map(|rule| promql::read(&rule.expr).ok().map(|tree| (rule, tree)));
-        Self { pack: object.labels.get(PACK).cloned(), spec, rules: rules.collect() }
+        Self {
+            name: object.name.to_string(),
+            pack: object.labels.get(PACK).cloned(),
+            spec,
+            rules: rules.collect(),
+        }
     }
 }
 
 impl Rules {
     #[must_use]
     pub fn of(state: Arc<DeclaredState>) -> Self {
-        let groups = state.per_object(Kind::RuleGroup, ParsedGroup::of);
-        let empty =
-            |group: &Arc<ParsedGroup>| group.rules.iter().map(|_| OnceLock::new()).collect();
+        let (mut project_groups, mut shared_groups) = (HashMap::<_, Vec<_>>::new(), Vec::new());
+        for parsed in state.per_object(Kind::RuleGroup, ParsedGroup::of).values.values() {
+            let groups = match &parsed.spec {
+                Some(spec) if !spec.project.is_empty() && !spec.read_all_projects => {
+                    project_groups.entry(spec.project.clone()).or_default()
+                }
+                _ => &mut shared_groups,
+            };
+            let alert_rules = parsed.rules.iter().map(|_| OnceLock::new()).collect();
+            groups.push(Group { parsed: parsed.clone(), alert_rules });
+        }
         Self {
-            alert_rules: groups.values.values().map(empty).collect(),
-            groups,
+            project_groups,
+            shared_groups,
             thresholds: state
                 .cached(&Thresholds::SOURCES, |_| CachedThresholds(Thresholds::of(&state))),
             completed: Packs::of(&state).iter().map(|it| (it.clone(), OnceLock::new())).collect(),
@@ -131,7 +154,8 @@ impl Rules {
         let scraped = Monitor { labels: status.labels().clone(), ..declared.clone() };
         let (pack, thresholds) = (status.pack.map(|it| it.name.as_str()), &self.thresholds.0);
         let mut found = Vec::new();
-        for ((name, group), alert_rules) in self.groups.values.iter().zip(&self.alert_rules) {
+        let own = self.project_groups.get(scraped.project()).into_iter().flatten();
+        for Group { parsed: group, alert_rules } in own.chain(&self.shared_groups) {
             let Some(spec) = &group.spec else { continue };
             let series = MonitorSeries {
                 labels: status.labels(),
@@ -153,7 +177,7 @@ impl Rules {
                 let mut own = thresholds.of_monitor(parsed, declared).into_iter();
                 let whole = own.find(|(_, parts)| parts.is_empty());
                 found.push(WatchingRule {
-                    group: name.to_string(),
+                    group: group.name.clone(),
                     alert: rule.alert.clone().unwrap_or_default(),
                     for_ms: delay.and_then(duration_ms).unwrap_or_default(),
                     labels: self.alert_labels(status, spec, rule),
@@ -162,6 +186,7 @@ impl Rules {
                 });
             }
         }
+        found.sort_by(|a, b| a.group.cmp(&b.group));
         found
     }
 
@@ -255,6 +280,22 @@ mod tests {
         add_alerts(&mut state, packs.of_object(Kind::Exporter, &exporter).unwrap());
         fixture::put(&mut state, Kind::Exporter, "office-sites", exporter);
         assert_eq!(of_last(&state, |_| ()).0, ["ProbeFails 120"]);
+    }
+
+    #[test]
+    fn a_monitor_has_the_rules_of_its_project_and_those_that_read_all_projects() {
+        let mut state = shop();
+        fixture::put(&mut state, Kind::Project, "bank", json!({}));
+        let target = json!({"job": "cart", "project": "example", "targets": ["a:80"]});
+        fixture::put(&mut state, Kind::Target, "cart", target);
+        for (name, project, all) in
+            [("a", "bank", true), ("b", "example", false), ("c", "bank", false)]
+        {
+            let rules = json!([{"alert": name, "expr": "up == 0"}]);
+            let spec = json!({"project": project, "read_all_projects": all, "rules": rules});
+            fixture::put(&mut state, Kind::RuleGroup, name, spec);
+        }
+        assert_eq!(of_last(&state, |_| ()).0, ["a 0", "b 0"]);
     }
 
     #[test]
