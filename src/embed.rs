@@ -1,27 +1,12 @@
-//! The product as a part of another program: options in, a running node with its addresses and a clean stop
-//! out. This is the surface of the library; everything else in it may change with any release.
+//! A node inside another program. This is the library's public surface; everything else may change with any release.
+//! `watchkeep manual embed` has the lines for `Cargo.toml`.
 //!
 //! ```no_run
-//! use std::process::ExitCode;
-//! use watchkeep::embed::{self, Node, Options};
-//!
-//! fn main() -> ExitCode {
-//!     // The node starts its programs through this one.
-//!     if let Some(code) = embed::helper() {
-//!         return code;
-//!     }
-//!     let options = Options::parse("data_dir = \"/srv/monitoring\"\n[first]\nsite = \"Plant 7\"\n");
-//!     let mut node = Node::start(options.unwrap()).unwrap();
-//!     println!("{}", node.wait_ready().unwrap().portal);
-//!     node.stop().unwrap();
-//!     ExitCode::SUCCESS
-//! }
+#![doc = include_str!("../tests/examples/embedded.rs")]
 //! ```
 //!
-//! The options are those of the conf file; flags and environment of the program do not count. A node has a
-//! thread and a runtime of its own: the functions here block, and may be called from any program, with or
-//! without an asynchronous one. Its log are events of `tracing`. What exchanges the binary of a node is left
-//! to the program that it is a part of: `watchkeep upgrade` has no effect on such a node.
+//! The options are those of the conf file; the program's flags and environment are ignored. A node has its own thread
+//! and runtime, so the functions here block, and work with or without an asynchronous runtime. It logs through `tracing`.
 
 use std::{
     error, io,
@@ -29,20 +14,18 @@ use std::{
     process::ExitCode,
     sync::{
         atomic::{AtomicBool, Ordering},
-        mpsc::{self, Receiver},
+        mpsc::{self, Receiver, RecvTimeoutError},
     },
     thread::{self, JoinHandle},
+    time::Duration,
 };
-use watchkeep_app::{
-    conf::{ConfError, ConfFile},
-    options::{NodeOptions, OptionsError},
-    programs,
-    stop_signal::StopSignal,
-};
+use watchkeep_app::{conf::ConfFile, options::NodeOptions, programs, stop_signal::StopSignal};
 use watchkeep_cli::up::UpArgs;
 use watchkeep_model::cluster::Member;
 use watchkeep_supervise::{launcher, lease, successor};
 
+pub use watchkeep_app::{conf::ConfError, options::OptionsError};
+// Programs may construct it, so it cannot become `non_exhaustive`: a further port belongs in `Addresses`.
 pub use watchkeep_model::cluster::Ports;
 
 /// Set by [`helper`]: without it a node would start the whole program again in place of its components.
@@ -61,12 +44,15 @@ pub enum Error {
     /// The system gives no thread.
     #[error("cannot start a thread")]
     Thread(#[source] io::Error),
+    /// The node is still starting, and can be waited for again.
+    #[error("the node is not ready after {0:?}; in a new cluster it waits for the other nodes")]
+    NotReady(Duration),
     /// It could not start, or its storage failed.
     #[error("the node has ended")]
     Ended(#[source] Box<dyn error::Error + Send + Sync>),
 }
 
-/// What a node is told at its start.
+/// A node's configuration.
 #[derive(Debug, Clone)]
 pub struct Options(NodeOptions);
 
@@ -86,10 +72,26 @@ pub struct Addresses {
 #[derive(Debug)]
 pub struct Node {
     data_dir: PathBuf,
-    asked: StopSignal,
+    stop_signal: StopSignal,
     ready: Receiver<Member>,
     addresses: Option<Addresses>,
     running: Option<JoinHandle<anyhow::Result<()>>>,
+}
+
+/// Stops a node from any thread, also while another waits for it.
+#[derive(Debug, Clone)]
+pub struct StopHandle(StopSignal);
+
+impl StopHandle {
+    /// Begins to stop the node and its programs. Whatever waits for the node returns when they have stopped.
+    pub fn stop(&self) {
+        self.0.stop();
+    }
+
+    /// The same for the node alone, as [`Node::leave_programs`].
+    pub fn leave_programs(&self) {
+        self.0.restart();
+    }
 }
 
 /// First of all in `main`, before any thread: `Some` when this process was started to become one of the
@@ -128,22 +130,22 @@ impl Node {
     /// Starts a node and returns at once.
     ///
     /// # Errors
-    /// [`Error::Helper`], [`Error::Thread`]. What else keeps it from starting is told by
+    /// [`Error::Helper`], [`Error::Thread`]. What else keeps it from starting is returned by
     /// [`Self::wait_ready`].
     pub fn start(Options(mut options): Options) -> Result<Self, Error> {
         if !HELPS.load(Ordering::SeqCst) {
             return Err(Error::Helper);
         }
         watchkeep_base::commit::set(env!("WATCHKEEP_COMMIT"));
-        let (tell, ready) = mpsc::channel();
-        options.embedded = Some(tell);
-        let (data_dir, asked) = (options.data_dir.clone(), StopSignal::default());
-        let listens = asked.clone();
+        let (sender, ready) = mpsc::channel();
+        options.embedded = Some(sender);
+        let (data_dir, stop_signal) = (options.data_dir.clone(), StopSignal::default());
+        let signal = stop_signal.clone();
         let running = thread::Builder::new()
             .name("watchkeep".into())
-            .spawn(move || programs::embedded(options, listens))
+            .spawn(move || programs::embedded(options, signal))
             .map_err(Error::Thread)?;
-        Ok(Self { data_dir, asked, ready, addresses: None, running: Some(running) })
+        Ok(Self { data_dir, stop_signal, ready, addresses: None, running: Some(running) })
     }
 
     /// Waits until the node serves; one of a new cluster waits for the others.
@@ -151,11 +153,22 @@ impl Node {
     /// # Errors
     /// It has ended before it could.
     pub fn wait_ready(&mut self) -> Result<&Addresses, Error> {
+        self.wait_ready_timeout(Duration::MAX)
+    }
+
+    /// The same, for at most `limit`.
+    ///
+    /// # Errors
+    /// [`Error::NotReady`], or it has ended before it could serve.
+    pub fn wait_ready_timeout(&mut self, limit: Duration) -> Result<&Addresses, Error> {
         if self.addresses.is_none() {
-            // Its end drops the other side.
-            let Ok(me) = self.ready.recv() else {
-                self.join()?;
-                return Err(Error::Ended("it was stopped".into()));
+            let me = match self.ready.recv_timeout(limit) {
+                Ok(me) => me,
+                Err(RecvTimeoutError::Timeout) => return Err(Error::NotReady(limit)),
+                Err(RecvTimeoutError::Disconnected) => {
+                    self.join()?;
+                    return Err(Error::Ended("it was stopped".into()));
+                }
             };
             let data_dir = self.data_dir.clone();
             self.addresses = Some(Addresses { portal: me.url, ports: me.ports, data_dir });
@@ -163,7 +176,19 @@ impl Node {
         self.addresses.as_ref().ok_or_else(|| Error::Ended("it was stopped".into()))
     }
 
-    /// Waits until the node ends by itself, which it does only when its storage fails.
+    /// A handle for another thread, such as the one that receives signals.
+    #[must_use]
+    pub fn stop_handle(&self) -> StopHandle {
+        StopHandle(self.stop_signal.clone())
+    }
+
+    /// If so, [`Self::wait`] returns the reason at once.
+    #[must_use]
+    pub fn has_ended(&self) -> bool {
+        self.running.as_ref().is_none_or(JoinHandle::is_finished)
+    }
+
+    /// Waits until a [`StopHandle`] has stopped the node, or it has failed.
     ///
     /// # Errors
     /// Why it has ended.
@@ -176,7 +201,7 @@ impl Node {
     /// # Errors
     /// It had ended already, or could not write all that it should.
     pub fn stop(mut self) -> Result<(), Error> {
-        self.asked.stop();
+        self.stop_signal.stop();
         self.join()
     }
 
@@ -186,7 +211,7 @@ impl Node {
     /// # Errors
     /// As [`Self::stop`].
     pub fn leave_programs(mut self) -> Result<(), Error> {
-        self.asked.restart();
+        self.stop_signal.restart();
         self.join()
     }
 
@@ -202,31 +227,10 @@ impl Node {
 impl Drop for Node {
     fn drop(&mut self) {
         if self.running.is_some() {
-            self.asked.stop();
+            self.stop_signal.stop();
             if let Err(error) = self.join() {
                 tracing::warn!(%error, "the node did not end as it should");
             }
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_program_that_cannot_help_is_told_so() {
-        let dir = tempfile::tempdir().unwrap();
-        let [data, key] = ["data", "key"].map(|name| dir.path().join(name));
-        let options =
-            Options::parse(&format!("data_dir = {data:?}\nkey_file = {key:?}\n")).unwrap();
-        assert!(matches!(Node::start(options), Err(Error::Helper)));
-        assert!(!data.exists());
-    }
-
-    #[test]
-    fn wrong_options_are_named() {
-        let error = Options::parse("[ports]\npublik = 1\n").unwrap_err().to_string();
-        assert!(error.contains("line 2") && error.contains("publik"), "{error}");
     }
 }

@@ -1,34 +1,30 @@
-//! A program that has a whole node inside: `embedded CONF`. It prints where the portal is and runs until its
-//! standard input ends.
+//! `embedded CONF SECONDS`: waits so long for the node, prints the portal's address, and runs until
+//! standard input ends or the node fails.
 
 use std::{
+    env,
     error::Error,
     io::{self, Write as _},
-    path::Path,
     process::ExitCode,
+    thread,
+    time::Duration,
 };
 use watchkeep::embed::{self, Node, Options};
 
-fn main() -> ExitCode {
-    // The node starts its programs through this one.
+fn main() -> Result<ExitCode, Box<dyn Error>> {
+    // The node starts its programs through this one, so this comes before any thread.
     if let Some(code) = embed::helper() {
-        return code;
+        return Ok(code);
     }
-    match run() {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(error) => {
-            let _ = writeln!(io::stderr(), "{error}: {:?}", error.source());
-            ExitCode::FAILURE
-        }
-    }
-}
-
-fn run() -> Result<(), Box<dyn Error>> {
-    let conf = std::env::args().nth(1).ok_or("usage: embedded CONF")?;
-    let mut node = Node::start(Options::read(Path::new(&conf))?)?;
-    let portal = &node.wait_ready()?.portal;
-    writeln!(io::stdout(), "{portal}")?;
-    io::copy(&mut io::stdin(), &mut io::sink())?;
-    node.stop()?;
-    Ok(())
+    let argument = |at| env::args().nth(at).ok_or("usage: embedded CONF SECONDS");
+    let limit = Duration::from_secs(argument(2)?.parse()?);
+    let mut node = Node::start(Options::read(argument(1)?.as_ref())?)?;
+    let handle = node.stop_handle();
+    thread::spawn(move || {
+        let _ = io::copy(&mut io::stdin(), &mut io::sink());
+        handle.stop();
+    });
+    writeln!(io::stdout(), "{}", node.wait_ready_timeout(limit)?.portal)?;
+    node.wait()?;
+    Ok(ExitCode::SUCCESS)
 }

@@ -26,6 +26,7 @@ export const topics = [
   "upgrade",
   "packs",
   "channel",
+  "embed",
   "measure",
 ] as const;
 
