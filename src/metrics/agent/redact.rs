@@ -2,6 +2,7 @@
 //! cannot read. This removes them before the output leaves the host.
 
 use super::plan::SecretValue;
+use regex::Regex;
 use serde_json::Value;
 use watchkeep_base::redact;
 
@@ -11,8 +12,29 @@ const PLAIN: [&str; 6] = ["user", "username", "host", "port", "socket", "databas
 /// `text` without the secrets, and without the passwords within them.
 pub(super) fn scrub(text: &str, secrets: &[SecretValue]) -> String {
     let values: Vec<String> = secrets.iter().flat_map(|it| parts(it.0.expose())).collect();
-    let values: Vec<&str> = values.iter().map(String::as_str).collect();
-    redact::scrub(text, &values)
+    let encoded = values.iter().flat_map(|value| encoded_in(text, value));
+    let all: Vec<&str> = values.iter().map(String::as_str).chain(encoded).collect();
+    redact::scrub(text, &all)
+}
+
+/// Where `text` has the secret with percent-encoding or backslashes. Programs differ in which characters they escape.
+fn encoded_in<'t>(text: &'t str, secret: &str) -> Vec<&'t str> {
+    if secret.is_empty() || secret.len() > text.len() || !text.contains(['%', '\\', '+']) {
+        return Vec::new();
+    }
+    let forms = |c: char| {
+        let plain = c.to_string();
+        if c.is_ascii_alphanumeric() {
+            return plain;
+        }
+        let percent: Vec<String> = plain.bytes().map(|byte| format!("%{byte:02x}")).collect();
+        let plus = if c == ' ' { r"|\+" } else { "" };
+        format!(r"(?:(?i:{})|\\*{}{plus})", percent.concat(), regex::escape(&plain))
+    };
+    let Ok(pattern) = Regex::new(&secret.chars().map(forms).collect::<String>()) else {
+        return vec![text];
+    };
+    pattern.find_iter(text).map(|it| it.as_str()).collect()
 }
 
 /// The secret itself, and its parts that are secrets on their own.
@@ -59,6 +81,16 @@ mod tests {
         ] {
             let scrubbed = scrub("exporter cannot use hunter2 here", &[secret.to_owned().into()]);
             assert_eq!(scrubbed, "exporter cannot use <secret> here", "{secret}");
+        }
+    }
+
+    #[test]
+    fn a_password_is_scrubbed_however_it_is_escaped() {
+        let secrets = [SecretValue::from("p@ss w/\"r%d+ö".to_owned())];
+        for form in
+            ["p%40ss%20w%2F%22r%25d+%C3%B6", "p%40ss+w%2f%22r%25d%2b%c3%b6", r#"p@ss w/\\\"r%d+ö"#]
+        {
+            assert_eq!(scrub(&format!("e:{form}@db"), &secrets), "e:<secret>@db", "{form}");
         }
     }
 }
