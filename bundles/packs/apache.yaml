@@ -11,14 +11,22 @@ fields:
     type: hosts
     title: {en: Machines, zh: 主机}
     help: {en: "The exporter is installed there, beside the server.", zh: 采集器会安装在这些主机上，与 Apache 同机运行。}
+    or: central
+  - {name: central, type: flag, title: {en: On the nodes, zh: 在节点上运行}, optional: true, advanced: true}
   - name: address
     title: {en: Status page, zh: 状态页地址}
-    help: {en: "As seen from the host; see the manual.", zh: 从该主机访问的地址，配置方法见手册。}
+    help: {en: "As seen from the exporter; see the manual.", zh: 从采集器访问的地址，配置方法见手册。}
     default: http://127.0.0.1/server-status?auto
   - name: project
     type: project
     title: {en: Project, zh: 项目}
     optional: true
+
+account: |
+  <Location "/server-status">
+    SetHandler server-status
+    Require ip ${node}
+  </Location>
 
 finds:
   processes: [apache2, httpd]
@@ -30,6 +38,7 @@ own:
     spec:
       program: apache_exporter
       hosts: "${hosts}"
+      central: "${central}"
       parameters: {scrape_uri: "${address}"}
       project: "${project}"
 
@@ -203,6 +212,8 @@ manual:
     ```
     watchkeep monitor apache --host web-1 --set address=http://127.0.0.1:81/server-status?auto
     ```
+
+    With `--central` instead of `--host`, the exporter runs [on the nodes](hosts.md), and nothing is installed.
   zh: |
     # Apache HTTP Server
 
@@ -226,3 +237,5 @@ manual:
     ```
     watchkeep monitor apache --host web-1 --set address=http://127.0.0.1:81/server-status?auto
     ```
+
+    用 `--central` 代替 `--host`，采集器就[在节点上运行](hosts.md)，无需安装任何程序。

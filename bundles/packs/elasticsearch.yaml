@@ -11,9 +11,11 @@ fields:
     type: hosts
     title: {en: Machines, zh: 主机}
     help: {en: All nodes of the cluster. The exporter is installed there., zh: 集群的所有节点，采集器会安装在这些主机上。}
+    or: central
+  - {name: central, type: flag, title: {en: On the nodes, zh: 在节点上运行}, optional: true, advanced: true}
   - name: address
     title: {en: Server address, zh: 服务地址}
-    help: {en: "As seen from the host; https:// for TLS.", zh: "从该主机访问的地址；使用 TLS 时以 https:// 开头。"}
+    help: {en: "As seen from the exporter; https:// for TLS.", zh: "从采集器访问的地址；使用 TLS 时以 https:// 开头。"}
     default: http://127.0.0.1:9200
   - name: user
     title: {en: User name, zh: 账号}
@@ -64,6 +66,7 @@ own:
     spec:
       program: elasticsearch_exporter
       hosts: "${hosts}"
+      central: "${central}"
       parameters: {es.uri: "${address}", es.ssl-skip-verify: "${insecure}"}
       environment: {ES_USERNAME: "${user}"}
       secrets:
@@ -292,6 +295,8 @@ manual:
 
     Each monitored node raises the alerts about its cluster. Tested with elasticsearch_exporter 1.10 and a single node of
     OpenSearch 3.5. Elasticsearch itself and OpenSearch's security plugin are not part of that test.
+
+    With `--central` instead of `--host`, the exporter runs [on the nodes](hosts.md), and nothing is installed.
   zh: |
     # Elasticsearch 和 OpenSearch
 
@@ -314,3 +319,5 @@ manual:
     | 单节点集群始终为黄色 | 将索引的 `number_of_replicas` 设为 0 |
 
     有关集群的告警会由每个被监控的节点各自触发。已用 elasticsearch_exporter 1.10 和单节点的 OpenSearch 3.5 测试。该测试不包括 Elasticsearch 本身和 OpenSearch 的安全插件。
+
+    用 `--central` 代替 `--host`，采集器就[在节点上运行](hosts.md)，无需安装任何程序。

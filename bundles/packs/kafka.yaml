@@ -11,9 +11,11 @@ fields:
     type: hosts
     title: {en: Machines, zh: 主机}
     help: {en: One is enough for a cluster. The exporter is installed there., zh: 每个集群一台即可，采集器会安装在该主机上。}
+    or: central
+  - {name: central, type: flag, title: {en: On the nodes, zh: 在节点上运行}, optional: true, advanced: true}
   - name: address
     title: {en: Address of a broker, zh: Broker 地址}
-    help: {en: As seen from the host., zh: 从该主机访问的地址。}
+    help: {en: As seen from the exporter., zh: 从采集器访问的地址。}
     default: 127.0.0.1:9092
   - name: user
     title: {en: User name, zh: 账号}
@@ -67,6 +69,7 @@ own:
     spec:
       program: kafka_exporter
       hosts: "${hosts}"
+      central: "${central}"
       parameters:
         kafka.server: "${address}"
         sasl.enabled: {when: password}
@@ -246,6 +249,8 @@ manual:
 
     Untested with the real kafka_exporter, and so are SASL and TLS. Tested with two brokers of Kafka 4.1 and a stand-in
     with the metric names of kafka_exporter 1.9.
+
+    With `--central` instead of `--host`, the exporter runs [on the nodes](hosts.md), and nothing is installed.
   zh: |
     # Kafka
 
@@ -269,3 +274,5 @@ manual:
     | 已无人使用的消费组触发告警 | 删除该消费组，或用[阈值](thresholds.md)为它关闭 `KafkaConsumerLag` |
 
     尚未用真实的 kafka_exporter 测试，SASL 和 TLS 也未测试。已用两个 Kafka 4.1 Broker 和一个替身程序测试，替身的指标名称与 kafka_exporter 1.9 相同。
+
+    用 `--central` 代替 `--host`，采集器就[在节点上运行](hosts.md)，无需安装任何程序。

@@ -11,9 +11,11 @@ fields:
     type: hosts
     title: {en: Machines, zh: 主机}
     help: {en: All members that hold data. The exporter is installed there., zh: 所有保存数据的成员，采集器会安装在这些主机上。}
+    or: central
+  - {name: central, type: flag, title: {en: On the nodes, zh: 在节点上运行}, optional: true, advanced: true}
   - name: address
     title: {en: Server address, zh: MongoDB 地址}
-    help: {en: "As seen from the host, without the password.", zh: 从该主机访问的地址，不要包含密码。}
+    help: {en: "As seen from the exporter, without the password.", zh: 从采集器访问的地址，不要包含密码。}
     default: mongodb://127.0.0.1:27017
   - name: user
     title: {en: User name, zh: 账号}
@@ -27,6 +29,9 @@ fields:
     type: project
     title: {en: Project, zh: 项目}
     optional: true
+
+account: |
+  db.getSiblingDB("admin").createUser({user: "${user}", pwd: passwordPrompt(), roles: ["clusterMonitor", {role: "read", db: "local"}]})
 
 finds:
   processes: [mongod]
@@ -47,6 +52,7 @@ own:
     spec:
       program: mongodb_exporter
       hosts: "${hosts}"
+      central: "${central}"
       # For a stopped server, a scrape takes as long as this timeout.
       parameters: {collector.diagnosticdata: "", mongodb.connect-timeout-ms: "1000"}
       environment: {MONGODB_URI: "${address}", MONGODB_USER: "${user}"}
@@ -284,6 +290,8 @@ manual:
     | a delayed member alerts | give `MongodbReplicationLag` a [threshold](thresholds.md) for its `member_idx` |
 
     Tested with a replica set of MongoDB 8.3 and mongodb_exporter 0.47. TLS and sharded clusters are untested.
+
+    With `--central` instead of `--host`, the exporter runs [on the nodes](hosts.md), and nothing is installed.
   zh: |
     # MongoDB
 
@@ -309,3 +317,5 @@ manual:
     | 延迟成员触发告警 | 按它的 `member_idx` 为 `MongodbReplicationLag` 设置[阈值](thresholds.md) |
 
     已用 MongoDB 8.3 副本集和 mongodb_exporter 0.47 测试。TLS 和分片集群尚未测试。
+
+    用 `--central` 代替 `--host`，采集器就[在节点上运行](hosts.md)，无需安装任何程序。

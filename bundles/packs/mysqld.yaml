@@ -11,9 +11,11 @@ fields:
     type: hosts
     title: {en: Machines, zh: 主机}
     help: {en: "The exporter is installed there, beside the server.", zh: 采集器会安装在这些主机上，与数据库同机运行。}
+    or: central
+  - {name: central, type: flag, title: {en: On the nodes, zh: 在节点上运行}, optional: true, advanced: true}
   - name: address
     title: {en: Server address, zh: 数据库地址}
-    help: {en: As seen from the host., zh: 从该主机访问的地址。}
+    help: {en: As seen from the exporter., zh: 从采集器访问的地址。}
     default: 127.0.0.1:3306
   - name: user
     title: {en: User name, zh: 账号}
@@ -25,6 +27,10 @@ fields:
     type: project
     title: {en: Project, zh: 项目}
     optional: true
+
+account: |
+  CREATE USER '${user}'@'${node}' IDENTIFIED BY 'PASSWORD' WITH MAX_USER_CONNECTIONS 3;
+  GRANT PROCESS, REPLICATION CLIENT /*M!100509 , SLAVE MONITOR */ ON *.* TO '${user}'@'${node}';
 
 finds:
   processes: [mysqld, mariadbd]
@@ -47,6 +53,7 @@ own:
     spec:
       program: mysqld_exporter
       hosts: "${hosts}"
+      central: "${central}"
       parameters: {mysqld.address: "${address}", mysqld.username: "${user}"}
       secrets: [{secret: "${name}", variable: MYSQLD_EXPORTER_PASSWORD}]
       project: "${project}"
@@ -321,6 +328,8 @@ manual:
     | --- | --- |
     | `Access denied for user 'exporter'@'127.0.0.1'` | the server does not look up names (`skip_name_resolve`): create the account for `127.0.0.1` |
     | `connection refused` | the server listens on another address: set `address` |
+
+    With `--central` instead of `--host`, the exporter runs [on the nodes](hosts.md), and nothing is installed.
   zh: |
     # MySQL 和 MariaDB
 
@@ -347,3 +356,5 @@ manual:
     | --- | --- |
     | `Access denied for user 'exporter'@'127.0.0.1'` | 数据库关闭了域名解析（`skip_name_resolve`）：请为 `127.0.0.1` 创建账号 |
     | `connection refused` | 数据库监听的是其他地址：请设置 `address` |
+
+    用 `--central` 代替 `--host`，采集器就[在节点上运行](hosts.md)，无需安装任何程序。

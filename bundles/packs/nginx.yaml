@@ -11,16 +11,25 @@ fields:
     type: hosts
     title: {en: Machines, zh: 主机}
     help: {en: "The exporter is installed there, beside the server.", zh: 采集器会安装在这些主机上，与 NGINX 同机运行。}
+    or: central
+  - {name: central, type: flag, title: {en: On the nodes, zh: 在节点上运行}, optional: true, advanced: true}
   - name: address
     title: {en: Status page, zh: 状态页地址}
     help:
-      en: As seen from the host. NGINX must serve stub_status there, or it counts as down; see the manual.
-      zh: 从该主机访问的地址。NGINX 必须在该地址提供 stub_status，否则会被视为宕机；配置方法见手册。
+      en: As seen from the exporter. NGINX must serve stub_status there, or it counts as down; see the manual.
+      zh: 从采集器访问的地址。NGINX 必须在该地址提供 stub_status，否则会被视为宕机；配置方法见手册。
     default: http://127.0.0.1:8080/stub_status
   - name: project
     type: project
     title: {en: Project, zh: 项目}
     optional: true
+
+account: |
+  location = /stub_status {
+    stub_status;
+    allow ${node};
+    deny all;
+  }
 
 finds:
   processes: [nginx]
@@ -34,6 +43,7 @@ own:
     spec:
       program: nginx_exporter
       hosts: "${hosts}"
+      central: "${central}"
       parameters: {nginx.scrape-uri: "${address}"}
       project: "${project}"
 
@@ -215,6 +225,8 @@ manual:
     ```
 
     The status has numbers for the server as a whole. To check single sites, use the [http](http.md) pack.
+
+    With `--central` instead of `--host`, the exporter runs [on the nodes](hosts.md), and nothing is installed.
   zh: |
     # NGINX
 
@@ -240,3 +252,5 @@ manual:
     ```
 
     状态页只提供整个服务的数据。单个网站的情况请使用 [http](http.md) 监控包。
+
+    用 `--central` 代替 `--host`，采集器就[在节点上运行](hosts.md)，无需安装任何程序。

@@ -11,9 +11,11 @@ fields:
     type: hosts
     title: {en: Machines, zh: 主机}
     help: {en: "The exporter is installed there, beside the server.", zh: 采集器会安装在这些主机上，与数据库同机运行。}
+    or: central
+  - {name: central, type: flag, title: {en: On the nodes, zh: 在节点上运行}, optional: true, advanced: true}
   - name: address
     title: {en: Server address, zh: 数据库地址}
-    help: {en: As seen from the host., zh: 从该主机访问的地址。}
+    help: {en: As seen from the exporter., zh: 从采集器访问的地址。}
     default: 127.0.0.1:5432
   - name: database
     title: {en: Database to connect to, zh: 登录使用的数据库}
@@ -34,6 +36,12 @@ fields:
     title: {en: Project, zh: 项目}
     optional: true
 
+account: |
+  CREATE USER "${user}" WITH PASSWORD 'PASSWORD' CONNECTION LIMIT 10;
+  GRANT pg_monitor TO "${user}";
+  -- pg_hba.conf:
+  -- host all ${user} ${node}/${bits} scram-sha-256
+
 finds:
   processes: [postgres]
   port: 5432
@@ -52,6 +60,7 @@ own:
     spec:
       program: postgres_exporter
       hosts: "${hosts}"
+      central: "${central}"
       environment: {DATA_SOURCE_URI: "${address}/${database}?sslmode=${tls}", DATA_SOURCE_USER: "${user}"}
       secrets: [{secret: "${name}", variable: DATA_SOURCE_PASS}]
       project: "${project}"
@@ -388,6 +397,8 @@ manual:
     | --- | --- |
     | `no pg_hba.conf entry for host` | add a line such as `host all exporter 127.0.0.1/32 scram-sha-256` to `pg_hba.conf` and reload the server |
     | `SSL is not enabled on the server` | set `tls` to `disable`, which does no harm on the same machine |
+
+    With `--central` instead of `--host`, the exporter runs [on the nodes](hosts.md), and nothing is installed.
   zh: |
     # PostgreSQL
 
@@ -414,3 +425,5 @@ manual:
     | --- | --- |
     | `no pg_hba.conf entry for host` | 在 `pg_hba.conf` 中加入一行，例如 `host all exporter 127.0.0.1/32 scram-sha-256`，然后让数据库重新加载配置 |
     | `SSL is not enabled on the server` | 将 `tls` 设为 `disable`；在同一台机器上这样做没有风险 |
+
+    用 `--central` 代替 `--host`，采集器就[在节点上运行](hosts.md)，无需安装任何程序。

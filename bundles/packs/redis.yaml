@@ -11,9 +11,11 @@ fields:
     type: hosts
     title: {en: Machines, zh: 主机}
     help: {en: "The exporter is installed there, beside the server.", zh: 采集器会安装在这些主机上，与 Redis 同机运行。}
+    or: central
+  - {name: central, type: flag, title: {en: On the nodes, zh: 在节点上运行}, optional: true, advanced: true}
   - name: address
     title: {en: Server address, zh: Redis 地址}
-    help: {en: "As seen from the host; rediss:// for TLS.", zh: "从该主机访问的地址；使用 TLS 时以 rediss:// 开头。"}
+    help: {en: "As seen from the exporter; rediss:// for TLS.", zh: "从采集器访问的地址；使用 TLS 时以 rediss:// 开头。"}
     default: redis://127.0.0.1:6379
   - name: user
     title: {en: User name, zh: 账号}
@@ -28,6 +30,9 @@ fields:
     type: project
     title: {en: Project, zh: 项目}
     optional: true
+
+account: |
+  ACL SETUSER ${user} on >PASSWORD +ping +info +latency +client|setname +cluster|info
 
 finds:
   processes: [redis-server, valkey-server]
@@ -51,6 +56,7 @@ own:
     spec:
       program: redis_exporter
       hosts: "${hosts}"
+      central: "${central}"
       environment: {REDIS_ADDR: "${address}", REDIS_USER: "${user}"}
       secrets: [{when: password, secret: "${name}", variable: REDIS_PASSWORD}]
       project: "${project}"
@@ -315,6 +321,8 @@ manual:
     | --- | --- |
     | `NOAUTH` or `WRONGPASS` | the password or the account is missing or wrong: set the value of the secret again |
     | memory has no limit on the dashboard | set `maxmemory` on the server |
+
+    With `--central` instead of `--host`, the exporter runs [on the nodes](hosts.md), and nothing is installed.
   zh: |
     # Redis 和 Valkey
 
@@ -342,3 +350,5 @@ manual:
     | --- | --- |
     | 出现 `NOAUTH` 或 `WRONGPASS` | 密码或账号缺失或有误：请重新设置机密的值 |
     | 仪表盘上没有内存上限 | 请在服务端设置 `maxmemory` |
+
+    用 `--central` 代替 `--host`，采集器就[在节点上运行](hosts.md)，无需安装任何程序。

@@ -17,6 +17,8 @@ fields:
     type: hosts
     title: {en: Host that polls them, zh: 执行采集的主机}
     help: {en: "One that reaches the devices. With several, each polls all devices.", zh: 能访问这些设备的一台主机；选择多台时，每台都会采集所有设备。}
+    or: central
+  - {name: central, type: flag, title: {en: On the nodes, zh: 在节点上运行}, optional: true, advanced: true}
   - name: community
     type: secret
     title: {en: Community, zh: 团体名（Community）}
@@ -75,6 +77,7 @@ own:
     spec:
       program: snmp_exporter
       hosts: "${hosts}"
+      central: "${central}"
       secrets: [{secret: "${name}", parameter: config.file}]
       asks: {path: /snmp, targets: "${devices}", params: {module: "watchkeep_ports,watchkeep_health", auth: site}}
       project: "${project}"
@@ -475,6 +478,8 @@ manual:
     | a device does not respond | its access list must have the address of the host. A wrong community or encryption password gets no response either |
     | a device runs, but cannot be read | a poll takes more than 55 seconds. Give its `exporter` more time, up to 4m: `labels: {__scrape_interval__: 3m, __scrape_timeout__: 3m}` in its `spec` |
     | ports or values are missing | devices show only the view that the login may read. Huawei's and H3C's parts that report 0 are left out |
+
+    With `--central` instead of `--host`, the exporter runs [on the nodes](hosts.md), and nothing is installed.
   zh: |
     # 网络设备（SNMP）
 
@@ -507,3 +512,5 @@ manual:
     | 设备没有响应 | 设备的访问列表必须包含该主机的地址。团体名或加密密码错误时，设备同样不会响应 |
     | 设备正在运行，但无法读取 | 一次采集超过了 55 秒。请在它的 `exporter` 的 `spec` 中加上 `labels: {__scrape_interval__: 3m, __scrape_timeout__: 3m}`，最长 4m |
     | 缺少端口或数值 | 设备只提供该登录信息有权读取的视图。华为和 H3C 设备上读数为 0 的部件会被忽略 |
+
+    用 `--central` 代替 `--host`，采集器就[在节点上运行](hosts.md)，无需安装任何程序。

@@ -10,6 +10,7 @@ use crate::harness::{
         program::{ALERTING, Program::BlackboxExporter},
     },
     wait::eventually,
+    write_private,
 };
 use axum::{Router, http::StatusCode, routing::get};
 use serde_json::{Value, json};
@@ -21,6 +22,7 @@ use tokio::{net::TcpListener, process::Command, sync::oneshot};
 use watchkeep_base::clock::now;
 use watchkeep_model::UnixMs;
 
+const PASSWORD: &str = "of-the-cache";
 /// The website fails these of its first 24 requests.
 const FAILING: std::ops::Range<usize> = 6..12;
 
@@ -29,7 +31,7 @@ async fn a_stopped_website_and_a_stopped_redis_are_down_everywhere() {
     needs::installed("redis-server");
     let dir = home();
     let mut redis = Command::new("redis-server");
-    redis.args(["--bind", SERVER, "--protected-mode", "no", "--save", ""]);
+    redis.args(["--bind", SERVER, "--requirepass", PASSWORD, "--save", ""]);
     let mut redis =
         redis.current_dir(dir.path()).stdout(Stdio::null()).kill_on_drop(true).spawn().unwrap();
     let (url, requests, stop_website) = website().await;
@@ -69,7 +71,8 @@ async fn a_stopped_website_and_a_stopped_redis_are_down_everywhere() {
         let (_, check) = site.call("POST", &format!("{path}/check"), Value::Null).await.unwrap();
         assert_eq!((&check["up"], &check["fresh"]), (&json!(false), &json!(true)), "{check}");
         for monitor in [site.get(&path).await.unwrap(), find_monitor(&site, name).await] {
-            assert_eq!((&monitor["state"], &monitor["reason"]), (&json!("down"), &json!(reason)));
+            assert_eq!(monitor["state"], "down");
+            assert!(monitor["reason"].as_str().unwrap().starts_with(reason), "{monitor}");
         }
         let list = site.cli(&["monitor", "list", "--state", "down", "--wide"]).unwrap();
         assert!(list.lines().any(|it| it.contains(name) && it.contains(reason)), "{list}");
@@ -83,6 +86,7 @@ async fn a_stopped_website_and_a_stopped_redis_are_down_everywhere() {
     }
     assert_eq!(site.get("/api/v1/observed/targets").await.unwrap()["items"][0]["state"], "down");
     maintenance_is_counted_apart(&site, &url).await;
+    the_message_has_the_exporters_words(&site).await;
 }
 
 /// Starts the website. Returns its URL, the times of its requests, and a handle that stops it when dropped.
@@ -106,14 +110,49 @@ async fn website() -> (String, Arc<Mutex<Vec<UnixMs>>>, oneshot::Sender<()>) {
 }
 
 async fn declare(site: &Site, url: &str) {
-    let redis = json!({"program": "redis_exporter", "central": true, "project": "till",
-        "environment": {"REDIS_ADDR": format!("redis://{SERVER}:6379")}});
-    for (name, spec) in
-        [("projects/shop", json!({})), ("projects/till", json!({})), ("exporters/cache", redis)]
-    {
-        site.put(name, spec).await;
-    }
+    site.put("projects/shop", json!({})).await;
+    site.add_notified_project("till").await;
+    monitor_redis_from_the_node(site).await;
     site.cli(&["monitor", "http", url, "--project", "shop"]).unwrap();
+}
+
+async fn monitor_redis_from_the_node(site: &Site) {
+    let address = format!("{SERVER}:6379");
+    site.change_settings(json!({"outgoing": {"allow": [site.inbox.addr, address]}})).await;
+    let form = json!({"values": {"central": "true", "address": address}, "try_login": true});
+    eventually("the node to have the exporter", TIMEOUT, || async {
+        let path = "/api/v1/packs/redis/services?dry_run=true";
+        let logins = site.request("POST", path, form.clone()).await?["logins"].to_string();
+        if logins.contains("NOAUTH") { Ok(()) } else { Err(logins) }
+    })
+    .await;
+    let monitor = |password: &str| {
+        let file = write_private(&site.dir().join(password), password);
+        let line = format!(
+            "monitor redis --central --name cache --project till --set address=redis://{address} --secret-file password={}",
+            file.display()
+        );
+        site.cli(&line.split(' ').collect::<Vec<_>>())
+    };
+    let refusal = monitor("mistyped").unwrap_err();
+    assert!(refusal.contains("WRONGPASS"), "{refusal}");
+    monitor(PASSWORD).unwrap();
+    assert!(!site.nodes[0].config.data().join("trial").exists());
+}
+
+async fn the_message_has_the_exporters_words(site: &Site) {
+    let has_words = |it: &Value| it.to_string().contains("6379: connect: connection refused");
+    site.get_until("/api/v1/monitors/exporter:cache:", |it| has_words(&it["reason"])).await;
+    let path = "/api/v1/rule-groups/redis";
+    let mut group = site.get(path).await.unwrap();
+    group["spec"]["rules"][0]["for"] = json!("0s");
+    let body = json!({"labels": group["labels"], "spec": group["spec"]});
+    site.request("PUT", path, body).await.unwrap();
+    eventually("the message", TIMEOUT, || async {
+        let alerts = site.notified_alerts();
+        if alerts.iter().any(has_words) { Ok(()) } else { Err(format!("{alerts:?}")) }
+    })
+    .await;
 }
 
 async fn maintenance_is_counted_apart(site: &Site, url: &str) {

@@ -99,7 +99,11 @@ impl AlertTexts {
                 let host = monitor.machine.iter().map(|name| format!("host:{name}"));
                 let host = self.monitors.select(None, &host.collect::<Vec<_>>());
                 let own = (monitor.title != monitor.name).then_some(monitor.title.as_str());
-                [("instance", host.first().map(|it| it.title.as_str())), ("exporter", own)]
+                let on_nodes = own.filter(|_| monitor.machine.is_none());
+                [
+                    ("instance", host.first().map(|it| it.title.as_str()).or(on_nodes)),
+                    ("exporter", own),
+                ]
             }
             Some(monitor) => [("instance", Some(monitor.title.as_str())), ("", None)],
             None => [("instance", monitor::place(labels)), ("", None)],

@@ -178,12 +178,8 @@ fn series_dimensions(state: &DeclaredState, object: &Resource) -> Vec<Labels> {
     }
     let choice = host::Choice::of(exporter);
     let hosts = state.of(Kind::Host).filter(|it| choice.takes(it));
-    let inherited = hosts.map(|it| match exporter.inherits_project() {
-        true => host::dimensions(it, state),
-        false => Labels::new(),
-    });
-    let inherited = inherited.chain(exporter.central.then(Labels::new));
-    inherited.map(|labels| with(labels, &exporter.labels)).collect()
+    let places = hosts.map(|it| Some(it.name.as_str())).chain(exporter.central.then_some(None));
+    places.map(|it| with(exporter.inherited_labels(it, state), &exporter.labels)).collect()
 }
 
 fn place(project: &str) -> String {

@@ -11,9 +11,12 @@ mod http_sd;
 mod install;
 mod install_windows;
 mod jobs;
+mod pack_add;
 mod pack_alerts;
 mod pack_edit;
 mod pack_list;
+mod pack_remove;
+mod pack_trial;
 mod pack_update;
 mod packs;
 mod source_pulls;
@@ -39,7 +42,8 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         pack_edit::routes,
         pack_list::routes,
         pack_update::routes,
-        packs::routes,
+        pack_add::routes,
+        pack_remove::routes,
         version_rollouts::routes,
         website_trial::routes,
         source_pulls::routes,

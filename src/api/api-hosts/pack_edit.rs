@@ -1,7 +1,8 @@
 //! `/api/v1/packs/{pack}/services/{service}`: the form that made a service, to read and to change.
 
 use super::{
-    pack_list::objects,
+    pack_list::objects_of,
+    pack_trial,
     packs::{
         MonitorOutcome, MonitorQuery, choices, find, invalid_fields, respond, secret_rows,
         unknown_hosts,
@@ -18,9 +19,12 @@ use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::{Delete, Expect, Put, packs::OfferedPacks, recipients::Choice};
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{
-    Kind, Name, Resource, cluster::DeclaredState, resource::Key, spec::RoleName,
+    Kind, Name, Resource,
+    cluster::DeclaredState,
+    resource::Key,
+    spec::{Exporter, RoleName},
 };
-use watchkeep_pack::{FormChange, InputValue, PACK, Pack, SERVICE};
+use watchkeep_pack::{FormChange, InputValue, Pack};
 use watchkeep_web::{
     AppState,
     change::{self, Author},
@@ -67,15 +71,9 @@ struct ServiceChange {
     #[serde(default)]
     #[schema(value_type = Option<Object>)]
     recipients: Option<Choice>,
-}
-
-fn objects_of<'s>(state: &'s DeclaredState, pack: &Pack, service: &str) -> Vec<&'s Resource> {
-    let has = |object: &Resource, label, value: &str| {
-        object.labels.get(label).is_some_and(|it| it == value)
-    };
-    objects(state)
-        .filter(|it| has(it, PACK, pack.name.as_str()) && has(it, SERVICE, service))
-        .collect()
+    /// In a dry run: the nodes try to log in, if they are to run the exporter.
+    #[serde(default)]
+    try_login: bool,
 }
 
 /// 404 unless the client sees the object that declares its monitors.
@@ -125,7 +123,7 @@ async fn edit_service(
     let author = Author::of(identity, &parts)?;
     let language = preferences::language(&deps, &author.identity, &parts.headers, query.language);
     let request = axum::extract::Request::from_parts(parts, body);
-    let SecretJson(ServiceChange { title, values, secrets, recipients }) =
+    let SecretJson(ServiceChange { title, values, secrets, recipients, try_login }) =
         SecretJson::from_request(request, &state).await?;
     deps.store.barrier(WRITE_DEADLINE).await?;
     let (offered, declared) = (OfferedPacks::read(&deps.store)?, deps.state());
@@ -181,5 +179,20 @@ async fn edit_service(
     outcome
         .warnings
         .extend(edit.kept.iter().map(|path| format!("{path} was changed by hand, and stays so")));
-    respond(&deps, &service, dry_run, outcome).await
+    outcome.warnings.extend(inherited_project(&outcome.plan.candidate, &service));
+    let logins = match dry_run && try_login {
+        true => pack_trial::run(&deps, (pack, &service), &outcome, &edit.values).await,
+        false => None,
+    };
+    respond(&deps, &service, dry_run, outcome, logins).await
+}
+
+/// A warning for an exporter that has left the host from which it has its project.
+fn inherited_project(state: &DeclaredState, service: &Name) -> Option<String> {
+    let exporter = state.spec::<Exporter>(service.as_str()).filter(|it| it.project.is_none())?;
+    let host = exporter.series_host(None)?;
+    let project = exporter.inherited_labels(None, state).remove("project")?;
+    Some(format!(
+        "{service} has the project {project} from the host {host}: choose that project in its form before you delete the host"
+    ))
 }

@@ -3,7 +3,7 @@
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
-use watchkeep_access::{Identity, Policy};
+use watchkeep_access::{Identity, Policy, policy::writes_somewhere};
 use watchkeep_admission::{packs::OfferedPacks, programs};
 use watchkeep_model::{
     Kind, Resource,
@@ -57,6 +57,8 @@ pub(crate) struct PackLine {
     program: Option<String>,
     /// No bundle of the cluster has that program yet.
     program_missing: bool,
+    /// Set if its exporter can run on the nodes, with the field `central` instead of hosts.
+    central: Option<CentralAccess>,
     /// It is added once, for everything of its kind.
     single: bool,
     /// A service must be given a name.
@@ -67,6 +69,15 @@ pub(crate) struct PackLine {
     manual: String,
     /// Its services that the client may see.
     services: Vec<PackService>,
+}
+
+/// What a server must allow, so that the nodes can read it. Empty for a client that may not declare exporters.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct CentralAccess {
+    /// Of all nodes, since a Prometheus can move to any of them.
+    addresses: Vec<String>,
+    /// Commands or configuration for the server; `${user}` stands for the field `user`. May be empty.
+    account: String,
 }
 
 /// A field of a pack's form.
@@ -122,6 +133,9 @@ async fn list_packs(
         object.spec["title"].as_str().map(str::to_owned)
     };
     let offered = OfferedPacks::read(&deps.store)?;
+    let may_declare = writes_somewhere(&identity.access, Kind::Exporter);
+    let nodes: Vec<_> =
+        state.members.values().filter(|_| may_declare).map(|it| it.address).collect();
     let line = |pack: &Pack| {
         let services = services.get(pack.name.as_str()).into_iter().flatten();
         let service = |(name, objects): (&String, &Vec<Key>)| PackService {
@@ -132,6 +146,10 @@ async fn list_packs(
         PackLine {
             services: services.map(service).collect(),
             program_missing: pack.program().is_some_and(|program| !available.contains(program)),
+            central: pack.offers_central().then(|| CentralAccess {
+                addresses: nodes.iter().map(ToString::to_string).collect(),
+                account: if may_declare { pack.account_for(&nodes) } else { String::new() },
+            }),
             update: offered.update(pack.name.as_str()).map(|(version, _)| version.to_owned()),
             ..PackLine::new(pack, language)
         }
@@ -162,6 +180,7 @@ impl PackLine {
             fields: pack.fields.iter().map(field).collect(),
             program: pack.program().map(str::to_owned),
             program_missing: false,
+            central: None,
             single: pack.is_single(),
             needs_name: pack.needs_name(),
             dashboard: pack.dashboard.clone(),
@@ -173,6 +192,19 @@ impl PackLine {
 
 pub(super) fn objects(state: &DeclaredState) -> impl Iterator<Item = &Resource> {
     Kind::ALL.iter().flat_map(move |kind| state.of(*kind))
+}
+
+pub(super) fn objects_of<'s>(
+    state: &'s DeclaredState,
+    pack: &Pack,
+    service: &str,
+) -> Vec<&'s Resource> {
+    let has = |object: &Resource, label, value: &str| {
+        object.labels.get(label).is_some_and(|it| it == value)
+    };
+    objects(state)
+        .filter(|it| has(it, PACK, pack.name.as_str()) && has(it, SERVICE, service))
+        .collect()
 }
 
 /// Pack → service → its own objects.

@@ -1,6 +1,7 @@
 //! `watchkeep monitor`: fills in the form of a pack. Passwords are asked for or come from files, never from
 //! arguments, which every process list shows.
 
+mod central;
 mod edit;
 mod list;
 
@@ -31,6 +32,8 @@ const PACKS: &str = "/api/v1/packs";
       what can be monitored, and what is
   watchkeep monitor mysqld --host db-1
       its exporter, alerts and dashboard; asks for the password
+  watchkeep monitor redis --central --set address=10.0.0.7:6379
+      the same from the nodes, with nothing installed on the server
   watchkeep monitor http https://www.shop.example/ --name 'My shop'
   watchkeep monitor http --edit 'My shop' --set contains=Welcome
       changes that field; without --set, it shows the form
@@ -48,6 +51,8 @@ pub(super) struct MonitorArgs {
     /// Hosts that it runs on, or that check it
     #[arg(long, value_name = "HOSTS", value_delimiter = ',', requires = "pack")]
     host: Vec<String>,
+    #[command(flatten)]
+    nodes: central::CentralArgs,
     /// Project that it belongs to [default: the only one, or `default`]
     #[arg(long, requires = "pack")]
     project: Option<String>,
@@ -117,8 +122,10 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
         );
     }
     let lists = [&args.addresses, &args.host, &args.set, &args.secret_file];
-    let is_bare =
-        lists.iter().all(|it| it.is_empty()) && args.project.is_none() && args.name.is_none();
+    let is_bare = lists.iter().all(|it| it.is_empty())
+        && args.project.is_none()
+        && args.name.is_none()
+        && !args.nodes.central;
     if let Some(service) = &args.edit {
         let path = format!("{services}/{}", encode_segment(service_id(pack, service)?));
         return match is_bare {
@@ -134,6 +141,7 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     }
     let values = values(pack, args)?;
     require(pack, &values)?;
+    central::require_place(pack, &values)?;
     let secrets = secrets(pack, args)?;
     let secrets: BTreeMap<&str, &str> =
         secrets.iter().map(|(field, value)| (*field, value.expose().as_str())).collect();
@@ -142,6 +150,7 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
         // Scripts rely on a name that is a valid id being the id.
         body[if name.parse::<Name>().is_ok() { "name" } else { "title" }] = json!(name);
     }
+    central::try_login(args, &client, pack, (Method::POST, &services), &body)?;
     let fill = |request: reqwest::RequestBuilder| {
         get(request).query(&[("dry_run", args.dry_run)]).json(&body)
     };
@@ -151,7 +160,7 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     if pack["program_missing"] == true {
         let program = pack["program"].as_str().unwrap_or_default();
         output::note(&format!(
-            "warning: no host can run {program} yet: add a bundle that has it with `watchkeep \
+            "warning: the cluster does not have {program} yet: add a bundle that has it with `watchkeep \
              bundle import FILE`"
         ));
     }
@@ -299,6 +308,9 @@ fn values(pack: &Value, args: &MonitorArgs) -> Result<Map<String, Value>, Stop> 
             )));
         }
         values.insert(field.to_owned(), value.into());
+    }
+    if args.nodes.central {
+        central::fill(pack, &mut values)?;
     }
     Ok(values)
 }

@@ -221,13 +221,12 @@ async fn exporter(
             return ([(header::CONTENT_TYPE, METRICS_TYPE)], text).into_response();
         }
     }
-    let patience = unreadable::patience(&request);
-    let scrape = timeout(patience.unwrap_or(Duration::MAX), scrape(target, &name, request));
-    let Ok(response) = scrape.await else {
-        return unreadable::response(StatusCode::GATEWAY_TIMEOUT);
-    };
+    let may_be_unreadable = unreadable::is_requested(&request);
+    let (limit, late) = unreadable::deadline(&request).unzip();
+    let scrape = timeout(limit.unwrap_or(Duration::MAX), scrape(target, &name, request));
+    let Ok(response) = scrape.await else { return late.unwrap_or_default() };
     if response.status() == StatusCode::INTERNAL_SERVER_ERROR {
-        return explain(response, &name, patience.is_some()).await;
+        return explain(response, &name, may_be_unreadable).await;
     }
     if response.status().is_success() {
         shared.note_scrape(name);

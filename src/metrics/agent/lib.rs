@@ -30,6 +30,7 @@ mod redact;
 mod reporter;
 mod requests;
 pub mod run;
+mod server_error;
 pub mod service;
 mod states;
 

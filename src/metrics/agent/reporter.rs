@@ -7,6 +7,7 @@ use super::{
     plan::{CLOCK, REPORT},
     requests,
     run::PlanStatus,
+    server_error,
     states::{self, Processes, States},
 };
 use std::{convert::Infallible, net::IpAddr, path::Path, sync::Arc, time::Duration};
@@ -106,10 +107,16 @@ impl Reporter {
             states::add_scrapes(&mut exporters, &scraped.unwrap_or_default());
             let listening = sockets.scan();
             let trouble = error.map(|error| selinux::advised(error, Path::new("/")));
-            (states, sockets, Report { exporters, listening, trouble, ..facts::gather() })
+            (
+                states,
+                sockets,
+                instances,
+                Report { exporters, listening, trouble, ..facts::gather() },
+            )
         });
-        let (states, sockets, facts) = collected.await.unwrap_or_default();
+        let (states, sockets, instances, mut facts) = collected.await.unwrap_or_default();
         (self.states, self.sockets) = (states, sockets);
+        server_error::add(&mut facts.exporters, &instances).await;
         Report {
             life: self.life.clone(),
             addresses: (self.from.addresses)(),

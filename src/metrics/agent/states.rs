@@ -52,6 +52,7 @@ impl States {
                 port: instance.port,
                 scraped: None,
                 error: error.map(|error| redact::scrub(&error, &instance.secrets)),
+                server_error: None,
                 log: Vec::new(),
             };
             (name.clone(), report)

@@ -16,7 +16,7 @@ use watchkeep_model::{
 pub struct Coverage {
     state: Arc<DeclaredState>,
     packs: Arc<Packs>,
-    /// Programs, each with the hosts that run it.
+    /// Programs, each with the hosts that run it, or did before it moved to the nodes.
     exporters: OnceLock<Vec<(String, Choice)>>,
     /// Addresses of targets.
     targets: OnceLock<BTreeSet<String>>,
@@ -62,7 +62,10 @@ impl Coverage {
         self.exporters.get_or_init(|| {
             self.state
                 .specs::<Exporter>()
-                .map(|spec| (spec.program.clone(), Choice::of(spec)))
+                .map(|spec| {
+                    let hosts = spec.hosts.iter().chain(&spec.moved_from).cloned().collect();
+                    (spec.program.clone(), Choice::of(&Exporter { hosts, ..spec.clone() }))
+                })
                 .collect()
         })
     }

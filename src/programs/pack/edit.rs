@@ -4,6 +4,7 @@ use super::{
     FieldError, InputValue, Pack,
     declare::set_title,
     merge::{Versions, merge},
+    placement::keep_identity,
 };
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -42,9 +43,10 @@ impl Pack {
         &self,
         service: &Name,
         objects: &[&Resource],
-        change: FormChange,
+        mut change: FormChange,
         language: Language,
     ) -> Result<Edit, Vec<FieldError>> {
+        self.clear_other_place(&mut change.values);
         let stored = self.stored_form(service.as_str(), objects);
         let touched: BTreeSet<&String> =
             change.values.keys().chain(change.secrets.keys()).collect();
@@ -92,6 +94,7 @@ impl Pack {
             if let Some(current) = objects.iter().find(|it| has_key(&declared, &it.key())) {
                 let old = old.iter().find(|it| has_key(it, &current.key())).map(|it| &it.spec);
                 declared.spec = merged(old, current, &declared.spec, &mut edit.kept);
+                keep_identity(&current.spec, &mut declared.spec);
                 declared.labels.clone_from(&current.labels);
             } else {
                 set_title(&mut declared, &stored.title);
@@ -260,5 +263,23 @@ mod tests {
         );
         let edit = switch.edit(json!({"user": "ann"}), json!({"password": "y"})).unwrap();
         assert!(edit.values[0].1.expose().contains(r#""username":"ann""#));
+    }
+
+    #[test]
+    fn a_move_between_one_host_and_the_nodes_remembers_the_first_place() {
+        let mut cache = Service::of("redis", json!({"hosts": "a"}), json!({"password": "x"}));
+        for (change, expected) in [
+            (json!({"central": "true"}), json!([null, true, "a"])),
+            (json!({"user": "ann"}), json!([null, true, "a"])),
+            (json!({"hosts": "a"}), json!([["a"], null, null])),
+            (json!({"hosts": "a, b"}), json!([["a", "b"], null, null])),
+            (json!({"central": "true"}), json!([null, true, null])),
+            (json!({"hosts": "b"}), json!([["b"], null, ""])),
+            (json!({"hosts": "c"}), json!([["c"], null, null])),
+        ] {
+            assert!(cache.edit(change, json!({})).unwrap().kept.is_empty());
+            let spec = cache.spec(Kind::Exporter);
+            assert_eq!(json!([spec["hosts"], spec["central"], spec["moved_from"]]), expected);
+        }
     }
 }

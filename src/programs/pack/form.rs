@@ -1,6 +1,9 @@
 //! A pack's form: its fields, and the validation of their values.
 
-use super::Pack;
+use super::{
+    Pack,
+    placement::{ADDRESS, CENTRAL},
+};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
@@ -111,7 +114,7 @@ impl InputValue {
         }
     }
 
-    fn texts(self) -> Vec<String> {
+    pub(super) fn texts(self) -> Vec<String> {
         let texts = match self {
             Self::One(text) => {
                 text.split([',', ' ', '\n', '\t']).map(str::to_owned).collect::<Vec<_>>()
@@ -202,7 +205,16 @@ impl FormValues {
             });
             fields.find_map(|field| self.list(&field.name)?.first())
         };
-        first(FieldKind::Hosts).or_else(|| first(FieldKind::List)).map(String::as_str)
+        let server = || {
+            let address = self.text(ADDRESS).filter(|_| self.has(CENTRAL))?;
+            // Without a login, the scheme and the path.
+            let address = address.rsplit('@').next()?;
+            address.split_once("://").map_or(address, |(_, rest)| rest).split(['/', '?']).next()
+        };
+        first(FieldKind::Hosts)
+            .or_else(|| first(FieldKind::List))
+            .map(String::as_str)
+            .or_else(server)
     }
 
     /// Validates and stores the input for a field. Returns whether the field has a value now.

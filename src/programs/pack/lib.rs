@@ -36,6 +36,7 @@ mod monitor;
 mod outage;
 mod packs;
 mod pattern;
+mod placement;
 mod recover;
 mod translation;
 mod update;
@@ -80,6 +81,9 @@ pub struct Pack {
     /// The form.
     #[serde(default)]
     pub fields: Vec<Field>,
+    /// What gives the nodes access to the server. A line with `${node}` is repeated for each node's address.
+    #[serde(default)]
+    account: String,
     /// How to detect it on a host.
     #[serde(default)]
     finds: Option<Finds>,

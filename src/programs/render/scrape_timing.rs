@@ -9,7 +9,7 @@ use watchkeep_model::{
     cluster::DeclaredState,
     duration::duration_ms,
     label::Labels,
-    monitor::{self, Monitor, UNREADABLE_PARAMETER},
+    monitor::{self, Monitor, UNREADABLE_PARAMETER, UP_METRIC_PARAMETER},
 };
 use watchkeep_pack::{PACK, Packs};
 
@@ -63,6 +63,21 @@ pub fn interval_ms(state: &DeclaredState, monitor: Option<&Monitor>) -> u64 {
 /// The intervals of all exporters.
 pub(super) fn exporter_intervals_ms(state: &DeclaredState) -> impl Iterator<Item = u64> {
     state.of(Kind::Exporter).map(|it| Timing::of(state, it).interval)
+}
+
+/// The label that makes a timeout an outage, for a pack's exporter on the nodes. Most exporters wait longer for a
+/// machine that is switched off than a scrape may take, and no host's alert stands in for theirs.
+pub(super) fn down_on_timeout(
+    state: &DeclaredState,
+    exporter: &Resource,
+) -> Option<(String, String)> {
+    let packs = Packs::of(state);
+    let monitor = &packs.get(exporter.labels.get(PACK)?)?.monitor;
+    let metric = monitor
+        .up
+        .clone()
+        .filter(|_| monitor.scrape.is_none() && exporter.spec["asks"].is_null())?;
+    Some((format!("__param_{UP_METRIC_PARAMETER}"), metric))
 }
 
 /// The labels that give the monitors of an exporter their timing, where it is not that of the settings.

@@ -138,9 +138,10 @@ fn exporters(
             exporter.labels.clone().into_iter().chain(dimensions).collect()
         };
         for host in context.state.of(Kind::Host).filter(|host| choice.takes(host)) {
-            let inherited =
-                || exporter.inherits_project().then(|| host::dimensions(host, context.state));
-            let dimensions = of_project.clone().or_else(inherited).unwrap_or_default();
+            let place = Some(host.name.as_str());
+            let inherited = || exporter.inherited_labels(place, context.state);
+            let dimensions = of_project.clone().unwrap_or_else(inherited);
+            let series_host = exporter.series_host(place);
             let mut labels = with(dimensions.clone());
             labels.insert("exporter".to_owned(), name.to_owned());
             if exporter.asks.is_none() {
@@ -149,14 +150,15 @@ fn exporters(
                 // The time is for its devices. That it is down itself must be known sooner.
                 labels.retain(|name, _| !name.starts_with("__scrape_"));
             }
-            entries.push(host_entry(host, name, &exporter.program, labels)?);
+            let mut own = host_entry(host, name, &exporter.program, labels)?;
+            own.labels.insert("instance".to_owned(), series_host.unwrap_or(name).to_owned());
+            entries.push(own);
             for address in exporter.asks.iter().flat_map(|remote| &remote.targets) {
                 let labels = with(dimensions.clone());
                 let mut entry =
                     host_entry(host, &RemoteTargets::place(name), &exporter.program, labels)?;
-                entry.labels.extend(remote_labels(context, (name, exporter), address));
+                entry.labels.extend(remote_labels(context, (name, exporter), series_host, address));
                 entry.labels.extend(timing.clone());
-                entry.labels.insert("host".to_owned(), host.name.to_string());
                 entries.push(entry);
             }
         }
@@ -168,6 +170,7 @@ fn exporters(
 fn remote_labels(
     context: &Context<'_>,
     (name, exporter): (&str, &Exporter),
+    series_host: Option<&str>,
     address: &str,
 ) -> Labels {
     let params = exporter.asks.iter().flat_map(|remote| &remote.params);
@@ -180,6 +183,7 @@ fn remote_labels(
     ];
     let mut labels: Labels =
         params.chain(own.map(|(name, value)| (name.to_owned(), value.to_owned()))).collect();
+    labels.extend(series_host.map(|host| ("host".to_owned(), host.to_owned())));
     if exporter.asks.as_ref().is_some_and(|remote| remote.job.is_some()) {
         labels.insert("__param_module".to_owned(), host_probes::MODULE.to_owned());
         let encoded = blackbox_exporter::encoded_address(context, address);
@@ -197,10 +201,13 @@ fn central(context: &Context<'_>, projects: &mut Projects<'_>) -> Result<Vec<Ent
         if !exporter.central {
             continue;
         }
-        let name = resource.name.as_str();
+        let (name, series_host) = (resource.name.as_str(), exporter.series_host(None));
+        let of_project = exporter.project.as_deref().map(|it| projects.labels(it).clone());
+        let dimensions =
+            of_project.unwrap_or_else(|| exporter.inherited_labels(None, context.state));
         let mut add = |place: &str, more: Labels| {
             let mut labels = exporter.labels.clone();
-            labels.extend(exporter.project.iter().flat_map(|it| projects.labels(it).clone()));
+            labels.extend(dimensions.clone());
             labels.extend([
                 ("__metrics_path__".to_owned(), format!("/exporters/{place}/metrics")),
                 ("job".to_owned(), exporter.program.clone()),
@@ -208,12 +215,14 @@ fn central(context: &Context<'_>, projects: &mut Projects<'_>) -> Result<Vec<Ent
             labels.extend(more);
             entries.push(Entry { targets: vec![own.clone()], labels });
         };
-        let itself = ["exporter", "instance"].map(|label| (label.to_owned(), name.to_owned()));
+        let itself = [("exporter", name), ("instance", series_host.unwrap_or(name))]
+            .map(|(label, value)| (label.to_owned(), value.to_owned()));
         let timing = scrape_timing::labels(context.state, resource);
         let own_timing = timing.clone().into_iter().filter(|_| exporter.asks.is_none());
-        add(name, own_timing.chain(itself).collect());
+        let on_timeout = scrape_timing::down_on_timeout(context.state, resource);
+        add(name, own_timing.chain(itself).chain(on_timeout).collect());
         for address in exporter.asks.iter().flat_map(|remote| &remote.targets) {
-            let labels = remote_labels(context, (name, exporter), address).into_iter();
+            let labels = remote_labels(context, (name, exporter), series_host, address).into_iter();
             add(&RemoteTargets::place(name), labels.chain(timing.clone()).collect());
         }
     }

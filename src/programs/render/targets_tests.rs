@@ -181,3 +181,32 @@ fn every_monitor_has_the_labels_of_a_rendered_target() {
         assert!(labels.contains(&json!(monitor.labels)), "{monitor:?} is not among {labels:?}");
     }
 }
+
+#[test]
+fn a_moved_exporter_keeps_its_series_and_its_monitor() {
+    let identity = |mut spec: Value, asks: &Value| {
+        let mut state = fixture::cluster(1);
+        fixture::put(&mut state, Kind::Project, "shop", json!({}));
+        let host = json!({"agent": "0".repeat(32), "address": "10.0.1.1"});
+        fixture::put(&mut state, Kind::Host, "db-1", host);
+        let host = state.resources.get_mut(&Kind::Host).unwrap().get_mut("db-1").unwrap();
+        std::sync::Arc::make_mut(host).labels.insert("project".to_owned(), "shop".to_owned());
+        (spec["program"], spec["asks"]) = (json!("x_exporter"), asks.clone());
+        fixture::put(&mut state, Kind::Exporter, "cache", spec);
+        let rendered = render(&state, NodeId(1), &fixture::facts()).unwrap();
+        let files = rendered.components["prometheus"].live_files.values();
+        let entries = files.flat_map(|it| serde_json::from_slice::<Vec<Value>>(&it.bytes).unwrap());
+        let mut series: Vec<Value> = entries.map(|mut entry| entry["labels"].take()).collect();
+        series.retain(|it| it["job"] == "x_exporter");
+        let monitors = watchkeep_model::monitor::all(&state);
+        let monitor = monitors.iter().find(|it| it.label("job") == "x_exporter").unwrap();
+        (series, monitor.id.clone(), monitor.labels.clone())
+    };
+    for asks in [Value::Null, json!({"path": "/snmp", "targets": ["sw1"]})] {
+        let on_host = identity(json!({"hosts": ["db-1"]}), &asks);
+        let on_nodes = identity(json!({"central": true}), &asks);
+        assert_ne!(on_host, on_nodes);
+        assert_eq!(identity(json!({"central": true, "moved_from": "db-1"}), &asks), on_host);
+        assert_eq!(identity(json!({"hosts": ["db-1"], "moved_from": ""}), &asks), on_nodes);
+    }
+}

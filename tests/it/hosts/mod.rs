@@ -1,6 +1,7 @@
 //! Machines are added as hosts, by the install command that a node prints and over SSH, and are removed again. Each
 //! has its own network, files and a fake service manager.
 
+mod central;
 mod chat;
 mod checks;
 mod down;

@@ -88,6 +88,8 @@ export interface ExporterSpec {
   matchers?: string[];
   /** On the nodes, too. */
   central?: boolean;
+  /** Its series keep the labels of this host; empty for the nodes. */
+  moved_from?: string | null;
   port?: number | null;
   parameters?: Record<string, string>;
   environment?: Record<string, string>;

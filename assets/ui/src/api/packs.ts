@@ -41,6 +41,8 @@ export interface Pack {
   program?: string | null;
   /** No bundle has the program. */
   program_missing: boolean;
+  /** Set if its exporter can run on the nodes. */
+  central?: Schemas["CentralAccess"] | null;
   /** It is added once, for everything of its kind. */
   single?: boolean;
   /** A service must be given a name. */
@@ -99,6 +101,18 @@ export function editService(
   why: string,
 ): Promise<Done> {
   return write("PATCH", pathTo(pack, service), { params: { language }, body, headers: reason(why) });
+}
+
+export type Login = Of<"LoginTrial", { finding: "up" | "partial" | "failed" | "untried" }>;
+
+/** The nodes try to log in with a new or changed form; nothing is saved. */
+export async function tryLogin(pack: string, service: string | undefined, form: Filled): Promise<Login[]> {
+  const { logins } = await call<{ logins?: Login[] | null }>(
+    service ? "PATCH" : "POST",
+    service ? pathTo(pack, service) : pathOf(pack),
+    { params: { dry_run: true }, body: { ...form, try_login: true } },
+  );
+  return logins ?? [];
 }
 
 type Finding = "up" | "redirect" | "status" | "encoding" | "missing" | "excluded" | "unreachable" | "blocked";

@@ -2,7 +2,8 @@
 
 use super::AlertDescriber;
 use crate::monitor::{
-    Catalog, ProbeFailure, Signals, history::instance_matcher, job_detail, refusal, with_detail,
+    Catalog, ProbeFailure, Signals, exit_error, history::instance_matcher, job_detail, refusal,
+    server_error, with_detail,
 };
 use futures_util::future::join_all;
 use std::{
@@ -80,13 +81,17 @@ impl Failure<'_> {
         self.labels.get("alertname").map_or("", String::as_str)
     }
 
-    /// What a job or a sender has reported. Only its latest report is kept.
+    /// What a job, a sender or an exporter has reported. Only its latest report is kept.
     fn reported_detail(&self, store: &Store, state: &DeclaredState) -> Option<String> {
         let of_job = |failure| job_detail(store, state, (self.monitor, failure), self.language);
         match (self.name(), self.at) {
             ("JobFailed", None) => of_job(ProbeFailure::JobFailed(1.0)),
             ("JobLate", None) => of_job(ProbeFailure::JobLate),
             ("SenderRefused", None) => refusal(store, state, self.monitor),
+            ("WatchkeepExporterDown", None) => exit_error(store, state, self.monitor),
+            (name, None) if Packs::of(state).iter().any(|it| it.monitor.alert == name) => {
+                server_error(store, state, self.monitor)
+            }
             _ => None,
         }
     }

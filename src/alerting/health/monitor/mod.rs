@@ -18,6 +18,7 @@ mod removed;
 mod rules;
 mod samples;
 mod series;
+mod server_error;
 mod signals;
 mod state;
 #[cfg(test)]
@@ -31,6 +32,7 @@ pub use outages::{Measured, OutageLine, outage_lines};
 pub use reason_text::with_detail;
 pub use rules::{Rules, WatchingRule};
 pub use samples::MetricsError;
+pub use server_error::{exit_error, server_error};
 pub use signals::Signals;
 pub use state::{ProbeFailure, Reason, State};
 pub use watchkeep_pack::MonitorType;

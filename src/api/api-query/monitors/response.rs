@@ -14,11 +14,11 @@ use watchkeep_health::{
     alert::KnownAlert,
     alert_text::AlertTexts,
     monitor::{
-        MetricsError, Observation, Reason, Rules, Status, WatchingRule,
+        MetricsError, Observation, Reason, Rules, Status, WatchingRule, exit_error,
         history::{Day, History},
         job_detail,
         load::Usage,
-        with_detail,
+        server_error, with_detail,
     },
     receivers,
 };
@@ -214,7 +214,7 @@ pub(super) async fn monitors(
     statuses.into_iter().map(item).collect()
 }
 
-/// What the monitor's checks say. A quoted alert is translated, and a job gets the details of its last run.
+/// What the monitor's checks say. A quoted alert is translated, and a job or an exporter adds its own words.
 pub(super) fn reason(
     deps: &Deps,
     status: &Status<'_>,
@@ -224,9 +224,15 @@ pub(super) fn reason(
     let text = status.reason_text(language);
     let quoted = status.alerts.iter().find(|it| it.annotations.get("summary") == Some(&text));
     let text = quoted.map_or(text, |it| alert(it, texts, language).summary);
-    let Reason::ProbeFailed(failure) = status.reason else { return text };
     let (state, monitor) = (deps.unconfined_state(), &*status.entry.monitor);
-    let detail = job_detail(&deps.store, &state, (monitor, failure), language);
+    let detail = match status.reason {
+        Reason::ProbeFailed(failure) => {
+            job_detail(&deps.store, &state, (monitor, failure), language)
+        }
+        Reason::ServerUnreachable => server_error(&deps.store, &state, monitor),
+        Reason::ScrapeFailed => exit_error(&deps.store, &state, monitor),
+        _ => None,
+    };
     with_detail(language, &text, detail.as_deref())
 }
 

@@ -24,9 +24,12 @@ struct MonitorTitles {
 async fn monitor_titles(ScopedDeps(deps): ScopedDeps) -> Json<MonitorTitles> {
     let all = monitor::all(&deps.unconfined_state());
     let mut titles: BTreeMap<&str, &str> = BTreeMap::new();
-    // An exporter has the `instance` of its machine.
-    let own =
-        all.shared().iter().filter(|it| it.label("exporter").is_empty() || it.machine.is_none());
+    // An exporter has the `instance` of its machine, unless it began on the nodes.
+    let own = all.shared().iter().filter(|it| {
+        let exporter = it.label("exporter");
+        exporter.is_empty()
+            || exporter == it.label("instance") && it.machine.as_deref() != Some(exporter)
+    });
     for monitor in own.filter(|it| deps.visible.holds_labels(&it.labels)) {
         let instance = monitor.label("instance");
         let title = titles.entry(instance).or_insert(&monitor.title);

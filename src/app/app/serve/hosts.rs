@@ -10,7 +10,10 @@ use watchkeep_admission::{
     kept_fault::{KeptFault, UNDONE},
     versions::{self, Goal},
 };
-use watchkeep_agent::service::{self, Central, HostService, Registry, TakeBack};
+use watchkeep_agent::service::{
+    self, Central, HostService, Registry, TakeBack,
+    trial::{self, Trials},
+};
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::UnixMs;
 use watchkeep_peer::{host::HostSide, scrape_port::ScrapePort, server::PeerServer};
@@ -35,6 +38,7 @@ impl Node {
         let blobs = self.data.join("blobs");
         let find = Arc::new(move |sha256: &str| Some(blobs.join(sha256)));
         let routes = service::routes(service, find, for_hosts::routes(self.store.clone()));
+        tokio::spawn(self.trials().end_leftover());
         peer.set_hosts(HostSide::new(&self.formed.identity, registry, routes)?);
         Ok(())
     }
@@ -60,6 +64,16 @@ impl Node {
             programs: self.host_programs.subscribe(),
             open: self.notify.secrets.source(),
             port,
+        }
+    }
+
+    pub(super) fn trials(&self) -> Trials {
+        Trials {
+            node: self.me.id,
+            data_dir: self.data.path.clone(),
+            secrets_dir: machine::secrets_dir(&self.data.path.join(trial::FOLDER)),
+            run_as: machine::component_user(&self.data.path),
+            programs: self.host_programs.subscribe(),
         }
     }
 

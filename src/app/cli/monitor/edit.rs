@@ -1,6 +1,6 @@
 //! `watchkeep monitor PACK --edit`: shows and changes the form that made a service.
 
-use super::{MonitorArgs, secrets, values};
+use super::{MonitorArgs, central, secrets, values};
 use crate::{
     Common, apply,
     client::{self, Client},
@@ -45,6 +45,7 @@ pub(super) fn change(
     let secrets: BTreeMap<&str, &str> =
         secrets.iter().map(|(field, value)| (*field, value.expose().as_str())).collect();
     let body = json!({ "title": args.name, "values": values(pack, args)?, "secrets": secrets });
+    central::try_login(args, client, pack, (Method::PATCH, path), &body)?;
     let fill = |request: reqwest::RequestBuilder| {
         let request = request.header("accept-language", manual::locale().as_str());
         request.query(&[("dry_run", args.dry_run)]).json(&body)

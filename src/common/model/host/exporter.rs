@@ -39,6 +39,9 @@ pub struct ExporterReport {
     pub scraped: Option<UnixMs>,
     /// What went wrong last.
     pub error: Option<String>,
+    /// Its own words for why it has lately failed to read its server. Level 7.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub server_error: Option<String>,
     /// The end of its log, the oldest line first.
     pub log: Vec<String>,
 }
@@ -50,9 +53,11 @@ impl ExporterReport {
         matches!(self.state, ExporterState::Failing | ExporterState::Waiting)
     }
 
-    pub(super) fn bound(&mut self) {
+    /// Truncates its texts to the sizes that are stored.
+    pub fn bound(&mut self) {
         self.version = truncate_text(&self.version, TEXT_MAX);
         self.error = self.error.take().map(|text| truncate_text(&text, ERROR_MAX));
+        self.server_error = self.server_error.take().map(|text| truncate_text(&text, TEXT_MAX));
         self.log.truncate(LOG_LINES);
         self.log.iter_mut().for_each(|line| *line = truncate_text(line, TEXT_MAX));
     }
@@ -62,7 +67,8 @@ impl ExporterReport {
     pub(super) fn stable_part(&self) -> Self {
         let letters = |text: &String| text.chars().filter(|c| c.is_alphabetic()).collect();
         let error = self.error.as_ref().map(letters);
-        Self { error, since: UnixMs(0), log: Vec::new(), ..self.clone() }
+        let server_error = self.server_error.as_ref().map(letters);
+        Self { error, server_error, since: UnixMs(0), log: Vec::new(), ..self.clone() }
     }
 }
 

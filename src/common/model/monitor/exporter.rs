@@ -1,12 +1,7 @@
 //! The monitors of an `exporter`: one for each place where it runs, and one for each address that it queries from there.
 
 use super::{Monitor, chosen_name, hash, own_title, title, with};
-use crate::{
-    Kind, Resource,
-    cluster::DeclaredState,
-    host::{self, Choice},
-    spec::Exporter,
-};
+use crate::{Kind, Resource, cluster::DeclaredState, host::Choice, spec::Exporter};
 
 /// The exporter itself, on each of its hosts and on the nodes.
 pub(super) fn monitors(
@@ -21,15 +16,15 @@ pub(super) fn monitors(
     let of_project = exporter.project.as_deref().map(|project| state.project_labels(project));
     let monitor = |host: &Option<&Resource>| {
         let host_name = host.map(|host| host.name.as_str());
-        let inherited =
-            || host.filter(|_| exporter.inherits_project()).map(|it| host::dimensions(it, state));
+        let series_host = exporter.series_host(host_name);
+        let inherited = || exporter.inherited_labels(host_name, state);
         let mut labels = exporter.labels.clone();
-        labels.extend(of_project.clone().or_else(inherited).unwrap_or_default());
-        let instance = host_name.unwrap_or(name);
+        labels.extend(of_project.clone().unwrap_or_else(inherited));
+        let instance = series_host.unwrap_or(name);
         let shared = host_name.filter(|_| places.len() > 1);
         let own_name = shared.map_or_else(|| name.to_owned(), |host| format!("{name}@{host}"));
         Monitor {
-            id: format!("exporter:{name}:{}", host_name.unwrap_or_default()),
+            id: format!("exporter:{name}:{}", series_host.unwrap_or_default()),
             title: title(own_title(object), shared, &own_name),
             name: own_name,
             source: object.key(),
@@ -53,7 +48,7 @@ pub(super) fn remote_monitors<'a>(
 ) -> impl Iterator<Item = Monitor> + 'a {
     let addresses = exporter.asks.as_ref().map_or(&[][..], |remote| &remote.targets);
     let monitor = move |place: &Monitor, address: &String| {
-        let host = place.machine.as_deref();
+        let host = exporter.series_host(place.machine.as_deref());
         let own = [("job", exporter.job()), ("instance", address), ("via", object.name.as_str())];
         let mut labels = with(place.labels.clone(), own);
         labels.remove("exporter");

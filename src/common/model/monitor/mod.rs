@@ -22,7 +22,7 @@ mod targets;
 mod tests;
 
 pub use matchers::matcher_sets;
-pub use select::Monitors;
+pub use select::{Monitors, host_of};
 
 use crate::{
     Kind, Resource,
@@ -50,6 +50,8 @@ pub const IDENTITY: [&str; 5] = ["project", "job", "instance", "exporter", "via"
 pub const UNREADABLE: &str = "watchkeep_target_unreadable";
 /// The parameter with which a scrape asks the scrape port for [`UNREADABLE`] instead of a failure.
 pub const UNREADABLE_PARAMETER: &str = "watchkeep_unreadable";
+/// The parameter that names a metric, which the scrape port gives as 0 if the exporter does not respond in time.
+pub const UP_METRIC_PARAMETER: &str = "watchkeep_up_metric";
 
 /// The kinds that monitors are made from.
 pub(crate) const SOURCES: [Kind; 6] =

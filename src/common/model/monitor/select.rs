@@ -154,7 +154,8 @@ fn places(monitor: &Monitor) -> impl Iterator<Item = String> {
 }
 
 /// `web-3` of `https://web-3:8443/health`, `web-3:9100` and `web-3`.
-pub(super) fn host_of(address: &str) -> &str {
+#[must_use]
+pub fn host_of(address: &str) -> &str {
     let rest = address.split_once("://").map_or(address, |(_, rest)| rest);
     let authority = rest.split(['/', '?', '#']).next().unwrap_or(rest);
     let authority = authority.rsplit_once('@').map_or(authority, |(_, host)| host);

@@ -1,6 +1,6 @@
 //! Exporters that run on hosts.
 
-use crate::label::Labels;
+use crate::{Kind, cluster::DeclaredState, host, label::Labels};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -32,6 +32,10 @@ pub struct Exporter {
     /// have the object's name as `instance`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub central: bool,
+    /// The host that it ran on first; empty for the nodes. While it runs in one place, its series keep the labels that
+    /// they had there, and its monitor keeps its history.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub moved_from: Option<String>,
     /// Port on the host's loopback; none = a free one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub port: Option<u16>,
@@ -100,11 +104,26 @@ impl Exporter {
         self.asks.as_ref().and_then(|remote| remote.job.as_deref()).unwrap_or(&self.program)
     }
 
-    /// Whether it takes the labels of its host if it has no project. One that queries other machines does not: they
-    /// are not the host's, and whoever watches them must learn that the exporter is down.
+    /// Whether it runs on one named host, or only on the nodes.
     #[must_use]
-    pub const fn inherits_project(&self) -> bool {
-        self.asks.is_none()
+    pub fn has_one_place(&self) -> bool {
+        self.matchers.is_empty() && self.hosts.len() + usize::from(self.central) == 1
+    }
+
+    /// The host that its series are named after when it runs on `host`. `None` stands for the nodes.
+    #[must_use]
+    pub fn series_host<'a>(&'a self, host: Option<&'a str>) -> Option<&'a str> {
+        let first = self.moved_from.as_deref().filter(|_| self.has_one_place());
+        first.map_or(host, |it| (!it.is_empty()).then_some(it))
+    }
+
+    /// The labels that it takes from [`Self::series_host`] if it has no project. One that queries other machines takes
+    /// none: they are not the host's, and whoever watches them must learn that the exporter is down.
+    #[must_use]
+    pub fn inherited_labels(&self, host: Option<&str>, state: &DeclaredState) -> Labels {
+        let name = self.series_host(host).filter(|_| self.asks.is_none());
+        let host = name.and_then(|name| state.get(Kind::Host, name));
+        host.map(|it| host::dimensions(it, state)).unwrap_or_default()
     }
 }
 

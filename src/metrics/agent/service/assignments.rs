@@ -22,6 +22,19 @@ pub(super) fn assignment(
     state: &DeclaredState,
     open: &OpenSecret,
 ) -> Assignment {
+    let owner = Owner::of(Kind::Exporter, resource.name.as_str(), &resource.spec, state);
+    // Admission refuses this, but two separately validated writes may have combined to allow it.
+    let open = |secret: &str| match owner.may_use(state, Kind::Secret, secret) {
+        true => open(secret).map_err(|error| error.to_string()),
+        false => Err(format!("secret `{secret}` cannot be used by this exporter")),
+    };
+    with_secrets(spec, &open)
+}
+
+pub(super) fn with_secrets(
+    spec: &Exporter,
+    open: &dyn Fn(&str) -> Result<Secret<String>, String>,
+) -> Assignment {
     let mut assignment = Assignment {
         program: spec.program.clone(),
         port: spec.port,
@@ -30,12 +43,11 @@ pub(super) fn assignment(
         probe_path: spec.asks.as_ref().map(|probes| probes.path.clone()),
         ..Assignment::default()
     };
-    let owner = Owner::of(Kind::Exporter, resource.name.as_str(), &resource.spec, state);
-    // Admission refuses this, but two separately validated writes may have combined to allow it.
-    let open = |secret: &str| match owner.may_use(state, Kind::Secret, secret) {
-        true => open(secret).map_err(|error| error.to_string()),
-        false => Err(format!("secret `{secret}` cannot be used by this exporter")),
-    };
+    if let Some(address) =
+        assignment.environment.get_mut("REDIS_ADDR").filter(|_| spec.program == "redis_exporter")
+    {
+        *address = without_redis_scheme(address);
+    }
     match spec.asks.as_ref().map_or(Ok(None), |remote| host_probes::config(remote, open)) {
         Ok(config) => assignment
             .files
@@ -56,6 +68,14 @@ pub(super) fn assignment(
         }
     }
     assignment
+}
+
+/// `host:port` means the same to the exporter as `redis://host:port`, but only then does it say why a login fails.
+fn without_redis_scheme(address: &str) -> String {
+    let rest = address.strip_prefix("redis://");
+    rest.filter(|it| it.contains(':') && !it.contains(['@', '/', '?']))
+        .unwrap_or(address)
+        .to_owned()
 }
 
 #[cfg(test)]

@@ -11,6 +11,7 @@ use crate::{
     exporter,
     plan::{Assignment, Plan},
     programs::{self, Instances, Programs},
+    server_error,
     states::{self, Processes, States},
 };
 use anyhow::Context as _;
@@ -251,11 +252,13 @@ impl Central {
         let collected = tokio::task::spawn_blocking(move || {
             let mut exporters = states.reports(&instances, &processes);
             states::add_scrapes(&mut exporters, &scraped);
-            states::add_logs(&mut exporters, &instances);
             (states, exporters)
         });
-        let exporters;
+        let mut exporters;
         (running.states, exporters) = collected.await?;
+        server_error::add(&mut exporters, &running.instances).await;
+        // Their number is limited by the ports, and may be far above that of a host.
+        exporters.values_mut().for_each(ExporterReport::bound);
         self.store_report(exporters).await
     }
 
@@ -268,7 +271,7 @@ impl Central {
         let known: Option<StoredHost> =
             known.and_then(|(_, row)| serde_json::from_slice(&row).ok());
         let version = env!("CARGO_PKG_VERSION").to_owned();
-        let report = Report { version, exporters, ..Report::default() }.bounded();
+        let report = Report { version, exporters, ..Report::default() };
         let (from, now) = (IpAddr::V4(Ipv4Addr::LOCALHOST), UnixMs(now_unix_ms()));
         if let Some(stored) = StoredHost::after(known.as_ref(), report, from, now) {
             let put = Change::PutRow(Space::Host, key.into(), serde_json::to_vec(&stored)?.into());

@@ -10,6 +10,7 @@ mod plans;
 pub mod renew;
 mod reports;
 mod roster;
+pub mod trial;
 
 pub use assignments::OpenSecret;
 pub use central::{Central, end_central};

@@ -8,7 +8,11 @@ use crate::{
 };
 use serde_json::{Map, Value, json};
 use std::path::{Path, PathBuf};
-use watchkeep_model::{Kind, host, job, shard::Shard, spec::ScrapeJob};
+use watchkeep_model::{
+    Kind, host, job,
+    shard::Shard,
+    spec::{Exporter, ScrapeJob},
+};
 
 pub(super) fn jobs(
     context: &Context<'_>,
@@ -123,7 +127,10 @@ fn head(job: &str, live_dir: &Path) -> Map<String, Value> {
 fn central(context: &Context<'_>, live_dir: &Path) -> Option<Value> {
     let exporters = context.state.of(Kind::Exporter).filter(|it| it.spec["central"] == true);
     let exporters: Vec<_> = exporters.collect();
-    let unowned = exporters.iter().filter(|it| !it.spec["project"].is_string());
+    let has_project = |it: &Exporter| {
+        it.project.is_some() || it.inherited_labels(None, context.state).contains_key("project")
+    };
+    let unowned = exporters.iter().filter(|it| !it.spec::<Exporter>().is_some_and(has_project));
     let unowned: Vec<String> = unowned.map(|it| it.name.as_str().replace('.', "\\.")).collect();
     let mut job = own_job(context, CENTRAL_JOB, live_dir);
     if !unowned.is_empty() {

@@ -106,7 +106,7 @@ export function faultsOf(draft: Draft): Faults<Draft> {
 }
 
 /** `asks` stays as it was `before`: the form does not show it. */
-export function specOf(draft: Draft, { asks }: Partial<ExporterSpec> = {}): ExporterSpec {
+export function specOf(draft: Draft, { asks, moved_from }: Partial<ExporterSpec> = {}): ExporterSpec {
   const given = <Value extends object>(name: string, value: Value) =>
     Object.keys(value).length === 0 ? {} : { [name]: value };
   const flags = linesOf(draft.parameters).map(bare);
@@ -126,6 +126,7 @@ export function specOf(draft: Draft, { asks }: Partial<ExporterSpec> = {}): Expo
         into.startsWith("-") ? { secret, parameter: bare(into) } : { secret, variable: into.trim() },
       ),
     ),
+    ...(typeof moved_from === "string" ? { moved_from } : {}),
     ...(asks ? { asks } : {}),
     ...(draft.project === "" ? {} : { project: draft.project }),
     ...given("labels", pairs(draft.labels)),

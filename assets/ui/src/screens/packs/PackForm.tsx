@@ -1,17 +1,29 @@
 /** The form of a pack; before anything is declared it shows what that would be. */
-import { Alert, Checkbox, PasswordInput, Select, Stack, TagsInput, Textarea, TextInput } from "@mantine/core";
-import { useQuery } from "@tanstack/react-query";
-import { type FormEvent, Fragment, useState } from "react";
+import {
+  Alert,
+  Button,
+  Checkbox,
+  PasswordInput,
+  Select,
+  Stack,
+  TagsInput,
+  Textarea,
+  TextInput,
+} from "@mantine/core";
+import { useMutation, useQuery } from "@tanstack/react-query";
+import { type FormEvent, Fragment, useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { objects } from "../../api/objects";
 import {
   editService,
+  type Filled,
   foreseeEdit,
   foreseeService,
   monitor,
   type Pack,
   type PackField,
   type ServiceForm,
+  tryLogin,
 } from "../../api/packs";
 import { known } from "../../app/i18n";
 import { useMayChange, useMayChangeShared } from "../../app/session";
@@ -20,6 +32,7 @@ import { Fold } from "../../parts/Fold";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { ObjectSelect, ObjectsSelect } from "../../parts/form/inputs";
 import { type Fields, useFields } from "../../parts/form/useFields";
+import { ProblemBox } from "../../parts/Problem";
 import { useWhoGets } from "../recipients/lazy";
 import {
   changeOf,
@@ -32,6 +45,8 @@ import {
   storedDraftOf,
   textOf,
 } from "./draft";
+import { Logins, PlaceChoice } from "./PlaceChoice";
+import { hostsField, isCentral, placed, startsNewHistory } from "./place";
 import { WebsiteTrial } from "./WebsiteTrial";
 
 interface PackFormProps {
@@ -53,9 +68,11 @@ export function PackForm({ pack, given, stored, close }: PackFormProps) {
   const defaulted = pack.fields
     .filter(({ type }) => type === "project" && hasDefaultProject)
     .map(({ name }) => name);
-  const fields = useFields<Draft>(start, (draft) =>
-    faultsOf(pack, draft, stored ? ["name", ...sealed] : defaulted),
+  const hosts = useQuery({ ...objects("host"), enabled: Boolean(pack.central) && mayUseHosts }).data?.items;
+  const typed = useFields<Draft>(start, (draft) =>
+    faultsOf(pack, placed(pack, draft, hosts), stored ? ["name", ...sealed] : defaulted),
   );
+  const fields = { ...typed, draft: placed(pack, typed.draft, hosts) };
   const { draft, set, field, settle } = fields;
   const own = pack.services.find((it) => it.name === stored?.service)?.objects;
   const projectField = pack.fields.find(({ type }) => type === "project");
@@ -67,9 +84,22 @@ export function PackForm({ pack, given, stored, close }: PackFormProps) {
   );
   const [removed, setRemoved] = useState<readonly string[]>([]);
   const [saving, setSaving] = useState(false);
+  const filled = stored ? changeOf(pack, start, draft, removed) : filledOf(pack, draft);
+  const trial = useMutation({
+    mutationFn: (form: Filled) => tryLogin(pack.name, stored?.service, form),
+    gcTime: 0,
+  });
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a change of the form outdates the result
+  useEffect(trial.reset, [JSON.stringify(filled)]);
+  const logins = trial.data?.some(({ finding }) => finding !== "up") ? trial.data : undefined;
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    if (settle()) setSaving(true);
+    if (!settle()) return;
+    if (isCentral(pack, draft) && Object.keys({ ...filled.values, ...filled.secrets }).length > 0) {
+      trial.mutate(filled, { onSuccess: (all) => setSaving(all.every(({ finding }) => finding === "up")) });
+    } else {
+      setSaving(true);
+    }
   };
   const inputs = (shown: PackField[]) =>
     shown.map((of) => (
@@ -110,23 +140,16 @@ export function PackForm({ pack, given, stored, close }: PackFormProps) {
       </Alert>
     );
   }
-  const advanced = pack.fields.filter((it) => it.advanced && (it.type !== "hosts" || mayUseHosts));
-  const [lead, ...rest] = pack.fields.filter((it) => !it.advanced);
+  const machines = pack.central ? hostsField(pack) : undefined;
+  const ordinary = pack.fields.filter((it) => !machines || (it !== machines && it.name !== "central"));
+  const advanced = ordinary.filter((it) => it.advanced && (it.type !== "hosts" || mayUseHosts));
+  const [lead, ...rest] = ordinary.filter((it) => !it.advanced);
   const title =
     textOf(draft, "name").trim() ||
     (lead?.type === "list" ? listOf(draft, lead.name).join(", ") : "") ||
     pack.title;
-  const isMoved =
-    stored !== undefined &&
-    pack.fields.some(({ name, type }) => {
-      if (type === "project") return textOf(start, name) !== textOf(draft, name);
-      if (type !== "hosts" && (type !== "list" || name !== lead?.name)) return false;
-      const [before, after] = [listOf(start, name), listOf(draft, name)];
-      // Without hosts, the nodes have checked it.
-      return before.length === 0 ? after.length > 0 : before.some((it) => !after.includes(it));
-    });
+  const isMoved = stored !== undefined && startsNewHistory(pack, start, draft);
   const isTriedByNode = pack.name === "http" && sealed.length === 0 && listOf(draft, "hosts").length === 0;
-  const filled = stored ? changeOf(pack, start, draft, removed) : filledOf(pack, draft);
   const body = { ...filled, recipients: who.choice };
   return (
     <form onSubmit={submit} noValidate>
@@ -140,6 +163,11 @@ export function PackForm({ pack, given, stored, close }: PackFormProps) {
         {inputs(lead ? [lead] : [])}
         {pack.single || pack.needs_name ? null : name}
         {inputs(rest)}
+        {machines ? (
+          <PlaceChoice pack={pack} draft={draft} set={set}>
+            {inputs([{ ...machines, optional: false }])}
+          </PlaceChoice>
+        ) : null}
         {pack.single ? null : who.field}
         {advanced.length > 0 ? (
           <Fold
@@ -160,7 +188,14 @@ export function PackForm({ pack, given, stored, close }: PackFormProps) {
           </Alert>
         ) : null}
         {isTriedByNode ? <WebsiteTrial draft={draft} set={set} /> : null}
-        <FormButtons cancel={close} />
+        {trial.error ? <ProblemBox error={trial.error} /> : null}
+        {logins ? <Logins logins={logins} /> : null}
+        {logins || trial.error ? (
+          <Button variant="default" onClick={() => setSaving(true)}>
+            {t("packs.save_anyway")}
+          </Button>
+        ) : null}
+        <FormButtons cancel={close} loading={trial.isPending} />
       </Stack>
       {saving ? (
         <ApplyDialog

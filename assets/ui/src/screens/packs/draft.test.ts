@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Pack, PackField } from "../../api/packs";
 import { changeOf, draftOf, faultsOf, filledOf, kindOf, storedDraftOf } from "./draft";
+import { accountOf, placed, startsNewHistory } from "./place";
 
 const field = (name: string, type: PackField["type"], more: Partial<PackField> = {}): PackField => ({
   name,
@@ -75,5 +76,32 @@ describe("the form of a pack", () => {
     expect(kindOf(redis)).toBe("exporter");
     expect(kindOf({ ...redis, program: null })).toBe("scrape-job");
     expect(kindOf({ ...redis, program: null, fields: [field("targets", "list")] })).toBe("target");
+  });
+});
+
+describe("the place of an exporter", () => {
+  const pack: Pack = {
+    ...redis,
+    fields: [field("hosts", "hosts", { optional: true }), ...redis.fields.slice(1)],
+    central: { addresses: ["10.0.0.1"], account: `ACL SETUSER \${user} on` },
+  };
+  const hosts = [{ name: "db-1", spec: { address: "10.0.0.7" } }];
+  const at = (address: string, central = "") => placed(pack, { ...draftOf(pack), address, central }, hosts);
+
+  it("follows the address until the user chooses", () => {
+    expect(at("redis://10.0.0.7:6379")).toMatchObject({ hosts: ["db-1"], central: "" });
+    expect(at("cache.example:6379")).toMatchObject({ hosts: [], central: "true" });
+    expect(faultsOf(pack, at("cache.example:6379"))).toEqual({});
+    expect(faultsOf(pack, at("cache.example:6379", "false"))).toEqual({ hosts: "required" });
+    expect(faultsOf(pack, at("redis://[::1]:6379"))).toEqual({ hosts: "required" });
+  });
+
+  it("keeps the history of one machine", () => {
+    expect(startsNewHistory(pack, { hosts: ["a"] }, { central: "true" })).toBe(false);
+    expect(startsNewHistory(pack, { hosts: ["a", "b"] }, { central: "true" })).toBe(true);
+  });
+
+  it("shows the account once it has a name", () => {
+    expect([accountOf(pack, {}), accountOf(pack, { user: "a$&" })]).toEqual(["", "ACL SETUSER a$& on"]);
   });
 });

@@ -56,8 +56,9 @@ export function faultsOf(pack: Pack, draft: Draft, optional: readonly string[] =
     name: first([hasName || !pack.needs_name, "required"]),
   };
   for (const field of pack.fields) {
+    const needsHosts = field.type === "hosts" && Boolean(pack.central) && textOf(draft, "central") !== "true";
     faults[field.name] = first([
-      field.optional || optional.includes(field.name) || !isEmpty(draft, field),
+      (field.optional && !needsHosts) || optional.includes(field.name) || !isEmpty(draft, field),
       "required",
     ]);
   }

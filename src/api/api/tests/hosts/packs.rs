@@ -255,3 +255,51 @@ async fn only_its_own_project_may_use_the_login_of_a_website() {
         assert_eq!(response.status.is_success(), is_allowed, "{}", text(&response));
     }
 }
+
+fn remote(address: &str, password: &str) -> Value {
+    json!({"values": {"address": address}, "secrets": {"password": password}, "try_login": true})
+}
+
+#[tokio::test]
+async fn an_address_that_no_host_has_is_tried_from_the_nodes() {
+    let site = site().await;
+    site.register_member().await;
+    add_hosts(&site).await;
+    let (olga, path) = (site.cookie("olga").await, format!("{SERVICES}?dry_run=true"));
+    for (address, password, expected) in [
+        ("10.0.0.2:3306", PASSWORD, json!(["mysqld-db-2", null])),
+        ("10.0.0.9:3306", PASSWORD, json!(["mysqld-10.0.0.9-3306", "up"])),
+        ("10.0.0.9:3306", "wrong", json!(["mysqld-10.0.0.9-3306", "failed"])),
+        ("10.9.8.7:3306", PASSWORD, json!(["mysqld-10.9.8.7-3306", "untried"])),
+    ] {
+        let body = site.call(&olga, "POST", &path, remote(address, password)).await.json();
+        assert_eq!(json!([body["service"], body["logins"][0]["finding"]]), expected, "{body}");
+    }
+    assert_eq!(declared(&site), [""; 0]);
+    for (user, sees_nodes) in [("olga", true), ("vera", false)] {
+        let list = site.call(&site.cookie(user).await, "GET", "/api/v1/packs", Value::Null).await;
+        assert_eq!(text(&list).contains("'@'10.9.8.7'"), sees_nodes, "{user}");
+    }
+}
+
+#[tokio::test]
+async fn a_login_is_tried_only_for_a_client_that_could_save_it() {
+    let site = Tenants::new().await.site;
+    site.register_member().await;
+    let confined = create_token(&site, "shop-op", RoleName::Operator, &[MATCHER]).await;
+    // The fake stores a secret so that it is read backwards.
+    let mut form = remote("10.0.0.9:3306", &PASSWORD.chars().rev().collect::<String>());
+    let olga = site.cookie("olga").await;
+    assert_eq!(site.call(&olga, "POST", SERVICES, form.clone()).await.status, StatusCode::OK);
+    (form["name"], form["values"]["project"]) = (json!("own"), json!("shop"));
+    let refused = site.bearer(&confined, "POST", &format!("{SERVICES}?dry_run=true"), form).await;
+    assert_eq!(refused.status, StatusCode::FORBIDDEN, "{}", text(&refused));
+
+    let path = format!("{SERVICES}/mysqld-10.0.0.9-3306?dry_run=true");
+    let change = json!({"values": {"address": "10.0.0.8:3306"}, "try_login": true});
+    let other = create_token(&site, "op", RoleName::Operator, &[]).await;
+    let refused = site.bearer(&other, "PATCH", &path, change.clone()).await;
+    assert_eq!(refused.status, StatusCode::FORBIDDEN, "{}", text(&refused));
+    let tried = site.call(&olga, "PATCH", &path, change).await;
+    assert_eq!(tried.json()["logins"][0]["finding"], "up", "{}", text(&tried));
+}

@@ -1,0 +1,125 @@
+//! Three nodes read a real MariaDB and a real Redis, on a machine without an agent.
+
+use super::chat::{Chat, monitor_is, replicas_have, value};
+use crate::harness::{
+    machine::Machine,
+    needs,
+    node::TIMEOUT,
+    site::{Site, machines::MachineSite, program::ALERTING},
+    wait::{always, eventually},
+};
+use serde_json::json;
+use std::{fs, time::Duration};
+
+const MYSQL: &str = "watchkeep monitor mysqld --name orders --set address=10.0.0.11:3306 --secret-file password=password";
+const REDIS: &str = "watchkeep monitor redis --central --name cache --set address=redis://10.0.0.11:6379 --secret-file password=password";
+const START_REDIS: &str =
+    "redis-server --requirepass canary-7 --save '' --daemonize yes --pidfile $PWD/redis.pid";
+const SQL: &str = "mariadb --no-defaults -uroot -S /run/db.sock";
+const DOWN: &str = "down: The exporter cannot connect or log in to the server";
+const REFUSED: &str = "dial tcp 10.0.0.11:6379: connect: connection refused";
+
+#[tokio::test(flavor = "multi_thread")]
+async fn three_nodes_read_a_mariadb_and_a_redis_through_wrong_accounts_outages_and_a_dead_node() {
+    let site = Site::builder().nodes(3).programs(ALERTING).start_on_machines().await;
+    let chat = Chat::open(&site).await;
+    let db = site.host("db1", "10.0.0.11");
+    start_servers(&site, &db);
+    a_wrong_account_is_not_saved(&site, &db).await;
+    for pack in ["mysqld", "redis"] {
+        // Longer than a node takes to report the exporter's words.
+        let rules = site.on_node(&format!("watchkeep get rule-group {pack}"));
+        site.apply(&rules.replace("for: 2m", "for: 20s")).await;
+    }
+
+    site.run(&db, "kill $(cat redis.pid)");
+    monitor_is(&site, "cache", &format!("{DOWN}: {REFUSED}")).await;
+    chat.receives("RedisDown", &["RedisDown cache firing"]).await;
+    assert!(json!(chat.alerts()).to_string().contains(REFUSED));
+    moves_keep_the_series(&site, &db).await;
+    site.run(&db, START_REDIS);
+    let of_redis = ["RedisDown cache firing", "RedisDown cache resolved"];
+    chat.receives("RedisDown", &of_redis).await;
+
+    // A server that hangs is like a machine that is switched off: nothing refuses the connection.
+    site.run(&db, "kill -STOP $(cat db.pid)");
+    chat.receives("MysqlDown", &["MysqlDown orders firing"]).await;
+    site.run(&db, "kill -CONT $(cat db.pid)");
+    let mut of_mysql = vec!["MysqlDown orders firing", "MysqlDown orders resolved"];
+    chat.receives("MysqlDown", &of_mysql).await;
+
+    a_dead_node_pages_nobody(&site, &chat).await;
+    site.run(
+        &db,
+        &format!(
+            "{SQL} -e \"DROP USER exporter@'10.0.0.1', exporter@'10.0.0.2', exporter@'10.0.0.3'\""
+        ),
+    );
+    of_mysql.push("MysqlDown orders firing");
+    chat.receives("MysqlDown", &of_mysql).await;
+    chat.receives("RedisDown", &of_redis).await;
+    let messages = json!(chat.alerts()).to_string();
+    assert!(
+        messages.contains("is not allowed to connect") && !messages.contains("canary-7"),
+        "{messages}"
+    );
+}
+
+fn start_servers(site: &MachineSite, db: &Machine) {
+    let usr = needs::daemons().join("usr");
+    let common = format!("--no-defaults --basedir={} --datadir=$PWD/db --user=root", usr.display());
+    let script = format!(
+        "set -e; {START_REDIS}
+        mariadb-install-db {common} --auth-root-authentication-method=normal --skip-test-db
+        mariadbd {common} --socket=/run/db.sock --pid-file=$PWD/db.pid --skip-name-resolve \
+          --innodb-buffer-pool-size=16M >db.log 2>&1 &"
+    );
+    site.run(db, &script);
+}
+
+async fn a_wrong_account_is_not_saved(site: &MachineSite, db: &Machine) {
+    let form = json!({"values": {"address": "10.0.0.11:3306"}, "secrets": {"password": "none"}, "try_login": true});
+    eventually("both nodes to reach MariaDB", TIMEOUT, || async {
+        let path = "/api/v1/packs/mysqld/services?dry_run=true";
+        let logins = site.client.request("POST", path, form.clone()).await?["logins"].to_string();
+        if logins.matches("is not allowed to connect").count() == 2 { Ok(()) } else { Err(logins) }
+    })
+    .await;
+    let refusal = site.on_node(&format!("echo mistyped >password; ! {REDIS} 2>&1"));
+    assert!(refusal.contains("WRONGPASS"), "{refusal}");
+    let refusal = site.on_node(&format!("echo canary-7 >password; ! {MYSQL} 2>&1"));
+    let account: String = refusal.lines().filter(|it| it.ends_with(';')).collect();
+    fs::write(db.home.join("account.sql"), account.replace("PASSWORD", "canary-7")).unwrap();
+    site.run(db, &format!("{SQL} <account.sql"));
+    let saved = site.on_node(&format!("{MYSQL} 2>&1 && {REDIS} 2>&1"));
+    assert_eq!(saved.matches("can read the server").count(), 4, "{saved}");
+    replicas_have(site, "sum(mysql_up) + sum(redis_up)", "2").await;
+}
+
+/// To the machine and back, while its alert is open.
+async fn moves_keep_the_series(site: &MachineSite, db: &Machine) {
+    site.on_node("watchkeep host add --ssh root@db1");
+    let back = "--central --set address=redis://10.0.0.11:6379 --no-login-test";
+    for (place, is_on_host) in [("--host db1", true), (back, false)] {
+        site.on_node(&format!("watchkeep monitor redis --edit cache {place}"));
+        eventually("the exporter to move", TIMEOUT, || async {
+            let found = site.exporter(db, "redis_exporter");
+            if found.is_ok() == is_on_host { Ok(()) } else { Err(format!("{found:?}")) }
+        })
+        .await;
+        monitor_is(site, "cache", &format!("{DOWN}: {REFUSED}")).await;
+    }
+    replicas_have(site, "count(count_over_time(redis_up[1h]))", "1").await;
+}
+
+async fn a_dead_node_pages_nobody(site: &MachineSite, chat: &Chat) {
+    let count = || chat.alerts().iter().filter(|it| it["labels"]["exporter"].is_string()).count();
+    let before = count();
+    site.power_off(site.others.iter().find(|it| value(it, "mysql_up").is_ok()).unwrap());
+    // Longer than `WatchkeepExporterDown` waits.
+    always("no message about the servers", Duration::from_secs(150), || async {
+        if count() == before { Ok(()) } else { Err(format!("{:?}", chat.alerts())) }
+    })
+    .await;
+    monitor_is(site, "orders", "up: Responds").await;
+}
