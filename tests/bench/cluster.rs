@@ -26,6 +26,7 @@ mod overview;
 mod programs;
 mod push;
 mod reads;
+mod regions;
 mod scale;
 mod shards;
 mod sign_in;
@@ -58,7 +59,7 @@ async fn main() {
     }
     let mut failed = Vec::new();
     for stage in STAGES {
-        let by_default = wanted.is_empty() && !["growth", "shards"].contains(&stage);
+        let by_default = wanted.is_empty() && !["growth", "shards", "regions"].contains(&stage);
         if (by_default || wanted.iter().any(|name| name == stage)) && !run_stage(stage).await {
             failed.push(stage);
         }
@@ -85,11 +86,11 @@ async fn run_stage(stage: &str) -> bool {
     why.is_none()
 }
 
-/// `growth` takes half an hour, `shards` all of the machine: they run only when named.
-const STAGES: [&str; 23] = [
+/// `growth` takes half an hour, `shards` all of the machine, `regions` needs Go: they run only when named.
+const STAGES: [&str; 24] = [
     "start", "nodes", "alerts", "firings", "outage", "demo", "reads", "programs", "graphs",
     "scale", "scale10", "overview", "changes", "keys", "etcd", "agent", "hosts", "outbound",
-    "push", "cmdb", "sign-in", "growth", "shards",
+    "push", "cmdb", "sign-in", "growth", "shards", "regions",
 ];
 
 async fn run(stage: &str) {
@@ -116,6 +117,7 @@ async fn run(stage: &str) {
         "sign-in" => sign_in::sign_in().await,
         "growth" => growth::growth().await,
         "shards" => shards::shards().await,
+        "regions" => regions::regions().await,
         _ => etcd::beside().await,
     }
 }

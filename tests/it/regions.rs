@@ -1,6 +1,8 @@
 //! A centre and two regions, each a cluster of one node with a real Prometheus. The centre shows the totals, alerts
 //! and receipts of both. A region that stops is shown as lost, and comes back by itself.
 
+mod queries;
+
 use crate::harness::{
     home,
     node::{Node, NodeConfig, TIMEOUT},

@@ -247,7 +247,7 @@ async fn start() -> Site {
 }
 
 /// Applies the settings, and checks that a block is uploaded to `folder` and served from there.
-async fn stores_and_serves(site: &Site, settings: Value, folder: &Path) {
+pub async fn stores_and_serves(site: &Site, settings: Value, folder: &Path) {
     site.request("PUT", "/api/v1/settings/default", json!({"spec": settings})).await.unwrap();
     runs_all(site).await;
     passes_the_check(site).await;

@@ -2,6 +2,7 @@
 
 mod filter;
 pub(crate) mod monitor;
+mod regions;
 
 use super::{
     handling::{self, Acknowledged},
@@ -10,8 +11,9 @@ use super::{
 };
 use axum::extract::State as AxumState;
 use axum::http::HeaderMap;
-use filter::AlertFilter;
+use filter::{AlertFilter, Assignees};
 use monitor::{AlertMonitor, Monitors};
+use regions::{AlertRegion, RegionAlerts};
 use serde::{Deserialize, Serialize};
 use std::{
     borrow::Borrow, cell::LazyCell, collections::BTreeMap, ops::Deref, sync::Arc, time::Duration,
@@ -30,6 +32,7 @@ use watchkeep_model::{
 };
 use watchkeep_notify::record::episode::Episode;
 use watchkeep_observe::rules::{AlertLog, Transition};
+use watchkeep_region::{MissingRegion, union};
 use watchkeep_render::thresholds::{Thresholds, link};
 use watchkeep_silence::DeclaredSilence;
 use watchkeep_web::{
@@ -56,7 +59,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 /// One alert.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Alert {
-    /// Alertmanager's fingerprint of its labels.
+    /// Alertmanager's fingerprint of its labels; `REGION/FINGERPRINT` for an alert of a region.
     pub fingerprint: String,
     /// The label `alertname`.
     pub name: String,
@@ -73,6 +76,9 @@ pub struct Alert {
     /// The monitor that it is about, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub monitor: Option<AlertMonitor>,
+    /// Only for an alert of a region, which is also where it is acknowledged or silenced.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub region: Option<AlertRegion>,
     /// All labels.
     pub labels: Labels,
     /// Texts.
@@ -172,6 +178,7 @@ impl Alert {
             inhibited_by: alert.inhibited_by,
             no_data: alert.no_data,
             end_reason: alert.end_reason.map(|it| it.as_str().to_owned()),
+            region: None,
             maintenance: None,
             acknowledged: None,
             receipts: Vec::new(),
@@ -188,6 +195,9 @@ pub struct Alerts {
     pub page: Page<Alert>,
     /// Ids of nodes whose Alertmanager did not respond.
     pub missing: Vec<String>,
+    /// The chosen regions whose alerts are missing or incomplete.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub missing_regions: Vec<MissingRegion>,
     /// How many visible alerts lie outside the requested scope.
     pub outside: usize,
 }
@@ -204,6 +214,8 @@ watchkeep_web::list_query! {
         severity: Option<String>,
         /// `true`: only acknowledged ones; `false`: only the others that are firing.
         acknowledged: Option<String>,
+        /// A region's alerts instead of this cluster's, or with `_all` those of all regions as well.
+        region: Option<String>,
     }
 }
 
@@ -218,16 +230,26 @@ async fn alerts(
 ) -> Result<axum::Json<Alerts>, Problem> {
     let window = query.window()?;
     let strong = query.consistency.as_deref() == Some("strong");
-    let everything = all_alerts(&state, &deps, strong).await?;
+    let choice = query.region.as_deref().filter(|it| !it.is_empty());
+    let everything = match choice {
+        None | Some(union::ALL) => all_alerts(&state, &deps, strong).await?,
+        Some(_) => Arc::default(),
+    };
+    let monitors = Monitors::current(&deps, &headers).await?;
+    let regions = RegionAlerts::fetch(&deps, choice, monitors.language).await?;
+    let of_regions = regions.known();
     let (all, missing) = &*everything;
     let scope = query.scope();
     let is_visible = |alert: &&KnownAlert| deps.visible.holds_labels(&alert.labels);
-    let (inside, outside): (Vec<&KnownAlert>, Vec<&KnownAlert>) =
-        all.iter().filter(is_visible).partition(|alert| scope.holds(&alert.labels));
+    let (inside, outside): (Vec<&KnownAlert>, Vec<&KnownAlert>) = all
+        .iter()
+        .filter(is_visible)
+        .chain(&of_regions)
+        .partition(|alert| scope.holds(&alert.labels));
     let outside = outside.len();
-    let assignees = handling::assignees(&deps, &inside)?;
+    let mut assignees = handling::assignees(&deps, &inside)?;
+    assignees.extend(regions.assignees());
     let filter = AlertFilter::new(&query, &assignees)?;
-    let monitors = Monitors::current(&deps, &headers).await?;
     let found: Vec<&KnownAlert> =
         inside.into_iter().filter(|alert| filter.has_words(alert, &monitors)).collect();
     let facets = filter.facets(&found);
@@ -237,21 +259,35 @@ async fn alerts(
     if is_by_need(query.sort.as_deref()) {
         filter.unacknowledged_first(&mut items);
     }
-    let mut page = Page::cut(items, window).map(KnownAlert::clone);
-    let titles = monitor::describe(&deps, &mut page.items, monitors.language).await;
-    let titles: BTreeMap<_, _> =
-        page.items.iter().map(|it| it.fingerprint.clone()).zip(titles).collect();
+    let page = Page::cut(items, window);
+    let mut described = regions.by_fingerprint;
+    let mut own: Vec<KnownAlert> = page.items.iter().copied().cloned().collect();
+    own.retain(|it| !described.contains_key(&it.fingerprint));
+    for alert in describe(&deps, own, &monitors, &assignees).await {
+        described.insert(alert.fingerprint.clone(), alert);
+    }
+    let items = page.items.iter().filter_map(|it| described.remove(&it.fingerprint)).collect();
+    let page = Page { items, total: page.total, next: page.next, facets };
+    let missing = missing.iter().map(ToString::to_string).collect();
+    Ok(axum::Json(Alerts { page, missing, missing_regions: regions.missing, outside }))
+}
+
+/// This cluster's alerts as items of the list.
+async fn describe(
+    deps: &Deps,
+    mut alerts: Vec<KnownAlert>,
+    monitors: &Monitors,
+    assignees: &Assignees,
+) -> Vec<Alert> {
+    let titles = monitor::describe(deps, &mut alerts, monitors.language).await;
     let declared = deps.unconfined_state();
     let open = LazyCell::new(|| OpenWindows::at(&declared, now()));
-    let mut page = page.map(|alert| {
+    let items = alerts.into_iter().zip(titles).map(|(alert, title)| {
         let acknowledged = assignees.get(&alert.fingerprint).cloned();
-        let maintenance = AlertMaintenance::of(&alert, &open, &deps);
-        let title = titles.get(&alert.fingerprint).cloned().flatten();
-        Alert { maintenance, acknowledged, ..Alert::titled(alert, title, &monitors) }
+        let maintenance = AlertMaintenance::of(&alert, &open, deps);
+        Alert { maintenance, acknowledged, ..Alert::titled(alert, title, monitors) }
     });
-    page.facets = facets;
-    let missing = missing.iter().map(ToString::to_string).collect();
-    Ok(axum::Json(Alerts { page, missing, outside }))
+    items.collect()
 }
 
 /// One alert with its receipts and its timeline. A resolved alert is found as long as its history is kept.

@@ -8,7 +8,7 @@ use watchkeep_access::Policy;
 use watchkeep_api_alerts::{alerts::Alert, receipts::Receipt};
 use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, cluster::DeclaredState, spec::Region};
-use watchkeep_region::{self as region, Lost, RegionObservation, SyncResult};
+use watchkeep_region::{self as region, Lost, RegionObservation, RegionObstacle, SyncResult};
 use watchkeep_web::{
     deps::Deps,
     error::Problem,
@@ -50,6 +50,8 @@ pub(crate) struct ObservedRegion {
     last: Option<RegionFigures>,
     /// The distribution of rules and dashboards to it; none if there are none for it.
     handed: Option<RegionHanded>,
+    /// Why it is missing from queries over all regions.
+    obstacle: Option<RegionObstacle>,
 }
 
 /// The result of sending rules and dashboards to a region.
@@ -194,6 +196,7 @@ fn observed(
             }),
         }),
         handed: deps.regions.sync_result(name).map(Into::into),
+        obstacle: seen.and_then(RegionObservation::obstacle),
     })
 }
 

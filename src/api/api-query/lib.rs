@@ -12,10 +12,13 @@ mod posted_silences;
 mod preview;
 mod prometheus_health;
 mod proxy;
+mod regions;
 mod rule_audiences;
 mod rule_help;
 pub mod shard_series;
 mod targets;
+
+pub use proxy::destination::REGION_PATHS;
 
 use watchkeep_web::router::GuardedRouter;
 
@@ -34,6 +37,7 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         preview::routes,
         prometheus_health::routes,
         proxy::routes,
+        regions::routes,
         rule_audiences::routes,
         rule_help::routes,
         targets::routes,

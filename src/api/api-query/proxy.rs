@@ -4,6 +4,7 @@
 //! like never match. Only the headers named here are forwarded in either direction; cookies and Authorization never
 //! are. A confined client's request is rebuilt by the `scope` crate, and the response is filtered.
 
+pub(crate) mod destination;
 mod scoped;
 
 use axum::{
@@ -13,6 +14,7 @@ use axum::{
     routing::{MethodFilter, on},
 };
 use bytes::Bytes;
+use destination::Destination;
 use serde::{Deserialize, de::DeserializeOwned};
 use std::{borrow::Cow, collections::BTreeMap};
 use utoipa::openapi::{HttpMethod, path::Operation};
@@ -82,7 +84,8 @@ async fn query_data<T: DeserializeOwned>(
     let entry = entry(&PROMETHEUS, path, &Method::GET)
         .ok_or_else(|| Problem::internal(format!("{path} does not pass")))?;
     let call = Call { entry, path, query, form: None };
-    let (_, response) = scoped::forward(deps, PROMETHEUS.name(), &call, &deps.visible).await?;
+    let (_, response) =
+        scoped::forward(deps, Destination::Own(PROMETHEUS.name()), &call, &deps.visible).await?;
     let read = serde_json::from_slice::<Envelope<T>>(response.body());
     read.map(|response| response.data)
         .map_err(|error| Problem::internal(format!("{path}: {error}")))
@@ -147,7 +150,8 @@ pub(crate) async fn forward(
 ) -> Result<Response, Problem> {
     let component = program.name();
     let ProxyRequest { path, query, method, headers, body } = proxied;
-    let Some(entry) = entry(program, path, &method) else {
+    let (destination, path) = Destination::split(component, path);
+    let Some(entry) = entry(program, path, &method).filter(|it| destination.serves(it)) else {
         let detail = format!("{method} {path} is not a query");
         return Err(Problem::new(StatusCode::FORBIDDEN, "WK-2034", detail));
     };
@@ -156,8 +160,7 @@ pub(crate) async fn forward(
     if projects.is_all() {
         let target = query.map_or_else(|| path.to_owned(), |query| format!("{path}?{query}"));
         let request = unchanged_request(&target, method, &headers, body);
-        let (node, response) =
-            replica::send(&deps.replicas(), &deps.unconfined_state(), component, &request).await?;
+        let (node, response) = destination.send(deps, &request).await?;
         // Alertmanager's 404 has no body.
         if entry.filter == Some(ResponseFilter::Silence)
             && response.status() == StatusCode::NOT_FOUND
@@ -170,7 +173,7 @@ pub(crate) async fn forward(
     let form = (method == Method::POST)
         .then_some(Form { content_type: content_type.unwrap_or_default(), body: &body });
     let call = Call { entry, path, query, form };
-    let (node, response) = scoped::forward(deps, component, &call, &projects).await?;
+    let (node, response) = scoped::forward(deps, destination, &call, &projects).await?;
     Ok(to_client(
         node,
         if component == ALERTMANAGER.name() {

@@ -2,6 +2,7 @@
 
 use crate::described::set_error_format;
 use serde_json::{Map, Value, json};
+use watchkeep_api_query::REGION_PATHS;
 use watchkeep_render::{ALERTMANAGER, PROMETHEUS};
 use watchkeep_scope::paths::{ParameterKind, Path};
 use watchkeep_web::error_format::ErrorFormat;
@@ -14,13 +15,16 @@ pub(crate) fn expand(document: &mut Value) {
     for program in [&PROMETHEUS, &ALERTMANAGER] {
         let component = program.name();
         let Some(wildcard) = all.remove(&format!("/{component}/{{*path}}")) else { continue };
-        for entry in program.api {
-            let path = format!("/{component}{}", entry.path);
+        let own = program.api.iter().map(|entry| (entry.path.to_owned(), entry));
+        let of_regions = program.api.iter().filter(|entry| REGION_PATHS.contains(&entry.path));
+        let of_regions = of_regions.map(|it| (format!("/regions/{{region}}{}", it.path), it));
+        for (below, entry) in own.chain(of_regions) {
+            let path = format!("/{component}{below}");
             let format = ErrorFormat::of(&path);
             let item = all.entry(path).or_insert_with(|| json!({}));
             for (method, wildcard) in wildcard.as_object().into_iter().flatten() {
                 if (entry.form || method == "get") && item.get(method).is_none() {
-                    item[method] = operation(method, wildcard, entry);
+                    item[method] = operation(method, wildcard, &below, entry);
                     set_error_format(&mut item[method]["responses"], format);
                 }
             }
@@ -28,13 +32,13 @@ pub(crate) fn expand(document: &mut Value) {
     }
 }
 
-fn operation(method: &str, wildcard: &Value, entry: &Path) -> Value {
+fn operation(method: &str, wildcard: &Value, path: &str, entry: &Path) -> Value {
     let mut operation = wildcard.clone();
-    let words: Vec<&str> = entry.path.split(|c: char| !c.is_ascii_alphanumeric()).collect();
+    let words: Vec<&str> = path.split(|c: char| !c.is_ascii_alphanumeric()).collect();
     let words: Vec<&str> = words.into_iter().filter(|word| !word.is_empty()).collect();
     let id = wildcard["operationId"].as_str().unwrap_or_default();
     operation["operationId"] = format!("{id}_{}", words.join("_")).into();
-    let mut parameters: Vec<Value> = in_path(entry.path).collect();
+    let mut parameters: Vec<Value> = in_path(path).collect();
     if method == "post" {
         operation["requestBody"] = form(entry);
     } else {

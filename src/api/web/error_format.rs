@@ -28,6 +28,7 @@ impl ErrorFormat {
         [
             (consul_compat::PREFIX, Self::Consul),
             ("/prometheus/api/", Self::Prometheus),
+            ("/prometheus/regions/", Self::Prometheus),
             ("/alertmanager/api/", Self::Alertmanager),
         ]
         .into_iter()

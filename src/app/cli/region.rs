@@ -9,6 +9,7 @@ use super::{
 use anyhow::{Context as _, anyhow};
 use clap::{Args, Subcommand};
 use reqwest::Method;
+use serde::Deserialize as _;
 use serde_json::{Value, json};
 use std::{
     path::{Path, PathBuf},
@@ -17,6 +18,7 @@ use std::{
 use tokio::time::{Instant, sleep};
 use watchkeep_base::{redact::Secret, text_file};
 use watchkeep_model::api_token;
+use watchkeep_region::RegionObstacle;
 
 const OBSERVED: &str = "/api/v1/observed/regions";
 const APPLY: &str = "/api/v1/apply";
@@ -213,6 +215,13 @@ fn problem(region: &Value) -> &str {
     region["lost"]["text"].as_str().or(region["handed"]["trouble"].as_str()).unwrap_or_default()
 }
 
+fn remark(region: &Value) -> String {
+    match (problem(region), RegionObstacle::deserialize(&region["obstacle"])) {
+        ("", Ok(obstacle)) => format!("can only be queried alone: {}", obstacle.text()),
+        (problem, _) => problem.to_owned(),
+    }
+}
+
 fn table(regions: &Value) -> String {
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
     let number = |value: &Value| value.as_u64().map_or_else(String::new, |n| n.to_string());
@@ -226,15 +235,7 @@ fn table(regions: &Value) -> String {
         let age = last["age_seconds"].as_u64().map_or_else(String::new, |age| format!("{age}s"));
         let nodes = if n_nodes == 0 { String::new() } else { format!("{ready}/{n_nodes}") };
         let (name, state) = (text(&region["name"]), text(&region["state"]));
-        vec![
-            name,
-            state,
-            nodes,
-            version,
-            number(&last["alerts"]["total"]),
-            age,
-            problem(region).to_owned(),
-        ]
+        vec![name, state, nodes, version, number(&last["alerts"]["total"]), age, remark(region)]
     };
     let rows: Vec<Vec<String>> = regions.as_array().into_iter().flatten().map(row).collect();
     output::table(&["region", "state", "ready", "version", "firing", "last heard", "why"], &rows)

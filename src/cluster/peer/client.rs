@@ -5,13 +5,19 @@ use super::{
     address_book::{AddressBook, AddressVerdict, RefusedCopy, UnreachablePeer},
     blob::CHUNK_BYTES,
     cert,
+    cluster::ReachError,
+    grpc,
     lane::{self, Slot, Target},
     rpc::{CALL_PATH, FILE_PATH, MAX_BODY, MAX_FILE_HEADER},
     tls::{Identity, TlsError},
 };
 use axum::body::{Body, to_bytes};
 use bytes::Bytes;
-use futures_util::{StreamExt, future::BoxFuture, stream};
+use futures_util::{
+    StreamExt,
+    future::BoxFuture,
+    stream::{self, BoxStream},
+};
 use http::{HeaderValue, Method, Request, Response, StatusCode, Uri};
 use hyper::body::Incoming;
 use rustls::ClientConfig;
@@ -142,6 +148,19 @@ impl PeerClient {
             let name = cert::host_name(host, &self.inner.cluster_id);
             lane::dial(Target { address, name, tls }).await.map(drop).map_err(ProbeError)
         })
+    }
+
+    /// See [`super::cluster::Cluster::grpc`].
+    pub fn grpc(
+        &self,
+        address: SocketAddr,
+        path: &str,
+        request: Bytes,
+    ) -> BoxStream<'static, Result<Bytes, ReachError>> {
+        let tls = self.inner.tls.read().unwrap_or_else(PoisonError::into_inner).clone();
+        let name = cert::component_name(&self.inner.cluster_id);
+        let chunks = grpc::call(Target { address, name, tls }, path.to_owned(), request);
+        chunks.map(|chunk| chunk.map_err(ReachError::Unreachable)).boxed()
     }
 
     /// Sets the addresses at which to search for members that are not at their known one.

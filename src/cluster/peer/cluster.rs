@@ -1,7 +1,11 @@
 //! Access to the other nodes and their components.
 
 use bytes::Bytes;
-use futures_util::{future::BoxFuture, stream::BoxStream};
+use futures_util::{
+    future::BoxFuture,
+    stream::{self, BoxStream},
+};
+use std::net::SocketAddr;
 use watchkeep_model::{NodeId, observed::NodeStatus};
 
 /// The latest known status of a node.
@@ -41,6 +45,17 @@ pub trait Cluster: Send + Sync + 'static {
         component: &str,
         request: http::Request<Bytes>,
     ) -> BoxFuture<'_, Result<http::Response<Bytes>, ReachError>>;
+
+    /// Calls a gRPC method of the component at `address`. Request and response are framed, and a status other than OK
+    /// ends the stream with an error. By default there is no such component.
+    fn grpc(
+        &self,
+        address: SocketAddr,
+        _path: &str,
+        _request: Bytes,
+    ) -> BoxStream<'static, Result<Bytes, ReachError>> {
+        Box::pin(stream::iter([Err(ReachError::Missing(format!("component at {address}")))]))
+    }
 
     /// The last `tail` lines of a component's log, then what is appended while `follow`.
     fn log(

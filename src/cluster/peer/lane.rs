@@ -96,7 +96,14 @@ fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
 }
 
 pub(super) async fn dial(target: Target) -> Result<SendRequest<Body>, String> {
-    timeout(DIAL_TIMEOUT, connect(target))
+    dial_with_ping(target, PING_EVERY).await
+}
+
+pub(super) async fn dial_with_ping(
+    target: Target,
+    ping: Duration,
+) -> Result<SendRequest<Body>, String> {
+    timeout(DIAL_TIMEOUT, connect(target, ping))
         .await
         .unwrap_or_else(|_| Err(format!("no connection within {} s", DIAL_TIMEOUT.as_secs())))
 }
@@ -123,7 +130,7 @@ where
     Ok(sender)
 }
 
-async fn connect(target: Target) -> Result<SendRequest<Body>, String> {
+async fn connect(target: Target, ping: Duration) -> Result<SendRequest<Body>, String> {
     let tcp = TcpStream::connect(target.address)
         .await
         .map_err(|error| format!("{}: {error}", target.address))?;
@@ -133,5 +140,5 @@ async fn connect(target: Target) -> Result<SendRequest<Body>, String> {
         .connect(name, tcp)
         .await
         .map_err(|error| tls::explain(&error))?;
-    start_http2(stream, PING_EVERY).await.map_err(|error| error.to_string())
+    start_http2(stream, ping).await.map_err(|error| error.to_string())
 }

@@ -17,6 +17,7 @@ mod connection_error;
 pub mod data_key;
 pub mod formation;
 pub mod forward;
+mod grpc;
 pub mod host;
 pub mod identity;
 pub mod join;

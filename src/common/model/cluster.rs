@@ -38,6 +38,8 @@ pub struct Ports {
     pub thanos_sidecar: u16,
     /// Thanos Query, loopback.
     pub thanos_query: u16,
+    /// Thanos Query over all regions, loopback. Level 7.
+    pub thanos_regions: u16,
     /// Thanos Store for the Query of its node: gRPC, loopback.
     pub thanos_store_grpc: u16,
     /// Thanos Store, loopback.
@@ -79,6 +81,7 @@ impl Default for Ports {
             thanos_grpc: 10901,
             thanos_sidecar: 10902,
             thanos_query: 10904,
+            thanos_regions: 10903,
             thanos_store_grpc: 10905,
             thanos_store: 10906,
             thanos_compact: 10907,

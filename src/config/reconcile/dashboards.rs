@@ -15,6 +15,7 @@ pub struct Written {
     /// Shared with the store's state, so it can be compared by pointer.
     declared: OrdMap<Name, Arc<Resource>>,
     language: Language,
+    has_regions: bool,
 }
 
 /// Keeps the files equal to the declared dashboards, on the node that runs Grafana.
@@ -59,9 +60,11 @@ async fn write(store: &Store, machine: &NodeFacts, written: &mut Option<Written>
     let state = store.state();
     let language = state.settings().language.unwrap_or_default();
     let declared = state.resources.get(&Kind::Dashboard).cloned().unwrap_or_default();
+    let has_regions = state.of(Kind::Region).next().is_some();
     let is_same = |written: &Written| {
         let before = &written.declared;
         written.language == language
+            && written.has_regions == has_regions
             && (before.ptr_eq(&declared) || (before.is_empty() && declared.is_empty()))
     };
     if written.as_ref().is_some_and(is_same) {
@@ -70,7 +73,7 @@ async fn write(store: &Store, machine: &NodeFacts, written: &mut Option<Written>
     let dir = grafana::dashboards_dir(machine);
     let work = move || tree::write_live(&dir, &grafana::dashboards(&state, language));
     tokio::task::spawn_blocking(work).await??;
-    *written = Some(Written { declared, language });
+    *written = Some(Written { declared, language, has_regions });
     Ok(())
 }
 

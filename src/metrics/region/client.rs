@@ -1,10 +1,15 @@
 //! The client for one region. It tries the servers in turn and, like the CLI, verifies them by the CA hash in the
 //! token. Like the notifier, it refuses this cluster's internal addresses unless an admin has allowed them.
 
-use super::error::{ErrorKind, RegionError};
+use super::{
+    alerts,
+    error::{ErrorKind, RegionError},
+    obstacle::{self, RegionObstacle},
+};
+use bytes::Bytes;
 use reqwest::{
-    Client, ClientBuilder, RequestBuilder, Response, Url,
-    header::{AUTHORIZATION, HeaderValue},
+    Client, ClientBuilder, RequestBuilder, Response, StatusCode, Url,
+    header::{ACCEPT_LANGUAGE, AUTHORIZATION, CONTENT_TYPE, HeaderValue},
 };
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -15,7 +20,7 @@ use std::{
 };
 use watchkeep_base::redact::Secret;
 use watchkeep_egress::outgoing::{Guard, Lookup};
-use watchkeep_model::{api_token, spec::Region};
+use watchkeep_model::{api_token, language::Language, spec::Region};
 use watchkeep_peer::pin::Pin;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
@@ -23,6 +28,8 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 const TIMEOUT: Duration = Duration::from_secs(8);
 /// Longer, because a region validates changes with its own components.
 const PUT_TIMEOUT: Duration = Duration::from_secs(40);
+/// For the whole response to a query.
+pub(super) const QUERY_TIMEOUT: Duration = Duration::from_secs(60);
 /// Characters of a region's error message that are kept.
 const MAX_MESSAGE_CHARS: usize = 500;
 const MAX_RESPONSE_BYTES: usize = 4 << 20;
@@ -44,6 +51,7 @@ impl ClientSettings {
 
 pub(super) struct RegionClient {
     pub(super) settings: ClientSettings,
+    pub(super) alerts: alerts::Cache,
     servers: Vec<Server>,
     token: HeaderValue,
     /// Index of the server that responded last, which is tried first.
@@ -72,12 +80,18 @@ impl RegionClient {
         let servers =
             settings.servers.iter().map(|base| Server::new(base, &pin, &settings.guard, lookup));
         let servers = servers.collect::<Result<_, _>>()?;
-        Ok(Self { settings, servers, token: authorization, last: AtomicUsize::new(0) })
+        Ok(Self {
+            settings,
+            alerts: alerts::Cache::default(),
+            servers,
+            token: authorization,
+            last: AtomicUsize::new(0),
+        })
     }
 
     /// The first successful response from a server. `query` is already encoded.
     pub(super) async fn get(&self, path: &str, query: &str) -> Result<Response, RegionError> {
-        self.call(path, query, |client, url| client.get(url)).await
+        self.call(path, query, &[], |client, url| client.get(url)).await
     }
 
     /// `body` may reach more than one server, so the request must be idempotent.
@@ -88,13 +102,42 @@ impl RegionClient {
         body: &Value,
     ) -> Result<T, RegionError> {
         let build = |client: &Client, url: String| client.put(url).json(body).timeout(PUT_TIMEOUT);
-        read(path, self.call(path, query, build).await?).await
+        read(path, self.call(path, query, &[], build).await?).await
     }
 
+    /// A request for Prometheus' API. An error in the query itself is a response.
+    pub(super) async fn query(
+        &self,
+        request: &http::Request<Bytes>,
+    ) -> Result<Response, RegionError> {
+        let build = |client: &Client, url: String| {
+            let builder = client.request(request.method().clone(), url).timeout(QUERY_TIMEOUT);
+            builder.headers(request.headers().clone()).body(request.body().clone())
+        };
+        let path = format!("/prometheus{}", request.uri().path());
+        let accepted = [StatusCode::BAD_REQUEST, StatusCode::UNPROCESSABLE_ENTITY];
+        self.call(&path, request.uri().query().unwrap_or_default(), &accepted, build).await
+    }
+
+    pub(super) async fn store_api(
+        &self,
+        method: &str,
+        message: Bytes,
+    ) -> Result<Response, RegionObstacle> {
+        let build = |client: &Client, url: String| {
+            let builder = client.post(url).header(CONTENT_TYPE, "application/x-protobuf");
+            builder.body(message.clone()).timeout(QUERY_TIMEOUT)
+        };
+        let path = format!("/api/v1/store-api/{method}");
+        self.call(&path, "", &[], build).await.map_err(obstacle::of_store_api)
+    }
+
+    /// A status in `accepted` counts as a success.
     async fn call(
         &self,
         path: &str,
         query: &str,
+        accepted: &[StatusCode],
         build: impl Fn(&Client, String) -> RequestBuilder,
     ) -> Result<Response, RegionError> {
         let (n_servers, last) = (self.servers.len(), self.last.load(Ordering::Relaxed));
@@ -102,7 +145,7 @@ impl RegionClient {
         for index in (0..n_servers).map(|next| (last + next) % n_servers) {
             let server = &self.servers[index];
             let url = format!("{}{path}?{query}", server.base);
-            match self.send(server, build(&server.client, url)).await {
+            match self.send(server, build(&server.client, url), accepted).await {
                 Ok(response) => {
                     self.last.store(index, Ordering::Relaxed);
                     return Ok(response);
@@ -121,14 +164,17 @@ impl RegionClient {
         &self,
         server: &Server,
         request: RequestBuilder,
+        accepted: &[StatusCode],
     ) -> Result<Response, RegionError> {
         server.check(&self.settings.guard)?;
         let request = request.header(AUTHORIZATION, self.token.clone());
         let response = request.send().await;
         let response = response.map_err(|error| RegionError::of_error(&server.base, error))?;
         match RegionError::of_status(&server.base, response.status()) {
-            None => Ok(response),
-            Some(error) => Err(with_problem(error, response).await),
+            Some(error) if !accepted.contains(&response.status()) => {
+                Err(with_problem(error, response).await)
+            }
+            _ => Ok(response),
         }
     }
 
@@ -138,7 +184,20 @@ impl RegionClient {
         path: &str,
         query: &str,
     ) -> Result<T, RegionError> {
-        read(path, self.get(path, query).await?).await
+        self.read_in(None, path, query).await
+    }
+
+    pub(super) async fn read_in<T: DeserializeOwned>(
+        &self,
+        language: Option<Language>,
+        path: &str,
+        query: &str,
+    ) -> Result<T, RegionError> {
+        let build = |client: &Client, url: String| match language {
+            Some(language) => client.get(url).header(ACCEPT_LANGUAGE, language.as_str()),
+            None => client.get(url),
+        };
+        read(path, self.call(path, query, &[], build).await?).await
     }
 }
 

@@ -81,6 +81,8 @@ pub struct RegionError {
     pub kind: ErrorKind,
     /// The server and the underlying error.
     pub detail: String,
+    /// The status of the response, if there was one.
+    pub status: Option<StatusCode>,
     /// For a refused change, the path and message of each validation error.
     pub validation_errors: Vec<(String, String)>,
 }
@@ -96,7 +98,7 @@ impl fmt::Display for RegionError {
 
 impl RegionError {
     pub(super) fn new(kind: ErrorKind, detail: impl Into<String>) -> Self {
-        Self { kind, detail: detail.into(), validation_errors: Vec::new() }
+        Self { kind, detail: detail.into(), status: None, validation_errors: Vec::new() }
     }
 
     /// For a request that got no response.
@@ -126,7 +128,7 @@ impl RegionError {
             status if status.is_success() => return None,
             _ => ErrorKind::Broken,
         };
-        Some(Self::new(kind, format!("{server}: {status}")))
+        Some(Self { status: Some(status), ..Self::new(kind, format!("{server}: {status}")) })
     }
 
     /// Appends the region's own message.

@@ -1,6 +1,7 @@
 //! A region's status summary. Its release may be older or newer, so missing and unknown fields are tolerated.
 
-use super::{client::RegionClient, error::RegionError};
+use super::{client::RegionClient, error::RegionError, obstacle::RegionObstacle, union};
+use bytes::Bytes;
 use serde::Deserialize;
 use serde_json::Value;
 use std::{collections::BTreeMap, time::Duration};
@@ -43,6 +44,8 @@ pub struct Figures {
     pub alerts: Option<Alerts>,
     /// The newest ones, as returned by the region's API.
     pub receipts: Vec<Value>,
+    /// Why it refuses to take part in queries over all regions.
+    pub obstacle: Option<RegionObstacle>,
 }
 
 #[derive(Deserialize)]
@@ -74,13 +77,17 @@ pub(super) async fn fetch(
 ) -> Result<Figures, RegionError> {
     let (alerts, receipts) =
         (format!("state=firing&limit={MAX_ITEMS}"), format!("limit={MAX_ITEMS}"));
-    let (status, alerts, receipts) = tokio::join!(
+    let (status, alerts, receipts, store) = tokio::join!(
         client.read::<Status>("/api/v1/status", ""),
         timeout(list_timeout, client.read::<List>("/api/v1/alerts", &alerts)),
         timeout(list_timeout, client.read::<List>("/api/v1/receipts", &receipts)),
+        timeout(list_timeout, client.store_api(union::INFO, Bytes::new())),
     );
     let (alerts, receipts) = (alerts.ok().and_then(Result::ok), receipts.ok().and_then(Result::ok));
-    Ok(combine(status?, alerts, receipts))
+    let obstacle = store.ok().and_then(Result::err);
+    // One failed request is no reason to leave out a region whose status has arrived.
+    let obstacle = obstacle.filter(|it| !matches!(it, RegionObstacle::Lost | RegionObstacle::Slow));
+    Ok(Figures { obstacle, ..combine(status?, alerts, receipts) })
 }
 
 fn combine(status: Status, alerts: Option<List>, receipts: Option<List>) -> Figures {
@@ -100,6 +107,7 @@ fn combine(status: Status, alerts: Option<List>, receipts: Option<List>) -> Figu
         n_faults: status.faults.len(),
         alerts,
         receipts: truncated(receipts.unwrap_or_default().items),
+        obstacle: None,
     }
 }
 

@@ -7,22 +7,28 @@
 //! Prometheus does not scrape regions directly: it cannot verify a cluster by its CA hash or fail over between
 //! servers, and it would copy the series once per server.
 //!
-//! Rejected: querying the regions' Thanos Query instead of federating. Every graph in the centre would wait for the
-//! slowest region and show nothing for a lost one, and each region would have to run Thanos and open another port.
+//! Queries can also read the regions themselves; see DESIGN.md. Rules read only the copies, and so never wait for a
+//! region.
 
+mod alerts;
 mod client;
 mod error;
 mod federate;
 mod figures;
+mod obstacle;
+mod query;
 mod state;
 mod sync;
 #[cfg(test)]
 mod tests;
+pub mod union;
 mod watch;
 
+pub use alerts::AlertList;
 pub use error::{CODE, ErrorKind, RegionError};
 pub use federate::router;
 pub use figures::{Alerts, Figures, Node};
+pub use obstacle::{MissingRegion, RegionObstacle};
 pub use state::{Lost, RegionObservation};
 pub use sync::{RegionSync, SyncResult};
 pub use watch::{RegionPolling, Regions};

@@ -1,6 +1,10 @@
 //! The observed state of a region over time. Pure.
 
-use super::{error::RegionError, figures::Figures};
+use super::{
+    error::{ErrorKind, RegionError},
+    figures::Figures,
+    obstacle::RegionObstacle,
+};
 use std::sync::Arc;
 use watchkeep_model::UnixMs;
 
@@ -22,6 +26,16 @@ pub struct Lost {
 }
 
 impl RegionObservation {
+    /// Why it is missing from queries over all regions.
+    #[must_use]
+    pub fn obstacle(&self) -> Option<RegionObstacle> {
+        match &self.lost {
+            Some(lost) if lost.error.kind == ErrorKind::Timeout => Some(RegionObstacle::Lost),
+            Some(lost) => Some(RegionObstacle::from(&lost.error)),
+            None => self.last_status.as_ref()?.1.obstacle,
+        }
+    }
+
     /// The state after another poll.
     pub(super) fn after(self, at: UnixMs, result: Result<Figures, RegionError>) -> Self {
         match result {
@@ -36,7 +50,7 @@ impl RegionObservation {
 
 #[cfg(test)]
 mod tests {
-    use super::{super::error::ErrorKind, *};
+    use super::*;
 
     #[test]
     fn a_lost_region_keeps_its_last_status_and_the_time_of_its_loss() {

@@ -4,6 +4,7 @@ use super::{
     client::{ClientSettings, RegionClient},
     error::ErrorKind,
     figures::fetch,
+    obstacle::RegionObstacle,
 };
 use axum::{
     Router,
@@ -87,4 +88,11 @@ async fn a_refused_token_includes_the_regions_message() {
     let (kind, detail) = get_status(&client(&[live], "wka1.a.b.c", &[live])).await.unwrap_err();
     assert_eq!(kind, ErrorKind::Token);
     assert!(detail.ends_with("it was revoked"), "{detail}");
+}
+
+#[tokio::test]
+async fn a_region_without_the_store_api_is_too_old() {
+    let live = server().await;
+    let response = client(&[live], TOKEN, &[live]).store_api("Info", bytes::Bytes::new()).await;
+    assert_eq!(response.err(), Some(RegionObstacle::TooOld));
 }

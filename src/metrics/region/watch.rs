@@ -5,6 +5,7 @@ use super::{
     client::{ClientSettings, RegionClient},
     error::{ErrorKind, RegionError},
     figures,
+    obstacle::RegionObstacle,
     state::RegionObservation,
 };
 use futures_util::future::join_all;
@@ -15,7 +16,10 @@ use std::{
     sync::{Arc, Mutex, PoisonError},
     time::Duration,
 };
-use tokio::time::{Instant, sleep_until, timeout};
+use tokio::{
+    sync::Notify,
+    time::{Instant, sleep_until, timeout},
+};
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
 use watchkeep_model::{Kind, Revision, UnixMs, cluster::DeclaredState, spec::Region};
@@ -35,6 +39,7 @@ pub struct Regions {
     lookup: Lookup,
     clients: Mutex<BTreeMap<String, Arc<RegionClient>>>,
     observations: Mutex<BTreeMap<String, RegionObservation>>,
+    polled: Notify,
 }
 
 /// On every node, polls all regions every few seconds, and at once when one is declared.
@@ -66,7 +71,14 @@ impl Task for RegionPolling {
 impl Regions {
     #[must_use]
     pub fn new(store: Store, secret: SecretValue, lookup: Lookup) -> Self {
-        Self { store, secret, lookup, clients: Mutex::default(), observations: Mutex::default() }
+        Self {
+            store,
+            secret,
+            lookup,
+            clients: Mutex::default(),
+            observations: Mutex::default(),
+            polled: Notify::new(),
+        }
     }
 
     fn declared(&self) -> Vec<Revision> {
@@ -95,6 +107,28 @@ impl Regions {
         let before = observations.remove(name).unwrap_or_default();
         let after = before.after(UnixMs(now_unix_ms()), result);
         observations.insert(name.to_owned(), after);
+        self.polled.notify_waiters();
+    }
+
+    /// Why a region is missing from queries over all regions, as of its last poll.
+    #[must_use]
+    pub fn obstacle(&self, name: &str) -> Option<RegionObstacle> {
+        lock(&self.observations).get(name)?.obstacle()
+    }
+
+    pub(super) fn is_unreachable(&self, name: &str) -> bool {
+        self.obstacle(name) == Some(RegionObstacle::Lost)
+    }
+
+    /// Distinguishes a slow query from one that waits for a region that is gone.
+    pub(super) async fn until_unreachable(&self, name: &str) {
+        loop {
+            let polled = self.polled.notified();
+            if self.is_unreachable(name) {
+                return;
+            }
+            polled.await;
+        }
     }
 
     /// A region's spec and client.

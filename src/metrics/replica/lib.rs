@@ -14,6 +14,7 @@
 //! Two modules serve the cluster's own programs: [`complete`] the queries of Thanos Rule, and [`remote_read`] the
 //! Prometheus that reads all shards. Nothing here knows the client or its permissions.
 
+pub mod all_regions;
 pub mod complete;
 mod federate;
 mod gaps;
@@ -25,6 +26,7 @@ mod sharded;
 mod thanos_query;
 
 pub use replicas::Replicas;
+pub use thanos_query::with_warnings;
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;

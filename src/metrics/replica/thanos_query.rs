@@ -118,7 +118,7 @@ pub(super) fn take_warnings(body: &Bytes) -> (Vec<String>, Bytes) {
 }
 
 /// Where the warnings of a response begin, and its fields from there on.
-fn last_fields(body: &[u8]) -> Option<(usize, Map<String, Value>)> {
+pub(super) fn last_fields(body: &[u8]) -> Option<(usize, Map<String, Value>)> {
     let trailer = body.len().saturating_sub(MAX_TRAILER_BYTES);
     let at =
         trailer + body[trailer..].windows(WARNINGS.len()).rposition(|part| part == WARNINGS)?;
@@ -126,7 +126,8 @@ fn last_fields(body: &[u8]) -> Option<(usize, Map<String, Value>)> {
     Some((at, serde_json::from_slice(&[&b"{"[..], &body[at + 1..]].concat()).ok()?))
 }
 
-fn with_warnings(body: Bytes, more: &[String]) -> Bytes {
+/// Adds to the warnings of a response.
+pub fn with_warnings(body: Bytes, more: &[String]) -> Bytes {
     let end = body.iter().rposition(|byte| *byte == b'}').filter(|_| !more.is_empty());
     let Some(end) = end else { return body };
     let list = Value::from(more).to_string();

@@ -17,6 +17,7 @@ mod inputs;
 mod layout;
 mod metrics;
 mod newer;
+pub mod regions;
 pub mod report;
 mod source;
 #[cfg(any(test, feature = "test-util"))]

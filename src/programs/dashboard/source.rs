@@ -1,10 +1,10 @@
 //! Datasources of panels. Every Prometheus datasource is mapped to ours, whatever its original name.
 
-use super::{Fields, for_each_panel};
+use super::{Fields, for_each_panel, regions};
 use serde_json::{Value, json};
 
 /// The name of our Prometheus in dashboards, as `type` and as `uid`.
-const PROMETHEUS: &str = "prometheus";
+pub(super) const PROMETHEUS: &str = "prometheus";
 
 /// Grafana plugins that are queried in `PromQL`.
 const SPEAK_PROMQL: [&str; 5] = [
@@ -88,22 +88,27 @@ fn variable(text: &str) -> Option<&str> {
     inner.split(':').next()
 }
 
-/// Points every Prometheus datasource of a dashboard to ours.
+/// Points every Prometheus datasource of a dashboard to ours, except those of regions.
 pub(super) fn rename_prometheus(model: &mut Fields) {
+    for_each_user(model, &mut rename_in);
+}
+
+/// Visits everything that can have a datasource: panels, their queries, variables and annotations.
+pub(super) fn for_each_user(model: &mut Fields, visit: &mut dyn FnMut(&mut Fields)) {
     for_each_panel(model.get_mut("panels"), &mut |panel| {
-        rename_in(panel);
+        visit(panel);
         let queries = panel.get_mut("targets").and_then(Value::as_array_mut);
-        queries.into_iter().flatten().filter_map(Value::as_object_mut).for_each(rename_in);
+        queries.into_iter().flatten().filter_map(Value::as_object_mut).for_each(&mut *visit);
     });
     for part in ["templating", "annotations"] {
         let list = model.get_mut(part).and_then(|part| part.get_mut("list")?.as_array_mut());
-        list.into_iter().flatten().filter_map(Value::as_object_mut).for_each(rename_in);
+        list.into_iter().flatten().filter_map(Value::as_object_mut).for_each(&mut *visit);
     }
 }
 
 fn rename_in(parent: &mut Fields) {
     let Some(field) = parent.get_mut("datasource") else { return };
-    if !field.is_null() && Source::of(field) == Source::Prometheus {
+    if !field.is_null() && !regions::is_source(field) && Source::of(field) == Source::Prometheus {
         *field = json!({"type": PROMETHEUS, "uid": PROMETHEUS});
     }
 }

@@ -10,8 +10,8 @@ use super::{
     node_exporter::NODE_EXPORTER,
     prometheus::{PROMETHEUS, entry::PROMETHEUS_QUERY},
     thanos::{
-        self, compact::THANOS_COMPACT, query::THANOS_QUERY, rule::THANOS_RULE,
-        sidecar::THANOS_SIDECAR, store::THANOS_STORE,
+        self, compact::THANOS_COMPACT, query::THANOS_QUERY, regions::THANOS_REGIONS,
+        rule::THANOS_RULE, sidecar::THANOS_SIDECAR, store::THANOS_STORE,
     },
 };
 use http::Method;
@@ -73,7 +73,7 @@ pub struct ControlRequest {
 }
 
 /// All components, the most important first. Those of one build are adjacent.
-pub static ALL: [&ComponentKind; 12] = [
+pub static ALL: [&ComponentKind; 13] = [
     &PROMETHEUS,
     &PROMETHEUS_QUERY,
     &ALERTMANAGER,
@@ -84,6 +84,7 @@ pub static ALL: [&ComponentKind; 12] = [
     &THANOS_RULE,
     &THANOS_STORE,
     &THANOS_COMPACT,
+    &THANOS_REGIONS,
     &GRAFANA,
     &GARAGE,
 ];

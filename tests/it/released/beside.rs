@@ -29,7 +29,7 @@ use std::{
 use watchkeep_demo::inbox::Message;
 use watchkeep_model::level::{FEATURE_LEVEL, FIRST_RELEASE};
 
-const VARIABLE: &str = "WATCHKEEP_TEST_RELEASED";
+pub const VARIABLE: &str = "WATCHKEEP_TEST_RELEASED";
 const ALERT: &str = "FiresAllAlong";
 /// The longest gap between two scrapes by either Prometheus, in seconds. One that has just started is slower.
 const MAX_GAP: f64 = 5.0;

@@ -16,7 +16,7 @@ use axum::{
 };
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use watchkeep_render::grafana::{PORTAL, SOURCE};
+use watchkeep_render::grafana::{PORTAL, is_own_source};
 use watchkeep_scope::params;
 use watchkeep_web::{AppState, error::Problem, extract};
 
@@ -60,14 +60,14 @@ const COMMON: &[&str] = &[
     "/apis/plugins.grafana.app/{*rest}",
 ];
 
-/// Our data source, which confines each query to the user's scope.
+/// Data sources. Ours confine each query to the user's scope.
 const DATA: &[&str] = &[
-    // Older versions use its numeric id, which is 1, since it is provisioned before any other can be added.
+    // Older versions use the numeric id of this cluster's, which is 1, since it is provisioned before any other can be added.
     "/api/datasources/proxy/1/{*rest}",
-    "/api/datasources/proxy/uid/prometheus/{*rest}",
-    "/api/datasources/uid/prometheus/health",
-    "/api/datasources/uid/prometheus/resources/{*rest}",
-    "/apis/prometheus.datasource.grafana.app/{version}/namespaces/{ns}/datasources/prometheus/{*rest}",
+    "/api/datasources/proxy/uid/{source}/{*rest}",
+    "/api/datasources/uid/{source}/health",
+    "/api/datasources/uid/{source}/resources/{*rest}",
+    "/apis/prometheus.datasource.grafana.app/{version}/namespaces/{ns}/datasources/{source}/{*rest}",
 ];
 
 /// Lists of dashboards and folders.
@@ -136,7 +136,7 @@ pub(super) fn router(state: &AppState) -> Router {
     for (paths, handler) in [
         (OWN, any(pass_own)),
         (COMMON, get(pass)),
-        (DATA, get(pass).post(pass)),
+        (DATA, get(data_source).post(data_source)),
         (LISTS, get(list)),
         (TAGS, get(tags)),
         (FOLDERS, get(folders::get)),
@@ -164,6 +164,27 @@ async fn portal(State(state): State<AppState>, call: Call) -> Result<Redirect, P
 
 async fn pass(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
     call.pass(&state).await
+}
+
+#[derive(Deserialize)]
+struct SourceParams {
+    source: Option<String>,
+}
+
+async fn data_source(
+    State(state): State<AppState>,
+    Path(path): Path<SourceParams>,
+    call: Call,
+) -> Result<Response, Problem> {
+    let declared = state.deps()?.unconfined_state();
+    if call.visitor.is_admin() || path.source.is_none_or(|uid| is_own_source(&declared, &uid)) {
+        return call.pass(&state).await;
+    }
+    Err(foreign_source())
+}
+
+fn foreign_source() -> Problem {
+    Problem::forbidden("only admins query other sources of data than Watchkeep's")
 }
 
 /// Copies changed stars and preferences to the store before it responds.
@@ -214,18 +235,20 @@ struct Queries {
     to: Value,
 }
 
-/// Allows only queries of our data source, and expressions over their results.
+/// Allows only queries of our data sources, and expressions over their results.
 async fn queries(State(state): State<AppState>, mut call: Call) -> Result<Response, Problem> {
     if call.visitor.is_admin() {
         return call.pass(&state).await;
     }
     let request: Queries = extract::json(&call.body)?;
+    let declared = state.deps()?.unconfined_state();
     let is_ours = |query: &Value| {
-        query["datasource"]["uid"].as_str().is_some_and(|uid| [SOURCE, "__expr__"].contains(&uid))
+        query["datasource"]["uid"]
+            .as_str()
+            .is_some_and(|uid| uid == "__expr__" || is_own_source(&declared, uid))
     };
     if !request.queries.iter().all(is_ours) {
-        let detail = "only admins query other sources of data than Watchkeep's";
-        return Err(Problem::forbidden(detail));
+        return Err(foreign_source());
     }
     // Serialised again: Grafana would also read a field `Queries`, which was not checked.
     let body =

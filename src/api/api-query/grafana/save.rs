@@ -145,6 +145,7 @@ async fn declare(state: &AppState, call: &Call, saved: SaveRequest) -> Result<St
     let mut model = classic.map_err(|refused| Problem::malformed(refused.to_string()))?.model;
     model.retain(|field, _| !["project", "version"].contains(&field.as_str()));
     grafana::take_link(&mut model);
+    dashboard::regions::take_variable(&mut model);
     model.insert("uid".to_owned(), uid.as_str().into());
     let deps = state.deps()?;
     // Catch up, so that a dashboard just created on another node is not taken for a new one.

@@ -1,9 +1,9 @@
 //! Proxies the request of a confined client.
 
+use super::destination::Destination;
 use axum::http::{Method, Request, Response, StatusCode, header};
 use bytes::Bytes;
 use watchkeep_model::{Kind, NodeId};
-use watchkeep_replica as replica;
 use watchkeep_scope::{
     Projects, Refusal,
     paths::ResponseFilter,
@@ -12,17 +12,16 @@ use watchkeep_scope::{
 };
 use watchkeep_web::{deps::Deps, error::Problem};
 
-/// Confines the call, sends it to a replica, and filters the response.
+/// Confines the call, sends it, and filters the response.
 pub(super) async fn forward(
     deps: &Deps,
-    component: &str,
+    destination: Destination<'_>,
     call: &Call<'_>,
     projects: &Projects,
 ) -> Result<(NodeId, Response<Bytes>), Problem> {
     let confined = request::confine(call, projects).map_err(refused)?;
     let request = build_request(&confined)?;
-    let (node, response) =
-        replica::send(&deps.replicas(), &deps.unconfined_state(), component, &request).await?;
+    let (node, response) = destination.send(deps, &request).await?;
     let state = deps.state();
     let is_visible = |name: &str| state.get(Kind::TimeInterval, name).is_some();
     Ok((node, filter_response(response, &confined, projects, &is_visible)?))

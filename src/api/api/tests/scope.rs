@@ -27,9 +27,10 @@ async fn no_read_of_the_whole_interface_shows_anything_of_the_other_tenant() {
     let mut n_requests = 0;
     for route in built.declared.iter().filter(|route| route.method == "GET") {
         // The event stream never ends, and the portal's page shows the site's name to everyone. The proxies have their own
-        // test, with real programs.
+        // test, with real programs. Regions belong to no tenant, and everyone may choose them by name.
         let is_proxy = route.path.contains("{*") && !route.path.starts_with("/v1/");
-        if ["/api/v1/events", "/help"].contains(&&*route.path) || is_proxy {
+        if ["/api/v1/events", "/api/v1/query-regions", "/help"].contains(&&*route.path) || is_proxy
+        {
             continue;
         }
         let kind = Kind::ALL

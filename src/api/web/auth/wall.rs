@@ -60,7 +60,7 @@ fn allows(state: &DeclaredState, page: &WallPage, parts: &Parts) -> bool {
         return true;
     }
     match page {
-        WallPage::Overview => OVERVIEW.contains(&path),
+        WallPage::Overview => OVERVIEW.contains(&path) && !chooses_region(parts),
         WallPage::Dashboard(name) => {
             let model = state.get(Kind::Dashboard, name.as_str()).map(|it| &*it.spec);
             path.strip_prefix("/api/v1/dashboards/") == Some(name.as_str())
@@ -72,6 +72,12 @@ fn allows(state: &DeclaredState, page: &WallPage, parts: &Parts) -> bool {
                 || model.is_some_and(|it| is_dashboard_query(&it.model(Language::default()), parts))
         }
     }
+}
+
+/// A link shows only the cluster that it was made in.
+fn chooses_region(parts: &Parts) -> bool {
+    let sent = params::read("the address", parts.uri.query().unwrap_or_default().as_bytes());
+    !sent.is_ok_and(|sent| sent.iter().all(|(name, _)| name != "region"))
 }
 
 /// Whether this is a Prometheus query for metrics that the dashboard names.

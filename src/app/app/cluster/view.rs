@@ -9,7 +9,7 @@ use http::{
     header::{CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE},
 };
 use http_body_util::{BodyExt as _, Limited};
-use std::{io, path::PathBuf};
+use std::{io, net::SocketAddr, path::PathBuf};
 use tokio::sync::watch;
 use watchkeep_base::{http_client::RequestError, utf8};
 use watchkeep_membership::status::board::Board;
@@ -81,6 +81,15 @@ impl Cluster for ClusterView {
             }
             Ok(with_valid_json(Response::from_parts(parts, body)))
         })
+    }
+
+    fn grpc(
+        &self,
+        address: SocketAddr,
+        path: &str,
+        request: Bytes,
+    ) -> BoxStream<'static, Result<Bytes, ReachError>> {
+        self.client.grpc(address, path, request)
     }
 
     fn log(

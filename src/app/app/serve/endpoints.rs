@@ -16,7 +16,7 @@ use watchkeep_peer::{
     local_port::{self, LocalPort},
     scrape_port::{OwnMetrics, ScrapePort, ScrapeTable},
 };
-use watchkeep_region as region;
+use watchkeep_region::{self as region, union::Union};
 use watchkeep_render::{NodeFacts, known};
 
 impl Node {
@@ -86,12 +86,17 @@ impl Node {
         let jobs = Arc::new(move |name: &str| {
             watchkeep_push::metrics(&store, name).or_else(|| watchkeep_job::metrics(&store, name))
         });
+        let all_regions = Union {
+            regions: Arc::clone(&self.regions),
+            cluster: Arc::new(self.view()),
+            me: self.me.id,
+        };
         let port = ScrapePort::start(
             scrape,
             identity,
             Arc::clone(&metrics),
             jobs,
-            outbound_hosts,
+            outbound_hosts.merge(all_regions.router()),
             self.shutdown.clone(),
         )?;
         let singletons = known::ALL.iter().filter(|known| known.is_singleton);

@@ -16,8 +16,10 @@ use super::{
     table,
 };
 use clap::{Args, Subcommand};
+use serde::Deserialize as _;
 use serde_json::Value;
 use std::collections::{BTreeSet, HashMap};
+use watchkeep_region::{MissingRegion, union};
 
 /// `watchkeep alert …`
 #[derive(Debug, Args)]
@@ -64,6 +66,12 @@ struct ListArgs {
     /// Only alerts that nobody is handling
     #[arg(long)]
     unacknowledged: bool,
+    /// The alerts of this region instead
+    #[arg(long, value_name = "NAME")]
+    region: Option<String>,
+    /// The alerts of all regions, too
+    #[arg(long, conflicts_with = "region")]
+    all_regions: bool,
 }
 
 #[derive(Debug, Args)]
@@ -107,7 +115,11 @@ fn list(common: &Common, args: &ListArgs) -> Outcome {
         ("project", &args.project),
         ("severity", &args.severity),
         ("state", &args.state),
+        ("region", &args.region),
     ]);
+    if args.all_regions {
+        query.push(("region", union::ALL));
+    }
     if args.unacknowledged {
         query.push(("acknowledged", "false"));
     }
@@ -135,6 +147,10 @@ fn list(common: &Common, args: &ListArgs) -> Outcome {
     } else {
         let headings = ["severity", "state", "since", "fingerprint", "alert"];
         output::line(&output::table(&headings, &distinct_rows(&items.collect::<Vec<_>>())))?;
+    }
+    for missing in Vec::<MissingRegion>::deserialize(&alerts["missing_regions"]).unwrap_or_default()
+    {
+        output::note(&format!("warning: {missing}"));
     }
     for id in alerts["missing"].as_array().into_iter().flatten() {
         let status = client::run(client.get("/api/v1/status", &[]))?;

@@ -8,7 +8,7 @@ use std::{
     path::PathBuf,
 };
 use watchkeep_dashboard::{
-    built_in,
+    built_in, regions,
     uid::{of_built_in, uids},
 };
 use watchkeep_model::{Kind, cluster::DeclaredState, language::Language};
@@ -24,6 +24,13 @@ pub fn dashboards_dir(facts: &NodeFacts) -> PathBuf {
 /// unique. Built-in dashboards are in `language`, the same for all users.
 #[must_use]
 pub fn dashboards(state: &DeclaredState, language: Language) -> BTreeMap<String, File> {
+    let has_regions = state.of(Kind::Region).next().is_some();
+    let file = |mut model: Map<String, Value>| {
+        if has_regions {
+            regions::add_variable(&mut model, language);
+        }
+        File::new(Value::Object(model).to_string(), None)
+    };
     let mut titles = BTreeSet::new();
     let mut files = BTreeMap::new();
     let declared = uids(state.of(Kind::Dashboard));
@@ -43,13 +50,13 @@ pub fn dashboards(state: &DeclaredState, language: Language) -> BTreeMap<String,
             "" => format!("{uid}.json"),
             project => format!("{project}/{uid}.json"),
         };
-        files.insert(path, File::new(grafana_json(model, project, uid, title), None));
+        files.insert(path, file(for_grafana(model, project, uid, title)));
     }
     for (uid, it) in built_in {
         let Value::Object(model) = it.model(language) else { continue };
         let title = model.get("title").and_then(Value::as_str).unwrap_or(it.name);
         let title = unique_title(&mut titles, "", title, it.name);
-        files.insert(format!("{uid}.json"), File::new(grafana_json(&model, "", uid, title), None));
+        files.insert(format!("{uid}.json"), file(for_grafana(&model, "", uid, title)));
     }
     files
 }
@@ -70,13 +77,18 @@ fn unique_title(
 }
 
 /// The model for Grafana: without our own fields, and with a link to the portal.
-fn grafana_json(model: &Map<String, Value>, project: &str, uid: String, title: String) -> String {
+fn for_grafana(
+    model: &Map<String, Value>,
+    project: &str,
+    uid: String,
+    title: String,
+) -> Map<String, Value> {
     let mut model = model.clone();
     model.retain(|field, _| !["id", "project", "version"].contains(&field.as_str()));
     model.insert("title".to_owned(), title.into());
     model.insert("uid".to_owned(), uid.into());
     add_link(&mut model, project);
-    Value::Object(model).to_string()
+    model
 }
 
 /// The title of that link.

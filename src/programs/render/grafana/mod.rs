@@ -13,6 +13,7 @@ mod provisioning;
 mod settings;
 
 pub use dashboards::{dashboards, dashboards_dir, take_link};
+pub use provisioning::is_own_source;
 
 use super::{
     Context, File, RenderError, Rendered,

@@ -13,11 +13,8 @@ pub(super) const ALL: &[Path] = &[
         "/api/v1/query_exemplars",
         &[("query", Expression), ("start", Once), ("end", Once)],
     ),
-    Path::query(
-        "/api/v1/series",
-        &[("match[]", SelectorsNeeded), ("start", Once), ("end", Once), ("limit", Once)],
-    ),
-    Path::query("/api/v1/labels", LABELS),
+    SERIES,
+    LABEL_NAMES,
     Path::filtered(
         "/api/v1/metadata",
         &[("metric", Once), ("limit", Once), ("limit_per_metric", Once)],
@@ -79,6 +76,13 @@ pub(crate) const QUERY_RANGE: Path = Path::query(
         ("stats", Once),
     ],
 );
+
+pub(crate) const SERIES: Path = Path::query(
+    "/api/v1/series",
+    &[("match[]", SelectorsNeeded), ("start", Once), ("end", Once), ("limit", Once)],
+);
+
+pub(crate) const LABEL_NAMES: Path = Path::query("/api/v1/labels", LABELS);
 
 pub(crate) const LABEL_VALUES: Path =
     Path::filtered("/api/v1/label/{name}/values", LABELS, ResponseFilter::Confined);

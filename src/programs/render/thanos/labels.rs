@@ -21,6 +21,8 @@ use watchkeep_model::{
 const REPLICA: &str = "watchkeep_replica";
 /// Cluster and node, as `CLUSTER/NODE`.
 pub const ORIGIN: &str = "watchkeep_origin";
+/// All that a source may have.
+pub const REPLICA_LABELS: [&str; 3] = [ORIGIN, REPLICA, SHARD];
 
 const CLUSTER_VARIABLE: &str = "$externalLabels.cluster";
 
@@ -32,7 +34,7 @@ pub(crate) fn has_own_labels(context: &Context<'_>) -> bool {
 /// The external labels with which a Prometheus reads all others by `remote_read`. With empty values it selects the
 /// series that do not have these labels themselves, and strips those that the others add.
 pub(crate) fn empty_labels() -> BTreeMap<&'static str, &'static str> {
-    [ORIGIN, REPLICA, SHARD].into_iter().map(|name| (name, "")).collect()
+    REPLICA_LABELS.into_iter().map(|name| (name, "")).collect()
 }
 
 /// The labels that Query treats as replica labels.

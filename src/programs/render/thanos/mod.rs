@@ -20,12 +20,13 @@ mod bucket;
 pub(super) mod compact;
 mod labels;
 pub(super) mod query;
+pub(super) mod regions;
 pub(super) mod rule;
 pub(super) mod sidecar;
 pub(super) mod store;
 
 pub use bucket::list_of_uploaded;
-pub use labels::ORIGIN;
+pub use labels::{ORIGIN, REPLICA_LABELS};
 pub(super) use labels::{
     alert_relabeling, drop_from_alerts, empty_labels, external_labels, has_own_labels,
     sent_relabeling, with_cluster,
@@ -43,12 +44,17 @@ use watchkeep_scope::paths::{self, Path};
 pub const BUILD: &str = "thanos";
 /// On every node. For the names of the sidecars, see [`watchkeep_model::shard::Shard::sidecar`].
 pub const QUERY: &str = "thanos_query";
+/// On every node of a centre.
+pub const REGIONS: &str = "thanos_regions";
 /// On every node, if a storage is declared.
 pub const STORE: &str = "thanos_store";
 /// On one node at a time.
 pub const COMPACT: &str = "thanos_compact";
 /// Runs beside both replicas of the first shard, if there are rules across targets.
 pub const RULE: &str = watchkeep_model::shard::RULE;
+
+/// Store leaves newer data to Prometheus, which has it however short its retention is.
+pub const STORE_LAG_HOURS: u64 = 6;
 
 /// Nodes read their metrics, to report the state of the object store.
 const METRICS_ONLY: &[ControlRequest] =

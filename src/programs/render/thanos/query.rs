@@ -9,7 +9,7 @@ use crate::{
     web_config, yaml,
 };
 use serde_json::{Value, json};
-use std::{collections::BTreeMap, time::Duration};
+use std::{collections::BTreeMap, net::SocketAddr, time::Duration};
 use watchkeep_scope::paths::Path;
 
 /// The list of its sources. It rereads the file by itself, so a change of members needs no restart.
@@ -39,13 +39,43 @@ fn add(context: &Context<'_>, rendered: &mut Rendered) -> Result<(), RenderError
     if !runs(context) {
         return Ok(());
     }
+    let labels = labels::names(context).into_iter();
+    let mut flags: Vec<_> = labels.map(|name| format!("--query.replica-label={name}")).collect();
+    if uploads(context) {
+        // The store may have only downsampled data for old times.
+        flags.push("--query.auto-downsampling".to_owned());
+    }
+    let replicas = sources_with(context.state, super::rule::runs(context));
+    let store = uploads(context).then(|| store_of(context.member));
+    let instance = Instance {
+        port: context.member.ports.thanos_query,
+        flags,
+        // A replica that hangs must not hold every graph up.
+        source_timeout: "10s",
+        sources: replicas.into_iter().map(|source| source.address).chain(store).collect(),
+        server_name: context.component_server_name(),
+    };
     let frame = Frame::sharing(context, BUILD, QUERY, &["thanos"]);
-    rendered.add(frame, |frame| component(context, frame))
+    rendered.add(frame, |frame| component(context, frame, instance))
 }
 
-fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, RenderError> {
+/// What differs between the cluster's own Query and that over all regions.
+pub(super) struct Instance {
+    pub(super) port: u16,
+    pub(super) flags: Vec<String>,
+    pub(super) source_timeout: &'static str,
+    pub(super) sources: Vec<SocketAddr>,
+    /// In the certificates of the sources.
+    pub(super) server_name: String,
+}
+
+pub(super) fn component(
+    context: &Context<'_>,
+    frame: &Frame<'_>,
+    instance: Instance,
+) -> Result<Component, RenderError> {
     let member = context.member;
-    let listen = socket(member.loopback, member.ports.thanos_query);
+    let listen = socket(member.loopback, instance.port);
     let live_dir = frame.home.join("endpoints");
     let interval = &context.settings.prometheus.evaluation_interval;
     let mut args = vec![
@@ -53,17 +83,11 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
         format!("--endpoint.sd-config-file={}", live_dir.join(ENDPOINTS).display()),
         "--endpoint.sd-config-reload-interval=5s".to_owned(),
     ];
-    let replica_labels = labels::names(context).into_iter();
-    args.extend(replica_labels.map(|name| format!("--query.replica-label={name}")));
-    if uploads(context) {
-        // The store may have only downsampled data for old times.
-        args.push("--query.auto-downsampling".to_owned());
-    }
+    args.extend(instance.flags);
     args.extend([
         // Prometheus' own step of subqueries.
         format!("--query.default-evaluation-interval={interval}"),
-        // A replica that hangs must not hold every graph up.
-        "--store.response-timeout=10s".to_owned(),
+        format!("--store.response-timeout={}", instance.source_timeout),
         "--web.disable-cors".to_owned(),
         format!("--http-address={listen}"),
         "--http-grace-period=5s".to_owned(),
@@ -83,27 +107,24 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
         stop_grace: Duration::from_secs(15),
         order: 50,
     });
-    let endpoints = yaml::file(ENDPOINTS, &endpoints(context))?;
+    let endpoints =
+        yaml::file(ENDPOINTS, &endpoints(context, &instance.sources, &instance.server_name))?;
     component.live_files = BTreeMap::from([(ENDPOINTS.to_owned(), File::new(endpoints, None))]);
     component.live_dir = Some(live_dir);
     web_config::require_password_with_flag("--http.config", context, frame, &mut component)?;
     Ok(component)
 }
 
-/// The sidecars of all replicas, and this node's Store. They are strict, so that an unreachable one is named in
-/// responses and not forgotten after a while.
-fn endpoints(context: &Context<'_>) -> Value {
+/// The sources are strict, so that an unreachable one is named in responses and not forgotten after a while.
+fn endpoints(context: &Context<'_>, sources: &[SocketAddr], server_name: &str) -> Value {
     let tls = &context.facts.component_tls;
-    let store = uploads(context).then(|| store_of(context.member));
-    let endpoints: Vec<Value> = sources_with(context.state, super::rule::runs(context))
-        .into_iter()
-        .map(|source| source.address)
-        .chain(store)
+    let endpoints: Vec<Value> = sources
+        .iter()
         .map(|address| json!({"address": address.to_string(), "strict": true}))
         .collect();
     json!({
         "default_client_config": {
-            "server_name": context.component_server_name(),
+            "server_name": server_name,
             "tls_config": {
                 "ca_file": tls.ca,
                 "cert_file": tls.cert,

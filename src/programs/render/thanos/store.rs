@@ -53,8 +53,7 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
         frame.data_flag("--data-dir"),
         format!("--index-cache-size={}MB", memory_limit_bytes / 4 / MIB),
         format!("--chunk-pool-size={}MB", memory_limit_bytes / 4 / MIB),
-        // Prometheus has the newer data, however short its retention.
-        "--max-time=-6h".to_owned(),
+        format!("--max-time=-{}h", super::STORE_LAG_HOURS),
         "--sync-block-duration=5m".to_owned(),
         // Most queries touch only a few of many blocks.
         "--store.enable-index-header-lazy-reader".to_owned(),

@@ -9,6 +9,7 @@
 pub mod builder;
 pub mod machines;
 pub mod program;
+mod regions;
 
 use super::{
     client::Client,

@@ -59,6 +59,7 @@ async fn an_overview_link_shows_its_creators_projects_and_opens_nothing_else() {
         assert!(response.status == StatusCode::OK && text.contains(expected), "{path}: {text}");
         assert!(!text.contains(CANARY), "{path}: {text}");
     }
+    assert_eq!(status(site, &token, "/api/v1/alerts?region=_all").await, 403);
     let mut refused = 0;
     for route in &crate::build(&site.state).declared {
         if matches!(route.policy, Policy::Open | Policy::Link)
@@ -92,6 +93,7 @@ async fn a_dashboard_link_queries_only_its_metrics_within_its_scope() {
         ("/api/v1/dashboards", 403),
         ("/api/v1/overview", 403),
         ("/prometheus/api/v1/query?query=secrets_total", 403),
+        ("/prometheus/regions/_all/api/v1/query?query=hits_total", 403),
         ("/prometheus/api/v1/query?query=hits_total", 200),
     ] {
         assert_eq!(status(site, &token, path).await, expected, "{path}");

@@ -201,6 +201,10 @@ async fn a_scoped_user_finds_nothing_of_the_other_tenant() {
         ("GET", format!("{history}{theirs}"), Value::Null, 403),
         ("GET", format!("{history}{mine}&fieldSelector=metadata.name={theirs}"), Value::Null, 403),
         ("POST", "/ofrep/v1/evaluate/flags".into(), json!({}), 200),
+        ("POST", "/api/ds/query".into(), of("wk-regions"), 200),
+        ("POST", "/api/ds/query".into(), of("wk-region-by-hand"), 403),
+        ("GET", "/api/datasources/uid/wk-regions/health".into(), Value::Null, 200),
+        ("GET", "/api/datasources/uid/wk-region-by-hand/health".into(), Value::Null, 403),
         ("GET", "/api/anything/else".into(), Value::Null, 403),
         ("GET", "/api/user/../search".into(), Value::Null, 400),
         ("GET", "/api/user/%2e%2e/search".into(), Value::Null, 400),
@@ -337,6 +341,7 @@ async fn no_path_of_grafana_shows_a_tenant_anything_of_the_other_one() {
         for (template, is_passed) in grafana::paths_with_rules() {
             let path = template
                 .replace("{uid}", &theirs)
+                .replace("{source}", "prometheus")
                 .replace("{version}", "v1")
                 .replace("{ns}", "default")
                 .replace("{*rest}", "all")

@@ -5,5 +5,6 @@ mod dashboards;
 mod grafana;
 mod observed;
 mod overview;
+mod regions;
 mod rule_states;
 mod thresholds;

@@ -1,0 +1,49 @@
+//! Sends queries to the Thanos Query over all regions.
+
+use crate::{Replicas, candidates, copy, ready, thanos_query};
+use bytes::Bytes;
+use futures_util::future::BoxFuture;
+use http::{Request, Response};
+use std::net::SocketAddr;
+use watchkeep_model::{NodeId, cluster::DeclaredState};
+use watchkeep_render::thanos::REGIONS;
+
+/// Whether it is ready on any node.
+#[must_use]
+pub fn is_ready(replicas: &Replicas) -> bool {
+    ready(replicas, REGIONS).is_some()
+}
+
+/// The warnings of a response.
+#[must_use]
+pub fn warnings(body: &[u8]) -> Vec<String> {
+    let list = thanos_query::last_fields(body).and_then(|(_, mut it)| it.remove("warnings"));
+    list.and_then(|it| serde_json::from_value(it).ok()).unwrap_or_default()
+}
+
+/// The response of the first instance that reaches its node. One that does not would report an empty result as a success.
+pub fn send<'a>(
+    replicas: &'a Replicas,
+    state: &'a DeclaredState,
+    request: &'a Request<Bytes>,
+) -> BoxFuture<'a, Option<(NodeId, Response<Bytes>)>> {
+    Box::pin(async move {
+        for node in candidates(replicas, REGIONS) {
+            let Ok(response) = replicas.cluster.forward(node, REGIONS, copy(request)).await else {
+                continue;
+            };
+            if !lacks_source(state, node, response.body()) {
+                return Some((node, response));
+            }
+        }
+        None
+    })
+}
+
+fn lacks_source(state: &DeclaredState, node: NodeId, body: &[u8]) -> bool {
+    state.members.get(&node).is_some_and(|member| {
+        let source = SocketAddr::new(member.address, member.ports.scrape);
+        let name = thanos_query::name_in_warnings(source);
+        warnings(body).iter().any(|warning| warning.contains(&name))
+    })
+}
