@@ -17,7 +17,6 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use std::{
     collections::BTreeSet,
-    fs,
     path::Path,
     process::{Child, Command, Stdio},
     sync::{Arc, Mutex},
@@ -46,10 +45,19 @@ async fn every_source_finds_the_same_targets_and_nonsense_removes_none() {
 async fn public_clients_of_consul_register_and_find_targets() {
     let prometheus = needs::path("WATCHKEEP_TEST_PROMETHEUS", "a Prometheus that knows Consul");
     let (site, _cmdb) = start().await;
-    registers_with_python(&site, site.dir()).await;
+    let run_script = python_client(&site).await;
+    run_script(include_str!("discovery.py"), &[&[FIRST_NODE, "8420"][..], &TARGETS[..]].concat());
     has_the_same_targets(&site, &["declared", "python"]).await;
     let other = OtherPrometheus::start(site.dir(), &site.nodes[0], &site.token, Some(&prometheus));
     other.finds(&site.http, &TARGETS).await;
+
+    let program = needs::path("WATCHKEEP_TEST_CONSUL", "the binary of Consul");
+    let _consul = start_real_consul(&site, &program).await;
+    let node = format!("{FIRST_NODE}:8420");
+    run_script(
+        include_str!("discovery/catalog.py"),
+        &[program.to_str().unwrap(), CONSUL, node.as_str()],
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -57,6 +65,9 @@ async fn targets_are_read_from_a_real_consul() {
     let program = needs::path("WATCHKEEP_TEST_CONSUL", "the binary of Consul");
     let (site, _cmdb) = start().await;
     let _consul = start_real_consul(&site, &program).await;
+    let spec = json!({"type": "consul", "url": format!("http://{CONSUL}"), "project": "shop",
+        "interval": "5s"});
+    site.put("sources/real", spec).await;
     has_the_same_targets(&site, &["real"]).await;
 }
 
@@ -112,9 +123,9 @@ async fn declares(site: &Site) {
     site.put("sources/cmdb", cmdb).await;
 }
 
-/// Registers the targets with an unmodified public Consul client.
-async fn registers_with_python(site: &Site, dir: &Path) {
-    let home = dir.join("python");
+/// Installs an unmodified public Consul client, and returns a function that runs a script with arguments.
+async fn python_client(site: &Site) -> impl Fn(&str, &[&str]) {
+    let home = site.dir().join("python");
     let run = |program: &Path, args: &[&str]| {
         let done = Command::new(program).args(args).output();
         done.is_ok_and(|done| done.status.success())
@@ -127,16 +138,15 @@ async fn registers_with_python(site: &Site, dir: &Path) {
     }
     // The token is limited to one project, which has no target of that job yet.
     let token = site.project_token("shop", "operator").await;
-    let script = dir.join("register.py");
-    fs::write(&script, include_str!("discovery.py")).unwrap();
-    let script = Command::new(python)
-        .arg(script)
-        .args([FIRST_NODE, "8420"])
-        .args(TARGETS)
-        .env("TOKEN", token)
-        .output();
-    let done = script.unwrap();
-    assert!(done.status.success(), "{done:?}");
+    move |script: &str, args: &[&str]| {
+        let done = Command::new(&python)
+            .args(["-c", script])
+            .args(args)
+            .env("TOKEN", &token)
+            .output()
+            .unwrap();
+        assert!(done.status.success(), "{done:?}");
+    }
 }
 
 async fn start_real_consul(site: &Site, program: &Path) -> Consul {
@@ -164,9 +174,6 @@ async fn start_real_consul(site: &Site, program: &Path) -> Consul {
         })
         .await;
     }
-    let spec = json!({"type": "consul", "url": format!("http://{CONSUL}"), "project": "shop",
-        "interval": "5s"});
-    site.put("sources/real", spec).await;
     consul
 }
 

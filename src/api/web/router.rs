@@ -135,6 +135,12 @@ pub fn no_such_path(path: &str) -> Problem {
 }
 
 async fn wrong_method(method: Method, uri: Uri) -> Problem {
+    // This path of Consul's API is not served, but looks like the id in `GET /v1/agent/service/ID`.
+    if uri.path().starts_with("/v1/agent/service/maintenance/") {
+        let mut problem = no_such_path(uri.path());
+        problem.status = StatusCode::NOT_IMPLEMENTED;
+        return problem;
+    }
     let detail = format!("{method} is not allowed on {}", uri.path());
     Problem::new(StatusCode::METHOD_NOT_ALLOWED, "WK-2007", detail)
 }

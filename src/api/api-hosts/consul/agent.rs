@@ -83,7 +83,7 @@ async fn agent_self(ScopedDeps(deps): ScopedDeps) -> axum::Json<AgentSelf> {
     })
 }
 
-/// All instances of all services.
+/// All instances of all services, except those that were registered through the catalogue.
 #[utoipa::path(get, path = "/v1/agent/services", tag = "consul",
     responses((status = 200, description = "By id", body = BTreeMap<String, AgentService>)))]
 async fn agent_services(
@@ -91,7 +91,9 @@ async fn agent_services(
     _: ConsulQuery,
 ) -> axum::Json<BTreeMap<String, AgentService>> {
     let all = instances(&deps.state(), None, &BTreeMap::new());
-    axum::Json(all.iter().map(|it| (it.id.clone(), it.into())).collect())
+    axum::Json(
+        all.iter().filter(|it| it.node.is_none()).map(|it| (it.id.clone(), it.into())).collect(),
+    )
 }
 
 /// One instance.
@@ -103,8 +105,11 @@ async fn agent_service(
     Path(id): Path<String>,
     _: ConsulQuery,
 ) -> Result<axum::Json<AgentService>, Problem> {
-    let find =
-        || instances(&deps.state(), None, &BTreeMap::new()).into_iter().find(|it| it.id == id);
+    let find = || {
+        instances(&deps.state(), None, &BTreeMap::new())
+            .into_iter()
+            .find(|it| it.id == id && it.node.is_none())
+    };
     let mut found = find();
     // It may have been registered at another node a moment ago.
     if found.is_none() && deps.store.barrier(WRITE_DEADLINE).await.is_ok() {

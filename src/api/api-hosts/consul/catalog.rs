@@ -25,6 +25,7 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(viewer, routes!(catalog_services))
         .add(viewer, routes!(catalog_service))
         .add(viewer, routes!(catalog_nodes))
+        .add(viewer, routes!(catalog_node))
         .add(Policy::Open, routes!(catalog_datacenters))
 }
 
@@ -66,8 +67,12 @@ pub(super) struct HealthNode {
 }
 
 impl HealthNode {
-    pub(super) fn new(host: &str, datacenter: &str) -> Self {
-        Self { node: host.to_owned(), address: host.to_owned(), datacenter: datacenter.to_owned() }
+    pub(super) fn of(instance: &Instance, datacenter: &str) -> Self {
+        Self {
+            node: instance.node_name().to_owned(),
+            address: instance.node_address().to_owned(),
+            datacenter: datacenter.to_owned(),
+        }
     }
 }
 
@@ -98,7 +103,7 @@ impl From<&Instance> for AgentService {
             tags: it.tags.clone(),
             meta: it.meta.clone(),
             port: it.port,
-            address: it.host.clone(),
+            address: it.service_address().to_owned(),
             modify_index: it.revision,
         }
     }
@@ -144,12 +149,12 @@ async fn catalog_service(
         let all = instances(&state, Some(&name), &BTreeMap::new()).into_iter();
         let wanted = all.filter(|it| it.has_tags(&query.tags));
         let entry = |it: Instance| CatalogService {
-            node: it.host.clone(),
-            address: it.host.clone(),
+            node: it.node_name().to_owned(),
+            address: it.node_address().to_owned(),
+            service_address: it.service_address().to_owned(),
             datacenter: state.meta.name.clone(),
             service_id: it.id,
             service_name: it.service,
-            service_address: it.host,
             service_port: it.port,
             service_tags: it.tags,
             service_meta: it.meta,
@@ -173,9 +178,43 @@ async fn catalog_nodes(
     respond(&deps, &query, Source::Declared, auth, |deps| {
         let state = deps.state();
         let all = instances(&state, None, &BTreeMap::new());
-        let hosts: BTreeSet<&str> = all.iter().map(|it| it.host.as_str()).collect();
-        let nodes = hosts.into_iter().map(|host| HealthNode::new(host, &state.meta.name));
+        let by_node: BTreeMap<&str, &Instance> =
+            all.iter().map(|it| (it.node_name(), it)).collect();
+        let nodes = by_node.into_values().map(|it| HealthNode::of(it, &state.meta.name));
         Ok(Snapshot::of(nodes.collect::<Vec<_>>()))
+    })
+    .await
+}
+
+/// A host with its instances.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+#[serde(rename_all = "PascalCase")]
+struct CatalogNode {
+    node: HealthNode,
+    /// By id.
+    services: BTreeMap<String, AgentService>,
+}
+
+/// The instances on one host.
+#[utoipa::path(get, path = "/v1/catalog/node/{*name}", tag = "consul",
+    params(("name" = String, Path, description = "Name of the node"),
+        ("index" = Option<String>, Query, description = "`X-Consul-Index` of the last response"),
+        ("wait" = Option<String>, Query, description = "How long to wait for a change: `5m`")),
+    responses((status = 200, description = "`null` if there is no such node", body = Option<CatalogNode>)))]
+async fn catalog_node(
+    ScopedDeps(deps): ScopedDeps,
+    Path(name): Path<String>,
+    query: ConsulQuery,
+    auth: StreamAuth,
+) -> Result<Response, Problem> {
+    respond(&deps, &query, Source::Declared, auth, |deps| {
+        let state = deps.state();
+        let mut all = instances(&state, None, &BTreeMap::new());
+        all.retain(|it| it.node_name().eq_ignore_ascii_case(&name));
+        Ok(Snapshot::of(all.first().map(|first| CatalogNode {
+            node: HealthNode::of(first, &state.meta.name),
+            services: all.iter().map(|it| (it.id.clone(), it.into())).collect(),
+        })))
     })
     .await
 }

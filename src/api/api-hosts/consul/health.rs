@@ -100,9 +100,10 @@ async fn agent_checks(
         let declared = deps.state();
         let mut all = instances(&declared, None, &checks::all(&deps)?);
         all.retain(|instance| {
-            declared
-                .get(Kind::Target, &instance.target)
-                .is_some_and(|it| it.labels.contains_key(ID))
+            instance.node.is_none()
+                && declared
+                    .get(Kind::Target, &instance.target)
+                    .is_some_and(|it| it.labels.contains_key(ID))
         });
         Ok::<_, Problem>(all)
     });
@@ -133,7 +134,7 @@ fn health(
     let until = all.iter().flat_map(|it| &it.checks).filter_map(|(_, check)| check.ends(now)).min();
     let datacenter = deps.state().meta.name.clone();
     let entries = all.iter().filter(|it| it.has_tags(&query.tags)).map(|it| HealthService {
-        node: HealthNode::new(&it.host, &datacenter),
+        node: HealthNode::of(it, &datacenter),
         service: it.into(),
         checks: checks_of(it, scrapes, now),
     });
@@ -144,7 +145,7 @@ fn health(
 
 fn checks_of(instance: &Instance, scrapes: &ScrapeResults, now: UnixMs) -> Vec<HealthCheck> {
     let check = |id: &str, name: &str, status, output: &str| HealthCheck {
-        node: instance.host.clone(),
+        node: instance.node_name().to_owned(),
         check_id: id.to_owned(),
         name: name.to_owned(),
         status,

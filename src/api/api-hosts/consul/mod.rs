@@ -14,9 +14,11 @@
 mod agent;
 mod blocking;
 mod catalog;
+mod catalog_register;
 mod checks;
 mod health;
 mod hints;
+mod node;
 mod query;
 mod register;
 mod scrapes;
@@ -32,6 +34,7 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add_all(&[
         agent::routes,
         catalog::routes,
+        catalog_register::routes,
         health::routes,
         register::routes,
         status::routes,

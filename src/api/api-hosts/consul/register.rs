@@ -5,7 +5,8 @@
 
 use super::{
     checks::{self, Check, Checks, Status},
-    services::{ID, SERVICE, TAGS, object_name, registered},
+    node::{self, FOLLOWS_NODE, Node},
+    services::{ID, SERVICE, TAGS, id_of, is_of, object_name, registered},
 };
 use axum::{
     extract::{FromRequest as _, State},
@@ -23,7 +24,8 @@ use watchkeep_base::clock::now;
 use watchkeep_discovery::remove_reserved_labels;
 use watchkeep_model::duration::parse_duration;
 use watchkeep_model::{
-    Kind, Name, UnixMs, cluster::DeclaredState, label::Labels, resource::Declared, spec::Target,
+    Kind, Name, Resource, UnixMs, cluster::DeclaredState, label::Labels, resource::Declared,
+    spec::Target,
 };
 use watchkeep_scope::Projects;
 use watchkeep_web::{
@@ -99,15 +101,19 @@ async fn register_service(
     let mut attempts = 1;
     loop {
         let result = register(&deps, &author, &it, &own, from).await;
-        let is_conflict = result.as_ref().is_err_and(|problem| {
-            matches!(problem.status, StatusCode::CONFLICT | StatusCode::PRECONDITION_FAILED)
-        });
-        if !is_conflict || attempts == MAX_ATTEMPTS {
+        if !should_retry(&result, attempts) {
             return result.map(|()| StatusCode::OK);
         }
-        // Instances of a new service start together, and each tries to create the scrape job.
         (attempts, author) = (attempts + 1, author.with_new_id());
     }
+}
+
+/// Instances of a new service start together, and each tries to create the scrape job.
+pub(super) fn should_retry(result: &Result<(), Problem>, attempts: usize) -> bool {
+    attempts < MAX_ATTEMPTS
+        && result.as_ref().is_err_and(|problem| {
+            matches!(problem.status, StatusCode::CONFLICT | StatusCode::PRECONDITION_FAILED)
+        })
 }
 
 async fn register(
@@ -119,7 +125,8 @@ async fn register(
 ) -> Result<(), Problem> {
     // It may have been registered at another node a moment ago.
     deps.store.barrier(WRITE_DEADLINE).await?;
-    let Service { id, target, puts } = service(it, &deps.unconfined_state(), own, from)?;
+    let Service { id, target, puts } =
+        service(it, &deps.unconfined_state(), own, Origin::Agent(from))?;
     let (known, _) = checks::of_target(deps, target.as_str())?;
     let mut rows = checks::changes(target.as_str(), &known, &it.checks(&id, now(), &known))?;
     if puts.last().is_some_and(|put| put.expect == Expect::Absent) {
@@ -183,7 +190,7 @@ pub(super) fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
         .map_err(|error| Problem::malformed(format!("Request decode failed: {error}")))
 }
 
-fn lower(fields: Map<String, Value>) -> Value {
+pub(super) fn lower(fields: Map<String, Value>) -> Value {
     fields.into_iter().map(|(name, value)| (name.to_ascii_lowercase(), value)).collect()
 }
 
@@ -195,12 +202,49 @@ pub(super) struct Service {
     pub(super) puts: Vec<Put>,
 }
 
+/// Where a service is registered. Its id is unique there.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Origin<'n> {
+    /// With the address that the request comes from.
+    Agent(Option<IpAddr>),
+    Catalog(&'n Node),
+}
+
+impl Origin<'_> {
+    fn address(self) -> Option<String> {
+        match self {
+            Self::Agent(from) => from.map(|from| from.to_string()),
+            Self::Catalog(node) => Some(node.address.clone()).filter(|it| !it.is_empty()),
+        }
+    }
+
+    fn has(self, target: &Resource, id: &str) -> bool {
+        match self {
+            Self::Agent(_) => id_of(target) == id && Node::of(target).is_none(),
+            Self::Catalog(it) => {
+                node::is_on(target, &it.name) && id_of(target).eq_ignore_ascii_case(id)
+            }
+        }
+    }
+
+    fn qualified(self, id: &str) -> String {
+        match self {
+            Self::Agent(_) => id.to_owned(),
+            Self::Catalog(node) => format!("{}-{id}", node.name),
+        }
+    }
+}
+
+pub(super) fn target_address(host: &str, port: u16) -> String {
+    if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
+}
+
 /// Converts a registration. `own` are the projects in which the client may declare targets.
 pub(super) fn service(
     it: &Registration,
     state: &DeclaredState,
     own: &Projects,
-    from: Option<IpAddr>,
+    origin: Origin<'_>,
 ) -> Result<Service, Problem> {
     if it.name.is_empty() {
         return Err(Problem::malformed("Missing service name"));
@@ -209,12 +253,12 @@ pub(super) fn service(
     let mut meta = it.meta.clone().unwrap_or_default();
     let project = project(meta.remove("project"), state, own)?;
     let address = it.address.clone().filter(|address| !address.is_empty());
-    let address = address.or_else(|| from.map(|from| from.to_string()));
+    let follows_node = address.is_none();
+    let address = address.or_else(|| origin.address());
     let Some((host, port)) = address.zip(it.port.filter(|port| *port != 0)) else {
         let detail = "a service here is scraped by Prometheus: it needs an Address and a Port";
         return Err(Problem::malformed(detail));
     };
-    let host = if host.contains(':') { format!("[{host}]") } else { host };
     let job = state.get(Kind::ScrapeJob, &it.name).map(|job| job.name.clone());
     let job = match job {
         Some(job) => job,
@@ -224,9 +268,11 @@ pub(super) fn service(
     };
     let mut labels = meta;
     remove_reserved_labels(&mut labels, &state.project_labels(&project));
-    let targets = vec![format!("{host}:{port}")];
-    let existing =
-        registered(state, &id, own).min_by_key(|existing| existing.spec["project"] != project);
+    let targets = vec![target_address(&host, port)];
+    let existing = state
+        .of(Kind::Target)
+        .filter(|target| origin.has(target, &id) && is_of(target, own))
+        .min_by_key(|existing| existing.spec["project"] != project);
     let spec = Target {
         title: String::new(),
         job: job.to_string(),
@@ -236,9 +282,17 @@ pub(super) fn service(
         shard: None,
         check: None,
     };
-    let name = existing.map_or_else(|| unused_name(&id, state), |existing| existing.name.clone());
+    let name = existing.map_or_else(
+        || unused_name(&origin.qualified(&id), state),
+        |existing| existing.name.clone(),
+    );
     let mut labels = existing.map(|existing| existing.labels.clone()).unwrap_or_default();
     labels.insert(ID.to_owned(), id.clone());
+    if let Origin::Catalog(node) = origin {
+        labels.extend(node.labels());
+        labels.remove(FOLLOWS_NODE);
+        labels.extend(follows_node.then(|| (FOLLOWS_NODE.to_owned(), "true".to_owned())));
+    }
     labels.remove(SERVICE);
     if it.name != job.as_str() {
         labels.insert(SERVICE.to_owned(), it.name.clone());

@@ -1,6 +1,9 @@
 //! Targets as instances of services: the job is the service, each address an instance. Pure.
 
-use super::checks::{Check, Checks};
+use super::{
+    checks::{Check, Checks},
+    node::{FOLLOWS_NODE, Node},
+};
 use std::collections::BTreeMap;
 use watchkeep_model::{
     Kind, Name, Resource,
@@ -30,6 +33,9 @@ pub(super) struct Instance {
     pub(super) address: String,
     pub(super) host: String,
     pub(super) port: u16,
+    /// Set if it was registered through the catalogue. An agent does not list such instances.
+    pub(super) node: Option<Node>,
+    pub(super) follows_node: bool,
     pub(super) tags: Vec<String>,
     /// Labels of its series, dimensions included.
     pub(super) meta: Labels,
@@ -39,6 +45,19 @@ pub(super) struct Instance {
 }
 
 impl Instance {
+    pub(super) fn node_name(&self) -> &str {
+        self.node.as_ref().map_or(&self.host, |node| &node.name)
+    }
+
+    pub(super) fn node_address(&self) -> &str {
+        self.node.as_ref().map_or(&self.host, |node| &node.address)
+    }
+
+    /// Empty if it has its node's address.
+    pub(super) fn service_address(&self) -> &str {
+        if self.follows_node && self.host == self.node_address() { "" } else { &self.host }
+    }
+
     pub(super) fn has_tags(&self, wanted: &[String]) -> bool {
         wanted.iter().all(|tag| self.tags.iter().any(|own| own.eq_ignore_ascii_case(tag)))
     }
@@ -69,13 +88,15 @@ pub(super) fn is_in_service(target: &Resource, service: &str) -> bool {
     service_of(target).eq_ignore_ascii_case(service)
 }
 
-/// The targets of these projects with this id. Other projects may use the same id.
+/// The agent's targets of these projects with this id. Other projects, and nodes of the catalogue, may use the same id.
 pub(super) fn registered<'s>(
     state: &'s DeclaredState,
     id: &str,
     own: &Projects,
 ) -> impl Iterator<Item = &'s Resource> {
-    state.of(Kind::Target).filter(move |target| id_of(target) == id && is_of(target, own))
+    state.of(Kind::Target).filter(move |target| {
+        id_of(target) == id && is_of(target, own) && Node::of(target).is_none()
+    })
 }
 
 /// Whether a target belongs to one of these projects.
@@ -112,6 +133,8 @@ pub(super) fn instances(
                 address: address.clone(),
                 host,
                 port,
+                node: Node::of(object),
+                follows_node: object.labels.contains_key(FOLLOWS_NODE),
                 tags: tags.clone(),
                 meta: meta.clone(),
                 revision: object.revision.0,

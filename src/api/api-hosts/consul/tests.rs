@@ -3,7 +3,7 @@
 use super::{
     checks::{Check, Status},
     query::ConsulQuery,
-    register::{Registration, read, service},
+    register::{Origin, Registration, read, service},
     services::{Instance, instances},
 };
 use proptest::prelude::*;
@@ -37,7 +37,8 @@ fn put_all(state: &mut DeclaredState, puts: Vec<Put>) {
 fn register(state: &mut DeclaredState, body: &Value) -> Result<Vec<String>, String> {
     let own = Projects::only(["shop"]);
     let from = Some("10.0.0.9".parse().unwrap());
-    let made = service(&read_json(body), state, &own, from).map_err(|problem| problem.detail)?;
+    let made = service(&read_json(body), state, &own, Origin::Agent(from))
+        .map_err(|problem| problem.detail)?;
     let keys = made.puts.iter().map(|put| put.key().to_string()).collect();
     put_all(state, made.puts);
     Ok(keys)
@@ -76,7 +77,7 @@ fn a_service_is_registered_in_either_spelling_and_found_again() {
     ] {
         assert!(register(&mut state, &bad).unwrap_err().contains(word), "{bad}");
     }
-    let several = service(&read_json(&python), &state, &Projects::All, None);
+    let several = service(&read_json(&python), &state, &Projects::All, Origin::Agent(None));
     assert!(several.unwrap_err().detail.contains("which project"));
 }
 
@@ -84,7 +85,8 @@ fn a_service_is_registered_in_either_spelling_and_found_again() {
 fn an_id_that_another_project_uses_is_free_for_this_one() {
     let mut state = site();
     let go = json!({"ID": "web", "Name": "web", "Address": "10.0.0.8", "Port": 80});
-    let of_bank = service(&read_json(&go), &state, &Projects::only(["bank"]), None).unwrap();
+    let of_bank =
+        service(&read_json(&go), &state, &Projects::only(["bank"]), Origin::Agent(None)).unwrap();
     put_all(&mut state, of_bank.puts);
     for _ in 0..2 {
         assert_eq!(register(&mut state, &go), Ok(vec!["target/web-2".to_owned()]));
@@ -99,7 +101,7 @@ fn a_target_that_was_declared_meanwhile_is_not_replaced() {
     let mut state = site();
     let cache = read_json(&json!({"name": "cache", "address": "10.0.0.7", "port": 6379}));
     let mut expected = || {
-        let made = service(&cache, &state, &Projects::only(["shop"]), None).unwrap();
+        let made = service(&cache, &state, &Projects::only(["shop"]), Origin::Agent(None)).unwrap();
         let expected: Vec<Expect> = made.puts.iter().map(|put| put.expect).collect();
         put_all(&mut state, made.puts);
         expected

@@ -148,6 +148,9 @@ async fn errors_have_consuls_format() {
     // Clients would take 404 for "no such session".
     let unserved = request(&site, &token, "GET", "/v1/session/list", Value::Null).await;
     assert_eq!(unserved.status, StatusCode::NOT_IMPLEMENTED, "{}", text(&unserved));
+    let path = "/v1/agent/service/maintenance/web?enable=true";
+    let unserved = request(&site, &token, "PUT", path, Value::Null).await;
+    assert_eq!(unserved.status, StatusCode::NOT_IMPLEMENTED, "{}", text(&unserved));
     // Other routes ignore that header.
     let api = request(&site, &token, "GET", "/api/v1/targets", Value::Null).await;
     assert_eq!(api.status, StatusCode::UNAUTHORIZED);
@@ -360,4 +363,64 @@ async fn leader_nodes_and_datacenters_show_only_what_the_client_may_see() {
     let response = send(&site.router, anonymous.body(Body::empty()).unwrap()).await;
     assert_eq!(response.json(), "mon.example:8420");
     assert_eq!(get(&service(&closed()), "/v1/status/leader").await.json(), "");
+}
+
+const CATALOG_REGISTER: &str = "/v1/catalog/register";
+const CATALOG_DEREGISTER: &str = "/v1/catalog/deregister";
+
+fn on_node(node: &str, address: &str) -> Value {
+    json!({"Node": node, "Address": address, "Service": {"Service": "web", "Port": 80}})
+}
+
+fn scraped_addresses(site: &Site, project: &str) -> Vec<Value> {
+    let state = site.store.state();
+    let own = state.of(Kind::Target).filter(|it| it.spec["project"] == project);
+    own.map(|it| it.spec["targets"][0].clone()).collect()
+}
+
+#[tokio::test]
+async fn a_catalogue_service_is_known_by_its_node_and_moves_with_it() {
+    let (site, token) = shop().await;
+    let db = json!({"Service": "db", "Address": "10.0.1.1", "Port": 81});
+    for body in [
+        on_node("a", "10.0.1.1"),
+        on_node("b", "10.0.1.2"),
+        on_node("b", "10.0.1.2"),
+        json!({"Node": "a", "SkipNodeUpdate": true, "Service": db}),
+        json!({"node": "A", "address": "10.0.1.3", "service": null}),
+    ] {
+        write(&site, &token, CATALOG_REGISTER, body).await;
+    }
+    assert_eq!(scraped_addresses(&site, "shop"), ["10.0.1.1:81", "10.0.1.3:80", "10.0.1.2:80"]);
+    let node = read(&site, &token, "/v1/catalog/node/a").await;
+    assert_eq!([&node["Node"]["Address"], &node["Services"]["web"]["Address"]], ["10.0.1.3", ""]);
+    assert_eq!(read(&site, &token, "/v1/agent/services").await, json!({}));
+
+    for (body, left) in [
+        (json!({"Node": "unknown"}), 3),
+        (json!({"Node": "a", "CheckID": "alive"}), 3),
+        (json!({"Node": "b", "ServiceID": "web"}), 2),
+        (json!({"Node": "a", "ServiceID": "", "CheckID": ""}), 0),
+    ] {
+        write(&site, &token, CATALOG_DEREGISTER, body).await;
+        assert_eq!(scraped_addresses(&site, "shop").len(), left);
+    }
+    assert_eq!(read(&site, &token, "/v1/catalog/node/a").await, Value::Null);
+    for (path, body) in [(CATALOG_REGISTER, on_node("a", "")), (CATALOG_DEREGISTER, json!({}))] {
+        let refused = text(&request(&site, &token, "PUT", path, body).await);
+        assert!(refused.starts_with("400 Bad Request Must provide"), "{refused}");
+    }
+}
+
+#[tokio::test]
+async fn the_catalogue_changes_neither_other_projects_nor_declared_targets() {
+    let (site, token) = shop().await;
+    let bank = create_token(&site, "bank", RoleName::Operator, &["project=\"bank\""]).await;
+    write(&site, &bank, CATALOG_REGISTER, on_node("a", "10.0.1.1")).await;
+    write(&site, &token, CATALOG_REGISTER, on_node("a", "10.0.1.2")).await;
+    write(&site, &token, CATALOG_DEREGISTER, json!({"Node": "a"})).await;
+    write(&site, &bank, REGISTER, json!({"Name": "web", "Address": "10.0.0.9", "Port": 2})).await;
+    write(&site, &bank, CATALOG_DEREGISTER, json!({"Node": "10.0.0.9"})).await;
+    assert_eq!(scraped_addresses(&site, "bank"), ["10.0.1.1:80", "10.0.0.9:1"]);
+    assert!(scraped_addresses(&site, "shop").is_empty());
 }
