@@ -6,10 +6,11 @@ use axum::{
 };
 use serde::Deserialize;
 use watchkeep_access::{Identity, Policy};
-use watchkeep_admission::document;
+use watchkeep_admission::{document, sync_export};
 use watchkeep_model::{Kind, spec::RoleName};
 use watchkeep_web::{
     context::INDEX,
+    deps::off_runtime,
     error::Problem,
     extract::{Query, ScopedDeps},
     list::Selector,
@@ -48,6 +49,9 @@ async fn export(
             .collect::<Result<_, _>>()
             .map_err(|error| Problem::bad_query(error.to_string()))?,
     };
+    let (store, visible) = (deps.store.clone(), deps.visible.clone());
+    let read = move || sync_export::stored(&store, |it| visible.is_all() || it.is_within(&visible));
+    let records = off_runtime(read).await??;
     let (state, visibility) = (deps.unconfined_state(), deps.visibility(&identity));
     let readable = |kind: &&Kind| **kind != Kind::Token && visibility.sees_some(**kind);
     // The client may be allowed to read each kind in different projects.
@@ -59,7 +63,13 @@ async fn export(
         state.get(it.kind, it.name.as_str()).is_none_or(|stored| *stored.spec == *it.spec)
     });
     let selected = whole.filter(|object| selector.holds(&object.labels));
-    let text = document::to_yaml(selected).map_err(|error| Problem::internal(error.to_string()))?;
+    let documents = selected.flat_map(|object| {
+        let synced = records.get(&object.key()).map(|it| sync_export::to_yaml(object, it));
+        [document::to_yaml([object])].into_iter().chain(synced)
+    });
+    let text = documents
+        .collect::<Result<String, _>>()
+        .map_err(|error| Problem::internal(error.to_string()))?;
     let headers = [(header::CONTENT_TYPE, "application/yaml; charset=utf-8".to_owned())];
     Ok((headers, [(INDEX, state.index.to_string())], text).into_response())
 }

@@ -72,7 +72,7 @@ async fn import_rules(
     let project = query.project.clone();
     let read = if is_admin { rules::import_general } else { rules::import };
     let parsed = tokio::task::spawn_blocking(move || read(&text, &project, &declared));
-    let Parsed { puts, errors } =
+    let Parsed { puts, errors, .. } =
         parsed.await.map_err(|error| Problem::internal(error.to_string()))?;
     let base = author.request(&format!("imported rules for {}", query.project));
     let batch = Request { puts, partial, ..base };

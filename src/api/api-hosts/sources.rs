@@ -17,7 +17,7 @@ use watchkeep_admission::{
     Put,
     authorize::plain_jobs,
     kept_fault::{self, KeptFault},
-    sync::{Changes, SourceObject, SyncRecord, changes, may_remove},
+    sync::{CONFINED_PREFIX, Changes, SourceObject, SyncRecord, changes, may_remove},
 };
 use watchkeep_base::clock::now;
 use watchkeep_discovery::rows::{self, HELD};
@@ -41,9 +41,6 @@ use watchkeep_web::{
 };
 use watchkeep_web_alerts::apply::{self, Applied, BATCH_LIMIT_BYTES};
 
-/// The key prefix for the records of a confined client's list, since an unconfined list may have the same name. No
-/// name can start with it.
-const CONFINED_PREFIX: &str = "projects:";
 /// The records of a list are written in chunks of this size, so that each write meets its deadline.
 const ROWS_PER_WRITE: usize = 5_000;
 
@@ -66,6 +63,9 @@ pub(crate) struct SyncQuery {
     /// `true`: removes the objects that the source listed before and no longer lists.
     #[serde(default)]
     prune: Option<String>,
+    /// `true`: the source takes over the listed objects that exist but are not its own, and overwrites the listed fields.
+    #[serde(default)]
+    adopt: Option<String>,
     /// The percentage of its objects that one list may remove; default 20. If it removes more, nothing is written.
     #[serde(default)]
     max_removed: Option<u8>,
@@ -107,6 +107,9 @@ pub(crate) struct Synced {
     stays: Vec<String>,
     /// Listed hosts that have not enrolled. Their entries apply when the list is sent again after that.
     missing: Vec<String>,
+    /// Listed objects that the source did not create, and so never deletes. `adopt=true` takes them over.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    not_owned: Vec<String>,
 }
 
 /// Takes over the labels and titles of hosts from another system. Hosts are created only by their agents. A host that
@@ -179,6 +182,7 @@ async fn sync(
 ) -> Result<axum::Json<Synced>, Problem> {
     let (dry_run, prune) =
         (flag("dry_run", query.dry_run.as_deref())?, flag("prune", query.prune.as_deref())?);
+    let adopt = flag("adopt", query.adopt.as_deref())?;
     let source: Name = query.source.parse().map_err(|_| {
         Problem::bad_query("`source` must be a name like cmdb: a-z, 0-9, '.', '_' and '-'")
     })?;
@@ -191,9 +195,9 @@ async fn sync(
     let writable = policy::writable(&author.identity.access, kind, Ownership::Projects);
     let compare = {
         let (deps, source) = (deps.clone(), source.clone());
-        move || Comparison::new(&deps, (&source, kind), &writable, list, prune)
+        move || Comparison::new(&deps, (&source, kind), &writable, list, prune, adopt)
     };
-    let Comparison { scope_suffix, total, changes, mut rows, jobs } =
+    let Comparison { scope_suffix, total, changes, mut rows, jobs, not_owned } =
         off_runtime(compare).await??;
     let about = format!("{} of {source}{scope_suffix}", kind.plural());
     let max_removed = query.max_removed.unwrap_or(Source::MAX_REMOVED);
@@ -224,6 +228,7 @@ async fn sync(
         applied: apply::applied(&deps, dry_run, index, outcome).await?,
         stays: changes.stays,
         missing: changes.missing.iter().map(Name::to_string).collect(),
+        not_owned,
     }))
 }
 
@@ -238,6 +243,7 @@ struct Comparison {
     rows: Vec<Change>,
     /// Scrape jobs that its targets need.
     jobs: Vec<Put>,
+    not_owned: Vec<String>,
 }
 
 impl Comparison {
@@ -248,6 +254,7 @@ impl Comparison {
         writable: &Projects,
         list: SaidList,
         prune: bool,
+        adopt: bool,
     ) -> Result<Self, Problem> {
         let list = read(kind, list.items)?;
         let prefix = match writable.is_all() {
@@ -257,12 +264,43 @@ impl Comparison {
         let mut records = rows::known(&deps.store, &prefix)?;
         let state = deps.unconfined_state();
         let scope_suffix = confine(writable, kind, &state, &mut records, &list)?;
-        let changes = changes(kind, &state, &records, &list, prune);
+        let mut adoptable = adoptable(kind, &state, &records, &list);
+        let adopted = if adopt { std::mem::take(&mut adoptable) } else { BTreeMap::new() };
+        let not_owned =
+            adoptable.keys().filter(|_| kind != Kind::Host).map(Name::to_string).collect();
+        records.extend(adopted.clone());
+        let changes = changes(kind, &state, &records, &list, prune).with_adopted(adopted);
         let rows = rows::record_changes(&prefix, &changes.known);
         let rows = rows.map_err(|error| Problem::internal(error.to_string()))?;
         let jobs = plain_jobs::missing(&state, &changes.puts);
-        Ok(Self { scope_suffix, total: records.len() - changes.gone, changes, rows, jobs })
+        Ok(Self {
+            scope_suffix,
+            total: records.len() - changes.gone,
+            changes,
+            rows,
+            jobs,
+            not_owned,
+        })
     }
+}
+
+/// The records with which the source would take over the listed objects that it did not create.
+fn adoptable(
+    kind: Kind,
+    state: &DeclaredState,
+    records: &BTreeMap<Name, SyncRecord>,
+    list: &BTreeMap<Name, SourceObject>,
+) -> BTreeMap<Name, SyncRecord> {
+    let foreign = list.iter().filter(|(name, _)| records.get(*name).is_none_or(|it| !it.made));
+    let adopted = foreign.filter_map(|(name, listed)| {
+        let record = SyncRecord::adopting(
+            state.get(kind, name.as_str())?,
+            |label| listed.labels.contains_key(label),
+            |field| listed.spec.contains_key(field),
+        );
+        Some((name.clone(), record))
+    });
+    adopted.collect()
 }
 
 /// Confines the comparison to the client's projects, since several projects may give their lists the same name.

@@ -13,8 +13,13 @@ use axum::{
     response::{IntoResponse as _, Response},
 };
 use serde::Deserialize;
-use watchkeep_access::{Identity, Policy};
-use watchkeep_admission::{FieldError, Request};
+use watchkeep_access::{
+    Identity, Policy,
+    policy::{self, Ownership},
+};
+use watchkeep_admission::{FieldError, Request, sync_export::SourceRecord};
+use watchkeep_model::{Kind, spec::RoleName};
+use watchkeep_store::command::Change;
 use watchkeep_web::{
     change::{self, Author},
     context::INDEX,
@@ -63,13 +68,15 @@ async fn apply(
     let dry_run = flag("dry_run", query.dry_run.as_deref())?;
     let partial = flag("partial", query.partial.as_deref())?;
     let ChangeRequest { author, mime, body } = receive(&state, identity, request).await?;
-    let (mut batch, parse_errors) = off_runtime(move || batch::parse(&mime, &body)).await??;
+    let (mut batch, parse_errors, records) =
+        off_runtime(move || batch::parse(&mime, &body)).await??;
     batch.partial = partial;
     if let Some(selector) = query.prune.as_deref() {
         let pruned = batch::prune(&deps.state(), selector, &batch)?;
         batch.deletes.extend(pruned);
     }
-    let base = author.request("applied");
+    let mut base = author.request("applied");
+    base.rows.extend(restored(&deps, &author.identity, records));
     let batch = Request {
         puts: batch.puts,
         deletes: batch.deletes,
@@ -78,6 +85,19 @@ async fn apply(
         ..base
     };
     apply_batch(&deps, &author, batch, parse_errors, dry_run).await
+}
+
+/// Gives new objects back to their sources, as far as the client could have sent those lists itself.
+fn restored(deps: &Deps, identity: &Identity, records: Vec<SourceRecord>) -> Vec<Change> {
+    let state = deps.unconfined_state();
+    let is_operator = identity.access.is_everywhere(RoleName::Operator);
+    let own = policy::writable(&identity.access, Kind::Target, Ownership::Projects);
+    records
+        .into_iter()
+        .filter(|it| state.get(it.object.kind, it.object.name.as_str()).is_none())
+        .filter(|it| is_operator || it.is_within(&own))
+        .map(SourceRecord::put)
+        .collect()
 }
 
 /// A request that changes something, with its body.

@@ -32,6 +32,7 @@ pub mod rules;
 #[cfg(any(test, feature = "test-util"))]
 pub mod schema;
 pub mod sync;
+pub mod sync_export;
 pub mod undo;
 pub mod versions;
 

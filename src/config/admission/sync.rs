@@ -15,11 +15,15 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 use watchkeep_model::{
-    Kind, Name,
+    Kind, Name, Resource,
     cluster::DeclaredState,
     label::Labels,
     resource::{Declared, Key},
 };
+
+/// The key prefix for the records of a confined client's list, since an unconfined list may have the same name. No
+/// name can start with it.
+pub const CONFINED_PREFIX: &str = "projects:";
 
 /// A source's report on one object. It makes no claim about fields that it omits.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -32,12 +36,17 @@ pub struct SourceObject {
 }
 
 impl SourceObject {
+    /// A report of all labels and fields.
+    #[must_use]
+    pub fn new(labels: &Labels, spec: &Value) -> Self {
+        Self { labels: labels.clone(), spec: spec.as_object().cloned().unwrap_or_default() }
+    }
+
     /// This rule group with its expressions confined to its project, as admission stores it.
     fn confined(&self) -> Self {
         let mut spec = Value::Object(self.spec.clone());
         confinement::confine_expressions(&mut spec);
-        let spec = spec.as_object().cloned().unwrap_or_default();
-        Self { labels: self.labels.clone(), spec }
+        Self::new(&self.labels, &spec)
     }
 }
 
@@ -48,6 +57,21 @@ pub struct SyncRecord {
     pub said: SourceObject,
     /// Whether the source created the object, which is then deleted when the source drops it.
     pub made: bool,
+}
+
+impl SyncRecord {
+    /// The record with which a source takes over an object: as if it had reported the selected labels and fields.
+    #[must_use]
+    pub fn adopting(
+        object: &Resource,
+        owns_label: impl Fn(&str) -> bool,
+        owns_field: impl Fn(&str) -> bool,
+    ) -> Self {
+        let mut said = SourceObject::new(&object.labels, &object.spec);
+        said.labels.retain(|name, _| owns_label(name));
+        said.spec.retain(|name, _| owns_field(name));
+        Self { said, made: object.kind != Kind::Host }
+    }
 }
 
 /// The changes that result from a source's list.
@@ -125,6 +149,15 @@ const fn is_indivisible(kind: Kind) -> bool {
 }
 
 impl Changes {
+    /// Also stores the records of adopted objects that the list has left unchanged.
+    #[must_use]
+    pub fn with_adopted(mut self, adopted: BTreeMap<Name, SyncRecord>) -> Self {
+        for (name, record) in adopted {
+            self.known.entry(name).or_insert(Some(record));
+        }
+        self
+    }
+
     /// Adds a put if the merged object differs from the stored one.
     fn put(
         &mut self,

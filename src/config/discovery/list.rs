@@ -45,6 +45,21 @@ pub(super) struct List {
     pub(super) notes: Vec<String>,
 }
 
+/// Records for the targets that a source of this name has left behind: before it was deleted, or on a cluster whose
+/// export had no records. They have its label, and the names that [`read`] gives.
+pub(super) fn orphans(name: &Name, state: &DeclaredState) -> BTreeMap<Name, SyncRecord> {
+    let prefix = format!("{name}-");
+    let is_listed = |field: &str| ["job", "project", "targets", "labels"].contains(&field);
+    state
+        .of(Kind::Target)
+        .filter(|it| it.labels.get(SOURCE_LABEL).is_some_and(|source| source == name.as_str()))
+        .filter(|it| it.name.as_str().starts_with(&prefix))
+        .map(|it| {
+            (it.name.clone(), SyncRecord::adopting(it, |label| label == SOURCE_LABEL, is_listed))
+        })
+        .collect()
+}
+
 /// Parses the response. Fails if it is not a target list at all.
 pub(super) fn read(
     name: &Name,

@@ -7,7 +7,7 @@ use super::{
     rows::{self, HELD, HeldRemoval, Pull, PullRequest, UNREADABLE},
     writes::{DEADLINE, Failure, begin, write},
 };
-use std::{future::pending, sync::Arc, time::Duration};
+use std::{collections::BTreeMap, future::pending, sync::Arc, time::Duration};
 use tokio::time::sleep;
 use watchkeep_admission::{
     Action, Request,
@@ -172,8 +172,12 @@ impl Puller {
         let held_of = before.held.map_or(usize::MAX, |it| it.of);
         // 100,000 hosts take a while.
         let read = tokio::task::spawn_blocking(move || {
-            let known = rows::known(&store, &rows::prefix(&name_copy, Kind::Target))?;
-            let (state, count) = (store.state(), known.len());
+            let mut known = rows::known(&store, &rows::prefix(&name_copy, Kind::Target))?;
+            let state = store.state();
+            let adopted =
+                if known.is_empty() { list::orphans(&name_copy, &state) } else { BTreeMap::new() };
+            known.extend(adopted.clone());
+            let count = known.len();
             let list =
                 list::read(&name_copy, &source_copy, &response, &known, &Guard::of(&state), &state);
             let read = list.map(|list| {
@@ -184,10 +188,10 @@ impl Puller {
                 let of = held_of.min(count - all.gone).max(all.left_out);
                 let removal = HeldRemoval { gone: all.left_out, of };
                 if may_remove(removal.gone, removal.of, limit) {
-                    return (list, all, None, count);
+                    return (list, all.with_adopted(adopted), None, count);
                 }
                 let without_removals = changes(Kind::Target, &state, &known, &list.targets, false);
-                (list, without_removals, Some(removal), count)
+                (list, without_removals.with_adopted(adopted), Some(removal), count)
             });
             Ok::<_, StoreError>(read)
         });

@@ -3,14 +3,16 @@
 use super::{
     consul, dns,
     fetch::FetchResponse,
-    list::{List, is_blocked, read},
+    list::{List, is_blocked, orphans, read},
 };
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use watchkeep_admission::sync::{Changes, SourceObject, SyncRecord, changes, may_remove};
 use watchkeep_egress::outgoing::Guard;
-use watchkeep_model::{Kind, Name, cluster::DeclaredState, fixture, spec::Source};
+use watchkeep_model::{
+    Kind, Name, cluster::DeclaredState, fixture, resource::Declared, spec::Source,
+};
 
 fn site() -> DeclaredState {
     let mut state = fixture::empty();
@@ -236,6 +238,27 @@ fn targets_keep_the_meta_labels_that_their_job_reads() {
     let read = list(&state, &source, json!(consul::entries(&instances)).to_string()).unwrap();
     let labels: Vec<_> = read.targets.values().map(|it| &it.spec["labels"]).collect();
     assert_eq!(labels, [&wanted]);
+}
+
+#[test]
+fn a_source_without_records_adopts_the_targets_that_it_once_made() {
+    let (mut state, source) = (site(), csv());
+    let first = list(&state, &source, "10.0.0.1\n10.0.0.2\n").unwrap();
+    let names: Vec<Name> = first.targets.keys().cloned().collect();
+    for (name, SourceObject { mut labels, spec }) in first.targets {
+        labels.insert("rack".to_owned(), "7".to_owned());
+        state.suppose(&Declared { kind: Kind::Target, name, labels, spec: spec.into() });
+    }
+    let by_hand = json!({"job": "node", "project": "shop", "targets": ["10.0.0.9:1"]});
+    fixture::put(&mut state, Kind::Target, "cmdb-server", by_hand);
+
+    let known = orphans(&name("cmdb"), &state);
+    let response = FetchResponse { bytes: b"10.0.0.1\n".to_vec(), index: None };
+    let next = read(&name("cmdb"), &source, &response, &known, &Guard::of(&state), &state).unwrap();
+    let changes = changes(Kind::Target, &state, &known, &next.targets, true).with_adopted(known);
+    let deleted: Vec<&Name> = changes.deletes.iter().map(|it| &it.key.name).collect();
+    assert_eq!((deleted, changes.puts.len()), (vec![&names[1]], 0));
+    assert!(changes.known[&names[0]].is_some() && changes.known[&names[1]].is_none());
 }
 
 proptest! {

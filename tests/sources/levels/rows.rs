@@ -146,6 +146,7 @@ const WRITERS: &[&str] = &[
     "alerting/notify/sending/test_send.rs",
     "alerting/notify/sending/undelivered.rs",
     "metrics/observe/rules/log/row.rs",
+    "config/admission/sync_export.rs",
     "config/reconcile/lease.rs",
     "config/reconcile/safety/refused/two_leaders.rs",
     "config/reconcile/spread.rs",

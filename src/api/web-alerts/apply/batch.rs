@@ -7,6 +7,7 @@ use watchkeep_admission::{
     Code, Delete, Expect, FieldError, Put, Request,
     document::{self, Parsed},
     recipients::{Choice, Subject},
+    sync_export::SourceRecord,
 };
 use watchkeep_base::text_file;
 use watchkeep_model::{Kind, Resource, Revision, cluster::DeclaredState, resource::Key};
@@ -24,11 +25,14 @@ pub fn text(body: &[u8]) -> Result<String, Problem> {
         .map_err(|error| Problem::malformed(format!("the body cannot be read: {error}")))
 }
 
-/// Parses the body into puts and deletes, and returns the parse errors beside them.
-pub(super) fn parse(mime: &str, body: &[u8]) -> Result<(Request, Vec<FieldError>), Problem> {
+/// Parses the body into puts and deletes, and returns the parse errors and the records of an export beside them.
+pub(super) fn parse(
+    mime: &str,
+    body: &[u8],
+) -> Result<(Request, Vec<FieldError>, Vec<SourceRecord>), Problem> {
     if YAML.contains(&mime) {
-        let Parsed { puts, errors } = document::parse_yaml(&text(body)?);
-        return Ok((Request { puts, ..Request::default() }, errors));
+        let Parsed { puts, errors, records } = document::parse_yaml(&text(body)?);
+        return Ok((Request { puts, ..Request::default() }, errors, records));
     }
     if mime != "application/json" {
         return Err(unsupported(mime, "application/json or application/yaml"));
@@ -41,7 +45,7 @@ pub(super) fn parse(mime: &str, body: &[u8]) -> Result<(Request, Vec<FieldError>
         items.retain(|it| !is_choice(it));
     }
     let (batch, errors) = read_json(value);
-    Ok((Request { choices, ..batch }, errors))
+    Ok((Request { choices, ..batch }, errors, Vec::new()))
 }
 
 fn choice(item: &Value) -> Result<(Subject, Choice), Problem> {

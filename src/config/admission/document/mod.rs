@@ -8,7 +8,12 @@ mod tree;
 
 pub use tree::Positions;
 
-use super::{code::Code, field_error::FieldError, request::Put};
+use super::{
+    code::Code,
+    field_error::FieldError,
+    request::Put,
+    sync_export::{self, SourceRecord},
+};
 use tree::Node;
 use watchkeep_model::{Resource, resource::Declared};
 
@@ -19,6 +24,8 @@ pub struct Parsed {
     pub puts: Vec<Put>,
     /// Errors in the other objects, or in the text as a whole.
     pub errors: Vec<FieldError>,
+    /// Which sources owned the objects when they were exported.
+    pub records: Vec<SourceRecord>,
 }
 
 /// Reads YAML with any number of documents; empty ones are skipped.
@@ -114,8 +121,12 @@ fn objects(documents: Vec<Node>) -> Parsed {
     let mut parsed = Parsed::default();
     let items = documents.into_iter().map(unwrap_page).flat_map(Node::into_items);
     for (position, node) in items.enumerate() {
+        let observed = node.value["observed"].clone();
         match envelope::read(node, &format!("document/{}", position + 1)) {
-            Ok(put) => parsed.puts.push(put),
+            Ok(put) => {
+                parsed.records.extend(sync_export::parse(&put.declared, &observed));
+                parsed.puts.push(put);
+            }
             Err(errors) => parsed.errors.extend(errors),
         }
     }

@@ -250,3 +250,52 @@ async fn a_consul_source_sends_its_filters_and_its_token() {
     ];
     assert_eq!(*requests.lock().unwrap(), BTreeSet::from(expected.map(str::to_owned)));
 }
+
+async fn apply_yaml(site: &Site, token: &str, yaml: String) {
+    let request = Request::builder().method("POST").uri("/api/v1/apply");
+    let request = request.header("authorization", format!("Bearer {token}"));
+    let request = request.header("content-type", "application/yaml");
+    let response = send(&site.router, request.body(Body::from(yaml)).unwrap()).await;
+    assert_eq!(response.status, StatusCode::OK, "{}", text(&response));
+}
+
+fn list_of(names: &[&str], address: &str) -> Value {
+    json!({"items": names.iter().map(|name| target(name, address)).collect::<Vec<_>>()})
+}
+
+#[tokio::test]
+async fn an_export_gives_targets_back_to_their_source_and_keeps_manual_changes() {
+    let (old, olga) = shop().await;
+    old.call(&olga, "PUT", TARGETS, list_of(&["copied", "db", "gone", "web"], "a:1")).await;
+    old.put(Kind::Target, "web", target("web", "mine:1")["spec"].clone()).await;
+    let export = text(&old.call(&olga, "GET", "/api/v1/export?kind=target", Value::Null).await);
+    let export = export.replace("name: copied", "name: copy");
+
+    let (copy, web) = (r#"copy "a:1""#, r#"web "mine:1""#);
+    for (scope, expected) in [
+        (vec![], vec![copy, r#"db "a:2""#, web]),
+        // A project cannot add to the list of a source for all projects.
+        (vec![r#"project="shop""#], vec![copy, r#"db "a:1""#, r#"gone "a:1""#, web]),
+    ] {
+        let (new, olga) = shop().await;
+        let token = create_token(&new, "ci", RoleName::Operator, &scope).await;
+        apply_yaml(&new, &token, export.clone()).await;
+        let next = new.call(&olga, "PUT", TARGETS, list_of(&["db", "web"], "a:2")).await;
+        assert_eq!(addresses(&new), expected, "{}", text(&next));
+    }
+}
+
+#[tokio::test]
+async fn a_list_names_the_targets_of_others_and_adopts_them_on_request() {
+    let (site, olga) = shop().await;
+    for name in ["db", "own", "web"] {
+        site.put(Kind::Target, name, target(name, "a:1")["spec"].clone()).await;
+    }
+    let list = list_of(&["db", "web"], "a:2");
+    let first = site.call(&olga, "PUT", TARGETS, list.clone()).await;
+    assert_eq!(first.json()["not_owned"], json!(["db", "web"]));
+    let adopted = site.call(&olga, "PUT", &format!("{TARGETS}&adopt=true"), list).await;
+    assert_eq!(adopted.json()["not_owned"], Value::Null);
+    site.call(&olga, "PUT", TARGETS, list_of(&["db"], "a:2")).await;
+    assert_eq!(addresses(&site), [r#"db "a:2""#, r#"own "a:1""#]);
+}
