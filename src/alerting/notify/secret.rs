@@ -12,12 +12,15 @@ use std::{error::Error, sync::Arc};
 use watchkeep_base::redact::Secret;
 use watchkeep_egress::outgoing::SecretValue;
 use watchkeep_model::{
-    Kind, Name, UnixMs,
+    Kind, Name, Resource, UnixMs,
     cluster::DeclaredState,
     resource::{Declared, Key},
     secret::{Giver, ReadSecretError},
 };
-use watchkeep_store::command::{Change, Precondition, Space};
+use watchkeep_store::{
+    Store,
+    command::{Change, Precondition, Space},
+};
 
 /// Longest value, in bytes.
 pub const MAX_BYTES: usize = 16 << 10;
@@ -75,6 +78,15 @@ struct Row {
 /// Bytes of a row of [`Space::Secret`].
 pub fn row(created: UnixMs, sealed: String, giver: Giver) -> Bytes {
     encode(&Row { v: 1, created, sealed, giver })
+}
+
+/// Whether a secret is known to have no value. Decrypts nothing.
+#[must_use]
+pub fn lacks_value(store: &Store, secret: &Resource) -> bool {
+    store.row(Space::Secret, secret.name.as_str().as_bytes()).is_ok_and(|row| {
+        let row = row.and_then(|(_, bytes)| decode::<Row>(&bytes, "secret"));
+        row.is_none_or(|row| row.created != secret.created)
+    })
 }
 
 /// Seals and opens values. Cheap to clone.

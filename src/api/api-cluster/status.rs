@@ -5,6 +5,7 @@ mod faults;
 mod lines;
 mod reach;
 mod replicas;
+mod secrets;
 
 pub(super) use faults::divergence;
 

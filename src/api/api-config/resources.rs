@@ -1,5 +1,6 @@
 //! `/api/v1/KINDS` and `/api/v1/KINDS/NAME`: the declared objects, with one pair of paths for each kind.
 
+use crate::secrets;
 use watchkeep_web::{
     AppState,
     change::{self, Author, strip_tag},
@@ -81,6 +82,9 @@ async fn list_objects(
         let view = hosts::HostView::of(&state, &deps, &identity).await?;
         return Ok((index, axum::Json(page.map(|object| view.with(object)))).into_response());
     }
+    if kind == Kind::Secret {
+        return Ok((index, axum::Json(page.map(|it| secrets::view(&deps, it)))).into_response());
+    }
     Ok((index, axum::Json(page)).into_response())
 }
 
@@ -134,6 +138,10 @@ async fn read_object(
         let view = hosts::HostView::of(&state, &deps, &identity).await?;
         let headers = [(header::ETAG, tag), (INDEX, index)];
         return Ok((headers, axum::Json(view.with(object))).into_response());
+    }
+    if kind == Kind::Secret {
+        let headers = [(header::ETAG, tag), (INDEX, index)];
+        return Ok((headers, axum::Json(secrets::view(&deps, object))).into_response());
     }
     if known.is_some_and(|known| known.split(',').any(|k| strip_tag(k) == strip_tag(&tag))) {
         return Ok(

@@ -2,12 +2,13 @@
 
 use axum::http::StatusCode;
 use serde::Deserialize;
+use serde_json::{Value, json};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::authorize::may_touch;
 use watchkeep_base::redact::Secret;
 use watchkeep_model::spec::RoleName;
-use watchkeep_model::{Kind, Revision, audit::Verb, resource::Key};
-use watchkeep_notify::secret::SecretError;
+use watchkeep_model::{Kind, Resource, Revision, audit::Verb, resource::Key};
+use watchkeep_notify::secret::{SecretError, lacks_value};
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_store::{WriteError, command::Precondition};
 use watchkeep_web::{
@@ -21,6 +22,13 @@ use watchkeep_web_alerts::notifier;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Write(Kind::Secret), routes!(set_secret))
+}
+
+/// A secret as it is read, with whether it has a value.
+pub(super) fn view(deps: &Deps, secret: &Resource) -> Value {
+    let mut view = json!(secret);
+    view["observed"] = json!({"has_value": !lacks_value(&deps.store, secret)});
+    view
 }
 
 /// A secret's new value. Never printed.

@@ -177,6 +177,11 @@ fn add_kinds(document: &mut Value) {
     schemas["HostResource"]["properties"]["observed"] = observed;
     let observed = generator.subschema_for::<watchkeep_api_hosts::exporters::OnHosts>().to_value();
     schemas["ExporterResource"]["properties"]["observed"] = observed;
+    schemas["SecretResource"]["properties"]["observed"] = json!({
+        "type": "object",
+        "required": ["has_value"],
+        "properties": {"has_value": {"type": "boolean", "description": "Its value has been set."}},
+    });
     for (name, schema) in generator.take_definitions(true) {
         schemas[name] = schema;
     }

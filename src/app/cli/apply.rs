@@ -76,6 +76,12 @@ pub(super) fn apply(common: &Common, args: &ApplyArgs) -> Outcome {
     }
     let response = send(common, &query, args.why.as_deref(), text)?;
     print(common, &response, false)?;
+    let secrets = response["secrets_without_value"].as_array().into_iter().flatten();
+    for name in secrets.filter_map(Value::as_str) {
+        output::note(&format!(
+            "warning: secret/{name} has no value: `watchkeep secret set {name}`"
+        ));
+    }
     let has_errors = response["errors"].as_array().is_some_and(|errors| !errors.is_empty());
     Ok(if has_errors { Exit::Problems } else { Exit::Done })
 }

@@ -117,6 +117,9 @@ pub(super) fn get(common: &Common, args: &GetArgs) -> Outcome {
         let text = |field: &str| item[field].as_str().unwrap_or_default().to_owned();
         let summary = match item["labels"]["origin"] == "watchkeep" {
             true => format!("came with Watchkeep: {}", summary(&item["spec"])),
+            false if item["observed"]["has_value"] == false => {
+                format!("no value: {}", summary(&item["spec"]))
+            }
             false => summary(&item["spec"]),
         };
         vec![text("name"), summary, text("updated"), text("by")]

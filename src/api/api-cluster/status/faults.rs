@@ -1,6 +1,6 @@
 //! Collects the faults of the status from all their sources.
 
-use super::{DownloadLine, FaultLine, NodeLine, reach, replicas};
+use super::{DownloadLine, FaultLine, NodeLine, reach, replicas, secrets};
 use crate::{backups, regions};
 use watchkeep_admission::kept_fault;
 use watchkeep_base::clock::now;
@@ -42,6 +42,7 @@ pub(super) fn of(
     // People are notified over channels that a confined client does not see.
     let unconfined = deps.unconfined_state();
     faults.extend(state.of(Kind::Rotation).filter_map(|it| on_call_fault(&unconfined, it)));
+    secrets::add_faults(deps, &unconfined, &mut faults);
     faults
 }
 

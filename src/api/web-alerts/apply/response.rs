@@ -7,6 +7,8 @@ use crate::{
 };
 use serde::Serialize;
 use watchkeep_admission::{Affected, Effect, FileChange, ObjectPlan, Outcome};
+use watchkeep_model::Kind;
+use watchkeep_notify::secret::lacks_value;
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_scope::Projects;
 use watchkeep_web::{
@@ -35,6 +37,9 @@ pub struct Applied {
     /// Channels that could deliver nothing; each has a warning, too.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     blocked: Vec<BlockedChannel>,
+    /// The stored secrets of the batch whose values still have to be set.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    secrets_without_value: Vec<String>,
     /// The errors of a dry run, or of the objects that `partial` left out.
     errors: Vec<ProblemItem>,
     /// What could not be checked.
@@ -116,7 +121,15 @@ fn build(deps: &Deps, dry_run: bool, index: Option<String>, outcome: &Outcome) -
         unrouted: unrouted::lines(deps, outcome),
         warnings: warnings.chain(blocked.iter().map(BlockedChannel::warning)).collect(),
         blocked,
+        secrets_without_value: secrets_without_value(deps, outcome),
     }
+}
+
+fn secrets_without_value(deps: &Deps, outcome: &Outcome) -> Vec<String> {
+    let state = deps.state();
+    let planned = outcome.plan.objects.iter().filter(|it| it.key.kind == Kind::Secret);
+    let stored = planned.filter_map(|it| state.get(Kind::Secret, it.key.name.as_str()));
+    stored.filter(|it| lacks_value(&deps.store, it)).map(|it| it.name.to_string()).collect()
 }
 
 /// The files mix all projects, so a confined client sees the effect but not the files.

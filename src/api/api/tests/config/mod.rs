@@ -9,6 +9,7 @@ pub(super) mod reads;
 mod reapply;
 mod rules;
 mod scoped_changes;
+mod secrets;
 mod settings;
 mod traces;
 mod undo;
