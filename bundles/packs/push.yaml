@@ -17,12 +17,32 @@ fields:
   - name: grace
     title: {en: Grace time, zh: 宽限时间}
     default: 4m
+  - name: alert_targets
+    type: flag
+    title: {en: Alert when one of its targets is down, zh: 它的采集目标不可用时告警}
+    help: {en: For a Prometheus or a Kubernetes cluster. The project's recipients are notified., zh: 适用于 Prometheus 或 Kubernetes 集群，通知该项目的接收人。}
+    optional: true
   - name: expiry
     title: {en: Pushgateway groups expire after, zh: Pushgateway 分组的过期时间}
     default: 2d
     advanced: true
 
 own:
+  # One for each sender: a shared rule would have to join series of different targets, which shards cannot.
+  - kind: rule-group
+    name: "${name}-targets"
+    when: alert_targets
+    spec:
+      project: "${project}"
+      rules:
+        - alert: SenderTargetDown
+          expr: up{project="${project}",sender="${name}",job!="watchkeep:senders"} == 0
+          for: 5m
+          labels: {severity: critical}
+          annotations:
+            summary:
+              en: "{{ $labels.sender }} cannot scrape {{ $labels.job }} on {{ $labels.instance }}"
+              zh: "{{ $labels.sender }} 无法采集 {{ $labels.instance }} 上的 {{ $labels.job }}"
   - kind: job
     name: "${name}"
     spec: {project: "${project}", schedule: "${schedule}", grace: "${grace}", push: {expiry: "${expiry}"}}
@@ -90,6 +110,7 @@ shared:
 
 checks:
   SenderSilent: {text: {en: Push is overdue, zh: 没有按时推送}}
+  SenderTargetDown: {text: {en: One of its targets is down, zh: 它的某个采集目标不可用}}
   SenderRefused: {text: {en: A push was refused, zh: 有推送被拒绝}}
   SenderNearLimit: {text: {en: "More than {} of the series limit used", zh: "序列数超过上限的 {}"}, unit: percent}
 
@@ -134,6 +155,18 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: "watchkeep:senders", instance: full}
             exp_annotations: {summary: "full uses 95% of its series limit"}
+  - name: a target alerts only behind the sender that has the rule
+    interval: 1m
+    input_series:
+      - {series: 'up{project="example",sender="push",job="pods",instance="cart"}', values: "0x10"}
+      - {series: 'up{project="example",sender="push",job="pods",instance="starting"}', values: "1x6 0x3"}
+      - {series: 'up{project="example",sender="other",job="pods",instance="till"}', values: "0x10"}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: SenderTargetDown
+        exp_alerts:
+          - exp_labels: {severity: critical, project: example, sender: push, job: pods, instance: cart}
+            exp_annotations: {summary: push cannot scrape pods on cart}
 
 manual:
   en: |
@@ -187,6 +220,9 @@ manual:
         writeRelabelConfigs: [{sourceLabels: [__name__], regex: "ALERTS.*", action: drop}]
     ```
 
+    A target that is down there alerts only if you choose *Alert when one of its targets is down* (`--set alert_targets=true`).
+    `SenderTargetDown` then notifies the project's recipients after five minutes. The sender itself stays up.
+
     Samples go to both replicas of the first shard. A replica that is away gets up to 30 minutes or 64 MiB of them later,
     unless the node that took them restarts. Use the cluster's virtual address, if it has one.
 
@@ -202,7 +238,7 @@ manual:
     | one remote write | version 1.0, 100,000 series, 16 MiB. Samples must be in order: one that is not costs its whole request. Those older than 55 minutes are refused alone. No native histograms; exemplars and metadata are dropped |
     | groups | 250 KiB each, 2 MiB together, 600 pushes a minute; no timestamps. They need a quorum |
 
-    Maintenance of a sender covers the alerts of this page. For those of your own rules, silence `sender="NAME"`. If the
+    Maintenance of a sender covers the alerts about itself. For its targets and your own rules, silence `sender="NAME"`. If the
     token has become known, raise `generation` in the job.
 
     Tested with Prometheus in agent mode and Python's `prometheus_client`; not in a Kubernetes cluster.
@@ -250,6 +286,8 @@ manual:
         writeRelabelConfigs: [{sourceLabels: [__name__], regex: "ALERTS.*", action: drop}]
     ```
 
+    只有选中*它的采集目标不可用时告警*（`--set alert_targets=true`），那里的目标不可用时才会告警：`SenderTargetDown` 在五分钟后通知项目的接收人，发送方本身仍显示为正常。
+
     样本会写入第一个分片的两个副本。暂时离线的副本之后会补上最多 30 分钟或 64 MiB 的数据，除非接收这些数据的节点重启。如果集群有虚拟地址，请使用它。
 
     vmagent 需要 `-remoteWrite.queues=1`，否则会乱序发送积压的数据。Telegraf 的 `outputs.http` 需要 `non_retryable_statuscodes = [400, 413]`，否则它会反复重发被拒绝的请求，不再发送新数据。这两点来自它们的源码，未经测试。
@@ -262,6 +300,6 @@ manual:
     | 一次 remote write | 1.0 版，100,000 条序列，16 MiB。样本必须按时间顺序，否则整个请求都会丢失。早于 55 分钟的样本会被单独拒绝。不支持原生直方图；exemplar 和元数据会被丢弃 |
     | 分组 | 每个 250 KiB，合计 2 MiB，每分钟 600 次推送；不能带时间戳。需要法定人数 |
 
-    发送方的维护只涵盖本页的告警。对于你自己的规则产生的告警，请静默 `sender="NAME"`。如果令牌已泄露，请增大任务的 `generation`。
+    发送方的维护只涵盖它自身的告警。对于它的目标和你自己的规则产生的告警，请静默 `sender="NAME"`。如果令牌已泄露，请增大任务的 `generation`。
 
     已用 agent 模式的 Prometheus 和 Python 的 `prometheus_client` 测试；尚未在 Kubernetes 集群中测试。

@@ -1,6 +1,6 @@
 //! A pack's alerts, independent of its form: which monitors they are for, and which of them a cluster lacks.
 
-use super::{PACK, Pack, Packs};
+use super::{PACK, Pack, Packs, SERVICE};
 use serde_json::Value;
 use std::{collections::BTreeMap, sync::Arc};
 use watchkeep_model::{
@@ -66,9 +66,11 @@ impl PacksInUse {
 }
 
 impl Pack {
-    /// Its rule groups in a cluster.
+    /// Its rule groups in a cluster, without those that are about one of several services.
     pub fn rule_groups<'s>(&self, state: &'s DeclaredState) -> impl Iterator<Item = &'s Resource> {
-        state.of(Kind::RuleGroup).filter(|it| self.owns(it))
+        state
+            .of(Kind::RuleGroup)
+            .filter(|it| self.owns(it) && (!it.labels.contains_key(SERVICE) || self.is_single()))
     }
 
     fn owns(&self, object: &Resource) -> bool {

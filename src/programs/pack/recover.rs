@@ -67,6 +67,10 @@ impl Pack {
             let condition =
                 template.when.iter().filter(|it| self.sealed_fields(template).contains(*it));
             condition.for_each(|field| values.recover_secret(field));
+            let flag = template.when.as_ref().and_then(|it| self.field(it));
+            if let Some(flag) = flag.filter(|it| it.kind == FieldKind::Flag) {
+                values.recover(&flag.name, &Value::Bool(true));
+            }
         }
         values
     }

@@ -13,7 +13,7 @@ pub use keeper::Keeper;
 use crate::Put;
 use bytes::Bytes;
 use watchkeep_model::{Kind, cluster::DeclaredState};
-use watchkeep_pack::{Pack, Packs, PacksInUse};
+use watchkeep_pack::{Pack, Packs, PacksInUse, SERVICE};
 use watchkeep_store::{
     Store, StoreError,
     command::{Change, Space},
@@ -74,7 +74,10 @@ pub fn withhold(store: &Store, pack: &Pack, puts: &mut Vec<Put>) -> Result<bool,
         && pack.rule_groups(&state).next().is_none()
         && record.is_some_and(|record| record == Record::Deleted || has_monitors());
     if is_withheld {
-        puts.retain(|put| !matches!(put.declared.kind, Kind::RuleGroup | Kind::Inhibition));
+        puts.retain(|put| {
+            put.declared.labels.contains_key(SERVICE)
+                || !matches!(put.declared.kind, Kind::RuleGroup | Kind::Inhibition)
+        });
     }
     Ok(is_withheld)
 }
