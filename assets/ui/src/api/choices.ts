@@ -4,6 +4,7 @@ import { intervalOf, type TimeSearch } from "../app/timeRange";
 import { pattern } from "../parts/dashboard/json";
 import type { Ask } from "../parts/dashboard/variables";
 import { get } from "./http";
+import { queryPath } from "./prometheus";
 import type { Labels } from "./types";
 import { samplesOf } from "./values";
 
@@ -13,14 +14,14 @@ interface Names {
 type Result = Parameters<typeof samplesOf>[0];
 
 /** The options of a variable, within the user's scope. */
-export const choices = (question: string, ask: Ask, time: TimeSearch) =>
+export const choices = (question: string, ask: Ask, time: TimeSearch, region?: string) =>
   queryOptions({
-    queryKey: ["choices", question, time],
+    queryKey: ["choices", question, time, region],
     queryFn: async ({ signal }): Promise<readonly string[]> => {
       const { from, to } = intervalOf(time, Date.now() / 1000);
       const span = { start: Math.floor(from), end: Math.ceil(to) };
       const read = <Answer>(path: string, params: Record<string, string | number | undefined>) =>
-        get<Answer>(`/prometheus/api/v1/${path}`, params, signal);
+        get<Answer>(queryPath(path, region), params, signal);
       const values = async (label: string, match?: string) =>
         (await read<Names>(`label/${encodeURIComponent(label)}/values`, { ...span, "match[]": match })).data;
       switch (ask.ask) {

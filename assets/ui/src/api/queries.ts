@@ -42,6 +42,7 @@ export interface ListFilter {
   severity?: string | undefined;
   /** `false`: only unacknowledged alerts. */
   acknowledged?: string | undefined;
+  region?: string | undefined;
   job?: string | undefined;
   sort?: string | undefined;
   limit?: number;
@@ -91,8 +92,8 @@ export const alerts = (scope: Scope, filter: ListFilter) =>
 export const ALERT_PAGE = 200;
 
 /** What the list of alerts shows first. */
-export const firstAlerts = (scope: Scope, { q, state, severity, acknowledged }: ListFilter) =>
-  alerts(scope, { q, state, severity, acknowledged, limit: ALERT_PAGE, offset: 0 });
+export const firstAlerts = (scope: Scope, { q, state, severity, acknowledged, region }: ListFilter) =>
+  alerts(scope, { q, state, severity, acknowledged, region, limit: ALERT_PAGE, offset: 0 });
 
 export const alert = (fingerprint: string) =>
   queryOptions({

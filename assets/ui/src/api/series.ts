@@ -3,6 +3,7 @@ import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { type Interval, intervalOf, type TimeSearch } from "../app/timeRange";
 import { bucketSeries, type Histogram } from "./buckets";
 import { get } from "./http";
+import { queryPath, type RegionGaps } from "./prometheus";
 import { numberOf } from "./sample";
 import type { Labels } from "./types";
 
@@ -13,7 +14,7 @@ interface Measured {
   histograms?: Histogram[];
 }
 
-interface Matrix {
+interface Matrix extends RegionGaps {
   data: { result: Measured[] };
   /** Nodes whose Prometheus could not be queried. */
   missing?: string[];
@@ -25,7 +26,7 @@ export interface Series {
   values: [number, number | null][];
 }
 
-export interface Answer extends Interval {
+export interface Answer extends Interval, RegionGaps {
   series: Series[];
   /** Nodes whose Prometheus did not respond. Data that only they have is missing from `series`. */
   missing: readonly string[];
@@ -44,19 +45,23 @@ export function stepOf({ from, to }: Interval, interval: number): number {
 }
 
 /** Refetches if the range is relative. Aligning to the step keeps the grid stable and Prometheus' caches useful. */
-export const series = (expr: string, time: TimeSearch, step: number) =>
+export const series = (expr: string, time: TimeSearch, step: number, region?: string) =>
   queryOptions({
-    queryKey: ["series", expr, time, step],
+    queryKey: ["series", expr, time, step, region],
     queryFn: async ({ signal }): Promise<Answer> => {
       const { from, to } = intervalOf(time, Date.now() / 1000);
       const [start, end] = [Math.floor(from / step) * step, Math.floor(to / step) * step];
       const params = { query: expr, start, end, step };
-      const { data, missing = [] } = await get<Matrix>("/prometheus/api/v1/query_range", params, signal);
+      const {
+        data,
+        missing = [],
+        ...gaps
+      } = await get<Matrix>(queryPath("query_range", region), params, signal);
       const all = data.result.flatMap(plain).map(({ metric, values = [] }) => ({
         labels: metric,
         values: onGrid(values, start, end, step),
       }));
-      return { from: start, to: end, series: all, missing };
+      return { ...gaps, from: start, to: end, series: all, missing };
     },
     refetchInterval: time.to === undefined ? Math.max(step, 10) * 1000 : false,
     placeholderData: keepPreviousData,

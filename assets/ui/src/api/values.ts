@@ -2,6 +2,7 @@
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { intervalOf, type TimeSearch } from "../app/timeRange";
 import { get } from "./http";
+import { queryPath, type RegionGaps } from "./prometheus";
 import type { Labels } from "./types";
 
 type Value = [number, string];
@@ -19,7 +20,7 @@ interface One {
 }
 /** One type per result type, so that it works as a discriminated union. */
 type Of<Word extends string, Result> = Word extends string ? { resultType: Word; result: Result } : never;
-interface Answer {
+interface Answer extends RegionGaps {
   data: Of<"vector" | "matrix", One[]> | Of<"scalar" | "string", Value>;
   missing?: string[];
 }
@@ -30,20 +31,24 @@ export interface Sample {
   values: readonly string[];
 }
 
-export interface Samples {
+export interface Samples extends RegionGaps {
   samples: Sample[];
   /** Nodes whose Prometheus did not answer. */
   missing: readonly string[];
 }
 
 /** At the end of the time range; refetches if that is now. */
-export const valuesAt = (expr: string, { from, to }: TimeSearch) =>
+export const valuesAt = (expr: string, { from, to }: TimeSearch, region?: string) =>
   queryOptions({
-    queryKey: ["values", expr, to],
+    queryKey: ["values", expr, to, region],
     queryFn: async ({ signal }): Promise<Samples> => {
       const time = to === undefined ? undefined : intervalOf({ from, to }, Date.now() / 1000).to;
-      const response = await get<Answer>("/prometheus/api/v1/query", { query: expr, time }, signal);
-      return { samples: samplesOf(response), missing: response.missing ?? [] };
+      const {
+        data,
+        missing = [],
+        ...gaps
+      } = await get<Answer>(queryPath("query", region), { query: expr, time }, signal);
+      return { ...gaps, samples: samplesOf({ data }), missing };
     },
     refetchInterval: to === undefined ? 15_000 : false,
     placeholderData: keepPreviousData,

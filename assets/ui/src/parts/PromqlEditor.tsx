@@ -21,6 +21,8 @@ import style from "./PromqlEditor.module.css";
 import { prometheusWords } from "./prometheusWords";
 
 export interface PromqlEditorProps {
+  /** Where completions come from. It is read once. */
+  region?: string | undefined;
   value: string;
   change: (value: string) => void;
   label: string;
@@ -94,7 +96,7 @@ export default function PromqlEditor(props: PromqlEditorProps) {
   // biome-ignore lint/correctness/useExhaustiveDependencies: made once; the effects below follow the props
   useEffect(() => {
     if (place.current === null) return;
-    const promql = new PromQLExtension().setComplete({ remote: prometheusWords });
+    const promql = new PromQLExtension().setComplete({ remote: prometheusWords(props.region) });
     const submits = (key: string) => ({
       key,
       run: ({ state }: EditorView) => {

@@ -9,14 +9,14 @@ import { ALL, AUTO, choicesOf, type Option, type Variable } from "./variables";
 export type Picked = Readonly<Record<string, readonly string[] | undefined>>;
 
 /** A query's result; `undefined` while it is pending. */
-export type Found = (question: string) => readonly string[] | undefined;
+export type Found = (question: string, source?: string) => readonly string[] | undefined;
 
 export interface Settled {
   chosens: Chosens;
   /** The options known so far. */
   options: Readonly<Record<string, readonly Option[]>>;
   /** The queries to run, by variable. */
-  questions: readonly { name: string; question: string }[];
+  questions: readonly { name: string; question: string; source?: string }[];
   /** Variables that have no value yet. */
   waiting: ReadonlySet<string>;
 }
@@ -35,7 +35,7 @@ export function settle(
 ): Settled {
   const chosens: Record<string, Chosen> = {};
   const options: Record<string, readonly Option[]> = {};
-  const questions: { name: string; question: string }[] = [];
+  const questions: Settled["questions"][number][] = [];
   const waiting = new Set(variables.map(({ name }) => name));
   const take = (variable: Variable, known: readonly Option[] | undefined) => {
     const pattern = variable.pattern && inWildcard(variable.pattern, chosens);
@@ -51,18 +51,19 @@ export function settle(
     if (ready.length === 0) break;
     rest = rest.filter((variable) => !ready.includes(variable));
     for (const variable of ready) {
-      const { name, kind, query, regex, sort } = variable;
+      const { name, kind, query, regex, sort, source } = variable;
       if (kind === "query" && query !== "") {
         const question = inExpr(query, { ...clock, ...chosens });
-        questions.push({ name, question });
-        const values = found(question);
+        questions.push({ name, question, source });
+        const values = found(question, source);
         if (values) options[name] = choicesOf({ regex: inPattern(regex, chosens), sort }, values);
       } else options[name] = variable.options;
       take(variable, options[name]);
     }
   }
   // The rest wait for a query, or form a cycle.
-  if (questions.every(({ question }) => found(question))) for (const variable of rest) take(variable, []);
+  if (questions.every(({ question, source }) => found(question, source)))
+    for (const variable of rest) take(variable, []);
   return { chosens, options, questions, waiting };
 }
 

@@ -125,3 +125,9 @@ function titlesOf(legend: string | undefined, sets: readonly Labels[], unnamed: 
 export function filledLegend(legend: string, labels: Labels): string {
   return legend.replace(/\{\{\s*([^{}]*?)\s*\}\}/g, (_, label: string) => labels[label] ?? "").trim();
 }
+
+/** Adds the region to a legend where series of several regions would otherwise look alike. */
+export function legendWithRegion(legend: string, answered: Answered): string {
+  const regions = new Set(rowsOf(answered).map(({ labels }) => labels.region));
+  return regions.size > 1 && !/\{\{\s*region\s*\}\}/.test(legend) ? `${legend} ({{region}})` : legend;
+}

@@ -16,6 +16,8 @@ export interface Query {
   table: boolean;
   /** The minimum step, such as `30s`. */
   interval: string | undefined;
+  /** The uid of its data source. */
+  source?: string | undefined;
 }
 
 export interface Panel {
@@ -48,7 +50,9 @@ export function panelOf(raw: Fields, plugins: Plugins): Panel {
   const panel = ofBarChart(upgraded(raw));
   const hindrance = hindranceOf(raw, plugins);
   const config = fields(panel.fieldConfig);
-  const queries = items(panel.targets).flatMap((target, at) => queryOf(target, at));
+  const queries = items(panel.targets).flatMap((target, at) =>
+    queryOf({ ...target, datasource: target.datasource ?? raw.datasource }, at),
+  );
   const steps = items(panel.transformations).filter(({ disabled }) => disabled !== true);
   return {
     id: number(panel.id) ?? 0,
@@ -114,6 +118,7 @@ function queryOf(target: Fields, at: number): Query[] {
       instant: target.instant === true && target.range !== true,
       table: target.format === "table",
       interval: text(target.interval),
+      source: text(fields(target.datasource).uid),
     },
   ];
 }

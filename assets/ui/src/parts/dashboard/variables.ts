@@ -30,6 +30,8 @@ export interface Variable {
   pattern: string | undefined;
   /** The query, or the list of options. */
   query: string;
+  /** The uid of its data source. */
+  source?: string | undefined;
   regex: string;
   sort: number;
   /** The selection saved with the dashboard. */
@@ -68,6 +70,7 @@ function variableOf(raw: Fields, kind: VariableKind, name: string): Variable {
     all: choosable && raw.includeAll === true,
     pattern: text(raw.allValue),
     query,
+    source: text(fields(raw.datasource).uid),
     regex: text(raw.regex) ?? "",
     sort: number(raw.sort) ?? 0,
     saved: kind === "adhoc" ? savedFilters(raw) : saved,

@@ -13,10 +13,12 @@ import { Loading } from "../Loading";
 import { Stale } from "../Stale";
 import { Drawing } from "./Drawing";
 import { unitOfExpr } from "./exprUnit";
+import { RegionWarnings } from "./RegionWarnings";
 
 interface ExprGraphProps extends Omit<ChartProps, "lines" | "from" | "to" | "unit"> {
   expr: string;
   time: TimeSearch;
+  region?: string | undefined;
   /** The line's name, for an expression with a single series. */
   name?: string;
   /** Filters the series; all are shown if none matches. */
@@ -28,12 +30,12 @@ const MOST = 100;
 /** Nobody scrapes much more often. */
 const FINEST_S = 5;
 
-export default function ExprGraph({ expr, time, name, only, title, ...chart }: ExprGraphProps) {
+export default function ExprGraph({ expr, time, region, name, only, title, ...chart }: ExprGraphProps) {
   const { t } = useTranslation();
   const step = stepOf(intervalOf(time, Date.now() / 1000), FINEST_S);
   // Retrying does not fix an invalid expression.
-  const query = useQuery({ ...series(expr, time, step), retry: false });
-  const machines = useInstanceNames(name === undefined);
+  const query = useQuery({ ...series(expr, time, step, region), retry: false });
+  const machines = useInstanceNames(name === undefined && region === undefined);
   const lines = useMemo(() => {
     const all = query.data?.series ?? [];
     const meant = only ? all.filter(({ labels }) => only(labels)) : all;
@@ -49,6 +51,7 @@ export default function ExprGraph({ expr, time, name, only, title, ...chart }: E
   return (
     <div aria-busy={query.isPlaceholderData || undefined}>
       <Stale query={query} title={t("graphs.failed", { title })} />
+      <RegionWarnings region={region} gaps={query.data} />
       {query.data === undefined ? (
         query.error ? null : (
           <Loading rows={6} />

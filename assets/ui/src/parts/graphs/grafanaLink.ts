@@ -1,11 +1,14 @@
 /** Links a graph to Grafana's Explore. */
 import { intervalOf, type TimeSearch, usualRanges } from "../../app/timeRange";
 
-/** Our data source in Grafana. */
-const datasource = { type: "prometheus", uid: "prometheus" };
-
-/** The portal path that redirects there. `now` is in seconds. */
-export function grafanaLink(exprs: readonly string[], time: TimeSearch, now: number): string {
+/** The portal path that redirects there. `now` is in seconds; `uid` is the data source's. */
+export function grafanaLink(
+  exprs: readonly string[],
+  time: TimeSearch,
+  now: number,
+  uid = "prometheus",
+): string {
+  const datasource = { type: "prometheus", uid };
   const span = intervalOf(time, now);
   // Relative times stay relative; instants and `now-1h30m` are passed in milliseconds.
   const moment = (text: string, seconds: number) =>

@@ -5,6 +5,7 @@ import {
   IconCheck,
   IconClock,
   IconDots,
+  IconExternalLink,
   IconUserCheck,
   IconUserOff,
   type TablerIcon,
@@ -63,18 +64,29 @@ export function AlertCells({ alert, labels, selection, receipts, narrow }: Alert
   const { t } = useTranslation();
   const subject = subjectOf(alert) ?? "";
   const { title, detail: summary } = alertText(alert);
-  const detail = [labels, summary].filter(Boolean).join(" · ");
+  const { region } = alert;
+  const origin = region && `region=${region.name}`;
+  const detail = [origin && !labels?.split(" ").includes(origin) && origin, labels, summary]
+    .filter(Boolean)
+    .join(" · ");
   const quiet = alert.state !== "firing";
+  const link = {
+    className: narrow ? cells.link : `${cells.link} ${style.title}`,
+    "data-quiet": quiet || undefined,
+    "data-row": alert.fingerprint,
+  };
   return (
     <>
       <td>
-        <input
-          type="checkbox"
-          className={cells.check}
-          aria-label={t("alerts.select", { name: title })}
-          checked={selection.has(alert.fingerprint)}
-          onChange={() => selection.toggle(alert)}
-        />
+        {region ? null : (
+          <input
+            type="checkbox"
+            className={cells.check}
+            aria-label={t("alerts.select", { name: title })}
+            checked={selection.has(alert.fingerprint)}
+            onChange={() => selection.toggle(alert)}
+          />
+        )}
       </td>
       {narrow ? null : (
         <>
@@ -88,16 +100,15 @@ export function AlertCells({ alert, labels, selection, receipts, narrow }: Alert
         </>
       )}
       <td>
-        <Link
-          to="/alerts/$fingerprint"
-          params={{ fingerprint: alert.fingerprint }}
-          search={true}
-          className={narrow ? cells.link : `${cells.link} ${style.title}`}
-          data-quiet={quiet || undefined}
-          data-row={alert.fingerprint}
-        >
-          {title}
-        </Link>
+        {region ? (
+          <a href={region.url} target="_blank" rel="noreferrer" {...link}>
+            {title} <IconExternalLink size={13} aria-hidden />
+          </a>
+        ) : (
+          <Link to="/alerts/$fingerprint" params={{ fingerprint: alert.fingerprint }} search={true} {...link}>
+            {title}
+          </Link>
+        )}
         {detail ? (
           <span className={cells.sub} data-wrap={narrow || undefined}>
             {detail}
@@ -114,7 +125,7 @@ export function AlertCells({ alert, labels, selection, receipts, narrow }: Alert
             <Holder alert={alert} />
           </span>
         ) : null}
-        {narrow && !quiet && severityOf(alert.severity) !== "info" ? (
+        {narrow && !region && !quiet && severityOf(alert.severity) !== "info" ? (
           <div className={style.actions}>
             <QuickActions alert={alert} />
           </div>
@@ -132,7 +143,7 @@ export function AlertCells({ alert, labels, selection, receipts, narrow }: Alert
             <Ago at={alertSince(alert)} />
           </td>
           <td data-wide className={style.toldCell}>
-            {alert.state === "pending" ? null : <ToldMark alert={alert} receipts={receipts} />}
+            {alert.state === "pending" || region ? null : <ToldMark alert={alert} receipts={receipts} />}
           </td>
         </>
       )}

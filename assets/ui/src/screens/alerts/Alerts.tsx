@@ -4,9 +4,12 @@ import { useMediaQuery } from "@mantine/hooks";
 import { IconBellOff, IconFilterOff, IconUserCheck, IconX } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, Outlet } from "@tanstack/react-router";
+import { lazy, Suspense } from "react";
 import { useTranslation } from "react-i18next";
 import { alerts, firstAlerts, isScoped } from "../../api/queries";
+import { ALL_REGIONS, queryRegions } from "../../api/queryRegions";
 import type { Alerts as AlertPage, AlertState } from "../../api/types";
+import { texts } from "../../app/i18n";
 import { list } from "../../app/search";
 import { useMayChange } from "../../app/session";
 import { useScope } from "../../app/useScope";
@@ -26,6 +29,15 @@ import { AllQuiet } from "./AllQuiet";
 import type { Grouping } from "./group";
 import { type SelectedAlerts, useSelection } from "./useSelection";
 
+const RegionPicker = lazy(async () => {
+  const [module] = await Promise.all([import("../../parts/graphs/RegionPicker"), texts("graphs")]);
+  return { default: module.RegionPicker };
+});
+const RegionWarnings = lazy(async () => {
+  const [module] = await Promise.all([import("../../parts/graphs/RegionWarnings"), texts("graphs")]);
+  return { default: module.RegionWarnings };
+});
+
 const route = getRouteApi("/alerts");
 const states: readonly AlertState[] = ["firing", "pending", "silenced", "inhibited"];
 
@@ -36,11 +48,12 @@ export function Alerts() {
   const usual = useMediaQuery("(max-width: 48em)", undefined, { getInitialValueInEffect: false })
     ? "none"
     : "project";
-  const { q, state, severity, acknowledged, group = usual } = route.useSearch();
+  const { q, state, severity, acknowledged, region, group = usual } = route.useSearch();
   const navigate = route.useNavigate();
-  const query = useQuery(firstAlerts(scope, { q, state, severity, acknowledged }));
+  const query = useQuery(firstAlerts(scope, { q, state, severity, acknowledged, region }));
+  const hasRegions = Boolean(useQuery(queryRegions()).data?.regions.length);
   const selection = useSelection();
-  const filter = (change: Partial<Record<"q" | "state" | "severity" | "acknowledged", string>>) =>
+  const filter = (change: Partial<Record<"q" | "state" | "severity" | "acknowledged" | "region", string>>) =>
     void navigate({
       to: ".",
       search: (before) => ({ ...before, ...change }),
@@ -50,7 +63,10 @@ export function Alerts() {
   const shownStates = states.filter(
     (value) => value === "firing" || facets.state?.[value] || list(state).includes(value),
   );
-  const filtered = [q, state, severity, acknowledged].some((each) => each !== undefined);
+  // "All quiet" vouches for this cluster's alerting, so it fits neither one region nor an incomplete list.
+  const isPartial =
+    region === ALL_REGIONS ? Boolean(query.data?.missing_regions?.length) : region !== undefined;
+  const filtered = isPartial || [q, state, severity, acknowledged].some((each) => each !== undefined);
   const severities = [...new Set([...Object.keys(facets.severity ?? {}), ...list(severity)])].sort(
     (a, b) => severityRank(a) - severityRank(b) || a.localeCompare(b),
   );
@@ -62,6 +78,11 @@ export function Alerts() {
           <SearchBox label={t("alerts.search")} value={q ?? ""} search={(text) => filter({ q: text })} />
         }
       >
+        {hasRegions || region ? (
+          <Suspense>
+            <RegionPicker region={region} choose={(next) => filter({ region: next })} />
+          </Suspense>
+        ) : null}
         <Facets
           label={t("alerts.filter_care")}
           chosen={list(acknowledged)}
@@ -118,6 +139,11 @@ export function Alerts() {
           {t("alerts.missing", { nodes: query.data.missing.join(", ") })}
         </Notice>
       ) : null}
+      {region ? (
+        <Suspense>
+          <RegionWarnings region={region} gaps={query.data} />
+        </Suspense>
+      ) : null}
       <Outside />
       {selection.error ? <ProblemBox error={selection.error} title={t("alerts.care.failed")} /> : null}
       <Selected selection={selection} />
@@ -129,7 +155,7 @@ export function Alerts() {
         ) : query.data.items.length > 0 ? (
           <AlertList
             scope={scope}
-            filter={{ q, state, severity, acknowledged }}
+            filter={{ q, state, severity, acknowledged, region }}
             first={query.data}
             by={group}
             selection={selection}
@@ -143,7 +169,9 @@ export function Alerts() {
             action={
               <Button
                 variant="default"
-                onClick={() => filter({ q: "", state: "", severity: "", acknowledged: "" })}
+                onClick={() =>
+                  filter({ q: "", state: "", severity: "", acknowledged: "", region: undefined })
+                }
               >
                 {t("action.clear_filters")}
               </Button>

@@ -52,7 +52,10 @@ export function useSelection(): SelectedAlerts {
   const current = (): Alert | undefined => {
     const fingerprint = focused();
     const pages = queries.getQueriesData<Alerts>({ queryKey: ["alerts", "list"] });
-    return pages.flatMap(([, page]) => page?.items ?? []).find((alert) => alert.fingerprint === fingerprint);
+    // A region's alert is acknowledged and silenced in that region.
+    return pages
+      .flatMap(([, page]) => page?.items ?? [])
+      .find((alert) => alert.fingerprint === fingerprint && !alert.region);
   };
   const chosen = () =>
     selected.size > 0 ? [...selected.values()] : [current()].filter((alert) => alert !== undefined);

@@ -1,7 +1,7 @@
 /** What can be done with a dashboard besides reading it. */
 import { Button, Menu } from "@mantine/core";
 import { IconDots, IconPencil } from "@tabler/icons-react";
-import { useNavigate } from "@tanstack/react-router";
+import { useNavigate, useSearch } from "@tanstack/react-router";
 import { Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { remove } from "../../api/changes";
@@ -11,6 +11,7 @@ import { boot } from "../../app/boot";
 import { useMayChange, useMayChangeThis, useMaySomewhere } from "../../app/session";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { download } from "../../parts/download";
+import { useGrafanaSource } from "../../parts/graphs/useGrafanaLink";
 import { ButtonLink } from "../../parts/links";
 import { LazyShowOnWall } from "../wall/LazyShowOnWall";
 
@@ -26,6 +27,7 @@ interface ActionsProps {
 export function Actions({ name, title, model, object, print }: ActionsProps) {
   const { t } = useTranslation();
   const navigate = useNavigate();
+  const source = useGrafanaSource(useSearch({ strict: false }).region);
   const mayMake = useMayChange("dashboard");
   const may = useMayChangeThis("dashboard", object?.spec) && object !== undefined;
   const mayLend = useMaySomewhere("developer");
@@ -66,7 +68,9 @@ export function Actions({ name, title, model, object, print }: ActionsProps) {
           {boot.grafana ? (
             <Menu.Item
               component="a"
-              href={address(`/grafana/${object ? "by-name" : "built-in"}/${name}`)}
+              href={address(`/grafana/${object ? "by-name" : "built-in"}/${name}`, {
+                "var-wk_region": source,
+              })}
               target="_blank"
               rel="noreferrer"
             >

@@ -19,9 +19,23 @@ const one = (value: string, metric = {}) => vector([{ metric, value: [1, value] 
 /** The response to the query for scrape intervals. */
 let intervals: [number, unknown];
 
+let regions: object[];
+let union: string;
+
 /** The mocked responses, by request. */
 function respond(url: URL): [number, unknown] {
   const expr = url.searchParams.get("query") ?? "";
+  if (url.pathname.endsWith("/query-regions")) return [200, { own: "centre", union, regions }];
+  if (url.pathname.endsWith("/regions/eu/api/v1/label/job/values")) return [200, { data: ["of-eu"] }];
+  if (expr.startsWith("path")) return [200, one("1", { instance: `${url.pathname} ${expr}` })];
+  if (expr === "partial") {
+    const result = ["centre", "eu"].map((region) => ({
+      metric: { instance: "a:1", region },
+      value: [1, "1"],
+    }));
+    const warnings = ["region us is missing (WK-3090)", "region eu: mon2 is down"];
+    return [200, { ...vector(result), warnings, missing_regions: [{ name: "us", obstacle: "lost" }] }];
+  }
   if (url.pathname.endsWith("/label/job/values")) return [200, { data: ["node", "web"] }];
   if (url.pathname.endsWith("/query_range")) return [200, { data: { result: overTime(expr, url) } }];
   if (expr.includes("timestamp(up)")) return intervals;
@@ -45,6 +59,8 @@ function overTime(expr: string, { searchParams }: URL) {
 afterEach(cleanup);
 beforeEach(() => {
   requests.length = 0;
+  regions = [];
+  union = "ready";
   intervals = [200, vector([])];
   vi.stubGlobal("scrollTo", vi.fn());
   vi.stubGlobal("fetch", async (address: string) => {
@@ -246,5 +262,49 @@ describe("a dashboard on the page", () => {
     expect(requests).not.toContain("query?second");
     await userEvent.click(screen.getByRole("button", { name: "More 1 panel" }));
     expect(await within(await found("Second")).findByText("50 %")).toBeVisible();
+  });
+});
+
+describe("regions on a dashboard", () => {
+  const eu = { name: "eu", title: "Europe", grafana_uid: "wk-region-eu" };
+  const picker = { name: "Region" };
+
+  it("are absent on a cluster without any", async () => {
+    await open({ panels: [panel("bargauge", "Own", "path")] });
+    expect(await screen.findByText("/prometheus/api/v1/query path")).toBeVisible();
+    expect(screen.queryByRole("combobox", picker)).toBeNull();
+  });
+
+  it("get the queries of panels and variables, unless a panel has its own", async () => {
+    regions = [eu];
+    const pinned = { ...panel("bargauge", "Pinned", "path", at(6, 0)), datasource: { uid: "wk-region-us" } };
+    const templating = { list: [{ type: "query", name: "job", query: "label_values(job)" }] };
+    const { show } = await open(
+      { templating, panels: [panel("bargauge", "Chosen", "path $job"), pinned] },
+      { region: "eu" },
+    );
+    expect(await screen.findByText("/prometheus/regions/eu/api/v1/query path of-eu")).toBeVisible();
+    expect(await screen.findByText("/prometheus/regions/us/api/v1/query path")).toBeVisible();
+    await userEvent.selectOptions(screen.getByRole("combobox", picker), "All regions");
+    expect(show).toHaveBeenCalledWith({ region: "_all" });
+  });
+
+  it("are named in legends, and once when they are missing", async () => {
+    regions = [eu];
+    await open({ panels: [panel("bargauge", "All", "partial")] }, { region: "_all" });
+    expect(await screen.findByText("a:1 (eu)")).toBeVisible();
+    const name = "Data from region us is missing. It is not responding. region eu: mon2 is down";
+    expect(screen.getByRole("button", { name })).toBeVisible();
+  });
+
+  it.each([
+    ["_all", "no_thanos", /install Thanos here/],
+    ["_all", "ready", /region eu is missing. Install Thanos there/],
+    ["deleted", "ready", /does not exist/],
+  ])("say what would help for %s when the union is %s", async (region, state, text) => {
+    regions = [{ ...eu, obstacle: "no_thanos" }];
+    union = state;
+    await open({ panels: [] }, { region });
+    expect(await screen.findByText(text)).toBeVisible();
   });
 });

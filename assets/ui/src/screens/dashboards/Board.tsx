@@ -3,11 +3,13 @@
  */
 
 import { useComputedColorScheme } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useCallback, useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import type { Model } from "../../api/dashboards";
 import { useInstanceNames } from "../../api/instanceNames";
 import { type Scope, scopeKeys } from "../../api/queries";
+import { ALL_REGIONS, queryRegions, regionOfSource } from "../../api/queryRegions";
 import { boot } from "../../app/boot";
 import { fixed, intervalOf, type TimeSearch, usualRanges } from "../../app/timeRange";
 import { useScope } from "../../app/useScope";
@@ -16,6 +18,7 @@ import { text } from "../../parts/dashboard/json";
 import { pluginsOf } from "../../parts/dashboard/source";
 import { timeOf } from "../../parts/dashboard/spans";
 import { variablesOf } from "../../parts/dashboard/variables";
+import { RegionNotice, RegionPicker } from "../../parts/graphs/RegionPicker";
 import { TimeRange } from "../../parts/graphs/TimeRange";
 import { PrintHeader } from "../../parts/PrintHeader";
 import { useProblemText } from "../../parts/problemText";
@@ -53,16 +56,22 @@ export function Board({
 }: BoardProps) {
   const { t, i18n } = useTranslation();
   const scope = useScope();
-  const { from, to } = search;
+  const { from, to, region } = search;
+  const regions = useQuery(queryRegions()).data?.regions;
+  const regionOf = useCallback(
+    (source: string | undefined) => regionOfSource(source, regions) ?? region,
+    [regions, region],
+  );
   const time = useMemo(() => (from || to ? { from, to } : timeOf(model)), [from, to, model]);
   const variables = useMemo(() => variablesOf(model), [model]);
   const picked = Object.fromEntries(
     variables.map(({ name }) => [name, pickedOf(search, name) ?? scoped(scope, name)]),
   );
-  const scrape = useScrapeInterval(text(model.project), time);
-  const found = useVariables(variables, picked, time, scrape ?? boot.scrapeSeconds);
+  const scrape = useScrapeInterval(text(model.project), time, region);
+  const found = useVariables(variables, picked, time, scrape ?? boot.scrapeSeconds, regionOf);
   const problem = useProblemText(found.error);
-  const names = useInstanceNames(isBuiltIn);
+  // In a region, the same address may be another machine.
+  const names = useInstanceNames(isBuiltIn && region === undefined);
   const plugins = useMemo(() => pluginsOf(model), [model]);
   const zoom = useCallback(
     (start: number, end: number) => {
@@ -77,6 +86,7 @@ export function Board({
   const shared = useMemo(
     (): Shared => ({
       time,
+      regionOf,
       scrape,
       filters: filtersOf(variables, found.chosens),
       plugins,
@@ -87,13 +97,17 @@ export function Board({
       scheme,
       names,
     }),
-    [time, scrape, variables, found, plugins, zoom, isWhole, isWall, scheme, names],
+    [time, regionOf, scrape, variables, found, plugins, zoom, isWhole, isWall, scheme, names],
   );
   const chosen = variables
     .filter(({ hidden }) => !hidden)
     .map(
       ({ name, label }) =>
         `${label}: ${found.chosens[name]?.texts.map((text) => names.get(text) ?? text).join(", ") ?? "–"}`,
+    );
+  if (region)
+    chosen.unshift(
+      region === ALL_REGIONS ? t("graphs.region.all") : `${t("graphs.region.label")}: ${region}`,
     );
   // The default hour must be explicit: omitting it would mean the dashboard's own range.
   const change = ({ from = `now-${usualRanges[0]}`, to }: TimeSearch) => show({ from, to });
@@ -102,6 +116,7 @@ export function Board({
       <PrintHeader lines={[shortSpan(intervalOf(time, Date.now() / 1000), i18n.language), ...chosen]} />
       {isWall ? null : (
         <div className={style.bar}>
+          <RegionPicker region={region} choose={(next) => show({ region: next })} />
           <VariableBar
             variables={variables}
             chosens={found.chosens}
@@ -113,6 +128,7 @@ export function Board({
           </div>
         </div>
       )}
+      <RegionNotice region={region} withMissing />
       {found.error ? (
         <p className={style.problem} role="alert">
           {t("dashboards.choices_failed")} {problem}

@@ -100,7 +100,7 @@ function Measured({
   const { time, isWall } = useBoard();
   const data = usePanelData(panel, chosens, isNear);
   const [asTable, setAsTable] = useState(false);
-  const inGrafana = useGrafanaLink(data.exprs, time);
+  const inGrafana = useGrafanaLink(data.exprs, time, data.region);
   const change = t(asTable ? "graphs.as_graph" : "graphs.as_table");
   const isTable = panel.drawing === "table";
   const ignored =
@@ -109,7 +109,8 @@ function Measured({
     <>
       <div className={style.head}>
         {head}
-        {ignored ? <Ignored text={ignored} /> : null}
+        {ignored ? <Warning text={ignored} /> : null}
+        {data.warnings.length > 0 ? <Warning text={data.warnings.join(" ")} /> : null}
         {data.missing.length > 0 ? <Missing nodes={data.missing} /> : null}
         <span className={`${style.tools} ${tools ? "" : style.quiet}`}>
           {tools}
@@ -128,7 +129,7 @@ function Measured({
               <Link
                 className={style.tool}
                 to="/explore"
-                search={{ e: [...data.exprs], ...time }}
+                search={{ e: [...data.exprs], region: data.region, ...time }}
                 aria-label={t("graphs.explore")}
                 title={t("graphs.explore")}
               >
@@ -161,8 +162,8 @@ function Measured({
   );
 }
 
-/** The line below the panel may be cut, and a low panel has none. */
-function Ignored({ text }: { text: string }) {
+/** In the heading, since a line below the panel may be cut, and a low panel has none. */
+function Warning({ text }: { text: string }) {
   return (
     <Tooltip multiline maw={360} label={text}>
       <UnstyledButton className={style.tool} aria-label={text}>

@@ -8,6 +8,8 @@ import type { Plugins } from "../../parts/dashboard/source";
 
 export interface Board {
   time: TimeSearch;
+  /** The region that a data source stands for, else the chosen one. */
+  regionOf: (source: string | undefined) => string | undefined;
   /** The scrape interval in seconds; `undefined` until it is known. */
   scrape: number | undefined;
   /** Matchers that are put into every query. */

@@ -1,8 +1,9 @@
 /** A dashboard's URL parameters: its time range, and its variables in Grafana's format. */
-import { longs, type Raw } from "../../app/search";
+import { longs, type Raw, text } from "../../app/search";
 import { type TimeSearch, timeSearch, usualRanges } from "../../app/timeRange";
 
 export interface DashboardSearch extends TimeSearch {
+  region?: string | undefined;
   edit?: true | undefined;
   /** Expressions that become panels. */
   add?: string[] | undefined;
@@ -22,6 +23,7 @@ export function dashboardSearch(raw: Raw): DashboardSearch {
     // Without a range the dashboard's own applies, so the default must stay explicit.
     from: from ?? (raw.from === usual ? usual : undefined),
     to,
+    region: text(raw.region),
     edit: raw.edit === "true" || raw.edit === true ? true : undefined,
     add: longs(raw.add, MOST_ADDED),
   };

@@ -2,16 +2,18 @@
 import { type UseQueryResult, useQueries } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
+import { ALL_REGIONS } from "../../api/queryRegions";
 import { series } from "../../api/series";
 import { valuesAt } from "../../api/values";
 import { boot } from "../../app/boot";
 import { type Interval, intervalOf } from "../../app/timeRange";
 import { type Drawn, drawnOf } from "../../parts/dashboard/drawn";
 import { withMatchers } from "../../parts/dashboard/filters";
-import { type Answered, framesOf } from "../../parts/dashboard/frames";
+import { type Answered, framesOf, legendWithRegion } from "../../parts/dashboard/frames";
 import { type Chosens, inExpr, inText, mentioned } from "../../parts/dashboard/interpolate";
 import type { Panel, Query } from "../../parts/dashboard/panel";
 import { clockOf, ofClock, panelTime } from "../../parts/dashboard/spans";
+import { regionWarnings } from "../../parts/graphs/RegionWarnings";
 import { useBoard } from "./board";
 
 export interface PanelData extends Interval {
@@ -22,6 +24,10 @@ export interface PanelData extends Interval {
   isBusy: boolean;
   /** Nodes whose Prometheus did not answer. */
   missing: readonly string[];
+  /** What is missing from regions. */
+  warnings: readonly string[];
+  /** The region of its first query, for links. */
+  region: string | undefined;
   /** The interpolated expressions, for Explore. */
   exprs: readonly string[];
 }
@@ -30,18 +36,19 @@ interface QueryRequest {
   query: Query;
   expr: string;
   step: number;
+  region: string | undefined;
 }
 
 /** `isSeen`: an off-screen panel sends no queries. */
 export function usePanelData(panel: Panel, chosens: Chosens, isSeen: boolean): PanelData {
-  const { i18n } = useTranslation();
-  const { time: shared, scrape, filters, waiting, names } = useBoard();
+  const { t, i18n } = useTranslation();
+  const { time: shared, regionOf, scrape, filters, waiting, names } = useBoard();
   const time = useMemo(() => panelTime(panel, shared), [panel, shared]);
   const span = intervalOf(time, Date.now() / 1000);
   const requests = panel.queries.map((query): QueryRequest => {
     const clock = clockOf(panel, query, span, scrape ?? boot.scrapeSeconds, chosens);
     const expr = inExpr(query.expr, { ...ofClock(clock), ...chosens });
-    return { query, expr: withMatchers(expr, filters), step: clock.step };
+    return { query, expr: withMatchers(expr, filters), step: clock.step, region: regionOf(query.source) };
   });
   const needed = panel.queries.flatMap(({ expr }) => mentioned(expr));
   const enabled = isSeen && scrape !== undefined && !needed.some((name) => waiting.has(name));
@@ -50,15 +57,19 @@ export function usePanelData(panel: Panel, chosens: Chosens, isSeen: boolean): P
   const ranges = requests.filter(({ query }) => !query.instant);
   // Retrying does not fix an invalid expression.
   const overTime = useQueries({
-    queries: ranges.map(({ expr, step }) => ({ ...series(expr, time, step), enabled, retry: false })),
+    queries: ranges.map(({ expr, step, region }) => ({
+      ...series(expr, time, step, region),
+      enabled,
+      retry: false,
+    })),
     combine: combined,
   });
   const atOnce = useQueries({
-    queries: instants.map(({ expr }) => ({ ...valuesAt(expr, time), enabled })),
+    queries: instants.map(({ expr, region }) => ({ ...valuesAt(expr, time, region), enabled })),
     combine: combined,
   });
 
-  const exprs = JSON.stringify(requests.map(({ expr }) => expr));
+  const exprs = JSON.stringify(requests.map(({ expr, region }) => [expr, region]));
   const title = inText(panel.title, chosens);
   // biome-ignore lint/correctness/useExhaustiveDependencies: `exprs` stands for the queries, answers for what was asked
   const drawn = useMemo(() => {
@@ -75,10 +86,11 @@ export function usePanelData(panel: Panel, chosens: Chosens, isSeen: boolean): P
       if (response) responses.set(query, { ...response, at });
     }
     // In the order of the queries: stacks and the names of joined columns depend on it.
-    const frames = panel.queries.flatMap((query) => {
+    const frames = requests.flatMap(({ query, region }) => {
       const response = responses.get(query);
       if (response === undefined) return [];
-      const legend = query.legend && inText(query.legend, chosens);
+      const own = query.legend && inText(query.legend, chosens);
+      const legend = own && region === ALL_REGIONS ? legendWithRegion(own, response) : own;
       return framesOf({ ...query, legend }, response, panel.queries.length > 1, title, names);
     });
     return drawnOf(panel, frames, chosens, i18n.language);
@@ -86,6 +98,10 @@ export function usePanelData(panel: Panel, chosens: Chosens, isSeen: boolean): P
 
   // An answer ends at a multiple of its step: a coarse one would cut the newest points off the others.
   const [last] = overTime.answers.filter((response) => response !== undefined).sort((a, b) => b.to - a.to);
+  const results = [...overTime.answers, ...atOnce.answers];
+  const warnings = [...ranges, ...instants].flatMap(({ region }, at) =>
+    regionWarnings(t, region, results[at]),
+  );
   return {
     drawn,
     from: last?.from ?? span.from,
@@ -96,9 +112,9 @@ export function usePanelData(panel: Panel, chosens: Chosens, isSeen: boolean): P
       atOnce.retry();
     },
     isBusy: overTime.isOld || atOnce.isOld,
-    missing: [
-      ...new Set([...overTime.answers, ...atOnce.answers].flatMap((response) => response?.missing ?? [])),
-    ],
+    missing: [...new Set(results.flatMap((response) => response?.missing ?? []))],
+    warnings: [...new Set(warnings)],
+    region: requests[0]?.region,
     exprs: requests.map(({ expr }) => expr),
   };
 }

@@ -20,9 +20,13 @@ function intervalsExpr(step: number): string {
  * In seconds: the longest in the project, else in all that the user can see, and at least the cluster's default.
  * `undefined` until it is known.
  */
-export function useScrapeInterval(project: string | undefined, time: TimeSearch): number | undefined {
+export function useScrapeInterval(
+  project: string | undefined,
+  time: TimeSearch,
+  region?: string,
+): number | undefined {
   const { data, isFetched } = useQuery({
-    ...valuesAt(intervalsExpr(boot.scrapeSeconds), time),
+    ...valuesAt(intervalsExpr(boot.scrapeSeconds), time, region),
     refetchInterval: time.to === undefined ? 60_000 : false,
   });
   if (data === undefined) return isFetched ? boot.scrapeSeconds : undefined;

@@ -8,6 +8,7 @@ import { useTranslation } from "react-i18next";
 import { useSession } from "../../app/session";
 import { fixed, intervalOf, written } from "../../app/timeRange";
 import { CopyButton } from "../../parts/Copy";
+import { RegionNotice, RegionPicker } from "../../parts/graphs/RegionPicker";
 import { TimeRange } from "../../parts/graphs/TimeRange";
 import { Page } from "../../parts/Page";
 import style from "./Explore.module.css";
@@ -23,7 +24,7 @@ const route = getRouteApi("/explore");
 
 export function Explore() {
   const { t } = useTranslation();
-  const { e: exprs, view, from, to } = route.useSearch();
+  const { e: exprs, view, region, from, to } = route.useSearch();
   const navigate = route.useNavigate();
   const queries = useQueryClient();
   const user = useSession().session?.user ?? "";
@@ -76,6 +77,7 @@ export function Explore() {
       <div className={style.bar}>
         <TimeRange time={time} change={(next) => show({ from: undefined, to: undefined, ...next })} />
         <Group gap="xs">
+          <RegionPicker region={region} choose={(next) => show({ region: next })} />
           <SegmentedControl
             size="xs"
             aria-label={t("explore.view")}
@@ -89,12 +91,14 @@ export function Explore() {
           <CopyButton value={linkOf} label={t("explore.link")} />
         </Group>
       </div>
+      <RegionNotice region={region} />
       {rows.map((row, at) => (
         <Query
           key={row.id}
           row={row}
           name={t("explore.query", { number: at + 1 })}
           time={time}
+          region={region}
           table={view === "table"}
           change={(text) => setRows(put(row.id, text))}
           run={(text) => run(put(row.id, text))}

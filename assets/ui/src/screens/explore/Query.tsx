@@ -29,6 +29,7 @@ interface QueryProps {
   row: Row;
   name: string;
   time: TimeSearch;
+  region: string | undefined;
   table: boolean;
   change: (text: string) => void;
   run: (text: string) => void;
@@ -36,11 +37,12 @@ interface QueryProps {
   zoom: (from: number, to: number) => void;
 }
 
-export function Query({ row, name, time, table, change, run, remove, zoom }: QueryProps) {
+export function Query({ row, name, time, region, table, change, run, remove, zoom }: QueryProps) {
   const { t } = useTranslation();
-  const writes = useMayChange("rule-group");
+  // Rules read only this cluster.
+  const writes = useMayChange("rule-group") && region === undefined;
   const collects = useMayChange("dashboard");
-  const inGrafana = useGrafanaLink([row.asked], time);
+  const inGrafana = useGrafanaLink([row.asked], time, region);
   const [putting, setPutting] = useState(false);
   return (
     <Card>
@@ -48,6 +50,8 @@ export function Query({ row, name, time, table, change, run, remove, zoom }: Que
         <div className={style.editor}>
           <Suspense fallback={<Loading rows={1} />}>
             <PromqlEditor
+              key={region}
+              region={region}
               value={row.text}
               change={change}
               submit={run}
@@ -77,10 +81,17 @@ export function Query({ row, name, time, table, change, run, remove, zoom }: Que
       ) : (
         <div className={style.answer}>
           {table ? (
-            <ValueTable expr={row.asked} time={time} name={name} />
+            <ValueTable expr={row.asked} time={time} region={region} name={name} />
           ) : (
             <Suspense fallback={<Loading rows={6} />}>
-              <LazyExprGraph title={name} expr={row.asked} time={time} sync="explore" zoom={zoom} />
+              <LazyExprGraph
+                title={name}
+                expr={row.asked}
+                time={time}
+                region={region}
+                sync="explore"
+                zoom={zoom}
+              />
             </Suspense>
           )}
           {writes ? (
@@ -94,7 +105,7 @@ export function Query({ row, name, time, table, change, run, remove, zoom }: Que
               {t("explore.rule")}
             </ButtonLink>
           ) : null}
-          <NotifyMe place={placeOf(row.asked)} size="compact-sm" variant="subtle" />
+          {region ? null : <NotifyMe place={placeOf(row.asked)} size="compact-sm" variant="subtle" />}
           {collects ? (
             <Button
               size="compact-sm"

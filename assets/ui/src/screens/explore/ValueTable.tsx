@@ -8,6 +8,7 @@ import type { Unit } from "../../parts/chart/unit";
 import { inUnit } from "../../parts/chart/unit";
 import { distinguishingLabels } from "../../parts/distinguishingLabels";
 import { unitOfExpr } from "../../parts/graphs/exprUnit";
+import { RegionWarnings } from "../../parts/graphs/RegionWarnings";
 import { LabelChips } from "../../parts/Labels";
 import { Loading } from "../../parts/Loading";
 import { Pager } from "../../parts/Pager";
@@ -19,6 +20,7 @@ import style from "./Explore.module.css";
 interface ValueTableProps {
   expr: string;
   time: TimeSearch;
+  region: string | undefined;
   name: string;
 }
 
@@ -26,9 +28,9 @@ const SIZE = 50;
 /** For a range vector, the number of newest values shown. */
 const VALUES = 10;
 
-export function ValueTable({ expr, time, name }: ValueTableProps) {
+export function ValueTable({ expr, time, region, name }: ValueTableProps) {
   const { t, i18n } = useTranslation();
-  const query = useQuery(valuesAt(expr, time));
+  const query = useQuery(valuesAt(expr, time, region));
   const [page, setPage] = useState(1);
   const samples = useMemo(() => query.data?.samples ?? [], [query.data]);
   const apart = useMemo(() => distinguishingLabels(samples.map(({ labels }) => labels)), [samples]);
@@ -47,6 +49,7 @@ export function ValueTable({ expr, time, name }: ValueTableProps) {
   return (
     <>
       <Stale query={query} title={t("graphs.failed", { title: name })} />
+      <RegionWarnings region={region} gaps={query.data} />
       <p className={style.note}>
         {t("explore.values", { count: samples.length })}
         {time.to === undefined ? null : `, ${absolute(intervalOf(time, 0).to * 1000, i18n.language)}`}

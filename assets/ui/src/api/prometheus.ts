@@ -1,0 +1,11 @@
+/** Where queries go, and what their responses may lack. */
+import type { Schemas } from "./types";
+
+/** `region` is a region's name or `_all`; without one, this cluster is queried. */
+export const queryPath = (path: string, region?: string) =>
+  `/prometheus${region ? `/regions/${encodeURIComponent(region)}` : ""}/api/v1/${path}`;
+
+export interface RegionGaps {
+  missing_regions?: readonly Schemas["MissingRegion"][];
+  warnings?: readonly string[];
+}

@@ -1,0 +1,40 @@
+/** What a result over regions lacks, and what would give the rest. */
+import { Alert } from "@mantine/core";
+import type { TFunction } from "i18next";
+import { useTranslation } from "react-i18next";
+import type { RegionGaps } from "../../api/prometheus";
+import { ALL_REGIONS } from "../../api/queryRegions";
+import type { Schemas } from "../../api/types";
+
+export function missingRegionText(t: TFunction, { name, obstacle }: Schemas["MissingRegion"]): string {
+  return t("graphs.region.missing", { name, reason: t(`graphs.region.obstacle.${obstacle}`) });
+}
+
+export function regionWarnings(t: TFunction, region: string | undefined, gaps: RegionGaps = {}): string[] {
+  const { missing_regions = [], warnings = [] } = gaps;
+  // One cluster's warnings repeat its `missing` nodes, and those with this code repeat `missing_regions`.
+  const others = region === ALL_REGIONS ? warnings.filter((text) => !text.endsWith("(WK-3090)")) : [];
+  return [...missing_regions.map((missing) => missingRegionText(t, missing)), ...new Set(others)];
+}
+
+export function RegionWarnings({
+  region,
+  gaps,
+}: {
+  region: string | undefined;
+  gaps: RegionGaps | undefined;
+}) {
+  const { t } = useTranslation();
+  return <WarningLines lines={regionWarnings(t, region, gaps)} />;
+}
+
+export function WarningLines({ lines }: { lines: readonly string[] }) {
+  if (lines.length === 0) return null;
+  return (
+    <Alert color="yellow" variant="outline" role="status" py="xs" my={4}>
+      {lines.map((line) => (
+        <div key={line}>{line}</div>
+      ))}
+    </Alert>
+  );
+}
