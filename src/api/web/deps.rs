@@ -8,7 +8,7 @@ use watchkeep_access::{self as access, Identity, Visibility};
 use watchkeep_admission::{Admission, authorize::Authorizer};
 use watchkeep_backup::{copies::Copies, job::BackupDeps};
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
-use watchkeep_model::{NodeId, audit, cluster::DeclaredState};
+use watchkeep_model::{NodeId, audit, cluster::DeclaredState, trial::RunTrial};
 use watchkeep_observe::metadata::Metadata;
 use watchkeep_peer::data_key::DataKey;
 use watchkeep_region::Regions;
@@ -87,6 +87,8 @@ pub struct Deps {
     pub data_key: DataKey,
     /// Decrypts a declared secret. Its error is shown to users.
     pub secret_value: SecretValue,
+    /// Tries an exporter's login from a node.
+    pub run_trial: RunTrial,
     /// Downloads for new hosts.
     pub installer: Arc<dyn Installer>,
     /// Accepts uploaded binaries and bundles.

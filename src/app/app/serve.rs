@@ -329,6 +329,7 @@ impl Node {
             }),
             data_key: self.formed.data_key.clone(),
             secret_value: self.notify.secrets.source(),
+            run_trial: self.trials().on_any_node(Arc::clone(&self.transport)),
             installer: Arc::new(OwnProgram::new(
                 Arc::clone(&self.public),
                 self.options.embedded.is_none(),

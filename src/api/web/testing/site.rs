@@ -7,7 +7,13 @@ use std::{any::Any, io, sync::Arc};
 use watchkeep_admission::{Admission, CheckFailure, Checker};
 use watchkeep_base::redact::Secret;
 use watchkeep_egress::outgoing::{Lookup, LookupError};
-use watchkeep_model::{Kind, NodeId, label::Labels, secret::ReadSecretError, spec::RoleName};
+use watchkeep_model::{
+    Kind, NodeId,
+    label::Labels,
+    secret::ReadSecretError,
+    spec::RoleName,
+    trial::{Trial, TrialResult},
+};
 use watchkeep_peer::data_key::DataKey;
 use watchkeep_region::Regions;
 use watchkeep_scope::{Projects, ScopeCache};
@@ -19,6 +25,15 @@ use watchkeep_store::{
 use watchkeep_tsdb::replicas::{LocalBlocks, ReplicaBlocks};
 
 pub const PASSWORD: &str = "correct horse battery";
+
+/// Every server accepts only what begins with [`PASSWORD`].
+fn fake_trial(_: NodeId, trial: &Trial) -> BoxFuture<'static, TrialResult> {
+    let result = match trial.secrets.values().any(|it| it.expose().starts_with(PASSWORD)) {
+        true => TrialResult::Up,
+        false => TrialResult::Failed("Access denied".to_owned()),
+    };
+    std::future::ready(result).boxed()
+}
 
 /// No component is installed, so admission runs only the checks that need none.
 struct NoBuilds;
@@ -112,6 +127,7 @@ pub async fn site_with(
                 Ok(Secret::new(sealed.chars().rev().collect()))
             }
         }),
+        run_trial: Arc::new(fake_trial),
         installer: Arc::new(FakeInstaller),
         upgrades: watchkeep_upgrade::testing::intake(dir.path()),
         blocks: ReplicaBlocks {

@@ -82,6 +82,7 @@ impl Node {
                 ("notify/", self.notify.service()),
                 (watchkeep_tsdb::replicas::METHODS, Arc::new(self.blocks.clone())),
                 (watchkeep_backup::copies::METHODS, Arc::new(self.backups())),
+                (watchkeep_agent::service::trial::METHOD, Arc::new(self.trials())),
                 (keys::METHODS, Arc::new(self.replacer()?)),
             ],
             routes: self
