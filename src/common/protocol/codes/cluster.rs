@@ -410,4 +410,26 @@ pub(super) const PAGES: &[Page] = &[
         "这个 Prometheus 已就绪，但主节点连续 30 秒无法读取它的告警、规则或目标。另一个副本会代替它。如果没有可读取的副本，任何告警都不会结束，几分钟后会触发 `WatchkeepTaskStuck`。",
         "消息中写明了原因。如果是超时，请检查该机器的负载，以及主节点能否访问它的 8421 端口。响应过大说明某条规则产生了非常多的告警。`watchkeep logs prometheus` 会显示程序自身的错误。",
     ),
+    p(
+        "WK-3090",
+        "A region is missing from a query",
+        "The region is lost, too slow, sends too much, or refuses its token. A query over all regions also leaves it out if it lacks Thanos or runs a release before 0.5. Sums are then too low.",
+        "The message says why, and `watchkeep region list` has the details. If the region is slow or sends too much, choose a shorter time or fewer series, or query it alone.",
+    )
+    .zh(
+        "查询结果缺少某个区域",
+        "该区域失联、响应太慢、数据过多，或拒绝了令牌。如果它没有 Thanos 或版本低于 0.5，查询全部区域时也不会包含它。此时求和结果会偏低。",
+        "提示中写明了原因，`watchkeep region list` 会显示详情。如果区域响应慢或数据过多，请缩短时间范围、减少序列，或单独查询该区域。",
+    ),
+    p(
+        "WK-3091",
+        "The regions cannot be queried together",
+        "Thanos joins the series of all regions. It is not installed in this cluster, is not ready, or its result has more than 64 MiB.",
+        "Query one region at a time, or add a bundle with Thanos. If it is installed, see `watchkeep logs thanos_regions`.",
+    )
+    .zh(
+        "无法同时查询全部区域",
+        "全部区域的序列由 Thanos 合并。本集群没有安装它、它尚未就绪，或结果超过了 64 MiB。",
+        "请逐个查询区域，或添加包含 Thanos 的组件包。如果已经安装，请查看 `watchkeep logs thanos_regions`。",
+    ),
 ];
