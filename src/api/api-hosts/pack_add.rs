@@ -119,7 +119,7 @@ async fn monitor(
     batch.puts = new_project.into_iter().chain(own).chain(shared).collect();
     batch.choices = choices(batch.puts.iter().map(Put::key), recipients);
     let has_no_alerts = pack_alerts::withhold(&deps.store, pack, &mut batch.puts)?;
-    if batch.puts.iter().any(|put| put.declared.kind == Kind::RuleGroup) {
+    if !has_no_alerts && batch.puts.iter().any(|put| put.declared.kind == Kind::RuleGroup) {
         batch.rows.push(Record::Added.put(pack));
     }
     if !unknown.is_empty() {

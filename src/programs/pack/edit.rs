@@ -208,6 +208,23 @@ mod tests {
     }
 
     #[test]
+    fn the_rule_for_a_senders_targets_follows_its_form() {
+        let mut sender = Service::of("push", json!({"project": "shop"}), json!({}));
+        assert!(!sender.pack.is_single());
+        for (change, project) in [
+            (json!({"grace": "1h"}), None),
+            (json!({"alert_targets": "true"}), Some("shop")),
+            (json!({"project": "bank"}), Some("bank")),
+            (json!({"alert_targets": "false"}), None),
+        ] {
+            sender.edit(change, json!({})).unwrap();
+            let group = sender.state.get(Kind::RuleGroup, "it-targets");
+            let expr = group.and_then(|it| it.spec["rules"][0]["expr"].as_str());
+            assert_eq!(expr.and_then(|it| it.split('"').nth(1)), project);
+        }
+    }
+
+    #[test]
     fn a_password_stays_until_it_is_replaced_or_its_user_is_cleared() {
         let form =
             json!({"targets": "http://a/", "project": "shop", "user": "ann", "contains": "Hi"});

@@ -163,7 +163,9 @@ impl Pack {
     /// Whether there can be only one service of it: its rules cover everything of its kind, and a second would repeat them.
     #[must_use]
     pub fn is_single(&self) -> bool {
-        self.own.iter().any(|object| object.kind == Kind::RuleGroup)
+        let is_about_one =
+            |group: &Template| group.when.is_some() && group.spec.to_string().contains("${name}");
+        self.own.iter().any(|object| object.kind == Kind::RuleGroup && !is_about_one(object))
     }
 
     /// Whether its form has no host or address that a service could be named after.

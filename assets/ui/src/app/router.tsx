@@ -38,6 +38,7 @@ interface AlertSearch {
   /** `false`: only unacknowledged alerts. */
   acknowledged?: string | undefined;
   group?: Grouping | undefined;
+  region?: string | undefined;
 }
 interface HistorySearch extends ActivityFilter {
   /** The number of the open audit record. */
@@ -90,6 +91,7 @@ const alerts = createRoute({
     severity: search.text(raw.severity),
     acknowledged: search.oneOf(["false", "true"] as const, raw.acknowledged),
     group: search.oneOf(groupings, raw.group),
+    region: search.text(raw.region),
   }),
   // Prefetch while the screen loads, already when the pointer hovers over the link.
   beforeLoad: ({ search, cause }) => {

@@ -432,4 +432,15 @@ pub(super) const PAGES: &[Page] = &[
         "全部区域的序列由 Thanos 合并。本集群没有安装它、它尚未就绪，或结果超过了 64 MiB。",
         "请逐个查询区域，或添加包含 Thanos 的组件包。如果已经安装，请查看 `watchkeep logs thanos_regions`。",
     ),
+    p(
+        "WK-3110",
+        "A secret that is in use has no value",
+        "A channel, a source or another object needs this secret, and fails until it has a value. An export holds no values, so this is usual after applying one to a new cluster.",
+        "Run `watchkeep secret set NAME`, or enter the password again in the form that uses it. `watchkeep get secrets` shows all that have no value.",
+    )
+    .zh(
+        "正在使用的密钥没有值",
+        "某个渠道、数据来源或其他对象需要这个密钥，在设置值之前无法工作。导出的配置不含密钥的值，因此把它应用到新集群后通常会出现这种情况。",
+        "请运行 `watchkeep secret set NAME`，或在使用它的表单中重新输入密码。`watchkeep get secrets` 会标出所有没有值的密钥。",
+    ),
 ];
