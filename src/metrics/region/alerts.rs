@@ -3,7 +3,7 @@
 use super::{client::RegionClient, obstacle::RegionObstacle, watch::Regions};
 use futures_util::future::BoxFuture;
 use serde::Deserialize;
-use serde_json::Value;
+use serde_json::value::RawValue;
 use std::{collections::HashMap, sync::Arc, time::Duration};
 use tokio::{
     sync::Mutex,
@@ -20,7 +20,8 @@ const MAX_AGE: Duration = Duration::from_secs(5);
 /// The alerts of all projects, as the region's API returns them.
 #[derive(Debug, Default)]
 pub struct AlertList {
-    pub items: Vec<Value>,
+    /// As text, since parsed JSON takes many times the memory.
+    pub items: Vec<Box<RawValue>>,
     /// Why there may be more.
     pub obstacle: Option<RegionObstacle>,
 }
@@ -29,7 +30,7 @@ pub(super) type Cache = Mutex<HashMap<Option<Language>, (Instant, Arc<AlertList>
 
 #[derive(Deserialize)]
 struct Page {
-    items: Vec<Value>,
+    items: Vec<Box<RawValue>>,
     next: Option<String>,
 }
 
@@ -68,7 +69,7 @@ async fn cached(client: &RegionClient, language: Option<Language>) -> Arc<AlertL
 async fn fetch(
     client: &RegionClient,
     language: Option<Language>,
-    items: &mut Vec<Value>,
+    items: &mut Vec<Box<RawValue>>,
 ) -> Result<(), RegionObstacle> {
     for offset in (0..MAX_ALERTS).step_by(PAGE_SIZE) {
         let query = format!("limit={PAGE_SIZE}&offset={offset}");

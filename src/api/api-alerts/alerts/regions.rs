@@ -3,12 +3,11 @@
 use super::{Acknowledged, Alert};
 use futures_util::future::join_all;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 use std::collections::HashMap;
 use watchkeep_channel::alert::Fingerprint;
 use watchkeep_health::alert::KnownAlert;
 use watchkeep_model::{Kind, language::Language, spec::Region};
-use watchkeep_region::{MissingRegion, union};
+use watchkeep_region::{MissingRegion, RegionObstacle, union};
 use watchkeep_scope::Projects;
 use watchkeep_web::{
     deps::{Deps, off_runtime},
@@ -45,13 +44,33 @@ impl RegionAlerts {
         off_runtime(move || {
             let mut all = Self::default();
             for ((name, portal), list) in regions.into_iter().zip(lists) {
-                let alerts = list.items.iter().filter_map(|it| adopt(it, &name, &portal, &visible));
-                all.by_fingerprint.extend(alerts.map(|it| (it.fingerprint.clone(), it)));
-                all.missing.extend(list.obstacle.map(|obstacle| MissingRegion { name, obstacle }));
+                let items = list.items.iter().map(|it| adopt(it.get(), &name, &portal, &visible));
+                all.add(&name, items, list.obstacle, &visible);
             }
             all
         })
         .await
+    }
+
+    /// An item that cannot be read makes the region's list incomplete.
+    fn add(
+        &mut self,
+        name: &str,
+        items: impl IntoIterator<Item = Option<Alert>>,
+        mut obstacle: Option<RegionObstacle>,
+        visible: &Projects,
+    ) {
+        for item in items {
+            match item {
+                Some(alert) if visible.holds_labels(&alert.labels) => {
+                    self.by_fingerprint.insert(alert.fingerprint.clone(), alert);
+                }
+                Some(_) => {}
+                None => obstacle = obstacle.or(Some(RegionObstacle::Lost)),
+            }
+        }
+        self.missing
+            .extend(obstacle.map(|obstacle| MissingRegion { name: name.to_owned(), obstacle }));
     }
 
     /// What filters and sorting read of them.
@@ -90,9 +109,9 @@ fn chosen(deps: &Deps, choice: &str) -> Result<Vec<(String, String)>, Problem> {
     Ok(regions.collect())
 }
 
-/// An item of a region's list as the centre shows it, if the client may see it.
-fn adopt(item: &Value, region: &str, portal: &str, visible: &Projects) -> Option<Alert> {
-    let mut alert = Alert::deserialize(item).ok().filter(|it| visible.holds_labels(&it.labels))?;
+/// An item of a region's list as the centre shows it; `None` if it is not an alert.
+fn adopt(item: &str, region: &str, portal: &str, visible: &Projects) -> Option<Alert> {
+    let mut alert: Alert = serde_json::from_str(item).ok()?;
     let fingerprint: Fingerprint = alert.fingerprint.parse().ok()?;
     // The same alert may fire here, and must not be acknowledged in its place.
     alert.fingerprint = format!("{region}/{fingerprint}");
@@ -116,6 +135,17 @@ mod tests {
     use super::*;
     use serde_json::json;
 
+    fn listed(item: &str, project: &str) -> RegionAlerts {
+        let (mut all, visible) = (RegionAlerts::default(), Projects::only([project]));
+        all.add("eu", [adopt(item, "eu", "https://eu", &visible)], None, &visible);
+        all
+    }
+
+    #[test]
+    fn a_region_with_an_unreadable_alert_is_named() {
+        assert_eq!(listed("{}", "shop").missing[0].name, "eu");
+    }
+
     #[test]
     fn an_alert_gets_its_region_and_a_link_and_stays_within_its_project() {
         let item = json!({"fingerprint": "875cf4a25197f6e4", "name": "Down", "state": "silenced",
@@ -123,7 +153,8 @@ mod tests {
             "annotations": {}, "starts_at": "", "updated_at": "", "generator_url": "",
             "receivers": [], "silenced_by": [], "inhibited_by": [], "receipts": [],
             "maintenance": {"title": "The bank moves", "until": ""}});
-        let seen_by = |project: &str| adopt(&item, "eu", "https://eu", &Projects::only([project]));
+        let seen_by =
+            |project: &str| listed(&item.to_string(), project).by_fingerprint.into_values().next();
         assert_eq!(seen_by("bank"), None);
         let alert = seen_by("shop").unwrap();
         let labels = json!({"exported_region": "aws", "project": "shop", "region": "eu"});

@@ -1,6 +1,6 @@
 //! gRPC's framing of messages, and the limits of time and size for reading one source.
 
-use super::messages::{Envelope, Item, Method};
+use super::messages::{Envelope, Item, Method, Outline};
 use crate::{client::QUERY_TIMEOUT, obstacle::RegionObstacle};
 use axum::body::Body;
 use bytes::{Bytes, BytesMut};
@@ -18,6 +18,11 @@ pub(super) const HEADER_BYTES: usize = 5;
 const MAX_MESSAGE_BYTES: usize = 32 << 20;
 /// Thanos Query holds the whole response.
 const MAX_RESPONSE_BYTES: usize = 256 << 20;
+/// Labels and chunks of a series. Each takes at least 2 bytes in a message, and up to 64 when decoded.
+pub(super) const MAX_PARTS: usize = 1 << 19;
+/// Warnings are read back from the end of Query's response, so one source must not crowd out the others.
+pub(super) const MAX_WARNINGS: usize = 8;
+const MAX_WARNING_CHARS: usize = 300;
 const ITEMS_PER_WRITE: usize = 16;
 
 pub(super) type Chunks = BoxStream<'static, Result<Bytes, RegionObstacle>>;
@@ -59,6 +64,7 @@ pub(super) fn read(
         deadline: Instant::now() + QUERY_TIMEOUT,
         buffer: BytesMut::new(),
         n_bytes: 0,
+        n_warnings: 0,
         decoded: Vec::new().into_iter(),
         lacks_end: sender == Sender::Region,
     };
@@ -71,6 +77,7 @@ struct Reader {
     deadline: Instant,
     buffer: BytesMut,
     n_bytes: usize,
+    n_warnings: usize,
     decoded: vec::IntoIter<Item>,
     lacks_end: bool,
 }
@@ -80,6 +87,12 @@ impl Reader {
         loop {
             match self.decoded.next() {
                 Some(Item::End(_)) => self.lacks_end = false,
+                Some(Item::Warning(_)) if self.n_warnings == MAX_WARNINGS => continue,
+                Some(Item::Warning(text)) => {
+                    self.n_warnings += 1;
+                    let text = text.chars().take(MAX_WARNING_CHARS).collect();
+                    return Ok(Some((Item::Warning(text), self)));
+                }
                 Some(item) => return Ok(Some((item, self))),
                 None => {}
             }
@@ -108,6 +121,7 @@ impl Reader {
         let message = self.buffer.split_to(HEADER_BYTES + length).freeze().slice(HEADER_BYTES..);
         let method = match self.sender {
             Sender::Thanos(method) => method,
+            Sender::Region if has_too_many_parts(&message) => return Err(RegionObstacle::TooLarge),
             Sender::Region => Method::Series,
         };
         self.decoded = Item::all_in(method, message).map_err(|_| RegionObstacle::Lost)?.into_iter();
@@ -127,4 +141,8 @@ impl Reader {
         self.buffer.extend_from_slice(&chunk);
         Ok(true)
     }
+}
+
+fn has_too_many_parts(message: &[u8]) -> bool {
+    message.len() > 2 * MAX_PARTS && Outline::n_parts(message).is_none_or(|n| n > MAX_PARTS)
 }

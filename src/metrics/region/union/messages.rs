@@ -208,6 +208,29 @@ impl Series {
     }
 }
 
+/// An [`Envelope`] whose labels and chunks are only counted, which takes no memory.
+#[derive(Clone, PartialEq, Message)]
+pub(super) struct Outline {
+    #[prost(message, optional, tag = "1")]
+    series: Option<SeriesOutline>,
+}
+
+#[derive(Clone, PartialEq, Message)]
+struct SeriesOutline {
+    #[prost(message, repeated, tag = "1")]
+    labels: Vec<()>,
+    #[prost(message, repeated, tag = "2")]
+    chunks: Vec<()>,
+}
+
+impl Outline {
+    /// `None` for an invalid message.
+    pub(super) fn n_parts(message: &[u8]) -> Option<usize> {
+        let series = Self::decode(message).ok()?.series.unwrap_or_default();
+        Some(series.labels.len() + series.chunks.len())
+    }
+}
+
 /// Bytes, since one invalid label must not cost a region all its series.
 #[derive(Clone, PartialEq, Message)]
 pub(super) struct Label {

@@ -1,12 +1,14 @@
 use super::{
     copies::{self, Federation},
     frames::{self, Chunks, Sender},
-    messages::{Call, Item, Label, Method, Series, SeriesRequest},
+    messages::{Call, Envelope, Item, Label, Method, Series, SeriesRequest},
     relabel,
 };
 use crate::RegionObstacle;
 use bytes::Bytes;
 use futures_util::{StreamExt as _, stream};
+use proptest::{collection::vec, prelude::*};
+use prost::Message as _;
 use serde_json::json;
 use tokio::time::Instant;
 use watchkeep_model::{matcher::Matcher, spec::Region};
@@ -95,4 +97,74 @@ async fn a_response_is_limited_in_size_and_time() {
     let began = Instant::now();
     assert_eq!(read(stream::pending().boxed()).await, [Err(RegionObstacle::Slow)]);
     assert_eq!(began.elapsed().as_secs(), 15);
+}
+
+fn response_of(items: &[Item]) -> Vec<u8> {
+    let items = items.iter().cloned().chain([Item::End(true)]);
+    items.flat_map(|item| frames::frame(&Envelope { item: Some(item) }.encode_to_vec())).collect()
+}
+
+fn read_in_parts(bytes: &[u8], size: usize) -> Vec<Result<Item, RegionObstacle>> {
+    let chunks: Vec<_> = bytes.chunks(size).map(|it| Ok(Bytes::copy_from_slice(it))).collect();
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().unwrap();
+    runtime.block_on(read(stream::iter(chunks).boxed()))
+}
+
+#[test]
+fn a_message_that_would_swell_in_memory_is_not_decoded() {
+    let error_of = |n_chunks: usize| {
+        let series = Series { labels: Vec::new(), chunks: vec![Bytes::new(); n_chunks] };
+        read_in_parts(&response_of(&[Item::Series(series)]), 1 << 16).remove(0).err()
+    };
+    assert_eq!(error_of(frames::MAX_PARTS), None);
+    assert_eq!(error_of(frames::MAX_PARTS + 1), Some(RegionObstacle::TooLarge));
+}
+
+#[test]
+fn a_flood_of_warnings_is_cut_and_the_series_stay() {
+    let mut items = vec![Item::Warning("长".repeat(1000)); 100];
+    items.push(series("a=1"));
+    let mut expected = vec![Ok(Item::Warning("长".repeat(300))); frames::MAX_WARNINGS];
+    expected.push(Ok(series("a=1")));
+    assert_eq!(read_in_parts(&response_of(&items), 1 << 16), expected);
+}
+
+fn any_series() -> impl Strategy<Value = Item> {
+    let bytes = || vec(any::<u8>(), 0..20).prop_map(Bytes::from);
+    let label = (bytes(), bytes()).prop_map(|(name, value)| Label { name, value });
+    (vec(label, 0..4), vec(bytes(), 0..4))
+        .prop_map(|(labels, chunks)| Item::Series(Series { labels, chunks }))
+}
+
+proptest! {
+    #[test]
+    fn series_arrive_unchanged_however_the_response_is_split(
+        items in vec(any_series(), 0..8),
+        size in 1_usize..300,
+    ) {
+        let received: Result<Vec<_>, _> =
+            read_in_parts(&response_of(&items), size).into_iter().collect();
+        prop_assert_eq!(received, Ok(items));
+    }
+
+    #[test]
+    fn a_damaged_response_is_read_alike_however_it_is_split(
+        items in vec(any_series(), 0..8),
+        damage in vec((any::<usize>(), any::<u8>()), 1..4),
+        size in 1_usize..300,
+    ) {
+        let mut bytes = response_of(&items);
+        let length = bytes.len();
+        for (at, byte) in damage {
+            bytes[at % length] = byte;
+        }
+        prop_assert_eq!(read_in_parts(&bytes, size), read_in_parts(&bytes, length));
+    }
+
+    #[test]
+    fn a_matcher_finds_a_label_by_its_name_in_the_centre(name in "(exported_){0,3}(region|job)s?") {
+        let shown = relabel::exported(&name).unwrap_or_else(|| name.clone());
+        let select = |name: &str| call(&[format!(r#"{name}="x""#).as_str()]);
+        prop_assert_eq!(relabel::request(&select(&shown)), select(&name));
+    }
 }

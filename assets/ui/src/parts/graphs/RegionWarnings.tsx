@@ -13,7 +13,8 @@ export function missingRegionText(t: TFunction, { name, obstacle }: Schemas["Mis
 export function regionWarnings(t: TFunction, region: string | undefined, gaps: RegionGaps = {}): string[] {
   const { missing_regions = [], warnings = [] } = gaps;
   // One cluster's warnings repeat its `missing` nodes, and those with this code repeat `missing_regions`.
-  const others = region === ALL_REGIONS ? warnings.filter((text) => !text.endsWith("(WK-3090)")) : [];
+  const isRepeated = (text: string) => missing_regions.length > 0 && text.endsWith("(WK-3090)");
+  const others = region === ALL_REGIONS ? warnings.filter((text) => !isRepeated(text)) : [];
   return [...missing_regions.map((missing) => missingRegionText(t, missing)), ...new Set(others)];
 }
 
