@@ -63,10 +63,14 @@ pub(crate) fn routes(mut router: GuardedRouter) -> GuardedRouter {
 }
 
 /// The metrics of the client's projects, with the metadata from their own targets.
-pub(super) async fn own_metrics(deps: &Deps) -> Result<BTreeMap<String, Metric>, Problem> {
+pub(super) async fn own_metrics(
+    deps: &Deps,
+    region: Option<&str>,
+) -> Result<BTreeMap<String, Metric>, Problem> {
+    let destination = region.map_or(Destination::Own(PROMETHEUS.name()), Destination::of_choice);
     let (described, named) = tokio::try_join!(
-        query_data(deps, "/api/v1/metadata", Some("limit_per_metric=1")),
-        query_data(deps, "/api/v1/label/__name__/values", None),
+        query_data(deps, destination, "/api/v1/metadata", Some("limit_per_metric=1")),
+        query_data(deps, destination, "/api/v1/label/__name__/values", None),
     )?;
     Ok(metadata::union(vec![described], vec![named]))
 }
@@ -74,6 +78,7 @@ pub(super) async fn own_metrics(deps: &Deps) -> Result<BTreeMap<String, Metric>,
 /// Sends a confined query to Prometheus, and returns the `data` of the response.
 async fn query_data<T: DeserializeOwned>(
     deps: &Deps,
+    destination: Destination<'_>,
     path: &str,
     query: Option<&str>,
 ) -> Result<T, Problem> {
@@ -83,9 +88,13 @@ async fn query_data<T: DeserializeOwned>(
     }
     let entry = entry(&PROMETHEUS, path, &Method::GET)
         .ok_or_else(|| Problem::internal(format!("{path} does not pass")))?;
-    let call = Call { entry, path, query, form: None };
-    let (_, response) =
-        scoped::forward(deps, Destination::Own(PROMETHEUS.name()), &call, &deps.visible).await?;
+    let (_, response) = if deps.visible.is_all() {
+        let request = replica::get(&format!("{path}?{}", query.unwrap_or_default()));
+        destination.send(deps, &request).await?
+    } else {
+        let call = Call { entry, path, query, form: None };
+        scoped::forward(deps, destination, &call, &deps.visible).await?
+    };
     let read = serde_json::from_slice::<Envelope<T>>(response.body());
     read.map(|response| response.data)
         .map_err(|error| Problem::internal(format!("{path}: {error}")))

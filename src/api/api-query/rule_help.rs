@@ -102,6 +102,8 @@ pub(crate) struct MetricsQuery {
     /// Items at most, 1 to 1000; default 50.
     #[param(value_type = Option<u32>)]
     limit: Option<String>,
+    /// A region's metrics instead of this cluster's, or with `_all` those of all regions as well.
+    region: Option<String>,
 }
 
 /// Metrics that Prometheus has.
@@ -134,10 +136,11 @@ async fn rule_metrics(
     Query(query): Query<MetricsQuery>,
 ) -> Result<axum::Json<RuleMetrics>, Problem> {
     let (_, limit) = list::window(query.limit.as_deref(), None)?;
-    // The metadata of all projects is cached; that of a scope has to be queried.
-    let all = match deps.visible.is_all() {
+    // The metadata of all projects is cached; that of a scope or region has to be queried.
+    let region = query.region.as_deref().filter(|it| !it.is_empty());
+    let all = match deps.visible.is_all() && region.is_none() {
         true => deps.metadata.all(),
-        false => Arc::new(proxy::own_metrics(&deps).await?),
+        false => Arc::new(proxy::own_metrics(&deps, region).await?),
     };
     let q = query.q.as_deref().map(str::trim).unwrap_or_default().to_lowercase();
     let matches = |(name, metric): &(&String, &Metric)| {

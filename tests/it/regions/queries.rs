@@ -144,6 +144,8 @@ async fn selects_by_region(centre: &Site) {
     assert_eq!(data("labels").await, json!(["__name__", "exported_region", "project", "region"]));
     assert_eq!(data("series").await.as_array().unwrap().len(), 3);
     for choice in [ALL, "eu"] {
+        let metrics = format!("/api/v1/rules/metrics?q=orders&region={choice}");
+        assert_eq!(centre.get(&metrics).await.unwrap()["items"][0]["name"], "orders");
         let (status, error) = centre.call("GET", &path(choice, "sum("), Value::Null).await.unwrap();
         assert_eq!(status, 400, "{error}");
     }

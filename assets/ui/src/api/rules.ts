@@ -71,10 +71,10 @@ export const ruleTemplates = () =>
     staleTime: Number.POSITIVE_INFINITY,
   });
 
-export const metrics = (q: string, limit = 50) =>
+export const metrics = (q: string, limit = 50, region?: string) =>
   queryOptions({
-    queryKey: ["metrics", q, limit],
-    queryFn: ({ signal }) => get<Metrics>("/api/v1/rules/metrics", { q, limit }, signal),
+    queryKey: ["metrics", q, limit, region],
+    queryFn: ({ signal }) => get<Metrics>("/api/v1/rules/metrics", { q, limit, region }, signal),
     staleTime: 60_000,
     placeholderData: keepPreviousData,
   });

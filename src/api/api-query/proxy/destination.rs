@@ -35,10 +35,13 @@ impl<'a> Destination<'a> {
     pub(super) fn split(component: &'static str, path: &'a str) -> (Self, &'a str) {
         let rest = path.strip_prefix("/regions/").filter(|_| component == PROMETHEUS.name());
         match rest.and_then(|rest| Some(rest.split_at(rest.find('/')?))) {
-            Some((union::ALL, path)) => (Self::AllRegions, path),
-            Some((name, path)) => (Self::Region(name), path),
+            Some((choice, path)) => (Self::of_choice(choice), path),
             None => (Self::Own(component), path),
         }
+    }
+
+    pub(super) fn of_choice(choice: &'a str) -> Self {
+        if choice == union::ALL { Self::AllRegions } else { Self::Region(choice) }
     }
 
     pub(super) fn serves(self, entry: &Path) -> bool {

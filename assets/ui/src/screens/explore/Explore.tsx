@@ -117,7 +117,9 @@ export function Explore() {
         </Button>
       ) : null}
       <Suspense>
-        {open === "metrics" ? <MetricBrowser close={() => setOpen(undefined)} choose={choose} /> : null}
+        {open === "metrics" ? (
+          <MetricBrowser region={region} close={() => setOpen(undefined)} choose={choose} />
+        ) : null}
         {open === "past" ? (
           <PastQueries close={() => setOpen(undefined)} choose={choose} user={user} />
         ) : null}

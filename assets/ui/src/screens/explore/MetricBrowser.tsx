@@ -15,6 +15,7 @@ import style from "./Explore.module.css";
 import { queryOf } from "./suggest";
 
 interface MetricBrowserProps {
+  region: string | undefined;
   close: () => void;
   choose: (expr: string) => void;
 }
@@ -23,13 +24,13 @@ const SIZE = 50;
 /** The API's page limit. */
 const MOST = 1000;
 
-export function MetricBrowser({ close, choose }: MetricBrowserProps) {
+export function MetricBrowser({ region, close, choose }: MetricBrowserProps) {
   const { t } = useTranslation();
   const scope = useScope();
   const [text, setText] = useState("");
   const [limit, setLimit] = useState(SIZE);
   const [debounced] = useDebouncedValue(text.trim(), 150);
-  const query = useQuery(metrics(debounced, limit));
+  const query = useQuery(metrics(debounced, limit, region));
   const { items = [], total = 0 } = query.data ?? {};
   return (
     <Panel title={t("explore.metrics.title")} close={close}>
