@@ -1,6 +1,6 @@
 //! Sends queries to the Thanos Query over all regions.
 
-use crate::{Replicas, candidates, copy, ready, thanos_query};
+use crate::{Replicas, copy, ready, sorted, thanos_query};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::{Request, Response};
@@ -21,14 +21,17 @@ pub fn warnings(body: &[u8]) -> Vec<String> {
     list.and_then(|it| serde_json::from_value(it).ok()).unwrap_or_default()
 }
 
-/// The response of the first instance that reaches its node. One that does not would report an empty result as a success.
+/// The response of the first instance that is ready and reaches its node. Any other would report an empty result as a success.
 pub fn send<'a>(
     replicas: &'a Replicas,
     state: &'a DeclaredState,
     request: &'a Request<Bytes>,
 ) -> BoxFuture<'a, Option<(NodeId, Response<Bytes>)>> {
     Box::pin(async move {
-        for node in candidates(replicas, REGIONS) {
+        for (is_not_ready, .., node) in sorted(replicas, REGIONS) {
+            if is_not_ready {
+                break;
+            }
             let Ok(response) = replicas.cluster.forward(node, REGIONS, copy(request)).await else {
                 continue;
             };
@@ -44,6 +47,7 @@ fn lacks_source(state: &DeclaredState, node: NodeId, body: &[u8]) -> bool {
     state.members.get(&node).is_some_and(|member| {
         let source = SocketAddr::new(member.address, member.ports.scrape);
         let name = thanos_query::name_in_warnings(source);
-        warnings(body).iter().any(|warning| warning.contains(&name))
+        // A region's own text must not fail the query for all others.
+        warnings(body).iter().any(|it| it.contains(&name) && !it.starts_with("region "))
     })
 }

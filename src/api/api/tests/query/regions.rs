@@ -23,6 +23,8 @@ async fn a_confined_client_learns_the_choices_and_no_address() {
         let error = tenants.get(&path).await.json();
         assert!(error["status"] == "error" && error["code"] == code, "{path}: {error}");
     }
+    let metrics = tenants.get(&format!("/api/v1/rules/metrics?region={name}")).await.json();
+    assert_eq!(metrics["code"], "WK-3090", "{metrics}");
 }
 
 #[tokio::test]
@@ -41,6 +43,16 @@ async fn a_query_over_all_regions_is_confined_and_says_what_is_missing() {
     assert!(String::from_utf8_lossy(sent.body()).contains("shop"));
 
     warn("fetch series for Store Gateway Addr: 10.9.8.7:8422 MinTime: 0");
+    assert_eq!(tenants.get(QUERY).await.json()["code"], "WK-3091");
+    warn("region eu: Addr: 10.9.8.7:8422 MinTime: 0");
+    assert_eq!(tenants.get(QUERY).await.json()["status"], "success");
+}
+
+#[tokio::test]
+async fn the_empty_result_of_a_starting_thanos_is_not_passed_on() {
+    let tenants = Tenants::new().await;
+    let empty = Some((200, r#"{"status":"success","data":[]}"#.to_owned()));
+    tenants.site.cluster.component(1, "thanos_regions", ProcessState::Starting, empty);
     assert_eq!(tenants.get(QUERY).await.json()["code"], "WK-3091");
 }
 
