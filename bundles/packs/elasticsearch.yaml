@@ -81,7 +81,9 @@ shared:
       title: {en: Elasticsearch and OpenSearch, zh: Elasticsearch 和 OpenSearch}
       rules:
         - alert: ElasticsearchDown
-          expr: elasticsearch_scrape_success{collector="cluster-info"} == 0
+          # When a scrape on the nodes times out, the series has no collector. It is still the same alert.
+          expr: &elasticsearch_down >-
+            label_replace(elasticsearch_scrape_success{collector=~"cluster-info|"}, "collector", "cluster-info", "", "") == 0
           for: 2m
           labels: {severity: critical}
           annotations:
@@ -223,6 +225,8 @@ updates:
           elasticsearch_scrape_success{collector="cluster-info"} == 1 unless on (project, instance, exporter)
           elasticsearch_cluster_health_status
         new: *elasticsearch_no_cluster
+      - old: elasticsearch_scrape_success{collector="cluster-info"} == 0
+        new: *elasticsearch_down
 
 tests:
   - name: a healthy node
@@ -239,7 +243,9 @@ tests:
   - name: each rule fires
     interval: 1m
     input_series:
-      - {series: 'elasticsearch_scrape_success{instance="b",collector="cluster-info"}', values: "0x40"}
+      - {series: 'elasticsearch_scrape_success{instance="b",collector="cluster-info"}', values: "0x33 stale"}
+      # Then its scrapes time out.
+      - {series: 'elasticsearch_scrape_success{instance="b"}', values: "_x34 0x6"}
       - {series: 'elasticsearch_scrape_success{instance="c",collector="cluster-info"}', values: "1x40"}
       - {series: 'elasticsearch_cluster_health_status{instance="a",color="red"}', values: "1x40"}
       - {series: 'elasticsearch_cluster_health_status{instance="a",color="yellow"}', values: "1x40"}
