@@ -21,7 +21,8 @@ use watchkeep_base::redact::Secret;
 use watchkeep_model::{
     Kind, Name, Resource,
     cluster::DeclaredState,
-    resource::Key,
+    label::DIMENSIONS,
+    resource::{Declared, Key},
     spec::{Exporter, RoleName},
 };
 use watchkeep_pack::{FormChange, InputValue, Pack};
@@ -131,9 +132,10 @@ async fn edit_service(
     let service = visible_service(&declared, pack, &service)?;
     let secrets = secrets.into_iter().map(|(field, value)| (field, Secret::new(value))).collect();
     let current = objects_of(&declared, pack, service.as_str());
-    let edit = pack
+    let mut edit = pack
         .edit(&service, &current, FormChange { title, values, secrets }, language)
         .map_err(invalid_fields)?;
+    keep_host_labels(&deps.unconfined_state(), &mut edit.puts);
 
     let mut batch = author.request(&format!("changes {service}"));
     if !dry_run {
@@ -179,7 +181,6 @@ async fn edit_service(
     outcome
         .warnings
         .extend(edit.kept.iter().map(|path| format!("{path} was changed by hand, and stays so")));
-    outcome.warnings.extend(inherited_project(&outcome.plan.candidate, &service));
     let logins = match dry_run && try_login {
         true => pack_trial::run(&deps, (pack, &service), &outcome, &edit.values).await,
         false => None,
@@ -187,12 +188,18 @@ async fn edit_service(
     respond(&deps, &service, dry_run, outcome, logins).await
 }
 
-/// A warning for an exporter that has left the host from which it has its project.
-fn inherited_project(state: &DeclaredState, service: &Name) -> Option<String> {
-    let exporter = state.spec::<Exporter>(service.as_str()).filter(|it| it.project.is_none())?;
-    let host = exporter.series_host(None)?;
-    let project = exporter.inherited_labels(None, state).remove("project")?;
-    Some(format!(
-        "{service} has the project {project} from the host {host}: choose that project in its form before you delete the host"
-    ))
+/// Copies the dimensions of the host that an exporter leaves. Setting its `project` instead would give that project's
+/// members its password.
+fn keep_host_labels(state: &DeclaredState, puts: &mut [Declared]) {
+    for exporter in puts.iter_mut().filter(|it| it.kind == Kind::Exporter) {
+        let was_on_host =
+            state.spec::<Exporter>(exporter.name.as_str()).is_some_and(|it| !it.central);
+        let name = exporter.spec["moved_from"].as_str().filter(|_| was_on_host);
+        let Some(host) = name.and_then(|name| state.get(Kind::Host, name)) else { continue };
+        let mut labels = host.labels.clone();
+        labels.retain(|name, _| DIMENSIONS.contains(&name.as_str()));
+        if !labels.is_empty() {
+            exporter.spec["moved_labels"] = labels.into_iter().collect();
+        }
+    }
 }

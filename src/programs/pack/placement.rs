@@ -92,6 +92,7 @@ pub(super) fn keep_identity(before: &Value, after: &mut Value) {
     };
     let has_moved = old.central != new.central || old.hosts != new.hosts;
     let Some(spec) = after.as_object_mut().filter(|_| has_moved) else { return };
+    spec.remove("moved_labels");
     let first = old.series_host(old.hosts.first().map(String::as_str));
     let is_back = first == new.hosts.first().map(String::as_str);
     if old.central != new.central && old.has_one_place() && new.has_one_place() && !is_back {

@@ -206,7 +206,10 @@ fn a_moved_exporter_keeps_its_series_and_its_monitor() {
         let on_host = identity(json!({"hosts": ["db-1"]}), &asks);
         let on_nodes = identity(json!({"central": true}), &asks);
         assert_ne!(on_host, on_nodes);
-        assert_eq!(identity(json!({"central": true, "moved_from": "db-1"}), &asks), on_host);
+        let moved =
+            json!({"central": true, "moved_from": "db-1", "moved_labels": {"project": "shop"}});
+        assert_eq!(identity(moved, &asks), on_host);
+        assert_eq!(identity(json!({"hosts": ["db-1"], "moved_from": "db-2"}), &asks), on_host);
         assert_eq!(identity(json!({"hosts": ["db-1"], "moved_from": ""}), &asks), on_nodes);
     }
 }

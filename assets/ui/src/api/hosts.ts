@@ -90,6 +90,7 @@ export interface ExporterSpec {
   central?: boolean;
   /** Its series keep the labels of this host; empty for the nodes. */
   moved_from?: string | null;
+  moved_labels?: Labels;
   port?: number | null;
   parameters?: Record<string, string>;
   environment?: Record<string, string>;

@@ -36,6 +36,9 @@ pub struct Exporter {
     /// they had there, and its monitor keeps its history.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub moved_from: Option<String>,
+    /// The dimension labels that this host had at the move, so that the host can be deleted. `project` overrides them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub moved_labels: Labels,
     /// Port on the host's loopback; none = a free one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub port: Option<u16>,
@@ -113,7 +116,9 @@ impl Exporter {
     /// The host that its series are named after when it runs on `host`. `None` stands for the nodes.
     #[must_use]
     pub fn series_host<'a>(&'a self, host: Option<&'a str>) -> Option<&'a str> {
-        let first = self.moved_from.as_deref().filter(|_| self.has_one_place());
+        // On one host, it must not carry the name of another.
+        let applies = |first: &&str| self.has_one_place() && (self.central || first.is_empty());
+        let first = self.moved_from.as_deref().filter(applies);
         first.map_or(host, |it| (!it.is_empty()).then_some(it))
     }
 
@@ -122,6 +127,9 @@ impl Exporter {
     #[must_use]
     pub fn inherited_labels(&self, host: Option<&str>, state: &DeclaredState) -> Labels {
         let name = self.series_host(host).filter(|_| self.asks.is_none());
+        if name.is_some() && host.is_none() {
+            return host::dimensions::of_labels(&self.moved_labels, state);
+        }
         let host = name.and_then(|name| state.get(Kind::Host, name));
         host.map(|it| host::dimensions(it, state)).unwrap_or_default()
     }

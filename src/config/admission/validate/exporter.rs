@@ -46,6 +46,14 @@ pub(super) fn check(name: &str, it: &Exporter, state: &DeclaredState, findings: 
     if AGENT_PROGRAMS.contains(&it.program.as_str()) {
         of_agent(it, findings);
     }
+    if it.moved_from.as_ref().is_some_and(|host| !host.is_empty() && host.parse::<Name>().is_err())
+    {
+        findings.spec(
+            "moved_from",
+            Code::BadValue,
+            "must be a host's name, or empty for the nodes",
+        );
+    }
     if it.port == Some(0) {
         findings.spec(
             "port",
@@ -277,6 +285,7 @@ mod tests {
             (json!({"hosts": []}), "spec/hosts"),
             (json!({"matchers": ["role"]}), "spec/matchers/0"),
             (json!({"port": 0}), "spec/port"),
+            (json!({"moved_from": "a:b"}), "spec/moved_from"),
             (json!({"parameters": {"--x": ""}}), "spec/parameters/--x"),
             (
                 json!({"parameters": {"web.listen-address": ":1"}}),

@@ -105,8 +105,9 @@ export function faultsOf(draft: Draft): Faults<Draft> {
   };
 }
 
-/** `asks` stays as it was `before`: the form does not show it. */
-export function specOf(draft: Draft, { asks, moved_from }: Partial<ExporterSpec> = {}): ExporterSpec {
+/** Fields that the form does not show stay as they were `before`. */
+export function specOf(draft: Draft, before: Partial<ExporterSpec> = {}): ExporterSpec {
+  const { asks, moved_from, moved_labels } = before;
   const given = <Value extends object>(name: string, value: Value) =>
     Object.keys(value).length === 0 ? {} : { [name]: value };
   const flags = linesOf(draft.parameters).map(bare);
@@ -127,6 +128,7 @@ export function specOf(draft: Draft, { asks, moved_from }: Partial<ExporterSpec>
       ),
     ),
     ...(typeof moved_from === "string" ? { moved_from } : {}),
+    ...(moved_labels ? { moved_labels } : {}),
     ...(asks ? { asks } : {}),
     ...(draft.project === "" ? {} : { project: draft.project }),
     ...given("labels", pairs(draft.labels)),

@@ -4,7 +4,7 @@ use crate::testing::site;
 use crate::tests::{tenants::*, *};
 use serde_json::json;
 use watchkeep_model::{Kind, spec::RoleName};
-use watchkeep_store::command::Space;
+use watchkeep_store::command::{Change, Space};
 use watchkeep_web::testing::site::*;
 
 const SERVICES: &str = "/api/v1/packs/mysqld/services";
@@ -253,6 +253,36 @@ async fn only_its_own_project_may_use_the_login_of_a_website() {
             .bearer(&operator, "PUT", "/api/v1/targets/shop", json!({"spec": spec}))
             .await;
         assert_eq!(response.status.is_success(), is_allowed, "{}", text(&response));
+    }
+}
+
+#[tokio::test]
+async fn a_monitor_that_moved_to_the_nodes_keeps_the_project_of_its_deleted_host() {
+    let site = site().await;
+    site.put(Kind::Project, "shop", json!({})).await;
+    let host = Change::Put {
+        kind: Kind::Host,
+        name: "db-1".parse().unwrap(),
+        labels: [("project".to_owned(), "shop".to_owned())].into(),
+        spec: json!({"agent": "1".repeat(32), "address": "10.0.0.1"}),
+    };
+    site.state.deps().unwrap().write("system", "seed", Vec::new(), vec![host]).await.unwrap();
+    let (olga, service) = (site.cookie("olga").await, format!("{SERVICES}/mysqld-db-1"));
+    for (method, path, body) in [
+        ("POST", SERVICES, form("db-1")),
+        (
+            "PATCH",
+            service.as_str(),
+            json!({"values": {"central": "true", "address": "10.0.0.1:3306"}}),
+        ),
+        ("DELETE", "/api/v1/hosts/db-1", Value::Null),
+        ("PATCH", service.as_str(), json!({"values": {"user": "ann"}})),
+    ] {
+        let response = site.call(&olga, method, path, body).await;
+        assert!(response.status.is_success(), "{}", text(&response));
+        let all = watchkeep_model::monitor::all(&site.store.state());
+        let monitor = all.iter().find(|it| it.id == "exporter:mysqld-db-1:db-1").unwrap();
+        assert_eq!(monitor.label("project"), "shop", "{method} {path}");
     }
 }
 
