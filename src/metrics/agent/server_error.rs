@@ -44,10 +44,10 @@ pub(super) async fn of(instance: &Instance) -> Option<String> {
     shown(&error, instance)
 }
 
-/// Its first line without secrets, also without a password that was written into an address.
+/// Its first line without secrets, also without the login and the parameters of an address.
 pub(super) fn shown(error: &str, instance: &Instance) -> Option<String> {
     static LOGIN: LazyLock<Option<Regex>> =
-        LazyLock::new(|| Regex::new(r"(://)\S*@|(password=).*").ok());
+        LazyLock::new(|| Regex::new(r#"(://)\S*@|((?i-u:password)=).*|\?[^\s"=]+=[^\s"]*"#).ok());
     let error = redact::scrub(error, &instance.secrets);
     let line = LOGIN.as_ref()?.replace_all(error.lines().next()?, "$1$2");
     Some(line.chars().filter(|c| !c.is_control()).take(MAX_CHARS).collect())
@@ -124,6 +124,7 @@ mod tests {
     #[test]
     fn the_cause_is_read_from_each_format_without_a_login() {
         for (line, expected) in [
+            (r#"level=ERROR err="Get \"http://a/s?auto&key=k\": EOF""#, r#"Get "http://a/s": EOF"#),
             (NGINX, "expected 200 response, got 401"),
             (r#"time="1" level=error msg="Redis INFO err: NOAUTH""#, "Redis INFO err: NOAUTH"),
             (r#"level=ERROR err="status 401: <html>\n<head>""#, "status 401: <html>"),
