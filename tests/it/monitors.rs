@@ -137,6 +137,8 @@ async fn monitor_redis_from_the_node(site: &Site) {
     let refusal = monitor("mistyped").unwrap_err();
     assert!(refusal.contains("WRONGPASS"), "{refusal}");
     monitor(PASSWORD).unwrap();
+    let hint = site.cli(&["logs", "cache"]).unwrap_err();
+    assert!(hint.contains("central/logs/exporter-cache.log"), "{hint}");
     assert!(!site.nodes[0].config.data().join("trial").exists());
 }
 

@@ -202,6 +202,14 @@ async fn first_node(client: &Client, component: &str) -> Result<String, Stop> {
     match found {
         Some(found) => Ok(text(found, "node")),
         None => {
+            let path = format!("/api/v1/exporters/{}", encode_segment(component));
+            if client.get(&path, &[]).await.is_ok_and(|it| it["spec"]["central"] == true) {
+                return Err(Stop::Failed(anyhow::anyhow!(
+                    "the log of an exporter may hold its password, so it stays on the nodes: \
+                     central/logs/exporter-{component}.log in the data directory. \
+                     `watchkeep monitor list --wide` shows why a monitor is down"
+                )));
+            }
             let mut known: Vec<String> = components.iter().map(|c| text(c, "name")).collect();
             known.push("watchkeep".to_owned());
             known.sort();
