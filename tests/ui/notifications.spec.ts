@@ -245,7 +245,8 @@ test("by keyboard alone: to the alerts, down the list, a silence prefilled from 
   await expect(page.locator("a[data-row]").first()).toBeVisible();
   await page.keyboard.press("j");
   await expect(page.locator("a[data-row]").first()).toBeFocused();
-  const name = await page.locator("a[data-row]").first().textContent();
+  const link = new URL((await page.locator("a[data-row]").first().getAttribute("href")) ?? "", page.url());
+  const { name } = await (await page.request.get(`/api/v1${link.pathname}`)).json();
   await page.keyboard.press("x");
   await expect(page.getByText("1 alert is selected")).toBeVisible();
   await page.keyboard.press("?");
