@@ -106,7 +106,7 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/prometheus/api/v1/label/{name}/values": {
+    "/prometheus/regions/{region}/api/v1/label/{name}/values": {
         parameters: {
             query?: never;
             header?: never;
@@ -114,7 +114,7 @@ export interface paths {
             cookie?: never;
         };
         /** Query API of a healthy prometheus, read-only. */
-        get: operations["prometheus_get_api_v1_label_name_values"];
+        get: operations["prometheus_get_regions_region_api_v1_label_name_values"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1891,6 +1891,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/query-regions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The regions that queries can choose. */
+        get: operations["query_regions"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/receipts": {
         parameters: {
             query?: never;
@@ -3139,6 +3156,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/store-api/{method}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Thanos' Store API over plain HTTP, for the centre of this cluster. The token must see all projects. */
+        post: operations["store_api"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/targets": {
         parameters: {
             query?: never;
@@ -4056,7 +4090,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** All instances of all services. */
+        /** All instances of all services, except those that were registered through the catalogue. */
         get: operations["agent_services"];
         put?: never;
         post?: never;
@@ -4083,6 +4117,40 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/catalog/deregister": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Deregister a service, or a node with all its services. Only targets that were registered through `/v1` are deleted. */
+        put: operations["catalog_deregister"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agent/service/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** One instance. */
+        get: operations["agent_service"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/catalog/nodes": {
         parameters: {
             query?: never;
@@ -4100,15 +4168,32 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/agent/service/{id}": {
+    "/v1/catalog/register": {
         parameters: {
             query?: never;
             header?: never;
             path?: never;
             cookie?: never;
         };
-        /** One instance. */
-        get: operations["agent_service"];
+        get?: never;
+        /** Register a service on a node, or change the node's address. The service becomes a target. */
+        put: operations["catalog_register"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/catalog/node/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The instances on one host. */
+        get: operations["catalog_node"];
         put?: never;
         post?: never;
         delete?: never;
@@ -4363,6 +4448,147 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/prometheus/api/v1/label/{name}/values": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Query API of a healthy prometheus, read-only. */
+        get: operations["prometheus_get_api_v1_label_name_values"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/prometheus/regions/{region}/api/v1/query": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Query API of a healthy prometheus, read-only. */
+        get: operations["prometheus_get_regions_region_api_v1_query"];
+        put?: never;
+        /** Query API of a healthy prometheus, read-only. */
+        post: operations["prometheus_post_regions_region_api_v1_query"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/prometheus/regions/{region}/api/v1/query_range": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Query API of a healthy prometheus, read-only. */
+        get: operations["prometheus_get_regions_region_api_v1_query_range"];
+        put?: never;
+        /** Query API of a healthy prometheus, read-only. */
+        post: operations["prometheus_post_regions_region_api_v1_query_range"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/prometheus/regions/{region}/api/v1/query_exemplars": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Query API of a healthy prometheus, read-only. */
+        get: operations["prometheus_get_regions_region_api_v1_query_exemplars"];
+        put?: never;
+        /** Query API of a healthy prometheus, read-only. */
+        post: operations["prometheus_post_regions_region_api_v1_query_exemplars"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/prometheus/regions/{region}/api/v1/series": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Query API of a healthy prometheus, read-only. */
+        get: operations["prometheus_get_regions_region_api_v1_series"];
+        put?: never;
+        /** Query API of a healthy prometheus, read-only. */
+        post: operations["prometheus_post_regions_region_api_v1_series"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/prometheus/regions/{region}/api/v1/labels": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Query API of a healthy prometheus, read-only. */
+        get: operations["prometheus_get_regions_region_api_v1_labels"];
+        put?: never;
+        /** Query API of a healthy prometheus, read-only. */
+        post: operations["prometheus_post_regions_region_api_v1_labels"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/prometheus/regions/{region}/api/v1/metadata": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Query API of a healthy prometheus, read-only. */
+        get: operations["prometheus_get_regions_region_api_v1_metadata"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/prometheus/regions/{region}/api/v1/status/buildinfo": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Query API of a healthy prometheus, read-only. */
+        get: operations["prometheus_get_regions_region_api_v1_status_buildinfo"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/alertmanager/api/v2/alerts/groups": {
         parameters: {
             query?: never;
@@ -4516,7 +4742,7 @@ export interface components {
             ending?: boolean;
             /** @description RFC 3339: its first failed check, if that was before `starts_at`. */
             failing_since?: string | null;
-            /** @description Alertmanager's fingerprint of its labels. */
+            /** @description Alertmanager's fingerprint of its labels; `REGION/FINGERPRINT` for an alert of a region. */
             fingerprint: string;
             /** @description The link to the rule's expression, as Prometheus wrote it. */
             generator_url: string;
@@ -4536,6 +4762,7 @@ export interface components {
             receipts: components["schemas"]["Receipt"][];
             /** @description Names of the receivers it is routed to. */
             receivers: string[];
+            region?: components["schemas"]["AlertRegion"] | null;
             /** @description The label `severity`; may be empty. */
             severity: string;
             /** @description Ids of the silences that match it. */
@@ -4629,10 +4856,18 @@ export interface components {
             /** @description The display name. */
             title?: string;
         };
+        /** @description The region in which an alert fires. */
+        AlertRegion: {
+            name: string;
+            /** @description The alert's page in the region's portal. */
+            url: string;
+        };
         /** @description A page of alerts. */
         Alerts: components["schemas"]["Page_Alert"] & {
             /** @description Ids of nodes whose Alertmanager did not respond. */
             missing: string[];
+            /** @description The chosen regions whose alerts are missing or incomplete. */
+            missing_regions?: components["schemas"]["MissingRegion"][];
             /** @description How many visible alerts lie outside the requested scope. */
             outside: number;
         };
@@ -4655,6 +4890,8 @@ export interface components {
             index?: string | null;
             /** @description Alerts whose recipients change; only in a dry run. */
             notified: components["schemas"]["NotifiedLine"][];
+            /** @description The stored secrets of the batch whose values still have to be set. */
+            secrets_without_value?: string[];
             /** @description Alerts that the batch sets up and that would reach nobody. */
             unrouted?: components["schemas"]["UnroutedLine"][];
             /** @description What could not be checked. */
@@ -4845,6 +5082,34 @@ export interface components {
             /** @description The display name. */
             title: string;
         };
+        /** @description What to remove. Field names are read in any case. */
+        CatalogDeregistration: {
+            /** @description Without `ServiceID`, nothing is removed. */
+            CheckID?: string | null;
+            /** @description The machine's name; required. Alone, it removes all its services. */
+            Node?: string | null;
+            /** @description Removes only this service. */
+            ServiceID?: string | null;
+        };
+        /** @description A host with its instances. */
+        CatalogNode: {
+            Node: components["schemas"]["HealthNode"];
+            /** @description By id. */
+            Services: {
+                [key: string]: components["schemas"]["AgentService"];
+            };
+        };
+        /** @description A node, usually with one service. Field names are read in any case. */
+        CatalogRegistration: {
+            /** @description The machine's address, and that of its services that have none. */
+            Address?: string | null;
+            /** @description The machine's name; required. */
+            Node?: string | null;
+            /** @description `Service` (its name), `ID`, `Address`, `Port`, `Tags` and `Meta`. */
+            Service?: Record<string, never> | null;
+            /** @description Keeps the address of a node that exists. */
+            SkipNodeUpdate?: boolean | null;
+        };
         /** @description An instance as the catalogue has it. */
         CatalogService: {
             /** @description The host's address. */
@@ -4869,6 +5134,13 @@ export interface components {
             /** Format: int32 */
             ServicePort: number;
             ServiceTags: string[];
+        };
+        /** @description What a server must allow, so that the nodes can read it. Empty for a client that may not declare exporters. */
+        CentralAccess: {
+            /** @description Commands or configuration for the server; `${user}` stands for the field `user`. May be empty. */
+            account: string;
+            /** @description Of all nodes, since a Prometheus can move to any of them. */
+            addresses: string[];
         };
         /** @description What happens to one object. */
         ChangeLine: {
@@ -5654,6 +5926,14 @@ export interface components {
             en: string;
             zh: string;
         };
+        /** @description One node's attempt to log in. */
+        LoginTrial: {
+            /** @description The exporter's own words, or why it was not run. */
+            detail: string;
+            /** @description `up`, `partial` (up, but with an error), `failed` or `untried`. */
+            finding: string;
+            node: string;
+        };
         /** @description What a machine used, from 0 to 1; none without data. */
         MachineLoad: {
             /** Format: double */
@@ -5855,6 +6135,11 @@ export interface components {
         };
         /** @enum {string} */
         MessageSeverity: "critical" | "warning" | "info";
+        /** @description A region whose data is missing from a response, or incomplete. */
+        MissingRegion: {
+            name: string;
+            obstacle: components["schemas"]["RegionObstacle"];
+        };
         /** @description One thing that is watched. */
         Monitor: {
             /** @description What is scraped or probed; for an exporter, the host that runs it. */
@@ -6056,6 +6341,8 @@ export interface components {
         };
         /** @description The result of adding or changing a service, or of its dry run. */
         MonitorOutcome: components["schemas"]["Applied"] & {
+            /** @description With `try_login`, for an exporter on the nodes: the result from each node that would run it. */
+            logins?: components["schemas"]["LoginTrial"][] | null;
             /** @description Its id. */
             service: string;
         };
@@ -6106,6 +6393,8 @@ export interface components {
             };
             /** @description The display name, in any script. */
             title?: string;
+            /** @description In a dry run: the nodes try to log in, if they are to run the exporter. */
+            try_login?: boolean;
             /** @description What was filled in, by field: a text, or a list of texts. */
             values?: Record<string, never>;
         };
@@ -6271,6 +6560,7 @@ export interface components {
             lost?: components["schemas"]["RegionLost"] | null;
             /** @description Name of the `region`. */
             name: string;
+            obstacle?: components["schemas"]["RegionObstacle"] | null;
             state: components["schemas"]["RegionState"];
             /** @description The display name; may be empty. */
             title: string;
@@ -6451,6 +6741,7 @@ export interface components {
         PackLine: {
             /** @description What its metrics show. */
             about: string;
+            central?: components["schemas"]["CentralAccess"] | null;
             /** @description Its built-in dashboard; none if a dashboard is declared with the first service. */
             dashboard?: string | null;
             /** @description The form. */
@@ -6508,7 +6799,7 @@ export interface components {
                 ending?: boolean;
                 /** @description RFC 3339: its first failed check, if that was before `starts_at`. */
                 failing_since?: string | null;
-                /** @description Alertmanager's fingerprint of its labels. */
+                /** @description Alertmanager's fingerprint of its labels; `REGION/FINGERPRINT` for an alert of a region. */
                 fingerprint: string;
                 /** @description The link to the rule's expression, as Prometheus wrote it. */
                 generator_url: string;
@@ -6528,6 +6819,7 @@ export interface components {
                 receipts: components["schemas"]["Receipt"][];
                 /** @description Names of the receivers it is routed to. */
                 receivers: string[];
+                region?: components["schemas"]["AlertRegion"] | null;
                 /** @description The label `severity`; may be empty. */
                 severity: string;
                 /** @description Ids of the silences that match it. */
@@ -7072,6 +7364,23 @@ export interface components {
             /** @description It was already accepted with the same idempotency key, and is not sent again. */
             repeated: boolean;
         };
+        /** @description A region that can be queried below `/prometheus/regions/NAME`. */
+        QueryRegion: {
+            /** @description The uid of its data source in Grafana. */
+            grafana_uid: string;
+            name: string;
+            obstacle?: components["schemas"]["RegionObstacle"] | null;
+            /** @description The display name; may be empty. */
+            title: string;
+        };
+        /** @description What a query can choose besides this cluster. */
+        QueryRegions: {
+            /** @description The label `region` of this cluster's series in a query over all regions. */
+            own: string;
+            /** @description By name. */
+            regions: components["schemas"]["QueryRegion"][];
+            union: components["schemas"]["UnionState"];
+        };
         /** @description An alert, an instant, and changes to assume. */
         Question: {
             /** @description RFC 3339; none = now. */
@@ -7349,6 +7658,11 @@ export interface components {
             /** @description The version of its binary. */
             version: string;
         };
+        /**
+         * @description Why a region's data is missing or incomplete.
+         * @enum {string}
+         */
+        RegionObstacle: "lost" | "token" | "confined" | "too_old" | "no_thanos" | "slow" | "too_large";
         /**
          * @description Whether a region responds.
          * @enum {string}
@@ -7706,6 +8020,8 @@ export interface components {
             };
             /** @description The display name. */
             title?: string | null;
+            /** @description In a dry run: the nodes try to log in, if they are to run the exporter. */
+            try_login?: boolean;
             values?: Record<string, never>;
         };
         /** @description The form of a service, read back from its objects. */
@@ -8091,6 +8407,8 @@ export interface components {
         Synced: components["schemas"]["Applied"] & {
             /** @description Listed hosts that have not enrolled. Their entries apply when the list is sent again after that. */
             missing: string[];
+            /** @description Listed objects that the source did not create, and so never deletes. `adopt=true` takes them over. */
+            not_owned?: string[];
             /**
              * @description Fields that users have changed and that are kept (`host/db-1/labels/environment`), and rule groups and dashboards
              *     that do not belong to the source (`rule-group/disks`).
@@ -8338,6 +8656,11 @@ export interface components {
          * @enum {string}
          */
         Tried: "document" | "keys" | "secret" | "connect" | "bind" | "search";
+        /**
+         * @description Whether all regions can be queried at once.
+         * @enum {string}
+         */
+        UnionState: "ready" | "starting" | "no_thanos";
         /**
          * @description Why a person cannot be notified.
          * @enum {string}
@@ -9182,6 +9505,10 @@ export interface components {
             /** Format: date-time */
             updated: string;
             by: string;
+            observed?: {
+                /** @description Its value has been set. */
+                has_value: boolean;
+            };
         };
         SecretPage: {
             items: components["schemas"]["SecretResource"][];
@@ -9772,6 +10099,15 @@ export interface components {
              *     have the object's name as `instance`.
              */
             central?: boolean;
+            /**
+             * @description The host that it ran on first; empty for the nodes. While it runs in one place, its series keep the labels that
+             *     they had there, and its monitor keeps its history.
+             */
+            moved_from?: string | null;
+            /** @description The dimension labels that this host had at the move, so that the host can be deleted. `project` overrides them. */
+            moved_labels?: {
+                [key: string]: string;
+            };
             /**
              * Format: uint16
              * @description Port on the host's loopback; none = a free one.
@@ -12890,7 +13226,7 @@ export interface operations {
             };
         };
     };
-    prometheus_get_api_v1_label_name_values: {
+    prometheus_get_regions_region_api_v1_label_name_values: {
         parameters: {
             query?: {
                 "match[]"?: string[];
@@ -12900,6 +13236,7 @@ export interface operations {
             };
             header?: never;
             path: {
+                region: string;
                 name: string;
             };
             cookie?: never;
@@ -13021,6 +13358,8 @@ export interface operations {
                 severity?: string;
                 /** @description `true`: only acknowledged ones; `false`: only the others that are firing. */
                 acknowledged?: string;
+                /** @description A region's alerts instead of this cluster's, or with `_all` those of all regions as well. */
+                region?: string;
                 /** @description Only this department. */
                 department?: string;
                 /** @description Only this project. */
@@ -14413,6 +14752,8 @@ export interface operations {
                 source: string;
                 /** @description `true`: removes the objects that the source listed before and no longer lists. */
                 prune?: string;
+                /** @description `true`: the source takes over the listed objects that exist but are not its own, and overwrites the listed fields. */
+                adopt?: string;
                 /** @description The percentage of its objects that one list may remove; default 20. If it removes more, nothing is written. */
                 max_removed?: number;
                 /** @description `true`: reports what would happen, and writes nothing. */
@@ -16080,6 +16421,8 @@ export interface operations {
                 source: string;
                 /** @description `true`: removes the objects that the source listed before and no longer lists. */
                 prune?: string;
+                /** @description `true`: the source takes over the listed objects that exist but are not its own, and overwrites the listed fields. */
+                adopt?: string;
                 /** @description The percentage of its objects that one list may remove; default 20. If it removes more, nothing is written. */
                 max_removed?: number;
                 /** @description `true`: reports what would happen, and writes nothing. */
@@ -19657,6 +20000,44 @@ export interface operations {
             };
         };
     };
+    query_regions: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As this node sees them */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["QueryRegions"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     receipts: {
         parameters: {
             query?: {
@@ -21403,6 +21784,8 @@ export interface operations {
                 source: string;
                 /** @description `true`: removes the objects that the source listed before and no longer lists. */
                 prune?: string;
+                /** @description `true`: the source takes over the listed objects that exist but are not its own, and overwrites the listed fields. */
+                adopt?: string;
                 /** @description The percentage of its objects that one list may remove; default 20. If it removes more, nothing is written. */
                 max_removed?: number;
                 /** @description `true`: reports what would happen, and writes nothing. */
@@ -22027,6 +22410,8 @@ export interface operations {
                 q?: string;
                 /** @description Items at most, 1 to 1000; default 50. */
                 limit?: number;
+                /** @description A region's metrics instead of this cluster's, or with `_all` those of all regions as well. */
+                region?: string;
             };
             header?: never;
             path?: never;
@@ -24650,6 +25035,61 @@ export interface operations {
             };
         };
     };
+    store_api: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description `Info`, `Series`, `LabelNames` or `LabelValues` */
+                method: string;
+            };
+            cookie?: never;
+        };
+        /** @description The method's request */
+        requestBody: {
+            content: {
+                "application/x-protobuf": string;
+            };
+        };
+        responses: {
+            /** @description Messages, framed as in gRPC */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": unknown;
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     list_target: {
         parameters: {
             query?: {
@@ -24718,6 +25158,8 @@ export interface operations {
                 source: string;
                 /** @description `true`: removes the objects that the source listed before and no longer lists. */
                 prune?: string;
+                /** @description `true`: the source takes over the listed objects that exist but are not its own, and overwrites the listed fields. */
+                adopt?: string;
                 /** @description The percentage of its objects that one list may remove; default 20. If it removes more, nothing is written. */
                 max_removed?: number;
                 /** @description `true`: reports what would happen, and writes nothing. */
@@ -28002,6 +28444,98 @@ export interface operations {
             };
         };
     };
+    catalog_deregister: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["CatalogDeregistration"];
+            };
+        };
+        responses: {
+            /** @description `true`, also if there was nothing to remove */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": boolean;
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+        };
+    };
+    agent_service: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the instance */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The instance */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AgentService"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+        };
+    };
     catalog_nodes: {
         parameters: {
             query?: {
@@ -28045,25 +28579,81 @@ export interface operations {
             };
         };
     };
-    agent_service: {
+    catalog_register: {
         parameters: {
             query?: never;
             header?: never;
-            path: {
-                /** @description Id of the instance */
-                id: string;
-            };
+            path?: never;
             cookie?: never;
         };
-        requestBody?: never;
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["CatalogRegistration"];
+            };
+        };
         responses: {
-            /** @description The instance */
+            /** @description `true` */
             200: {
                 headers: {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["AgentService"];
+                    "application/json": boolean;
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+        };
+    };
+    catalog_node: {
+        parameters: {
+            query?: {
+                /** @description `X-Consul-Index` of the last response */
+                index?: string;
+                /** @description How long to wait for a change: `5m` */
+                wait?: string;
+            };
+            header?: never;
+            path: {
+                /** @description Name of the node */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description `null` if there is no such node */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CatalogNode"] | null;
                 };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
@@ -28922,6 +29512,615 @@ export interface operations {
                 content: {
                     "application/problem+json": components["schemas"]["Problem"];
                     "text/plain": unknown;
+                };
+            };
+        };
+    };
+    prometheus_get_api_v1_label_name_values: {
+        parameters: {
+            query?: {
+                "match[]"?: string[];
+                start?: string;
+                end?: string;
+                limit?: string;
+            };
+            header?: never;
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As the program answers */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+        };
+    };
+    prometheus_get_regions_region_api_v1_query: {
+        parameters: {
+            query: {
+                query: string;
+                time?: string;
+                timeout?: string;
+                limit?: string;
+                lookback_delta?: string;
+                stats?: string;
+            };
+            header?: never;
+            path: {
+                region: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As the program answers */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+        };
+    };
+    prometheus_post_regions_region_api_v1_query: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                region: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/x-www-form-urlencoded": {
+                    query: string;
+                    time?: string;
+                    timeout?: string;
+                    limit?: string;
+                    lookback_delta?: string;
+                    stats?: string;
+                };
+            };
+        };
+        responses: {
+            /** @description As the program answers */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+        };
+    };
+    prometheus_get_regions_region_api_v1_query_range: {
+        parameters: {
+            query: {
+                query: string;
+                start?: string;
+                end?: string;
+                step?: string;
+                timeout?: string;
+                limit?: string;
+                lookback_delta?: string;
+                stats?: string;
+            };
+            header?: never;
+            path: {
+                region: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As the program answers */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+        };
+    };
+    prometheus_post_regions_region_api_v1_query_range: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                region: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/x-www-form-urlencoded": {
+                    query: string;
+                    start?: string;
+                    end?: string;
+                    step?: string;
+                    timeout?: string;
+                    limit?: string;
+                    lookback_delta?: string;
+                    stats?: string;
+                };
+            };
+        };
+        responses: {
+            /** @description As the program answers */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+        };
+    };
+    prometheus_get_regions_region_api_v1_query_exemplars: {
+        parameters: {
+            query: {
+                query: string;
+                start?: string;
+                end?: string;
+            };
+            header?: never;
+            path: {
+                region: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As the program answers */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+        };
+    };
+    prometheus_post_regions_region_api_v1_query_exemplars: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                region: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/x-www-form-urlencoded": {
+                    query: string;
+                    start?: string;
+                    end?: string;
+                };
+            };
+        };
+        responses: {
+            /** @description As the program answers */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+        };
+    };
+    prometheus_get_regions_region_api_v1_series: {
+        parameters: {
+            query: {
+                "match[]": string[];
+                start?: string;
+                end?: string;
+                limit?: string;
+            };
+            header?: never;
+            path: {
+                region: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As the program answers */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+        };
+    };
+    prometheus_post_regions_region_api_v1_series: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                region: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/x-www-form-urlencoded": {
+                    "match[]": string[];
+                    start?: string;
+                    end?: string;
+                    limit?: string;
+                };
+            };
+        };
+        responses: {
+            /** @description As the program answers */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+        };
+    };
+    prometheus_get_regions_region_api_v1_labels: {
+        parameters: {
+            query?: {
+                "match[]"?: string[];
+                start?: string;
+                end?: string;
+                limit?: string;
+            };
+            header?: never;
+            path: {
+                region: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As the program answers */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+        };
+    };
+    prometheus_post_regions_region_api_v1_labels: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                region: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/x-www-form-urlencoded": {
+                    "match[]"?: string[];
+                    start?: string;
+                    end?: string;
+                    limit?: string;
+                };
+            };
+        };
+        responses: {
+            /** @description As the program answers */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+        };
+    };
+    prometheus_get_regions_region_api_v1_metadata: {
+        parameters: {
+            query?: {
+                metric?: string;
+                limit?: string;
+                limit_per_metric?: string;
+            };
+            header?: never;
+            path: {
+                region: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As the program answers */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+        };
+    };
+    prometheus_get_regions_region_api_v1_status_buildinfo: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                region: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As the program answers */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
                 };
             };
         };
