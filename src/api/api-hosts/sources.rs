@@ -18,6 +18,7 @@ use watchkeep_admission::{
     authorize::plain_jobs,
     kept_fault::{self, KeptFault},
     sync::{CONFINED_PREFIX, Changes, SourceObject, SyncRecord, changes, may_remove},
+    sync_export::{self, SourceRecord},
 };
 use watchkeep_base::clock::now;
 use watchkeep_discovery::rows::{self, HELD};
@@ -239,7 +240,7 @@ struct Comparison {
     /// The number of objects that the source had until now.
     total: usize,
     changes: Changes,
-    /// The changes to the source's records.
+    /// The changes to the source's records, and to those of the sources that it adopts from.
     rows: Vec<Change>,
     /// Scrape jobs that its targets need.
     jobs: Vec<Put>,
@@ -268,10 +269,12 @@ impl Comparison {
         let adopted = if adopt { std::mem::take(&mut adoptable) } else { BTreeMap::new() };
         let not_owned =
             adoptable.keys().filter(|_| kind != Kind::Host).map(Name::to_string).collect();
+        let former_owners = sync_export::owners(&deps.store, kind, &adopted)?;
         records.extend(adopted.clone());
         let changes = changes(kind, &state, &records, &list, prune).with_adopted(adopted);
         let rows = rows::record_changes(&prefix, &changes.known);
         let rows = rows.map_err(|error| Problem::internal(error.to_string()))?;
+        let rows = former_owners.into_iter().map(SourceRecord::delete).chain(rows).collect();
         let jobs = plain_jobs::missing(&state, &changes.puts);
         Ok(Self {
             scope_suffix,

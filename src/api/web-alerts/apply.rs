@@ -19,7 +19,6 @@ use watchkeep_access::{
 };
 use watchkeep_admission::{FieldError, Request, sync_export::SourceRecord};
 use watchkeep_model::{Kind, spec::RoleName};
-use watchkeep_store::command::Change;
 use watchkeep_web::{
     change::{self, Author},
     context::INDEX,
@@ -75,29 +74,22 @@ async fn apply(
         let pruned = batch::prune(&deps.state(), selector, &batch)?;
         batch.deletes.extend(pruned);
     }
-    let mut base = author.request("applied");
-    base.rows.extend(restored(&deps, &author.identity, records));
     let batch = Request {
         puts: batch.puts,
         deletes: batch.deletes,
         choices: batch.choices,
         partial,
-        ..base
+        source_records: permitted(&author.identity, records),
+        ..author.request("applied")
     };
     apply_batch(&deps, &author, batch, parse_errors, dry_run).await
 }
 
-/// Gives new objects back to their sources, as far as the client could have sent those lists itself.
-fn restored(deps: &Deps, identity: &Identity, records: Vec<SourceRecord>) -> Vec<Change> {
-    let state = deps.unconfined_state();
+/// The records of lists that the client could have sent itself.
+fn permitted(identity: &Identity, records: Vec<SourceRecord>) -> Vec<SourceRecord> {
     let is_operator = identity.access.is_everywhere(RoleName::Operator);
     let own = policy::writable(&identity.access, Kind::Target, Ownership::Projects);
-    records
-        .into_iter()
-        .filter(|it| state.get(it.object.kind, it.object.name.as_str()).is_none())
-        .filter(|it| is_operator || it.is_within(&own))
-        .map(SourceRecord::put)
-        .collect()
+    records.into_iter().filter(|it| is_operator || it.is_within(&own)).collect()
 }
 
 /// A request that changes something, with its body.

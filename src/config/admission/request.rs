@@ -3,6 +3,7 @@
 use super::{
     document::Positions,
     recipients::{Choice, Subject},
+    sync_export::SourceRecord,
 };
 use std::collections::BTreeSet;
 use watchkeep_model::{
@@ -54,6 +55,8 @@ pub struct Request {
     pub choices: Vec<(Subject, Choice)>,
     /// Private rows written together with it, when something is written at all.
     pub rows: Vec<Change>,
+    /// Each is stored only if this request creates its object.
+    pub source_records: Vec<SourceRecord>,
     /// Secrets among `puts` that get a new value in `rows`. They count as changed, also if their spec does not.
     pub new_values: BTreeSet<Key>,
     /// Those of `puts` whose content comes from the product, not from the author, who needs no right for them.

@@ -59,6 +59,29 @@ impl SourceRecord {
     pub fn put(self) -> Change {
         Change::PutRow(Space::Source, self.row_key.into(), json!(self.record).to_string().into())
     }
+
+    #[must_use]
+    pub fn delete(self) -> Change {
+        Change::DeleteRow(Space::Source, self.row_key.into())
+    }
+}
+
+/// The records by which any source may delete one of these objects. Blocking.
+///
+/// # Errors
+/// The store cannot be read.
+pub fn owners(
+    store: &Store,
+    kind: Kind,
+    objects: &BTreeMap<Name, SyncRecord>,
+) -> Result<Vec<SourceRecord>, StoreError> {
+    if objects.is_empty() {
+        return Ok(Vec::new());
+    }
+    let records = stored(store, |it| {
+        it.record.made && it.object.kind == kind && objects.contains_key(&it.object.name)
+    })?;
+    Ok(records.into_values().flatten().collect())
 }
 
 /// The stored records that `is_wanted` selects, by object. Blocking.

@@ -13,6 +13,7 @@ use watchkeep_admission::{
     Action, Request,
     kept_fault::{self, KeptFault},
     sync::{Changes, changes, may_remove},
+    sync_export,
 };
 use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain};
 use watchkeep_egress::outgoing::Guard;
@@ -174,8 +175,12 @@ impl Puller {
         let read = tokio::task::spawn_blocking(move || {
             let mut known = rows::known(&store, &rows::prefix(&name_copy, Kind::Target))?;
             let state = store.state();
-            let adopted =
+            let mut adopted =
                 if known.is_empty() { list::orphans(&name_copy, &state) } else { BTreeMap::new() };
+            // A target that a list has adopted still has this source's label.
+            for owner in sync_export::owners(&store, Kind::Target, &adopted)? {
+                adopted.remove(&owner.object.name);
+            }
             known.extend(adopted.clone());
             let count = known.len();
             let list =

@@ -63,6 +63,10 @@ pub(super) fn command(
         let key = disabled_row(object.key.name.as_str());
         Change::PutRow(Space::Credential, key, request.at.to_string().into())
     }));
+    let is_created =
+        |key: &Key| changed.contains(key) && state.get(key.kind, key.name.as_str()).is_none();
+    let records = request.source_records.iter().filter(|it| is_created(&it.object));
+    changes.extend(records.map(|it| it.clone().put()));
     changes.extend(request.rows.iter().cloned());
     Some(Command {
         request: request.request,

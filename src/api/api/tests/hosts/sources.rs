@@ -251,8 +251,8 @@ async fn a_consul_source_sends_its_filters_and_its_token() {
     assert_eq!(*requests.lock().unwrap(), BTreeSet::from(expected.map(str::to_owned)));
 }
 
-async fn apply_yaml(site: &Site, token: &str, yaml: String) {
-    let request = Request::builder().method("POST").uri("/api/v1/apply");
+async fn apply_yaml(site: &Site, token: &str, query: &str, yaml: String) {
+    let request = Request::builder().method("POST").uri(format!("/api/v1/apply{query}"));
     let request = request.header("authorization", format!("Bearer {token}"));
     let request = request.header("content-type", "application/yaml");
     let response = send(&site.router, request.body(Body::from(yaml)).unwrap()).await;
@@ -279,7 +279,7 @@ async fn an_export_gives_targets_back_to_their_source_and_keeps_manual_changes()
     ] {
         let (new, olga) = shop().await;
         let token = create_token(&new, "ci", RoleName::Operator, &scope).await;
-        apply_yaml(&new, &token, export.clone()).await;
+        apply_yaml(&new, &token, "", export.clone()).await;
         let next = new.call(&olga, "PUT", TARGETS, list_of(&["db", "web"], "a:2")).await;
         assert_eq!(addresses(&new), expected, "{}", text(&next));
     }
@@ -298,4 +298,32 @@ async fn a_list_names_the_targets_of_others_and_adopts_them_on_request() {
     assert_eq!(adopted.json()["not_owned"], Value::Null);
     site.call(&olga, "PUT", TARGETS, list_of(&["db"], "a:2")).await;
     assert_eq!(addresses(&site), [r#"db "a:2""#, r#"own "a:1""#]);
+}
+
+#[tokio::test]
+async fn a_source_does_not_own_the_name_of_a_refused_target() {
+    let (old, olga) = shop().await;
+    old.put(Kind::Project, "bank", json!({})).await;
+    let mut list = list_of(&["db", "web"], "a:1");
+    list["items"][1]["spec"]["project"] = json!("bank");
+    old.call(&olga, "PUT", TARGETS, list).await;
+    let export = text(&old.call(&olga, "GET", "/api/v1/export?kind=target", Value::Null).await);
+
+    let (new, olga) = shop().await;
+    let token = create_token(&new, "ci", RoleName::Operator, &[]).await;
+    apply_yaml(&new, &token, "?partial=true", export).await;
+    assert_eq!(addresses(&new), [r#"db "a:1""#]);
+    new.put(Kind::Target, "web", target("web", "mine:1")["spec"].clone()).await;
+    new.call(&olga, "PUT", TARGETS, list_of(&["db"], "a:2")).await;
+    assert_eq!(addresses(&new), [r#"db "a:2""#, r#"web "mine:1""#]);
+}
+
+#[tokio::test]
+async fn the_former_source_does_not_prune_an_adopted_target() {
+    let (site, olga) = shop().await;
+    site.call(&olga, "PUT", TARGETS, list_of(&["db", "web"], "a:1")).await;
+    let adopt = "/api/v1/targets?source=netbox&adopt=true";
+    site.call(&olga, "PUT", adopt, list_of(&["web"], "a:1")).await;
+    site.call(&olga, "PUT", TARGETS, list_of(&["db"], "a:2")).await;
+    assert_eq!(addresses(&site), [r#"db "a:2""#, r#"web "a:1""#]);
 }
