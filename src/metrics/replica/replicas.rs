@@ -28,6 +28,13 @@ pub struct Replicas {
 }
 
 impl Replicas {
+    /// The nodes that have reported lately.
+    #[must_use]
+    pub fn live_nodes(&self) -> Vec<NodeId> {
+        let nodes = self.cluster.nodes();
+        nodes.iter().filter(|it| it.age_ms < RECENT_MS).map(|it| it.status.id).collect()
+    }
+
     /// The instances of one component.
     pub(crate) fn of_one(&self, component: &'static str) -> Vec<Replica> {
         let nodes = self.cluster.nodes();

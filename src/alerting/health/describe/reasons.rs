@@ -11,7 +11,8 @@ use std::{
     time::Duration,
 };
 use watchkeep_model::{
-    UnixMs, cluster::DeclaredState, dependency, label::Labels, language::Language, monitor::Monitor,
+    NodeId, UnixMs, cluster::DeclaredState, dependency, label::Labels, language::Language,
+    monitor::Monitor,
 };
 use watchkeep_pack::{PROBE_SUCCESS, Packs};
 use watchkeep_replica::Replicas;
@@ -38,9 +39,10 @@ pub(super) async fn add(
     failures: Vec<Failure<'_>>,
 ) {
     let packs = Packs::of(state);
+    let live_nodes = describer.replicas.live_nodes();
     let mut probes: BTreeMap<Option<UnixMs>, Vec<Failure<'_>>> = BTreeMap::new();
     for failure in failures {
-        if let Some(detail) = failure.reported_detail(&describer.store, state) {
+        if let Some(detail) = failure.reported_detail(&describer.store, state, &live_nodes) {
             let summary = failure.annotations.entry("summary".to_owned()).or_default();
             *summary = with_detail(failure.language, summary, Some(&detail));
         } else if failure.is_of_probe(&packs) {
@@ -82,15 +84,20 @@ impl Failure<'_> {
     }
 
     /// What a job, a sender or an exporter has reported. Only its latest report is kept.
-    fn reported_detail(&self, store: &Store, state: &DeclaredState) -> Option<String> {
+    fn reported_detail(
+        &self,
+        store: &Store,
+        state: &DeclaredState,
+        live_nodes: &[NodeId],
+    ) -> Option<String> {
         let of_job = |failure| job_detail(store, state, (self.monitor, failure), self.language);
         match (self.name(), self.at) {
             ("JobFailed", None) => of_job(ProbeFailure::JobFailed(1.0)),
             ("JobLate", None) => of_job(ProbeFailure::JobLate),
             ("SenderRefused", None) => refusal(store, state, self.monitor),
-            ("WatchkeepExporterDown", None) => exit_error(store, state, self.monitor),
+            ("WatchkeepExporterDown", None) => exit_error(store, state, live_nodes, self.monitor),
             (name, None) if Packs::of(state).iter().any(|it| it.monitor.alert == name) => {
-                server_error(store, state, self.monitor)
+                server_error(store, state, live_nodes, self.monitor)
             }
             _ => None,
         }

@@ -225,12 +225,13 @@ pub(super) fn reason(
     let quoted = status.alerts.iter().find(|it| it.annotations.get("summary") == Some(&text));
     let text = quoted.map_or(text, |it| alert(it, texts, language).summary);
     let (state, monitor) = (deps.unconfined_state(), &*status.entry.monitor);
+    let live_nodes = || deps.replicas().live_nodes();
     let detail = match status.reason {
         Reason::ProbeFailed(failure) => {
             job_detail(&deps.store, &state, (monitor, failure), language)
         }
-        Reason::ServerUnreachable => server_error(&deps.store, &state, monitor),
-        Reason::ScrapeFailed => exit_error(&deps.store, &state, monitor),
+        Reason::ServerUnreachable => server_error(&deps.store, &state, &live_nodes(), monitor),
+        Reason::ScrapeFailed => exit_error(&deps.store, &state, &live_nodes(), monitor),
         _ => None,
     };
     with_detail(language, &text, detail.as_deref())
