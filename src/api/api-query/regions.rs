@@ -50,6 +50,7 @@ pub(crate) struct QueryRegions {
 pub(crate) enum UnionState {
     Ready,
     Starting,
+    Failing,
     NoThanos,
 }
 
@@ -86,6 +87,7 @@ async fn query_regions(ScopedDeps(deps): ScopedDeps) -> Json<QueryRegions> {
     let regions = regions.collect();
     let union = match (all_regions::is_ready(&deps.replicas()), has_thanos(&deps)) {
         (true, _) => UnionState::Ready,
+        (false, _) if all_regions::has_failed(&deps.replicas()) => UnionState::Failing,
         (false, true) => UnionState::Starting,
         (false, false) => UnionState::NoThanos,
     };

@@ -1,6 +1,6 @@
 //! Sends queries to the Thanos Query over all regions.
 
-use crate::{Replicas, copy, ready, sorted, thanos_query};
+use crate::{Replicas, copy, ready, replicas::RECENT_MS, sorted, thanos_query};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::{Request, Response};
@@ -12,6 +12,14 @@ use watchkeep_render::thanos::REGIONS;
 #[must_use]
 pub fn is_ready(replicas: &Replicas) -> bool {
     ready(replicas, REGIONS).is_some()
+}
+
+/// Whether it has failed on a live node. The error stays through each new start, until it is ready.
+#[must_use]
+pub fn has_failed(replicas: &Replicas) -> bool {
+    let nodes = replicas.cluster.nodes();
+    let live = nodes.iter().filter(|it| it.age_ms < RECENT_MS);
+    live.flat_map(|it| &it.status.components).any(|it| it.name == REGIONS && it.error.is_some())
 }
 
 /// The warnings of a response.

@@ -299,6 +299,7 @@ describe("regions on a dashboard", () => {
 
   it.each([
     ["_all", "no_thanos", /install Thanos here/],
+    ["_all", "failing", /Thanos has failed/],
     ["_all", "ready", /region eu is missing. Install Thanos there/],
     ["deleted", "ready", /does not exist/],
   ])("say what would help for %s when the union is %s", async (region, state, text) => {

@@ -72,3 +72,18 @@ async fn the_store_api_needs_thanos_and_a_token_for_all_projects() {
     assert_eq!(status(&centre, "RemoteWrite").await, 400);
     assert_eq!(status(&confined, "Series").await, 403);
 }
+
+#[tokio::test]
+async fn a_thanos_that_cannot_start_is_failing_until_one_is_ready() {
+    let tenants = Tenants::new().await;
+    let cluster = &tenants.site.cluster;
+    let union = async || tenants.get("/api/v1/query-regions").await.json()["union"].clone();
+    cluster.component(1, "thanos_query", ProcessState::Ready, None);
+    cluster.component(1, "thanos_regions", ProcessState::Starting, None);
+    assert_eq!(union().await, "starting");
+    cluster.nodes.lock().unwrap().last_mut().unwrap().status.components[0].error =
+        Some("address already in use".to_owned());
+    assert_eq!(union().await, "failing");
+    cluster.component(2, "thanos_regions", ProcessState::Ready, None);
+    assert_eq!(union().await, "ready");
+}
