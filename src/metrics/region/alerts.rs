@@ -44,7 +44,7 @@ impl Regions {
             let client = self.client(&self.store.state(), name);
             let obstacle = match client {
                 Ok(_) if self.is_unreachable(name) => RegionObstacle::Lost,
-                Ok((_, client)) => return cached(&client, language).await,
+                Ok((_, client)) => return cached(&client, language, self.obstacle(name)).await,
                 Err(error) => error.into(),
             };
             Arc::new(AlertList { items: Vec::new(), obstacle: Some(obstacle) })
@@ -52,7 +52,12 @@ impl Regions {
     }
 }
 
-async fn cached(client: &RegionClient, language: Option<Language>) -> Arc<AlertList> {
+/// `polled` is the obstacle of the last poll. A confined token gets a partial list without an error.
+pub(super) async fn cached(
+    client: &RegionClient,
+    language: Option<Language>,
+    polled: Option<RegionObstacle>,
+) -> Arc<AlertList> {
     let mut cache = client.alerts.lock().await;
     cache.retain(|_, (fetched, _)| fetched.elapsed() < MAX_AGE);
     if let Some((_, list)) = cache.get(&language) {
@@ -60,7 +65,8 @@ async fn cached(client: &RegionClient, language: Option<Language>) -> Arc<AlertL
     }
     let mut items = Vec::new();
     let result = timeout(TIMEOUT, fetch(client, language, &mut items)).await;
-    let obstacle = result.unwrap_or(Err(RegionObstacle::Slow)).err();
+    let confined = polled.filter(|it| *it == RegionObstacle::Confined);
+    let obstacle = result.unwrap_or(Err(RegionObstacle::Slow)).err().or(confined);
     let list = Arc::new(AlertList { items, obstacle });
     cache.insert(language, (Instant::now(), Arc::clone(&list)));
     list

@@ -36,6 +36,7 @@ pub struct Alerts {
 pub struct Figures {
     /// The region's own cluster name.
     pub cluster: String,
+    pub cluster_id: String,
     pub quorum: bool,
     /// Sorted by name.
     pub nodes: Vec<Node>,
@@ -58,6 +59,8 @@ struct Status {
 
 #[derive(Deserialize)]
 struct Cluster {
+    #[serde(default)]
+    id: String,
     name: String,
     quorum: bool,
 }
@@ -81,13 +84,22 @@ pub(super) async fn fetch(
         client.read::<Status>("/api/v1/status", ""),
         timeout(list_timeout, client.read::<List>("/api/v1/alerts", &alerts)),
         timeout(list_timeout, client.read::<List>("/api/v1/receipts", &receipts)),
-        timeout(list_timeout, client.store_api(union::INFO, Bytes::new())),
+        timeout(list_timeout, probe_store_api(client)),
     );
     let (alerts, receipts) = (alerts.ok().and_then(Result::ok), receipts.ok().and_then(Result::ok));
     let obstacle = store.ok().and_then(Result::err);
     // One failed request is no reason to leave out a region whose status has arrived.
     let obstacle = obstacle.filter(|it| !matches!(it, RegionObstacle::Lost | RegionObstacle::Slow));
     Ok(Figures { obstacle, ..combine(status?, alerts, receipts) })
+}
+
+/// Reads the token's scope first, since the region would audit each refusal.
+async fn probe_store_api(client: &RegionClient) -> Result<(), RegionObstacle> {
+    let session = client.read::<Value>("/api/v1/session", "").await;
+    if session.is_ok_and(|it| it.get("everywhere").is_some_and(Value::is_null)) {
+        return Err(RegionObstacle::Confined);
+    }
+    client.store_api(union::INFO, Bytes::new()).await.map(drop)
 }
 
 fn combine(status: Status, alerts: Option<List>, receipts: Option<List>) -> Figures {
@@ -102,6 +114,7 @@ fn combine(status: Status, alerts: Option<List>, receipts: Option<List>) -> Figu
     });
     Figures {
         cluster: status.cluster.name,
+        cluster_id: status.cluster.id,
         quorum: status.cluster.quorum,
         nodes: status.nodes,
         n_faults: status.faults.len(),

@@ -1,6 +1,7 @@
 //! The region client against servers on loopback.
 
 use super::{
+    alerts,
     client::{ClientSettings, RegionClient},
     error::ErrorKind,
     figures::fetch,
@@ -95,4 +96,27 @@ async fn a_region_without_the_store_api_is_too_old() {
     let live = server().await;
     let response = client(&[live], TOKEN, &[live]).store_api("Info", bytes::Bytes::new()).await;
     assert_eq!(response.err(), Some(RegionObstacle::TooOld));
+}
+
+#[tokio::test]
+async fn a_confined_token_is_noticed_without_a_refusal_and_its_alerts_are_partial() {
+    for (everywhere, of_queries, of_alerts) in [
+        (None, RegionObstacle::Confined, Some(RegionObstacle::Confined)),
+        // The server has no Store API, so this shows that it was requested.
+        (Some("viewer"), RegionObstacle::TooOld, None),
+    ] {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let live = listener.local_addr().unwrap();
+        let status = r#"{"cluster": {"name": "eu", "quorum": true}, "nodes": []}"#;
+        let app = Router::new()
+            .route("/api/v1/status", get(status))
+            .route("/api/v1/session", get(json!({"everywhere": everywhere}).to_string()))
+            .route("/api/v1/alerts", get(r#"{"items": [{}]}"#));
+        tokio::spawn(async move { axum::serve(listener, app).await });
+        let client = client(&[live], TOKEN, &[live]);
+        let polled = fetch(&client, Duration::from_secs(30)).await.unwrap().obstacle;
+        assert_eq!(polled, Some(of_queries));
+        let list = alerts::cached(&client, None, polled).await;
+        assert_eq!((list.items.len(), list.obstacle), (1, of_alerts));
+    }
 }

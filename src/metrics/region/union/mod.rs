@@ -3,6 +3,7 @@
 mod copies;
 mod frames;
 mod messages;
+mod origins;
 mod relabel;
 mod server;
 mod sources;
@@ -21,6 +22,7 @@ use copies::Federation;
 use frames::{Chunks, Items, Sender};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use messages::Item;
+use origins::Origins;
 use std::{future::ready, sync::Arc};
 use watchkeep_model::{Kind, NodeId, cluster::DeclaredState};
 use watchkeep_peer::cluster::Cluster;
@@ -57,14 +59,17 @@ impl Union {
         let state = self.regions.store.state();
         let names = state.of(Kind::Region).map(|it| it.name.as_str());
         let names: Vec<&str> = names.filter(|name| call.selects(LABEL, name)).collect();
-        let mut all: Vec<Items> = names.iter().map(|name| self.read_region(name, call)).collect();
+        let own = own_name(&state);
+        let origins = Origins::new(&own, &state.meta.cluster_id, self.regions.observations());
+        let request = |name: &str| origins.confine(name, relabel::request(call));
+        let mut all: Vec<Items> =
+            names.iter().map(|name| self.read_region(name, call, request(name))).collect();
         if let Some(totals) = copies::totals_request(call, &names) {
             let items = sources::read(&*self.cluster, self.me, &state, totals);
             all.push(items.filter_map(|item| ready(copies::as_original(item))).boxed());
         }
-        let own = own_name(&state);
         if call.selects(LABEL, &own) {
-            let (items, call) = (self.read_own(&state, relabel::request(call)), call.clone());
+            let (items, call) = (self.read_own(&state, request(&own)), call.clone());
             all.push(items.map(move |item| relabel::result(&call, &own, item)).boxed());
         }
         stream::select_all(all).boxed()
@@ -83,9 +88,9 @@ impl Union {
         items.filter(move |item| ready(!copies::is_copy(&federations, item))).boxed()
     }
 
-    fn read_region(&self, name: &str, call: &Call) -> Items {
+    fn read_region(&self, name: &str, call: &Call, request: Call) -> Items {
         let (name, call) = (name.to_owned(), call.clone());
-        let response = send(Arc::clone(&self.regions), name.clone(), relabel::request(&call));
+        let response = send(Arc::clone(&self.regions), name.clone(), request);
         let items = frames::read(stream::once(response).try_flatten().boxed(), Sender::Region);
         let items = items.map(move |item| match item {
             Ok(item) => relabel::result(&call, &name, item),

@@ -2,16 +2,17 @@ use super::{
     copies::{self, Federation},
     frames::{self, Chunks, Sender},
     messages::{Call, Envelope, Item, Label, Method, Series, SeriesRequest},
+    origins::Origins,
     relabel,
 };
-use crate::RegionObstacle;
+use crate::{RegionObstacle, figures::Figures, state::RegionObservation};
 use bytes::Bytes;
 use futures_util::{StreamExt as _, stream};
 use proptest::{collection::vec, prelude::*};
 use prost::Message as _;
 use serde_json::json;
 use tokio::time::Instant;
-use watchkeep_model::{matcher::Matcher, spec::Region};
+use watchkeep_model::{UnixMs, matcher::Matcher, spec::Region};
 
 /// From `name=value name=value`.
 fn series(labels: &'static str) -> Item {
@@ -167,4 +168,21 @@ proptest! {
         let select = |name: &str| call(&[format!(r#"{name}="x""#).as_str()]);
         prop_assert_eq!(relabel::request(&select(&shown)), select(&name));
     }
+}
+
+#[test]
+fn a_cluster_is_read_without_the_blocks_of_the_others() {
+    let regions = [("eu", "e1"), ("us", "a1"), ("broken", "(")].map(|(name, id)| {
+        let figures = Figures { cluster_id: id.to_owned(), ..Figures::default() };
+        (name.to_owned(), RegionObservation::default().after(UnixMs(1), Ok(figures)))
+    });
+    let origins = Origins::new("centre", "c1", regions.into());
+    for (name, own) in [("eu", "e1/1"), ("us", "a1/import-0"), ("centre", "c1/2")] {
+        let request = origins.confine(name, call(&[r#"job="x""#]));
+        let mut read = vec!["e1/1", "a1/import-0", "c1/2", "0e1/1", ""];
+        read.retain(|origin| request.selects("watchkeep_origin", origin));
+        assert_eq!(read, [own, "0e1/1", ""]);
+    }
+    let labels = Call { method: Method::LabelNames, ..call(&[]) };
+    assert_eq!(origins.confine("eu", labels.clone()), labels);
 }
