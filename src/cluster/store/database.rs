@@ -138,17 +138,21 @@ impl File {
     /// A write transaction: `durable` commits are on disk when `commit` returns, the others
     /// become so with the next durable one.
     pub(super) fn write(&self, durable: bool) -> io::Result<WriteTransaction> {
-        let database = self.database.read().unwrap_or_else(PoisonError::into_inner);
-        let database = database.as_ref().ok_or_else(|| io::Error::other("the store is closed"))?;
-        let mut txn = database.begin_write().map_err(io_error)?;
+        let mut txn = self.write_with_one_sync()?;
         if durable {
-            // Two-phase: recovery after a crash needs no walk over the file, and the bugs redb
-            // had in one-phase recovery do not concern us.
+            // Two syncs and the allocator's pages, so that recovery need not read the whole file.
             txn.set_quick_repair(true);
         } else {
             txn.set_durability(Durability::None).map_err(io_error)?;
         }
         Ok(txn)
+    }
+
+    /// A durable transaction that redb's checksums make atomic. After a crash, opening verifies the whole file.
+    pub(super) fn write_with_one_sync(&self) -> io::Result<WriteTransaction> {
+        let database = self.database.read().unwrap_or_else(PoisonError::into_inner);
+        let database = database.as_ref().ok_or_else(|| io::Error::other("the store is closed"))?;
+        database.begin_write().map_err(io_error)
     }
 
     /// Closes the file and frees its lock once the last reader is gone.

@@ -133,7 +133,7 @@ impl Worker {
 
     /// All of `batch` in one transaction, which is durable once committed.
     fn stage(&self, batch: &[Job]) -> io::Result<PendingBatch> {
-        let txn = self.file.write(true)?;
+        let txn = self.file.write_with_one_sync()?;
         let committed = {
             let mut log = txn.open_table(LOG).map_err(io_error)?;
             let mut meta = txn.open_table(META).map_err(io_error)?;

@@ -157,10 +157,11 @@ async fn the_log_holds_every_acknowledged_vote_and_entry_after_a_power_cut_at_an
         states.push((acknowledged.then(|| disk.ops()), model));
     }
     log.close().await;
-    for seed in 1..=2 {
+    for seed in 1..=4 {
         for cut in first..=disk.ops() {
             let mut rng = Xorshift(seed * 1_000_003 + cut as u64);
             let image = disk.after_power_cut(cut, &mut rng);
+            let image = if seed <= 2 { image } else { cut_during_recovery(image, &mut rng) };
             let (mut log, _writer) =
                 LogStore::start(file(Disk::with(image)), None, &Work::Threads).unwrap();
             let found = Model::read(&mut log).await;
@@ -176,6 +177,27 @@ async fn the_log_holds_every_acknowledged_vote_and_entry_after_a_power_cut_at_an
             log.close().await;
         }
     }
+}
+
+fn cut_during_recovery(image: Vec<u8>, rng: &mut Xorshift) -> Vec<u8> {
+    let disk = Disk::with(image);
+    let _open = file(disk.clone());
+    disk.after_power_cut(rng.below(disk.ops() + 1), rng)
+}
+
+#[tokio::test]
+async fn an_append_costs_one_sync() {
+    let disk = Disk::default();
+    let (mut log, _writer) = LogStore::start(file(disk.clone()), None, &Work::Threads).unwrap();
+    let mut syncs = Vec::new();
+    for from in 0..21 {
+        let before = disk.syncs();
+        Step::Append { term: 2, from, n: 1 }.perform(&mut log).await;
+        syncs.push(disk.syncs() - before);
+    }
+    // Resizing the file takes further ones.
+    syncs.sort_unstable();
+    assert_eq!((syncs[0], syncs[10]), (1, 1), "{syncs:?}");
 }
 
 #[tokio::test]

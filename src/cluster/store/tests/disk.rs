@@ -14,6 +14,8 @@ pub(super) struct Disk(Arc<Mutex<Inner>>);
 
 #[derive(Debug, Default)]
 struct Inner {
+    /// Before the first of `ops`.
+    initial: Vec<u8>,
     data: Vec<u8>,
     ops: Vec<Op>,
     /// Every operation from here on fails.
@@ -60,12 +62,16 @@ impl Op {
 impl Disk {
     /// A disk that holds `data`.
     pub(super) fn with(data: Vec<u8>) -> Self {
-        Self(Arc::new(Mutex::new(Inner { data, ..Inner::default() })))
+        Self(Arc::new(Mutex::new(Inner { initial: data.clone(), data, ..Inner::default() })))
     }
 
     /// Operations so far.
     pub(super) fn ops(&self) -> usize {
         self.0.lock().unwrap().ops.len()
+    }
+
+    pub(super) fn syncs(&self) -> usize {
+        self.0.lock().unwrap().ops.iter().filter(|op| matches!(op, Op::Sync)).count()
     }
 
     /// Fails every write and sync from now on.
@@ -79,7 +85,7 @@ impl Disk {
         let inner = self.0.lock().unwrap();
         let ops = &inner.ops[..n];
         let synced = ops.iter().rposition(|op| matches!(op, Op::Sync)).unwrap_or(0);
-        let mut data = Vec::new();
+        let mut data = inner.initial.clone();
         for op in &ops[..synced] {
             op.perform(&mut data);
         }
