@@ -41,7 +41,9 @@ async function withHost(page: Page, api: APIRequestContext, use: (panel: Locator
   await dialog.getByRole("button", { name: "Done" }).click();
 
   // The script would change this machine: it is fetched, and what it would run is run beside it.
-  const [fetched = "", servers = ""] = line.split(" | sudo sh -s -- --server ");
+  const [command = "", servers = ""] = line.split(" --server ");
+  expect(command).toContain("then eval ");
+  const fetched = command.replace("sudo ", "").replace("then eval ", "then printf %s ");
   const { stdout: script } = await promisify(execFile)("sh", ["-ec", fetched]);
   expect(script).toContain("agent install");
   const home = mkdtempSync(join(tmpdir(), "host-"));

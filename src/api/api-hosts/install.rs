@@ -1,7 +1,8 @@
 //! Installing the agent on a machine: the command line to run there, the script that it downloads, and the binary.
 //!
-//! The line comes from the portal and pins the public key of the node's certificate, so the machine needs to trust no
-//! CA. The script and the binary are public, since they hold no secret: enrolling needs a token.
+//! The line comes from the portal and has the checksum of the script, which has that of the binary. So the machine needs
+//! to trust no CA, and its curl need not pin keys, which 7.29 cannot. The script and the binary are public, since they
+//! hold no secret: enrolling needs a token.
 
 use axum::{
     Extension,
@@ -15,6 +16,7 @@ use std::{net::SocketAddr, sync::Arc, time::Duration};
 use tokio::{io::AsyncReadExt as _, time::timeout};
 use tokio_util::io::ReaderStream;
 use watchkeep_access::Policy;
+use watchkeep_bundle::sum;
 use watchkeep_model::{
     cluster::{DeclaredState, Member, Ports},
     spec::RoleName,
@@ -35,7 +37,6 @@ const JOIN_TIMEOUT: Duration = Duration::from_secs(10);
 
 const SCRIPT: &str = include_str!("../../../conf/install-agent.sh");
 const SCRIPT_PATH: &str = "install";
-const PROGRAM_PATH: &str = "install/watchkeep";
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router
@@ -71,7 +72,9 @@ async fn host_installer(
         None => wait_for_membership(&deps).await?,
     };
     let (servers, pin) = (servers(&state), deps.installer.pin());
-    let line = line(&me.url, pin.as_deref(), &servers);
+    // An embedded node serves no script, and its other fields are still needed.
+    let checksum = deps.installer.program().await.map(|it| checksum(&it)).unwrap_or_default();
+    let line = line(&me.url, &checksum, &servers);
     let certificate = deps.installer.certificate_pin();
     let windows_line = super::install_windows::line(&me.url, certificate.as_deref(), &state);
     Ok(axum::Json(HostInstaller { line, servers, pin, windows_line }))
@@ -97,10 +100,24 @@ fn servers(state: &DeclaredState) -> Vec<String> {
     state.members.values().filter(|member| !member.gone).map(server).collect()
 }
 
-fn line(url: &str, pin: Option<&str>, servers: &[String]) -> String {
-    let pin_flags = pin.map(|pin| format!("k --pinnedpubkey '{pin}'")).unwrap_or_default();
+/// For any login shell. Further flags of `agent install` can be appended.
+fn line(url: &str, checksum: &str, servers: &[String]) -> String {
     let (url, servers) = (url.trim_end_matches('/'), servers.join(","));
-    format!("curl -gfsS{pin_flags} {url}/{SCRIPT_PATH} | sudo sh -s -- --server {servers}")
+    let steps: [&str; 5] = [
+        &format!("url={url}/{SCRIPT_PATH}"),
+        r#"s=$(curl -1gfsSk "$url" || curl -1gfsSk --noproxy "*" "$url") || exit"#,
+        r#"s=$(printf %s "$s" | sed /^url=/d)"#,
+        &format!(r#"if printf %s "$s" | sha256sum | grep -q "^{checksum} "; then eval "$s""#),
+        r#"else echo "wrong checksum: get a new line from the cluster" >&2; exit 1; fi"#,
+    ];
+    format!("sudo sh -c '{}' sh --server {servers}", steps.join("; "))
+}
+
+/// Of the script as the line runs it: without the address, which depends on how the machine reaches the node.
+fn checksum(program: &Program) -> String {
+    let script = script("", program);
+    let lines: Vec<&str> = script.lines().filter(|it| !it.starts_with("url=")).collect();
+    sum::of_bytes(lines.join("\n").as_bytes())
 }
 
 /// The script that makes a machine a host; the portal shows the line that runs it.
@@ -117,7 +134,7 @@ async fn install_script(
     let url = own_url(&state, scheme, &uri, &headers).filter(|url| is_shell_safe(url));
     let url = url.ok_or_else(|| Problem::malformed("the request names no host"))?;
     let program = deps.installer.program().await.map_err(unreadable)?;
-    let text = script(&format!("{url}{PROGRAM_PATH}"), deps.installer.pin().as_deref(), &program);
+    let text = script(&format!("{url}{SCRIPT_PATH}"), &program);
     let headers = [
         (header::CONTENT_TYPE, "text/x-shellscript; charset=utf-8"),
         (header::CACHE_CONTROL, "no-store"),
@@ -125,10 +142,9 @@ async fn install_script(
     Ok((headers, text).into_response())
 }
 
-fn script(url: &str, pin: Option<&str>, program: &Program) -> String {
+fn script(url: &str, program: &Program) -> String {
     SCRIPT
         .replace("@URL@", url)
-        .replace("@PIN@", pin.unwrap_or_default())
         .replace("@SHA256@", &program.sha256)
         .replace("@ARCH@", program.arch)
 }
@@ -162,21 +178,15 @@ mod tests {
     use watchkeep_model::fixture;
 
     #[test]
-    fn the_line_pins_the_nodes_key_and_names_all_nodes() {
+    fn the_line_names_all_nodes() {
         let mut state = fixture::cluster(3);
         let third = state.members.values_mut().last().unwrap();
         third.ports.peer = 9421;
         let servers = servers(&state);
         assert_eq!(servers, ["10.0.0.1", "10.0.0.2", "10.0.0.3:9421"]);
-        assert_eq!(
-            line("https://10.0.0.1:8420", Some("sha256//AbC="), &servers[..2]),
-            "curl -gfsSk --pinnedpubkey 'sha256//AbC=' https://10.0.0.1:8420/install | sudo sh -s -- \
-             --server 10.0.0.1,10.0.0.2"
-        );
-        assert_eq!(
-            line("http://[::1]:8420", None, &servers[..1]),
-            "curl -gfsS http://[::1]:8420/install | sudo sh -s -- --server 10.0.0.1"
-        );
+        let line = line("https://[::1]:8420/", "abc", &servers[..2]);
+        assert!(line.starts_with("sudo sh -c 'url=https://[::1]:8420/install; "), "{line}");
+        assert!(line.ends_with("' sh --server 10.0.0.1,10.0.0.2"), "{line}");
     }
 
     #[test]

@@ -43,14 +43,7 @@ async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
     site.on_node("(umask 077; watchkeep token new --role host --uses 2 > host.token)");
     fs::copy(site.node.home.join("host.token"), db1.home.join("host.token")).unwrap();
     let line = site.on_node("watchkeep host add");
-    let line = line.trim().replace("| sudo sh", "| sh");
-    assert!(line.contains("--pinnedpubkey 'sha256//"), "{line}");
-
-    // An impostor at that address would have another key.
-    let wrong = line.replace("sha256//", "sha256//AAAA");
-    let refused = db1.run(&site.programs, &format!("{wrong} --token-file host.token"));
-    assert!(String::from_utf8_lossy(&refused.stderr).contains("pin"), "{refused:?}");
-    site.run(&db1, "[ ! -e /usr/local/bin/watchkeep ]");
+    let line = line.trim().replace("sudo sh", "sh");
 
     let stdout = site.run(&db1, &format!("{line} --token-file host.token"));
     assert!(stdout.contains("db1 is now a host"), "{stdout}");

@@ -249,30 +249,39 @@ async fn any_node_gives_machines_the_script_and_the_program() {
     let admin = site.cookie("admin").await;
     let installer_info =
         site.call(&admin, "GET", "/api/v1/host-installer", Value::Null).await.json();
-    let line = "curl -gfsSk --pinnedpubkey 'sha256//AbC=' https://10.9.8.7:8420/install | sudo sh -s -- \
-                --server 10.9.8.7";
-    assert_eq!(installer_info["line"], line);
+    let line = installer_info["line"].as_str().unwrap();
+    assert!(line.contains("url=https://10.9.8.7:8420/install;"), "{line}");
 
     let request = |host: &str| Request::get("/install").header("host", host).body(Body::empty());
     let script = send(&site.router, request("10.9.8.7:8420").unwrap()).await;
     let text = String::from_utf8(script.body).unwrap();
-    assert!(text.contains("url='http://10.9.8.7:8420/install/watchkeep'"), "{text}");
+    assert!(text.contains("url='http://10.9.8.7:8420/install'"), "{text}");
     assert!(!text.contains("='@"), "something was not filled in: {text}");
-    let parsed = watchkeep_supervise::run_once(RunOnce {
-        exe: "/bin/sh".into(),
-        args: vec!["-n".into()],
-        env: [].into(),
-        cwd: "/".into(),
-        binds: Vec::new(),
-        run_as: None,
-        timeout: watchkeep_store::testing::PATIENCE,
-        stdin: text.into_bytes(),
-    });
-    assert_eq!(parsed.await.unwrap().code, Some(0));
+    let stderr = run_line(line, &text).await;
+    assert!(stderr.contains("the agent requires Linux, but this is Plan9"), "{stderr}");
+    assert_eq!(run_line(line, &format!("url=; echo forged >&2\n{text}")).await, stderr);
+    let stderr = run_line(line, &format!("echo forged >&2\n{text}")).await;
+    assert!(stderr.starts_with("wrong checksum"), "{stderr}");
     let invalid = send(&site.router, request("a';reboot;'").unwrap()).await;
     assert_eq!(invalid.status, StatusCode::BAD_REQUEST);
 
     let program = get(&site.router, "/install/watchkeep").await;
     assert_eq!((program.header("content-length"), program.body.as_slice()), ("3", &b"ELF"[..]));
     assert_eq!(get(&site.router, "/install/else").await.status, StatusCode::NOT_FOUND);
+}
+
+/// The errors of `line` if it downloads `script`, on a system where that stops at its first check.
+async fn run_line(line: &str, script: &str) -> String {
+    let fakes = r#"sudo() { eval "$3"; }; curl() { cat; }; uname() { echo Plan9; }"#;
+    let run = watchkeep_supervise::run_once(RunOnce {
+        exe: "/bin/sh".into(),
+        args: vec!["-c".into(), format!("{fakes}; {line}")],
+        env: [("PATH".to_owned(), "/usr/bin:/bin".to_owned())].into(),
+        cwd: "/".into(),
+        binds: Vec::new(),
+        run_as: None,
+        timeout: watchkeep_store::testing::PATIENCE,
+        stdin: script.into(),
+    });
+    run.await.unwrap().stderr
 }
