@@ -26,11 +26,12 @@ pub(super) fn confirm(question: &str) -> anyhow::Result<bool> {
 /// There is no terminal.
 pub fn ask_secret(prompt: &str) -> io::Result<Secret<String>> {
     let mut terminal = File::options().read(true).write(true).open("/dev/tty")?;
-    terminal.write_all(prompt.as_bytes())?;
     let before = tcgetattr(&terminal)?;
     let mut quiet = before.clone();
     quiet.local_modes.remove(LocalModes::ECHO);
     tcsetattr(&terminal, OptionalActions::Flush, &quiet)?;
+    // Only now, or what is typed at once would be shown and then discarded.
+    terminal.write_all(prompt.as_bytes())?;
     let mut line = String::new();
     let read = BufReader::new(&terminal).read_line(&mut line);
     let line = Secret::new(line);
