@@ -67,7 +67,7 @@ fn running(home: &Path) -> Vec<Vec<u32>> {
 #[test]
 fn systemd_accepts_the_unit() {
     assert_systemd_accepts("watchkeep.service", UNIT);
-    assert_eq!(setting("StartLimitIntervalSec"), Some("0"), "it would give up starting");
+    assert_eq!(setting("StartLimitInterval"), Some("0"), "it would give up starting");
 }
 
 #[test]

@@ -122,6 +122,10 @@ impl AgentSettings {
         if Path::new("/var/lib/watchkeep/node.json").exists() {
             bail!("this machine is a node of a cluster and already monitored; it needs no agent");
         }
+        let findings = watchkeep_preflight::versions::findings().await;
+        if let Some(problem) = findings.into_iter().find(|it| !it.is_good) {
+            bail!(problem.message);
+        }
         // If no node responds, the confirmation at the end says so.
         if matches!(self.host_status().await, Ok(HostStatus::Unknown)) {
             self.enrol(&machine).await?;

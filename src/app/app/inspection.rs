@@ -63,7 +63,6 @@ pub(super) async fn of(options: &NodeOptions, cluster: &[String]) -> anyhow::Res
     for finding in node::preflight(options, cluster).await.into_iter().filter(|it| !it.is_good) {
         let list = match finding.check {
             "ports" | "clock" => &mut found.network_problems,
-            "systemd" => &mut found.warnings,
             // The programs of a member have taken their share.
             "disk" if found.membership.is_some() => &mut found.warnings,
             _ => &mut found.problems,

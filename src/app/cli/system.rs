@@ -39,11 +39,13 @@ pub(crate) async fn run(line: &[&str]) -> anyhow::Result<String> {
     Ok(output.stdout)
 }
 
-/// The last lines of the service's journal. Release 0.3.0 wrote the first password there, which is left out.
+/// The last lines of the service's journal. Earlier releases wrote the first password there, which is left out.
 pub(crate) async fn journal() -> anyhow::Result<String> {
     let text =
         run(&["journalctl", "--unit=watchkeep", "--lines=300", "--output=short-iso"]).await?;
-    Ok(text.split_inclusive('\n').filter(|line| !line.contains("  password ")).collect())
+    // The journal of systemd 219 drops the indentation.
+    let has_password = |line: &str| line.contains("  password ") || line.contains("]: password ");
+    Ok(text.split_inclusive('\n').filter(|line| !has_password(line)).collect())
 }
 
 /// The error with which the service's process last exited.

@@ -8,8 +8,9 @@ use crate::atomic_file;
 use std::{
     env, io,
     os::{
+        fd::AsFd as _,
         linux::net::SocketAddrExt as _,
-        unix::net::{SocketAddr, UnixDatagram},
+        unix::net::{SocketAddr, UnixDatagram, UnixStream},
     },
     path::{Path, PathBuf},
     sync::LazyLock,
@@ -30,12 +31,15 @@ pub fn is_running() -> bool {
     Path::new("/run/systemd/system").is_dir()
 }
 
-/// Whether standard error goes to the journal. The variable alone may be inherited from a terminal's service.
+/// Whether standard error goes to the journal. systemd before 231 does not set `JOURNAL_STREAM`.
 #[must_use]
 pub fn is_journal() -> bool {
     static IS_JOURNAL: LazyLock<bool> = LazyLock::new(|| {
-        let own = rustix::fs::fstat(io::stderr()).map(|it| format!("{}:{}", it.st_dev, it.st_ino));
-        own.is_ok_and(|own| env::var("JOURNAL_STREAM").is_ok_and(|journal| journal == own))
+        let stream = io::stderr().as_fd().try_clone_to_owned().map(UnixStream::from);
+        let peer = stream.and_then(|it| it.peer_addr()).ok();
+        let path = peer.as_ref().and_then(|it| it.as_pathname()?.to_str());
+        // The journal of a namespace is in `journal.NAME`.
+        path.is_some_and(|it| it.starts_with("/run/systemd/journal"))
     });
     *IS_JOURNAL
 }

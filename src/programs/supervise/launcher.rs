@@ -185,8 +185,11 @@ fn hand_over_stdin(stdin: &[u8]) -> io::Result<()> {
     let file = if stdin.is_empty() {
         File::open("/dev/null")?
     } else {
-        let fd = rustix::fs::memfd_create("stdin", rustix::fs::MemfdFlags::CLOEXEC)?;
-        let mut file = File::from(fd);
+        let mut file = match rustix::fs::memfd_create("stdin", rustix::fs::MemfdFlags::CLOEXEC) {
+            // Linux before 3.17. The input may hold secrets, so it stays off the disks.
+            Err(rustix::io::Errno::NOSYS) => tempfile::tempfile_in("/dev/shm")?,
+            fd => File::from(fd?),
+        };
         file.write_all(stdin)?;
         file.rewind()?;
         file

@@ -29,7 +29,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::io::{AsyncBufReadExt, BufReader};
-use watchkeep_base::atomic_file;
+use watchkeep_base::{atomic_file, systemd};
 
 /// The hidden subcommand.
 const SUBCOMMAND: &str = "successor-watch";
@@ -229,7 +229,9 @@ impl WatchdogArguments {
 
     /// Execs the previous binary, unless another process starts the program first.
     fn roll_back(&self) -> ExitCode {
-        let by_systemd = env::var("SYSTEMD_EXEC_PID").is_ok_and(|pid| pid == self.pid.to_string());
+        // systemd before 248 does not set the variable.
+        let by_systemd = systemd::started_file().is_some()
+            || env::var("SYSTEMD_EXEC_PID").is_ok_and(|pid| pid == self.pid.to_string());
         let end = Instant::now() + if by_systemd { SYSTEMD_RESTART_WAIT } else { RESTART_WAIT };
         while Instant::now() < end {
             if is_locked(&self.lock) || !self.mark.exists() {
