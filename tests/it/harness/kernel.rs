@@ -2,7 +2,7 @@
 
 use seccompiler::{
     BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter,
-    SeccompRule,
+    SeccompRule, sock_filter,
 };
 use std::{io, os::unix::process::CommandExt as _, process::Command};
 
@@ -33,13 +33,25 @@ impl Kernel {
             refuse([(libc::SYS_pidfd_open, vec![has_flags])], libc::EINVAL),
             refuse((last_call + 1..512).map(|call| (call, Vec::new())), libc::ENOSYS),
         ];
-        let install = move || {
-            let installed = filters.iter().try_for_each(|it| seccompiler::apply_filter(it));
-            installed.map_err(|_| io::Error::last_os_error())
-        };
+        let install = move || filters.iter().try_for_each(|it| apply(it));
         // SAFETY: it makes system calls, and does not allocate.
         unsafe { command.pre_exec(install) };
     }
+}
+
+/// `seccompiler::apply_filter` would forbid new privileges also for root, and so break `sudo` in a machine.
+#[allow(unsafe_code, reason = "rustix cannot install a filter")]
+fn apply(filter: &[sock_filter]) -> io::Result<()> {
+    let len = u16::try_from(filter.len()).map_err(|_| io::ErrorKind::InvalidInput)?;
+    let program = libc::sock_fprog { len, filter: filter.as_ptr().cast_mut().cast() };
+    let mode = libc::c_ulong::from(libc::SECCOMP_MODE_FILTER);
+    // SAFETY: both crates lay out an instruction as the kernel does, which only reads them.
+    let install = || unsafe { libc::prctl(libc::PR_SET_SECCOMP, mode, &raw const program) == 0 };
+    if install() {
+        return Ok(());
+    }
+    rustix::thread::set_no_new_privs(true)?;
+    if install() { Ok(()) } else { Err(io::Error::last_os_error()) }
 }
 
 fn refuse(calls: impl IntoIterator<Item = (i64, Vec<SeccompRule>)>, errno: i32) -> BpfProgram {

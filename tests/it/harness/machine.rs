@@ -3,6 +3,7 @@
 
 use super::{
     client::{Client, query_path},
+    kernel::Kernel,
     needs, program, service,
 };
 use data_encoding::BASE64;
@@ -158,9 +159,17 @@ impl Machine {
 
     /// Starts `script` in the background. Its output goes to `log` in the home directory.
     pub fn start(&self, programs: &Path, script: &str) -> Running {
+        self.start_on(None, programs, script)
+    }
+
+    /// The same, perhaps with the system calls of an older kernel.
+    pub fn start_on(&self, kernel: Option<Kernel>, programs: &Path, script: &str) -> Running {
         let log = File::create(self.home.join("log")).unwrap();
         let mut command = self.enter(service("nsenter"), programs, &format!("exec {script}"));
         command.stdout(log.try_clone().unwrap()).stderr(log);
+        if let Some(kernel) = kernel {
+            kernel.impose_on(&mut command);
+        }
         Running(command.spawn().unwrap())
     }
 

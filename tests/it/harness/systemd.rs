@@ -2,6 +2,7 @@
 //! of the Debian that `scripts/machine` makes. They share this machine's kernel and clock.
 
 use super::{
+    kernel::Kernel,
     machine::{Machine, Running, Wire},
     needs,
     node::TIMEOUT,
@@ -10,11 +11,26 @@ use super::{
 use serde_json::Value;
 use std::{
     fs,
+    io::{Read as _, Write as _},
     path::{Path, PathBuf},
     process::{Command, Output, Stdio},
 };
 
 const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin";
+/// Of the user `ops` on a strict machine, as `strict.sh` sets it.
+pub const PASSWORD: &str = "correct horse";
+const MOUNT_DATA_DISK: &str = "truncate --size 8G disk
+    mkfs.ext4 -q disk
+    mkdir root/var/lib/watchkeep
+    mount -o loop,noinit_itable disk root/var/lib/watchkeep";
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Flavor {
+    /// A current Debian as it is installed.
+    Plain,
+    /// Old programs, the system calls of Linux 3.10, a disk for the data, and all that `strict.sh` sets up.
+    Strict,
+}
 
 pub struct SystemdMachine {
     /// Holds the network and the mounts, which outlast a reboot.
@@ -24,14 +40,19 @@ pub struct SystemdMachine {
     shared: PathBuf,
     /// The path of its control group, in the mounts of `hardware`.
     cgroup: String,
+    kernel: Option<Kernel>,
     nspawn: Option<Running>,
 }
 
 impl SystemdMachine {
     /// Boots a new machine. It can read `dir`, below which its own files are.
-    pub async fn new(wire: &Wire, dir: &Path, name: &str, address: &str) -> Self {
+    pub async fn new(wire: &Wire, dir: &Path, name: &str, address: &str, flavor: Flavor) -> Self {
         needs::installed("systemd-nspawn");
-        let image = needs::path("WATCHKEEP_TEST_MACHINE", "the root folder of a machine");
+        let (variable, kernel) = match flavor {
+            Flavor::Plain => ("WATCHKEEP_TEST_MACHINE", None),
+            Flavor::Strict => ("WATCHKEEP_TEST_STRICT_MACHINE", Some(Kernel::Linux3_10)),
+        };
+        let image = needs::path(variable, "the root folder of a machine");
         let hardware = wire.machine(dir, name, address);
         let own = fs::read_to_string("/proc/self/cgroup").unwrap();
         let parent = own.lines().find_map(|line| line.strip_prefix("0::")).expect("cgroup v2");
@@ -48,8 +69,11 @@ impl SystemdMachine {
             image = image.display()
         );
         hardware.succeeds(dir, &script);
+        if flavor == Flavor::Strict {
+            hardware.succeeds(dir, MOUNT_DATA_DISK);
+        }
         let mut machine =
-            Self { hardware, name: name.into(), shared: dir.into(), cgroup, nspawn: None };
+            Self { hardware, name: name.into(), shared: dir.into(), cgroup, kernel, nspawn: None };
         machine.boot().await;
         machine
     }
@@ -60,11 +84,11 @@ impl SystemdMachine {
             "sh -ec 'mkdir {cgroup}; echo $$ > {cgroup}/cgroup.procs
              SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn --boot --directory=root --machine={name} \
              --register=no --keep-unit --network-namespace-path=/proc/{pid}/ns/net --bind-ro={shared} \
-             --link-journal=no --resolv-conf=off --timezone=off --console=read-only'",
+             --capability=CAP_NET_ADMIN --link-journal=no --resolv-conf=off --timezone=off --console=read-only'",
             pid = hardware.pid(),
             shared = shared.display(),
         );
-        self.nspawn = Some(hardware.start(shared, &script));
+        self.nspawn = Some(hardware.start_on(self.kernel, shared, &script));
         eventually(&format!("{} to boot", self.name), TIMEOUT, || async {
             self.init().ok_or_else(|| self.hardware.log())?;
             let output = self.run("systemctl is-active multi-user.target");
@@ -104,14 +128,39 @@ impl SystemdMachine {
 
     /// Runs `script` to its end, as root in `/root`.
     pub fn run(&self, script: &str) -> Output {
+        self.shell(script).stdin(Stdio::null()).output().unwrap()
+    }
+
+    /// Runs `line` as `ops` in a terminal of a strict machine, and types the password at each prompt for one.
+    pub fn in_terminal(&self, line: &str) -> Output {
+        let login = r#"exec su --login --shell /bin/sh -c 'SHELL=/usr/bin/tcsh exec script -qec "$0" /dev/null' ops "$0""#;
+        let mut command = self.shell(login);
+        command.arg(line).stdin(Stdio::piped()).stdout(Stdio::piped());
+        let mut child = command.spawn().unwrap();
+        let (mut keyboard, mut screen) =
+            (child.stdin.take().unwrap(), child.stdout.take().unwrap());
+        let (mut stdout, mut chunk) = (Vec::new(), [0; 4096]);
+        while let length @ 1.. = screen.read(&mut chunk).unwrap() {
+            stdout.extend_from_slice(&chunk[..length]);
+            if String::from_utf8_lossy(&stdout).rsplit('\n').next().is_some_and(is_password_prompt)
+            {
+                writeln!(keyboard, "{PASSWORD}").unwrap();
+            }
+        }
+        Output { status: child.wait().unwrap(), stdout, stderr: Vec::new() }
+    }
+
+    fn shell(&self, script: &str) -> Command {
         let init = self.init().unwrap_or_else(|| panic!("it is off: {}", self.hardware.log()));
-        Command::new("nsenter")
+        let mut command = Command::new("nsenter");
+        command
             .args(["--target", &init, "--mount", "--uts", "--ipc", "--net", "--pid", "--cgroup"])
             .args(["--", "env", "-i", "HOME=/root", &format!("PATH={PATH}"), "sh", "-ec"])
-            .arg(format!("cd\n{script}"))
-            .stdin(Stdio::null())
-            .output()
-            .unwrap()
+            .arg(format!("cd\n{script}"));
+        if let Some(kernel) = self.kernel {
+            kernel.impose_on(&mut command);
+        }
+        command
     }
 
     /// Runs `script`, which must succeed, and returns its standard output.
@@ -142,6 +191,10 @@ impl SystemdMachine {
     pub fn journal(&self) -> String {
         String::from_utf8_lossy(&self.run("journalctl --lines 60").stdout).into_owned()
     }
+}
+
+pub fn is_password_prompt(line: &str) -> bool {
+    line.to_lowercase().contains("password") && line.ends_with(": ")
 }
 
 impl Drop for SystemdMachine {

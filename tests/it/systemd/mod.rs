@@ -5,13 +5,14 @@ mod hosts;
 mod install;
 mod machines;
 mod service;
+mod strict;
 
 use crate::harness::{
     bundle, home,
     machine::{Machine, Wire, runtime_on},
     node::TIMEOUT,
     program,
-    systemd::SystemdMachine,
+    systemd::{Flavor, SystemdMachine},
     unpacked,
     wait::eventually,
 };
@@ -28,11 +29,12 @@ use tokio::{net::TcpListener, runtime::Runtime};
 struct Network {
     wire: Wire,
     dir: TempDir,
+    flavor: Flavor,
 }
 
 impl Network {
     fn new() -> Self {
-        let network = Self { wire: Wire::lay(), dir: home() };
+        let network = Self { wire: Wire::lay(), dir: home(), flavor: Flavor::Plain };
         let run =
             |command: &mut Command| assert!(command.status().unwrap().success(), "{command:?}");
         run(Command::new("cp").arg(program()).arg(network.path("watchkeep")));
@@ -54,13 +56,19 @@ impl Network {
         network
     }
 
+    /// Its machines are strict, and only `ops` can sign in to them.
+    fn strict() -> Self {
+        Self { flavor: Flavor::Strict, ..Self::new() }
+    }
+
     fn path(&self, name: &str) -> String {
         self.dir.path().join(name).display().to_string()
     }
 
     /// A bare machine that can sign in to the others.
     async fn machine(&self, name: &str, address: &str) -> SystemdMachine {
-        let machine = SystemdMachine::new(&self.wire, self.dir.path(), name, address).await;
+        let machine =
+            SystemdMachine::new(&self.wire, self.dir.path(), name, address, self.flavor).await;
         // Debian's Alertmanager reads its templates from a fixed place, where upstream's has them built in.
         machine.succeeds(&format!(
             "mkdir -p /usr/share/prometheus .ssh
@@ -71,6 +79,9 @@ impl Network {
              echo 'StrictHostKeyChecking accept-new' > .ssh/config",
             dir = self.dir.path().display()
         ));
+        if self.flavor == Flavor::Strict {
+            machine.succeeds("mv .ssh ~ops; chown -R ops: ~ops/.ssh");
+        }
         machine
     }
 
