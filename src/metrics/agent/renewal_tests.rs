@@ -1,5 +1,5 @@
 use super::*;
-use crate::plan::PLAN;
+use crate::plan::{CLOCK, PLAN, REPORT};
 use axum::{
     Json, Router,
     routing::{get, post},
@@ -113,4 +113,41 @@ async fn a_host_that_was_off_for_months_comes_back_as_the_same() {
     let certificates = stored.certificates.unwrap();
     assert!(stored.key.id() == before && certificates.certificate != old && !certificates.is_due());
     shutdown.cancel();
+}
+
+#[tokio::test]
+async fn an_unchanged_report_is_sent_again_after_a_renewal() {
+    let dir = tempfile::tempdir().unwrap();
+    let (authority, shutdown) = (Arc::new(authority()), Shutdown::new());
+    let (certifier, (counter, mut n_reports)) = (Arc::clone(&authority), watch::channel(0));
+    let certify = move |key: String| std::future::ready(Json(papers(&certifier, &key)));
+    let count = move || {
+        counter.send_modify(|n| *n += 1);
+        std::future::ready(())
+    };
+    let routes = Router::new()
+        .route(CERTIFICATE, post(certify))
+        .route(CLOCK, get(|| async { Json(watchkeep_base::clock::now()) }))
+        .route(REPORT, post(count));
+    let node = serve_hosts(&authority, 1, routes, &shutdown).await;
+    enrolled(dir.path(), &authority, 1);
+    let mut agent = agent(dir.path(), own_loopback(), node).await;
+    let mut session = agent.begin(&shutdown).await.unwrap();
+    let reporter = Reporter::new(Sources {
+        addresses: Arc::clone(&agent.options.addresses),
+        nodes: agent.nodes.subscribe(),
+        plan_status: agent.plan_status.subscribe(),
+        processes: agent.programs.supervisor.statuses(),
+        port: agent.port.subscribe(),
+    });
+    let renewal = async {
+        n_reports.changed().await.unwrap();
+        agent.renew_identity(&mut session).await.unwrap();
+        // Less than the reporter's interval.
+        tokio::time::timeout(Duration::from_secs(25), n_reports.changed()).await.unwrap().unwrap();
+    };
+    tokio::select! {
+        () = renewal => shutdown.cancel(),
+        never = reporter.run() => match never {},
+    }
 }

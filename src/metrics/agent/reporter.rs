@@ -10,7 +10,13 @@ use super::{
     server_error,
     states::{self, Processes, States},
 };
-use std::{convert::Infallible, net::IpAddr, path::Path, sync::Arc, time::Duration};
+use std::{
+    convert::Infallible,
+    net::IpAddr,
+    path::Path,
+    sync::{Arc, Weak},
+    time::Duration,
+};
 use tokio::{
     sync::watch,
     time::{Instant, sleep},
@@ -53,7 +59,7 @@ impl Reporter {
 
     /// Runs until it is dropped.
     pub(super) async fn run(mut self) -> Infallible {
-        let mut last_sent: Option<(Report, Instant)> = None;
+        let mut last_sent: Option<(Report, Instant, Weak<HostClient>)> = None;
         // A short cap, so that a stale report is replaced soon after a node responds again.
         let mut backoff = Backoff::new(Duration::from_secs(2), Duration::from_mins(1));
         loop {
@@ -62,13 +68,16 @@ impl Reporter {
                 return std::future::pending().await;
             };
             let mut report = self.collect().await;
-            let is_new = |(known, at): &(Report, Instant)| {
-                report.differs_significantly_from(known) || at.elapsed() >= RESEND_INTERVAL
+            // A restored cluster, which has an older report, makes the agent renew its certificate and its client.
+            let is_new = |(known, at, client): &(Report, Instant, Weak<HostClient>)| {
+                !client.ptr_eq(&Arc::downgrade(&nodes))
+                    || report.differs_significantly_from(known)
+                    || at.elapsed() >= RESEND_INTERVAL
             };
             if last_sent.as_ref().is_none_or(is_new) {
                 match self.send(&nodes, &mut report).await {
                     Ok(()) => {
-                        last_sent = Some((report, Instant::now()));
+                        last_sent = Some((report, Instant::now(), Arc::downgrade(&nodes)));
                         backoff.reset();
                     }
                     Err(error) => {
@@ -86,6 +95,7 @@ impl Reporter {
     async fn pause(&mut self, limit: Duration) {
         let changed = async {
             tokio::select! {
+                changed = self.from.nodes.changed() => changed.is_ok(),
                 changed = self.from.plan_status.changed() => changed.is_ok(),
                 changed = self.from.processes.changed() => changed.is_ok(),
             }

@@ -35,6 +35,9 @@ use watchkeep_peer::{
 };
 use watchkeep_supervise::inherited_sockets::{InheritedListeners, PersistentListeners};
 
+/// A restored cluster cannot scrape this host before it has reconnected.
+const MAX_RECONNECT_WAIT: Duration = Duration::from_secs(15);
+
 pub struct Options {
     /// Absolute. Its folders exist and no other process uses it.
     pub data_dir: PathBuf,
@@ -188,7 +191,7 @@ impl Agent {
                         error = format!("{error:#}"),
                         "the plan is not followed, trying again"
                     );
-                    sleep(session.backoff.next_wait()).await;
+                    sleep(session.backoff.next_wait().min(MAX_RECONNECT_WAIT)).await;
                 }
             }
         }
