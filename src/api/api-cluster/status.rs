@@ -6,6 +6,7 @@ mod lines;
 mod reach;
 mod replicas;
 mod secrets;
+mod starting;
 
 pub(super) use faults::divergence;
 
@@ -80,6 +81,10 @@ pub struct ClusterLine {
     pub leader: Option<String>,
     /// Whether writes are possible.
     pub quorum: bool,
+    /// The responding node started less than ten seconds ago, and has not heard from all others: `quorum` and their
+    /// states mean nothing yet. Absent otherwise.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub starting: bool,
     /// Log index applied on the responding node.
     pub index: u64,
     /// Milliseconds since the last contact with a quorum.
@@ -232,13 +237,14 @@ pub fn of(deps: &Deps) -> Status {
     let downloads: Vec<DownloadLine> = responding().flat_map(lines::downloads).collect();
     faults::remove_downloaded(&mut faults, &downloads);
     let offered = responding().map(|node| &node.status.downloads.offered).max_by_key(|it| it.len());
-    Status {
+    let status = Status {
         cluster: ClusterLine {
             id: state.meta.cluster_id.clone(),
             name: state.meta.name.clone(),
             term: raft.term,
             leader: raft.leader.map(|leader| leader.to_string()),
             quorum: has_quorum(&raft),
+            starting: false,
             index: raft.applied,
             age_ms: raft.quorum_age_ms.unwrap_or(0),
             audit_head: deps.audit_head(),
@@ -249,7 +255,8 @@ pub fn of(deps: &Deps) -> Status {
         configs: reports.iter().flat_map(lines::configs).collect(),
         downloads,
         offered: offered.cloned().unwrap_or_default(),
-    }
+    };
+    starting::mark(status, reports.iter().find(|node| node.status.id == deps.node))
 }
 
 /// Whether a quorum is there as far as this node can tell.

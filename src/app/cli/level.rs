@@ -79,8 +79,20 @@ fn seconds(time: &str) -> Result<Option<u64>, Stop> {
 /// A line for `status` and `members` while a step is pending. Nodes of the first release do not have this route.
 pub(super) async fn hint(client: &Client) -> Option<String> {
     let level = client.get("/api/v1/level", &[]).await.ok()?;
-    let next = level["next"]["level"].as_u64()?;
-    Some(format!("a step to feature level {next} waits: `watchkeep members level`"))
+    level["next"].is_object().then(|| hint_text(&level["next"]))
+}
+
+fn hint_text(step: &Value) -> String {
+    let behind = step["behind"].as_array().into_iter().flatten();
+    let older: Vec<&str> =
+        behind.filter(|it| it["level"].is_u64()).filter_map(|it| it["name"].as_str()).collect();
+    if !older.is_empty() {
+        return format!("The upgrade is not finished on {}.", older.join(", "));
+    }
+    let until = step["rises"].as_str().map(|at| format!(" until {at}")).unwrap_or_default();
+    format!(
+        "Going back to the previous version is possible{until}.\nSome new features wait for that to end: see `watchkeep members level`."
+    )
 }
 
 /// Describes the level and the pending step.
@@ -148,5 +160,13 @@ mod tests {
         assert!(step(json!([]), Value::Null).contains("when it is confirmed"));
         let none = text(&json!({"level": 3, "newest": 3, "next": null, "wait_s": 5}));
         assert!(none.contains("no step waits"), "{none}");
+    }
+
+    #[test]
+    fn the_hint_names_the_nodes_to_upgrade_or_the_end_of_the_way_back() {
+        let behind = json!({"behind": [{"name": "mon1", "level": 6}, {"name": "silent"}]});
+        assert_eq!(hint_text(&behind), "The upgrade is not finished on mon1.");
+        let done = hint_text(&json!({"behind": [], "rises": "2026-01-01T00:00:00Z"}));
+        assert!(done.contains("is possible until 2026-01-01T00:00:00Z."), "{done}");
     }
 }

@@ -2,16 +2,20 @@
 
 use super::{
     Common,
-    client::{self, Client},
+    client::{self, Client, Refused},
     cluster::{print_audit_head, print_level, rows, text},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
-    remote_storages, table,
+    remote_storages, system, table,
 };
 use clap::Args;
 use serde_json::Value;
+use std::time::{Duration, Instant};
 use watchkeep_base::{clock::now, time::UnixMs};
 use watchkeep_bundle::build::progress_text;
+
+const START_TIMEOUT: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Flags of `status`.
 #[derive(Debug, Args)]
@@ -24,10 +28,11 @@ Exit code 3 when there is a fault or no quorum.")]
 pub(super) struct StatusArgs {}
 
 pub(super) fn run(common: &Common) -> Outcome {
-    let client = Client::new(common)?;
-    let mut status = client::run(client.get("/api/v1/status", &[]))?;
+    let (client, mut status) = read_when_started(common)?;
     let storages = remote_storages::read(&client);
-    let is_healthy = status["cluster"]["quorum"] == true && status["faults"][0].is_null();
+    let is_healthy = status["cluster"]["quorum"] == true
+        && status["faults"][0].is_null()
+        && status["cluster"]["starting"] != true;
     let exit = if is_healthy { Exit::Done } else { Exit::Problems };
     if common.output == Format::Json {
         status["remote_storages"] = storages;
@@ -49,6 +54,39 @@ pub(super) fn run(common: &Common) -> Outcome {
         output::line(&output::table(&fields, &rows(&status["faults"], &fields)))?;
     }
     Ok(exit)
+}
+
+fn read_when_started(common: &Common) -> Result<(Client, Value), Stop> {
+    let mut waits_since = None;
+    loop {
+        let result = Client::new(common).and_then(|client| {
+            let status = client::run(client.get("/api/v1/status", &[]))?;
+            Ok((client, status))
+        });
+        let is_starting = match &result {
+            Ok((_, status)) => status["cluster"]["starting"] == true,
+            Err(Stop::Failed(error)) => is_service_starting(common, error)?,
+            Err(Stop::Usage(_)) => false,
+        };
+        let begin = || {
+            output::note("the node is starting; waiting for it");
+            Instant::now()
+        };
+        if !is_starting || waits_since.get_or_insert_with(begin).elapsed() >= START_TIMEOUT {
+            return result;
+        }
+        std::thread::sleep(POLL_INTERVAL);
+    }
+}
+
+/// With the units of earlier releases, `systemctl restart` returns before the node has its socket.
+fn is_service_starting(common: &Common, error: &anyhow::Error) -> Result<bool, Stop> {
+    let is_local = common.server.is_empty() && common.data_dir.is_none() && client::own_uid() == 0;
+    // A node that waits for other machines may do so for long, and says why.
+    let is_brief = |it: &Refused| it.code == "WK-2031" && !it.detail.contains("waiting for");
+    Ok(is_local
+        && error.downcast_ref::<Refused>().is_none_or(is_brief)
+        && client::run(async { Ok(system::is_service_up().await) })?)
 }
 
 fn list<'s>(status: &'s Value, field: &str) -> impl Iterator<Item = &'s Value> + use<'s> {
@@ -87,6 +125,9 @@ fn sentence(status: &Value, n_faults: usize) -> String {
         (if all == 1 { "node is" } else { "nodes are" }, if degraded > 0 { "up" } else { "ready" });
     let nodes = format!("{} of {all} {verb} {state}", ready + degraded);
     match n_faults {
+        _ if status["cluster"]["starting"] == true => {
+            format!("This node has just started, and has not heard from all of cluster {name} yet.")
+        }
         _ if status["cluster"]["quorum"] != true => {
             format!("Cluster {name} has NO QUORUM and accepts no changes: {nodes}.")
         }

@@ -16,6 +16,12 @@ pub(crate) fn has_service() -> bool {
     systemd::is_running() && ["/etc/systemd/system", "/usr/lib/systemd/system"].iter().any(has_unit)
 }
 
+/// Whether the service has a process, which may still be starting.
+pub(crate) async fn is_service_up() -> bool {
+    let line = ["systemctl", "show", "--property=MainPID", "watchkeep"];
+    has_service() && run(&line).await.is_ok_and(|it| it.trim() != "MainPID=0")
+}
+
 /// Returns the standard output of a command that succeeds.
 pub(crate) async fn run(line: &[&str]) -> anyhow::Result<String> {
     let mut env: BTreeMap<String, String> = std::env::vars().collect();

@@ -62,12 +62,10 @@ impl Client {
             }
             return match logins.last() {
                 Some(login) => Self::with_login(common, login),
-                None if common.data_dir.is_none()
-                    && crate::system::has_service()
-                    && own_uid() == 0 =>
-                {
-                    Err(Stop::Failed(anyhow!(not_running())))
-                }
+                None if common.data_dir.is_none() && crate::system::has_service() => Err(match own_uid() {
+                    0 => Stop::Failed(anyhow!(not_running())),
+                    _ => Stop::Usage("the node on this machine runs as root: use `sudo`, or sign in with `watchkeep login`".into()),
+                }),
                 None => Err(Stop::Usage(format!(
                     "no node found: there is no socket at {}, no `--server` and no `watchkeep \
                      login`",

@@ -86,8 +86,15 @@ fn table(list: &Value) -> String {
 fn reason(monitor: &Value) -> String {
     let reason = monitor["reason"].as_str().unwrap_or_default();
     let kinds = monitor["held_back"].as_array().into_iter().flatten();
+    let alerts = || monitor["alerts"].as_array().into_iter().flatten();
+    let n_suppressed =
+        alerts().filter(|it| it["state"] == "silenced" || it["state"] == "inhibited").count();
+    let n_alerts = alerts().count();
     match kinds.filter_map(Value::as_str).collect::<Vec<_>>().join(", ") {
         kinds if kinds.is_empty() => reason.to_owned(),
+        kinds if (1..n_alerts).contains(&n_suppressed) => {
+            format!("{reason} ({n_suppressed} of {n_alerts} alerts suppressed by: {kinds})")
+        }
         kinds => format!("{reason} (suppressed by: {kinds})"),
     }
 }
@@ -112,5 +119,17 @@ mod tests {
     #[test]
     fn a_short_outage_is_not_rounded_away() {
         assert_eq!([1.0, 0.999_99, 0.75, 0.0].map(percent), ["100 %", "99.99 %", "75 %", "0 %"]);
+    }
+
+    #[test]
+    fn one_silenced_alert_does_not_make_the_others_look_silenced() {
+        let with = |state: &str| {
+            let alerts = serde_json::json!([{"state": state}, {"state": "silenced"}]);
+            reason(
+                &serde_json::json!({"reason": "slow", "held_back": ["silence"], "alerts": alerts}),
+            )
+        };
+        assert_eq!(with("firing"), "slow (1 of 2 alerts suppressed by: silence)");
+        assert_eq!(with("silenced"), "slow (suppressed by: silence)");
     }
 }

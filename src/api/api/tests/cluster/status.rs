@@ -47,6 +47,24 @@ async fn without_a_responding_prometheus_the_status_says_that_nothing_is_monitor
 }
 
 #[tokio::test]
+async fn a_node_that_has_just_started_blames_nobody() {
+    let site = site().await;
+    site.register_member().await;
+    let other = watchkeep_model::fixture::member(2, "vm2", [10, 0, 0, 2].into());
+    let changes = vec![watchkeep_membership::rows::put_member(&other).unwrap()];
+    let write =
+        watchkeep_membership::command("system".to_owned(), String::new(), Vec::new(), changes);
+    site.store.write(write.unwrap(), watchkeep_base::eventually::PATIENCE).await.unwrap();
+    site.cluster.component(1, "prometheus", ProcessState::Ready, None);
+    assert_eq!(faults(&site, "WK-3001").await.len(), 1);
+    let vera = site.cookie("vera").await;
+    site.cluster.nodes.lock().unwrap()[0].status.started = watchkeep_base::clock::now();
+    let status = site.call(&vera, "GET", "/api/v1/status", Value::Null).await.json();
+    assert_eq!(status["cluster"]["starting"], true);
+    assert!(!status["faults"].to_string().contains("WK-3001"), "{status}");
+}
+
+#[tokio::test]
 async fn the_programs_of_a_silent_node_are_not_shown_as_ready() {
     let site = site().await;
     for node in [1, 2] {
