@@ -16,5 +16,7 @@ fn main() -> std::process::ExitCode {
         demo: programs::demo,
         restore: programs::restore,
         recover: programs::recover,
+        locate: programs::locate,
+        end_programs: programs::end_programs,
     })
 }

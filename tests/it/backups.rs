@@ -72,7 +72,9 @@ async fn all_nodes_are_lost_and_the_last_scheduled_backup_brings_the_cluster_and
 
     nodes.iter_mut().for_each(Running::kill);
     three.succeeds(programs, &format!("cp -r {FOLDER} {}", new.home.display()));
-    new.succeeds(programs, lines_with("snapshot restore").lines().next().unwrap());
+    // This machine has no systemd.
+    let restore = lines_with("snapshot restore").lines().next().unwrap().replace(" --install", "");
+    new.succeeds(programs, &restore);
     let _node = new.start(programs, "watchkeep up");
     poll_command(&new, programs, "get project latest", |project| {
         (project["name"] == "latest").then_some(())

@@ -105,10 +105,41 @@ async fn backups_go_to_a_bucket_and_only_the_newest_stay() {
         .map(|it| it.unwrap().file_name().into_string().unwrap());
     let [names, files]: [BTreeSet<String>; 2] = [names.collect(), files.collect()];
     assert_eq!((names.len(), &names), (2, &files), "{list:#}");
+    restores_the_newest(&site, &service, names.last().unwrap());
 
     drop(service);
     let refusal = back_up().await.unwrap_err();
     assert!(refusal.contains("127.0.10.9:9000") && !refusal.contains(SECRET), "{refusal}");
+}
+
+fn restores_the_newest(site: &Site, service: &Service, newest: &str) {
+    // An earlier cluster's backups fill the first page of the listing.
+    for n in 0..120 {
+        let name = format!("watchkeep-00000000-20200101T000000.{n:03}Z.wkbackup");
+        fs::write(site.dir().join("s3").join(BLOCKS).join(name), "old").unwrap();
+    }
+    let restore = |secret: &str| {
+        for (name, text) in [("s3.key", secret), ("backup.pass", "correct horse battery")] {
+            watchkeep_base::atomic_file::write(&site.dir().join(name), text.as_bytes(), 0o600)
+                .unwrap();
+        }
+        let line = format!(
+            "snapshot restore http://{}/{BLOCKS} --access-key watchkeep --secret-key-file s3.key \
+             --passphrase-file backup.pass --data-dir restored --key-file restored.key",
+            service.endpoint()
+        );
+        let output = Command::new(crate::harness::program())
+            .args(line.split(' '))
+            .current_dir(site.dir())
+            .output()
+            .unwrap();
+        (output.status.success(), String::from_utf8_lossy(&output.stderr).into_owned())
+    };
+    let (is_done, text) = restore(NEXT_SECRET);
+    assert!(!is_done && !text.contains(NEXT_SECRET), "{text}");
+    let (is_done, text) = restore(SECRET);
+    assert!(is_done && text.contains(newest), "{text}");
+    assert!(site.dir().join("restored/state.redb").exists());
 }
 
 /// Short intervals, so that no wait for a scrape or an alert is long.

@@ -292,7 +292,8 @@ pub(super) async fn uninstall(data_dir: Option<PathBuf>) -> anyhow::Result<()> {
             .with_context(|| format!("cannot remove {}", data.path.display()))?;
     }
     machine.forget_label(&data_dir).await;
-    let is_node = Path::new("/var/lib/watchkeep/node.json").exists();
+    let of_node = ["/var/lib/watchkeep/node.json", "/etc/systemd/system/watchkeep.service"];
+    let is_node = of_node.iter().any(|it| Path::new(it).exists());
     machine.remove(is_node)?;
     output::line("the agent and its exporters were removed")?;
     if let Some(name) = settings.get("WATCHKEEP_NAME") {

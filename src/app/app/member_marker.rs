@@ -29,6 +29,14 @@ pub(super) fn write(key_file: &Path, data_dir: &Path) {
     }
 }
 
+/// The key file and its marker, unless a node in another directory than `data_dir` uses them.
+pub(super) fn unshared_files(key_file: &Path, data_dir: &Path) -> Vec<PathBuf> {
+    let list = fs::read_to_string(marker(key_file)).unwrap_or_default();
+    let is_shared =
+        list.lines().map(Path::new).any(|it| it != data_dir && it.join("node.json").exists());
+    if is_shared { Vec::new() } else { vec![key_file.to_owned(), marker(key_file)] }
+}
+
 /// Call it before anything is written to `data_dir`.
 ///
 /// # Errors
@@ -73,5 +81,6 @@ mod tests {
         fs::create_dir(&data).unwrap();
         atomic_file::write(&data.join("node.json"), b"{}", 0o600).unwrap();
         check(&key, &data).unwrap();
+        assert_eq!([&data, &other].map(|it| unshared_files(&key, it).len()), [2, 0]);
     }
 }

@@ -32,7 +32,7 @@ use std::{
     sync::Arc,
 };
 use tokio::{net::TcpListener, sync::watch, task::JoinHandle};
-use watchkeep_backup::swap;
+use watchkeep_backup::{staging, swap};
 use watchkeep_base::{shutdown::Shutdown, systemd};
 use watchkeep_membership::status::notes::Notes;
 use watchkeep_model::{
@@ -85,6 +85,7 @@ pub(crate) async fn run_with(
     tasks: TaskHealth,
 ) -> anyhow::Result<()> {
     let signals = Signals { stop_signal, work: Shutdown::new(), public: Shutdown::new() };
+    staging::check_finished(&options.data_dir)?;
     if options.cluster.len() < 2 {
         member_marker::check(&options.key_file, &options.data_dir)?;
     }

@@ -2,9 +2,9 @@
 //! runtime, listens for signals.
 
 use super::{
-    host, inspection,
+    host, inspection, leftovers,
     machine::{DataDir, MachineError},
-    node,
+    member_marker, node, notifier,
     options::{NodeOptions, OptionsError},
     stop_signal::{StopSignal, Successor},
 };
@@ -18,6 +18,7 @@ use tokio::runtime::{Builder, Runtime};
 use watchkeep_backup::{
     recover::{self, RecoverOptions, Recovery},
     restore::{self, RestoredCluster},
+    source,
 };
 use watchkeep_base::{
     disk::{self, MAKE_ROOM},
@@ -28,9 +29,11 @@ use watchkeep_cli::{
     agent::{AgentArgs, AgentCommand},
     exit::{Exit, Outcome, Stop},
     install::Inspection,
+    output,
     recover::RecoverArgs,
-    snapshot::{self, RestoreArgs},
-    umask,
+    restore::RestoreArgs,
+    snapshot, umask,
+    uninstall::LocalNode,
     up::UpArgs,
 };
 use watchkeep_demo as demo;
@@ -124,8 +127,34 @@ pub fn restore(args: &RestoreArgs, data_dir: Option<PathBuf>) -> Result<Restored
     };
     let options = NodeOptions::load(flags).map_err(|error| Stop::Failed(error.into()))?;
     let passphrase = snapshot::read_passphrase(&args.passphrase_file)?;
-    let (data_dir, key_file) = (&options.data_dir, &options.key_file);
-    Ok(restore::restore(&snapshot::newest(&args.file)?, data_dir, key_file, &passphrase)?)
+    let bucket = args.bucket()?;
+    let fetch = |folder: &Path| -> anyhow::Result<PathBuf> {
+        let file = match bucket {
+            Some(bucket) => runtime()?.block_on(bucket.download(folder, &notifier::lookup()))?,
+            None => source::local(&args.file)?,
+        };
+        output::note(&format!("restoring {}", file.file_name().unwrap_or_default().display()));
+        Ok(file)
+    };
+    Ok(restore::restore(fetch, &options.data_dir, &options.key_file, &passphrase)?)
+}
+
+/// For `watchkeep uninstall`.
+///
+/// # Errors
+/// The conf file is not valid.
+pub fn locate(flags: UpArgs) -> Result<LocalNode, Stop> {
+    let NodeOptions { data_dir, key_file, .. } = NodeOptions::load(flags)?;
+    let key_files = member_marker::unshared_files(&key_file, &data_dir);
+    Ok(LocalNode { is_running: DataDir::is_taken(&data_dir), data_dir, key_files })
+}
+
+/// For `watchkeep uninstall`, once the node has stopped.
+///
+/// # Errors
+/// Its programs cannot be found or stopped.
+pub fn end_programs(data_dir: &Path) -> anyhow::Result<()> {
+    runtime()?.block_on(leftovers::end_all(data_dir))
 }
 
 /// `watchkeep recover`

@@ -9,11 +9,10 @@ use watchkeep_telemetry::names;
 /// Records the expulsion in the data directory, and returns its explanation for users.
 pub(crate) fn record(dir: &NodeDir, expulsion: &Expulsion) -> anyhow::Result<String> {
     let reason = match expulsion {
-        Expulsion::Removed(by) => format!(
-            "this node was removed from the cluster (reported by node {by}). Its Raft is shut down and \
-             its programs are stopped. To use this machine again, stop this process, move its data \
-             directory away and start it with a new node token: it then joins as a new node"
-        ),
+        Expulsion::Removed(_) => "this node was removed from the cluster, and its programs are stopped. \
+             `watchkeep uninstall --purge` removes its service and its data. With an empty data directory and a \
+             new node token, the machine can join as a new node"
+            .to_owned(),
         Expulsion::Copy(original) => format!(
             "this machine is a copy of a node that is alive: {}. It takes no part in the cluster. To add it \
              as a new node, move its data directory away. If it is to replace the original, switch that off, delete \

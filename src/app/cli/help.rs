@@ -14,8 +14,16 @@ const GROUPS: [(&str, &[&str]); 7] = [
     (
         "Run the cluster",
         &[
-            "status", "logs", "members", "topology", "storage", "region", "upgrade", "bundle",
+            "status",
+            "logs",
+            "members",
+            "topology",
+            "storage",
+            "region",
+            "upgrade",
+            "bundle",
             "keys",
+            "uninstall",
         ],
     ),
     ("Back up and repair", &["snapshot", "recover", "support"]),

@@ -32,6 +32,7 @@ mod pack;
 pub mod recover;
 mod region;
 mod remote_storages;
+pub mod restore;
 mod secret;
 mod self_check;
 mod service;
@@ -49,6 +50,7 @@ pub mod terminal;
 mod token;
 mod topology;
 pub mod umask;
+pub mod uninstall;
 mod unused_flags;
 pub mod up;
 mod upgrade;
@@ -57,8 +59,14 @@ use clap::{Args, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 use exit::{Exit, Outcome, Stop};
 use output::Format;
 use recover::RecoverArgs;
-use snapshot::{RestoreArgs, SnapshotCommand};
-use std::{net::Ipv4Addr, path::PathBuf, process::ExitCode, sync::OnceLock};
+use restore::RestoreArgs;
+use snapshot::SnapshotCommand;
+use std::{
+    net::Ipv4Addr,
+    path::{Path, PathBuf},
+    process::ExitCode,
+    sync::OnceLock,
+};
 use watchkeep_backup::{recover::Recovery, restore::RestoredCluster};
 use watchkeep_supervise::{launcher, lease, successor};
 
@@ -200,6 +208,8 @@ enum Command {
     Upgrade(upgrade::UpgradeArgs),
     /// Set up a cluster over SSH, or a service here; make a package
     Install(Box<install::InstallArgs>),
+    /// Remove the node from this machine
+    Uninstall(uninstall::UninstallArgs),
     /// Say what may come next on a command line: for the completion of shells
     #[command(hide = true)]
     Complete(install::CompleteArgs),
@@ -257,6 +267,10 @@ pub struct Programs {
     pub restore: fn(&RestoreArgs, Option<PathBuf>) -> Result<RestoredCluster, Stop>,
     /// `watchkeep recover`, of this data directory
     pub recover: fn(&RecoverArgs, Option<PathBuf>) -> Result<Recovery, Stop>,
+    /// Finds the files of a node with these flags
+    pub locate: fn(up::UpArgs) -> Result<uninstall::LocalNode, Stop>,
+    /// Stops what the node of this data directory has left running
+    pub end_programs: fn(&Path) -> anyhow::Result<()>,
 }
 
 /// Runs the program with the process' arguments.
@@ -342,10 +356,7 @@ fn run(common: &Common, command: Command, programs: Programs) -> Outcome {
             SnapshotCommand::Save(args) => snapshot::save(common, args),
             SnapshotCommand::List => snapshot::scheduled(common, reqwest::Method::GET),
             SnapshotCommand::Now => snapshot::scheduled(common, reqwest::Method::POST),
-            SnapshotCommand::Restore(args) => {
-                let restored = (programs.restore)(args, common.data_dir.clone())?;
-                snapshot::print_restored(common, &restored)
-            }
+            SnapshotCommand::Restore(args) => restore::run(common, args, programs),
         },
         Command::Recover(args) => {
             recover::print(common, &args, &(programs.recover)(&args, common.data_dir.clone())?)
@@ -360,6 +371,7 @@ fn run(common: &Common, command: Command, programs: Programs) -> Outcome {
         Command::Bundle(args) => bundle::run(common, args),
         Command::Upgrade(args) => upgrade::run(common, &args),
         Command::Install(args) => install::run(common, &args),
+        Command::Uninstall(args) => uninstall::run(common, &args, &programs),
         Command::Complete(args) => install::complete(&args),
         Command::SelfCheck(args) => self_check::run(args, &programs),
         Command::Service(command) => service::run(&command, &programs),

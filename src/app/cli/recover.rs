@@ -18,7 +18,7 @@ use watchkeep_backup::recover::Recovery;
       on each: shows how much data it has
   watchkeep recover --from-this-node
       on the one with the highest term, and then the highest entry
-  watchkeep up
+  systemctl start watchkeep
       there: it is a cluster of one node now
 
 Only for a majority that never comes back: while it may, start those machines
@@ -71,7 +71,7 @@ pub(super) fn print(common: &Common, args: &RecoverArgs, found: &Recovery) -> Ou
             .to_owned(),
         Some((new, before)) => format!(
             "it is now the only node of the new cluster {}; the old files are in {}\nstart it with \
-             `watchkeep up`, then let other machines join with `watchkeep token new --role node`",
+             `systemctl start watchkeep` or `watchkeep up`, then let other machines join with `watchkeep token new --role node`",
             new.cluster_id,
             before.display()
         ),

@@ -56,6 +56,8 @@ mod tests {
             demo: |_| unreachable!("nothing is started"),
             restore: |_, _| unreachable!("nothing is restored"),
             recover: |_, _| unreachable!("nothing is recovered"),
+            locate: |_| unreachable!("nothing is uninstalled"),
+            end_programs: |_| unreachable!("nothing is uninstalled"),
         }
     }
 

@@ -1,10 +1,11 @@
-//! `watchkeep snapshot save`, `list` and `now`. `restore` creates a data directory, so [`crate::Programs`] does that.
+//! `watchkeep snapshot save`, `list` and `now`.
 
 use super::{
     Common,
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
+    restore::RestoreArgs,
 };
 use anyhow::{Context as _, anyhow};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
@@ -18,7 +19,7 @@ use std::{
     os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _},
     path::{Path, PathBuf},
 };
-use watchkeep_backup::{file, restore::RestoredCluster};
+use watchkeep_backup::file;
 use watchkeep_base::{redact::Secret, text_file};
 
 /// `watchkeep snapshot …`
@@ -58,45 +59,25 @@ pub(super) struct SaveArgs {
     passphrase_file: PathBuf,
 }
 
-/// Flags of `snapshot restore`.
-#[derive(Debug, Args)]
-#[command(after_help = "Example:
-  watchkeep snapshot restore backup.wkbackup --passphrase-file backup.pass \\
-      --data-dir /var/lib/watchkeep
-  watchkeep up
-
-The restored cluster is a new one: it has one node, this one, on whatever
-address `up` gives it. Other machines join with empty data directories and a
-token of `watchkeep token new --role node`.")]
-pub struct RestoreArgs {
-    /// A backup, or a folder of scheduled ones: the newest is taken
-    pub file: PathBuf,
-    /// File with the passphrase, readable by its owner only
-    #[arg(long, value_name = "FILE")]
-    pub passphrase_file: PathBuf,
-    /// Conf file of the node [default: /etc/watchkeep/watchkeep.toml]
-    #[arg(long, env = "WATCHKEEP_CONF", value_name = "FILE")]
-    pub conf: Option<PathBuf>,
-    /// Key file that will seal secrets, outside the data directory
-    #[arg(long, env = "WATCHKEEP_KEY_FILE", value_name = "FILE")]
-    pub key_file: Option<PathBuf>,
-}
-
 /// The passphrase in a file that only its owner and group may read; a last line break is left out.
 ///
 /// # Errors
 /// The file cannot be read, is open to everybody, or holds nothing.
 pub fn read_passphrase(path: &Path) -> anyhow::Result<Secret<String>> {
+    read_secret(path, "passphrase")
+}
+
+pub(super) fn read_secret(path: &Path, what: &str) -> anyhow::Result<Secret<String>> {
     let shown = path.display();
     let mode = fs::metadata(path).with_context(|| format!("cannot read {shown}"))?.permissions();
     if mode.mode() & 0o007 != 0 {
-        return Err(anyhow!("the passphrase file {shown} is readable by everybody: chmod 600 it"));
+        return Err(anyhow!("the {what} file {shown} is readable by everybody: chmod 600 it"));
     }
     let text = text_file::read(path).with_context(|| format!("cannot read {shown}"))?;
     let text = Secret::new(text);
     let text = Secret::new(text.expose().trim_end_matches(['\r', '\n']).to_owned());
     if text.expose().is_empty() {
-        return Err(anyhow!("the passphrase file {shown} is empty"));
+        return Err(anyhow!("the {what} file {shown} is empty"));
     }
     Ok(text)
 }
@@ -144,20 +125,6 @@ fn verify(path: &Path, passphrase: &Secret<String>) -> Result<u64, Stop> {
     Ok(fs::metadata(path)?.len())
 }
 
-/// `path` itself, or the newest scheduled backup in that folder.
-///
-/// # Errors
-/// It is a folder without one.
-pub fn newest(path: &Path) -> anyhow::Result<PathBuf> {
-    let Ok(entries) = fs::read_dir(path) else { return Ok(path.to_owned()) };
-    let names = entries.flatten().filter_map(|entry| entry.file_name().into_string().ok());
-    let dated = names.filter_map(|name| Some((file::parts(&name)?.1.to_owned(), name.clone())));
-    let (_, name) =
-        dated.max().with_context(|| format!("{} has no scheduled backup", path.display()))?;
-    output::note(&format!("restoring {name}"));
-    Ok(path.join(name))
-}
-
 pub(super) fn scheduled(common: &Common, method: Method) -> Outcome {
     let client = Client::new(common)?;
     let is_new = method == Method::POST;
@@ -199,19 +166,4 @@ fn put_in_place(partial: &Path, file: &Path) -> Result<(), Stop> {
     let dir = file.parent().filter(|dir| !dir.as_os_str().is_empty());
     watchkeep_base::atomic_file::sync_dir(dir.unwrap_or(Path::new(".")))?;
     Ok(())
-}
-
-pub(super) fn print_restored(common: &Common, restored: &RestoredCluster) -> Outcome {
-    let RestoredCluster { cluster_id, name, index, data_dir } = restored;
-    match common.output {
-        Format::Table => output::note(&format!(
-            "restored cluster {name} as {cluster_id}, from index {index}, into {}; start it with \
-             `watchkeep up`, then let other machines join with `watchkeep token new --role node`",
-            data_dir.display()
-        )),
-        Format::Json => output::json(&serde_json::json!({
-            "cluster_id": cluster_id, "name": name, "index": index, "data_dir": data_dir,
-        }))?,
-    }
-    Ok(Exit::Done)
 }

@@ -4,9 +4,10 @@
 use clap::{ArgMatches, Command, parser::ValueSource};
 
 /// They work on this machine's data directory, whichever server is named.
-const LOCAL: [&str; 8] = [
+const LOCAL: [&str; 9] = [
     "up",
     "install",
+    "uninstall",
     "recover",
     "snapshot restore",
     "bundle list",

@@ -27,6 +27,8 @@ const TIMEOUT: Duration = Duration::from_secs(15);
 const TRANSFER_TIMEOUT: Duration = Duration::from_mins(30);
 /// The most bytes of a response that is read as text.
 const MAX_BYTES: usize = 1 << 16;
+/// Ends the listing of a service that never runs out of pages.
+const MAX_LISTED: usize = 100_000;
 
 /// Services that need the bucket in the host name (virtual-hosted style). The others take it in the path.
 const VIRTUAL_HOSTED: [&str; 4] =
@@ -109,23 +111,51 @@ impl Bucket {
 
     /// The SHA-256 of the object `path` below the prefix, as it is read now.
     pub async fn sha256(&self, path: &str) -> Result<String, S3Error> {
-        let request = self.request(Method::GET, &self.key(path), "", Payload::of(Vec::new()));
-        let mut response = self.send(request.timeout(TRANSFER_TIMEOUT)).await?;
-        if !response.status().is_success() {
-            return self.text(Read, response).await;
-        }
         let mut hasher = Sha256::new();
-        while let Some(chunk) = response.chunk().await.map_err(|error| self.no_response(error))? {
-            hasher.update(&chunk);
-        }
+        self.read::<S3Error>(path, |chunk| {
+            hasher.update(chunk);
+            Ok(())
+        })
+        .await?;
         Ok(HEXLOWER.encode(&hasher.finalize()))
     }
 
-    /// The first hundred objects below the prefix whose paths begin with `start`, sorted.
+    /// Passes the object `path` below the prefix to `consume`, chunk by chunk.
+    pub async fn read<E: From<S3Error>>(
+        &self,
+        path: &str,
+        mut consume: impl FnMut(&[u8]) -> Result<(), E>,
+    ) -> Result<(), E> {
+        let request = self.request(Method::GET, &self.key(path), "", Payload::of(Vec::new()));
+        let mut response = self.send(request.timeout(TRANSFER_TIMEOUT)).await?;
+        if !response.status().is_success() {
+            return self.text(Read, response).await.map(drop).map_err(E::from);
+        }
+        while let Some(chunk) = response.chunk().await.map_err(|error| self.no_response(error))? {
+            consume(&chunk)?;
+        }
+        Ok(())
+    }
+
+    /// The objects below the prefix whose paths begin with `start`, sorted.
     pub async fn list(&self, start: &str) -> Result<Vec<String>, S3Error> {
+        let mut paths: Vec<String> = Vec::new();
+        while paths.len() < MAX_LISTED {
+            let mut page = self.page(start, paths.last().map(|it| self.key(it))).await?;
+            page.retain(|it| Some(it) > paths.last());
+            if page.is_empty() {
+                break;
+            }
+            paths.append(&mut page);
+        }
+        Ok(paths)
+    }
+
+    async fn page(&self, start: &str, after: Option<String>) -> Result<Vec<String>, S3Error> {
         let prefix = self.key(start);
-        let query = sign::query(&[("list-type", "2"), ("max-keys", "100"), ("prefix", &prefix)]);
-        let body = self.call(List, Method::GET, "", &query, "").await?;
+        let mut query = vec![("list-type", "2"), ("max-keys", "100"), ("prefix", prefix.as_str())];
+        query.extend(after.as_deref().map(|key| ("start-after", key)));
+        let body = self.call(List, Method::GET, "", &sign::query(&query), "").await?;
         let keys =
             body.split("<Key>").skip(1).filter_map(|rest| Some(rest.split_once("</Key>")?.0));
         Ok(keys.filter_map(|key| Some(format!("{start}{}", key.strip_prefix(&prefix)?))).collect())

@@ -21,7 +21,7 @@ use watchkeep_model::UnixMs;
 pub const MAGIC: &[u8; 4] = b"WKB1";
 /// Shorter passphrases can be guessed.
 pub const SHORTEST_PASSPHRASE: usize = 12;
-const EXTENSION: &str = ".wkbackup";
+pub(crate) const EXTENSION: &str = ".wkbackup";
 
 /// Writes a backup. Blocking.
 ///

@@ -14,6 +14,8 @@ pub mod job;
 pub mod recover;
 pub mod restore;
 pub mod schedule;
+pub mod source;
+pub mod staging;
 pub mod swap;
 
 pub use error::BackupError;

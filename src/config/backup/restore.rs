@@ -2,10 +2,8 @@
 //!
 //! The new cluster has an id of its own, so that nodes of the old one that wake up are refused;
 //! its CA and its data key are the old ones, so that API tokens and sealed secrets go on working.
-//! Everything is made in a folder beside the data directory and moved there at the end: a crash
-//! leaves the data directory empty.
 
-use crate::file::MAGIC;
+use crate::{file::MAGIC, staging};
 use anyhow::{Context as _, anyhow, bail};
 use bytes::Bytes;
 use std::{
@@ -13,7 +11,7 @@ use std::{
     io::{self, BufReader, Read},
     path::{Path, PathBuf},
 };
-use watchkeep_base::{atomic_file, clock::now_unix_ms, redact::Secret, sealed::Opener};
+use watchkeep_base::{clock::now_unix_ms, redact::Secret, sealed::Opener};
 use watchkeep_membership::{keys, rows};
 use watchkeep_model::{
     NodeId, UnixMs,
@@ -44,33 +42,19 @@ pub struct RestoredCluster {
     pub data_dir: PathBuf,
 }
 
-/// Restores `file` into `data_dir`, which must be empty or missing. Blocking.
+/// Restores a backup into `data_dir`, which must be empty or missing. `fetch` returns the backup's path, and is given a
+/// temporary folder to download it to. Blocking.
 ///
 /// # Errors
-/// The message is for the operator. The data directory is unchanged.
+/// The message is for the operator. The restore can be repeated.
 pub fn restore(
-    file: &Path,
+    fetch: impl FnOnce(&Path) -> anyhow::Result<PathBuf>,
     data_dir: &Path,
     key_file: &Path,
     passphrase: &Secret<String>,
 ) -> anyhow::Result<RestoredCluster> {
-    let shown = data_dir.display();
-    match fs::read_dir(data_dir).map(|mut entries| entries.next().is_some()) {
-        Ok(true) => bail!("{shown} is not empty: a backup is restored into an empty directory"),
-        Ok(false) => {}
-        Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-        Err(error) => return Err(error).with_context(|| format!("cannot use {shown}")),
-    }
-    let staging_dir = data_dir.with_extension("restoring");
-    if staging_dir.exists() {
-        fs::remove_dir_all(&staging_dir)
-            .with_context(|| format!("cannot remove what was left in {}", staging_dir.display()))?;
-    }
-    let (record, index) = fill(file, &staging_dir, key_file, passphrase).inspect_err(|_| {
-        let _ = fs::remove_dir_all(&staging_dir);
-    })?;
-    fs::rename(&staging_dir, data_dir).with_context(|| format!("cannot move it to {shown}"))?;
-    atomic_file::sync_dir(data_dir.parent().unwrap_or(Path::new("/")))?;
+    let (record, index) =
+        staging::build(data_dir, |dir| fill(&fetch(dir)?, dir, key_file, passphrase))?;
     Ok(RestoredCluster {
         cluster_id: record.cluster_id,
         name: record.cluster_name,
@@ -86,8 +70,6 @@ fn fill(
     key_file: &Path,
     passphrase: &Secret<String>,
 ) -> anyhow::Result<(Record, u64)> {
-    // Makes the folder, which nobody else can read.
-    NodeDir::open(dir)?;
     let plain = dir.join("backup.wks");
     let data_key = open(file, &plain, passphrase)
         .with_context(|| format!("cannot restore {}", file.display()))?;

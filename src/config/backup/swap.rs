@@ -17,7 +17,7 @@ use std::{
 use watchkeep_base::atomic_file::sync_dir;
 
 /// The files that hold a node's identity and its cluster's state.
-const STATE_FILES: [&str; 6] =
+pub(crate) const STATE_FILES: [&str; 6] =
     ["node.json", "formation.json", "copy.json", "raft-log.redb", "state.redb", "snapshots"];
 const PREFIX: &str = "recovery-";
 /// The new files are complete, the old ones still there.
@@ -75,7 +75,7 @@ fn steps(data_dir: &Path) -> io::Result<Option<PathBuf>> {
     Ok(found)
 }
 
-fn move_state_files(from: &Path, to: &Path) -> io::Result<()> {
+pub(crate) fn move_state_files(from: &Path, to: &Path) -> io::Result<()> {
     for name in STATE_FILES {
         match fs::rename(from.join(name), to.join(name)) {
             // Moved before a crash, or never there.

@@ -3,6 +3,7 @@
 mod containers;
 mod hosts;
 mod install;
+mod lifecycle;
 mod machines;
 mod service;
 mod strict;
