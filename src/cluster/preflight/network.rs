@@ -8,12 +8,10 @@ use std::{
     path::Path,
     time::Duration,
 };
-use tokio::{net::TcpStream, time::timeout};
 use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain, http_client};
 use watchkeep_model::cluster::Ports;
-use watchkeep_peer::resolve::Endpoint;
+use watchkeep_peer::{reach, resolve::Endpoint};
 
-/// Longer than the kernel's ARP timeout.
 const TIMEOUT: Duration = Duration::from_secs(4);
 /// The header `Date` has whole seconds.
 const MAX_SKEW_S: u64 = 5;
@@ -34,49 +32,81 @@ pub(super) async fn findings(entries: &[String], own: &[IpAddr], ports: Ports) -
                 );
                 [ports].into_iter().chain(clock).collect()
             }
-            Ok([]) => vec![Finding::problem("ports", format!("{entry} has no address"))],
-            Err(error) => vec![Finding::problem("ports", ErrorChain(error).to_string())],
+            Ok([]) => vec![Finding::problem("address", format!("{entry} has no address"))],
+            Err(error) => vec![Finding::problem("address", ErrorChain(error).to_string())],
         }
     };
     join_all(entries.iter().map(of_entry)).await.concat()
 }
 
+/// The ports at which nodes connect to each other.
+#[must_use]
+pub fn cluster_ports(ports: &Ports) -> Vec<u16> {
+    [ports.peer, ports.scrape, ports.gossip, ports.thanos_grpc]
+        .into_iter()
+        .filter(|it| *it != 0)
+        .collect()
+}
+
+/// The ports at which browsers connect.
+#[must_use]
+pub fn portal_ports(ports: &Ports) -> Vec<u16> {
+    [ports.public, ports.grafana].into_iter().filter(|it| *it != 0).collect()
+}
+
 async fn open_ports(name: &str, peer: SocketAddr, ports: Ports) -> Finding {
-    let wanted = [peer.port(), ports.scrape, ports.gossip, ports.thanos_grpc];
-    let wanted: Vec<u16> = wanted.into_iter().filter(|port| *port != 0).collect();
-    let passed =
-        join_all(wanted.iter().map(|port| is_reachable(SocketAddr::new(peer.ip(), *port)))).await;
-    let closed: Vec<u16> =
-        wanted.iter().zip(passed).filter(|(_, passed)| !passed).map(|it| *it.0).collect();
-    if closed.is_empty() {
-        return Finding::good("ports", format!("{name} is reached at {}", list(&wanted, ", ")));
-    }
-    let cause = if closed == wanted {
-        "it is off, or a firewall blocks them"
-    } else {
-        "a firewall blocks them"
+    let ports = Ports { peer: peer.port(), ..ports };
+    let connect = |port: u16| async move {
+        (port, reach::connect(SocketAddr::new(peer.ip(), port)).await.err().map(|it| it.kind()))
     };
-    let command = firewall_command(Path::new("/"), &closed);
-    let closed = list(&closed, ", ");
-    Finding::problem(
-        "ports",
-        format!("{name} is not reached at {closed}: {cause}. Run there: `{command}`"),
-    )
+    judge(name, &ports, &join_all(cluster_ports(&ports).into_iter().map(connect)).await)
 }
 
-/// A refusal comes from the machine itself, where nothing listens yet. So does a reset: its own check listens for a
-/// moment, to see that the port is free. Firewalls drop, or respond with "unreachable".
-async fn is_reachable(address: SocketAddr) -> bool {
-    let is_from_machine =
-        |kind| matches!(kind, ErrorKind::ConnectionRefused | ErrorKind::ConnectionReset);
-    let outcome = timeout(TIMEOUT, TcpStream::connect(address)).await;
-    outcome.is_ok_and(|it| it.err().is_none_or(|error| is_from_machine(error.kind())))
+/// A refusal proves a firewall only at a port where a running node always listens.
+fn judge(name: &str, ports: &Ports, errors: &[(u16, Option<ErrorKind>)]) -> Finding {
+    let is_own = |port: u16| port == ports.peer || port == ports.scrape;
+    let is_running = errors.iter().any(|(port, error)| is_own(*port) && error.is_none());
+    let (mut open, mut unknown, mut closed) = (Vec::new(), Vec::new(), Vec::new());
+    for &(port, error) in errors {
+        match error {
+            None => open.push(port),
+            Some(ErrorKind::ConnectionRefused | ErrorKind::ConnectionReset)
+                if !(is_running && is_own(port)) =>
+            {
+                unknown.push(port)
+            }
+            Some(_) => closed.push(port),
+        }
+    }
+    if !closed.is_empty() {
+        let or_off = if closed.len() == errors.len() { "it is off, or " } else { "" };
+        // The others are usually set up like this machine.
+        let (closed, command) = (list(&closed, ", "), firewall_command(Path::new("/"), ports));
+        let message = format!(
+            "{name} is not reached at {closed}: {or_off}a firewall blocks them. Run there: `{command}`"
+        );
+        return Finding::problem("ports", message);
+    }
+    let mut parts = Vec::new();
+    if !open.is_empty() {
+        parts.push(format!("is reached at {}", list(&open, ", ")));
+    }
+    if !unknown.is_empty() {
+        parts.push(format!(
+            "refuses {}: nothing listens there, or a firewall rejects them",
+            list(&unknown, ", ")
+        ));
+    }
+    Finding::good("ports", format!("{name} {}", parts.join(", and ")))
 }
 
-/// For the firewall of this machine: the others are usually set up alike.
-fn firewall_command(root: &Path, ports: &[u16]) -> String {
+/// Opens all ports of a node in the firewall of the machine at `root`.
+#[must_use]
+pub fn firewall_command(root: &Path, ports: &Ports) -> String {
+    let mut ports = [cluster_ports(ports), portal_ports(ports)].concat();
+    ports.sort_unstable();
     let has = |program: &str| root.join(program).exists();
-    let with_commas = list(ports, ",");
+    let with_commas = list(&ports, ",");
     if has("usr/bin/firewall-cmd") {
         let flags: String = ports.iter().map(|port| format!(" --add-port={port}/tcp")).collect();
         format!("firewall-cmd --permanent{flags} && firewall-cmd --reload")
@@ -89,7 +119,8 @@ fn firewall_command(root: &Path, ports: &[u16]) -> String {
     }
 }
 
-fn list(ports: &[u16], separator: &str) -> String {
+#[must_use]
+pub fn list(ports: &[u16], separator: &str) -> String {
     ports.iter().map(u16::to_string).collect::<Vec<_>>().join(separator)
 }
 
@@ -126,25 +157,32 @@ mod tests {
     #[test]
     fn the_command_is_that_of_the_installed_firewall() {
         let root = tempfile::tempdir().unwrap();
-        let command = || firewall_command(root.path(), &[8421, 9094]);
-        assert_eq!(command(), "iptables -I INPUT -p tcp -m multiport --dports 8421,9094 -j ACCEPT");
+        let command = || firewall_command(root.path(), &Ports::default());
+        assert_eq!(
+            command(),
+            "iptables -I INPUT -p tcp -m multiport --dports 8420,8421,8422,8430,9094,10901 -j ACCEPT"
+        );
         for (program, expected) in [
-            ("usr/sbin/nft", "tcp dport '{ 8421,9094 }' accept"),
-            ("usr/sbin/ufw", "ufw allow 8421,9094/tcp"),
-            ("usr/bin/firewall-cmd", "--permanent --add-port=8421/tcp --add-port=9094/tcp &&"),
+            ("usr/sbin/nft", "tcp dport '{ 8420,8421,8422,8430,9094,10901 }' accept"),
+            ("usr/sbin/ufw", "ufw allow 8420,8421,8422,8430,9094,10901/tcp"),
+            ("usr/bin/firewall-cmd", "--permanent --add-port=8420/tcp --add-port=8421/tcp"),
         ] {
             std::fs::create_dir_all(root.path().join(program)).unwrap();
             assert!(command().contains(expected), "{}", command());
         }
     }
 
-    #[tokio::test]
-    async fn a_port_that_closes_during_the_check_is_reached() {
-        let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
-        let mut check = std::pin::pin!(is_reachable(listener.local_addr().unwrap()));
-        assert!(futures_util::FutureExt::now_or_never(&mut check).is_none());
-        drop(listener);
-        assert!(check.await);
+    #[test]
+    fn a_refusal_is_never_called_reached_and_is_a_firewall_where_a_node_runs() {
+        let refused = Some(ErrorKind::ConnectionRefused);
+        let of = |peer, scrape| {
+            judge("b", &Ports::default(), &[(8421, peer), (8422, scrape), (10901, refused)])
+        };
+        assert!(of(refused, refused).is_good && !of(None, refused).is_good);
+        assert!(of(None, refused).message.starts_with("b is not reached at 8422: a firewall"));
+        assert!(
+            of(None, None).message.starts_with("b is reached at 8421, 8422, and refuses 10901")
+        );
     }
 
     #[test]
