@@ -48,8 +48,7 @@ enum HostCommand {
       prints the line that does the same where it is run")]
 #[command(group = ArgGroup::new("machines").args(["ssh", "from"]).multiple(true))]
 struct AddArgs {
-    /// Machines to sign in to, as root or as a user who may use sudo without a
-    /// password
+    /// Machines to sign in to, as root or as a user who may use sudo
     #[arg(long, value_name = "USER@HOST", num_args = 1.., value_delimiter = ',')]
     ssh: Vec<String>,
     /// File with such machines, one a line; - = standard input

@@ -2,7 +2,7 @@
 
 use crate::{
     exit::Stop,
-    ssh::{OwnBinary, STAGED, Ssh, targets::Target},
+    ssh::{Logins, OwnBinary, Route, quoted, targets::Target},
 };
 use anyhow::Context as _;
 use serde_json::{Value, json};
@@ -14,7 +14,7 @@ pub(super) struct Installation {
     servers: String,
     token: Secret<String>,
     binary: OwnBinary,
-    accept_new_keys: bool,
+    logins: Logins,
 }
 
 /// The result for one machine.
@@ -53,21 +53,27 @@ impl Installation {
             servers: servers.join(","),
             token: Secret::new(token.to_owned()),
             binary: OwnBinary::read(embed::program_bytes)?,
-            accept_new_keys: accept,
+            logins: Logins::new(accept),
         })
     }
 
     pub(super) async fn install_on(&self, target: Target) -> Installed {
-        let ssh = Ssh { target, accepts_new_keys: self.accept_new_keys };
-        Installed { outcome: self.steps(&ssh).await, target: ssh.target }
+        Installed { outcome: self.steps(&target).await, target }
     }
 
-    async fn steps(&self, ssh: &Ssh) -> Result<String, String> {
-        let (program, servers) = (ssh.upload(&self.binary).await?, &self.servers);
-        let script = format!(
-            "trap 'rm -f {STAGED}' EXIT; {program} agent install --server '{servers}' --token-file /dev/stdin"
+    async fn steps(&self, target: &Target) -> Result<String, String> {
+        let mut shell = self.logins.root_shell(&Route::to(target).await?).await?;
+        self.binary.provide(&mut shell, || ()).await?;
+        let (token, servers) = (quoted(self.token.expose()), quoted(&self.servers));
+        // `printf` is built into the shell, so the token is no argument of a process.
+        let install = format!(
+            r#"printf '%s\n' {token} | "$program" agent install --server {servers} --token-file /dev/stdin"#
         );
-        let token = format!("{}\n", self.token.expose()).into_bytes();
-        Ok(ssh.run(&script, token).await?.trim().to_owned())
+        // Standard error counts only after a failure.
+        let script =
+            format!(r#"{{ errors=$({install} 2>&1 >&3 3>&- 4<&-) || fail "$errors"; }} 3>&1"#);
+        let output = shell.run(&script).await?;
+        shell.close().await;
+        Ok(output)
     }
 }

@@ -1,25 +1,28 @@
 //! `install --ssh`, `--cluster` and `--online`: from bare machines to running nodes.
 
 use super::{
-    Inspection, InstallArgs,
+    Inspection, InstallArgs, OWN_EXE,
     machine::Machine,
-    plan,
+    plan, ports,
     progress::{self, NodeState, Progress},
-    setup::Setup,
+    setup::{Setup, usable_proxy},
     step::Step,
 };
 use crate::{
     Common,
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
-    ssh::{OwnBinary, Ssh, targets},
+    ssh::{Logins, OwnBinary, targets},
 };
 use anyhow::anyhow;
 use futures_util::future::join_all;
-use serde_json::{Value, json};
-use std::time::{Duration, Instant};
+use serde_json::json;
+use std::{
+    path::Path,
+    time::{Duration, Instant},
+};
 use watchkeep_base::clock::now_unix_ms;
-use watchkeep_bundle::build::ServerUrl;
+use watchkeep_bundle::{build::ServerUrl, embed};
 use watchkeep_peer::token::{FormationToken, Token};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
@@ -29,31 +32,31 @@ const LINE_INTERVAL: Duration = Duration::from_secs(6);
 const TIMEOUT: Duration = Duration::from_mins(10);
 
 /// A machine that has been inspected.
-type Node<'a> = (&'a Machine, &'a Inspection);
+pub(super) type Node<'a> = (&'a Machine, &'a Inspection);
 
 pub(super) async fn install(common: &Common, args: &InstallArgs) -> Outcome {
-    let mut machines = machines(args).await?;
+    let machines = machines(args).await?;
     let setup = setup(common, args, &machines)?;
     let token = given_token(args, &setup)?;
-    let outcome = install_on(common, args.dry_run, &mut machines, (&setup, token)).await;
-    join_all(machines.iter().map(Machine::remove_upload)).await;
+    let outcome = install_on(common, args.dry_run, &machines, (&setup, token)).await;
+    join_all(machines.into_iter().map(Machine::close)).await;
     outcome
 }
 
 async fn machines(args: &InstallArgs) -> Result<Vec<Machine>, Stop> {
     if args.ssh.is_empty() {
         let name = rustix::system::uname().nodename().to_string_lossy().into_owned();
-        return Ok(vec![Machine::local(name)]);
+        return all(vec![Machine::local(name)], UNCHANGED);
     }
-    let machine = |target| Machine::at(Ssh { target, accepts_new_keys: args.accept_new_keys });
-    all(join_all(targets::all(&args.ssh, None)?.into_iter().map(machine)).await, UNCHANGED)
+    let (targets, logins) = (targets::all(&args.ssh, None)?, Logins::new(args.accept_new_keys));
+    all(join_all(targets.iter().map(|it| Machine::at(it, &logins))).await, UNCHANGED)
 }
 
-const UNCHANGED: &str = "nothing was changed";
-const CONTINUE: &str = "the same command continues from here";
+pub(super) const UNCHANGED: &str = "nothing was changed";
+pub(super) const CONTINUE: &str = "the same command continues from here";
 
 /// The results of all machines, or the errors of all that failed.
-fn all<T>(results: Vec<Result<T, String>>, advice: &str) -> Result<Vec<T>, Stop> {
+pub(super) fn all<T>(results: Vec<Result<T, String>>, advice: &str) -> Result<Vec<T>, Stop> {
     let errors: Vec<&str> =
         results.iter().filter_map(|it| it.as_ref().err()).map(String::as_str).collect();
     if !errors.is_empty() {
@@ -72,16 +75,33 @@ fn setup(common: &Common, args: &InstallArgs, machines: &[Machine]) -> Result<Se
     }
     let mirror = args.mirror.clone().or_else(|| std::env::var("WATCHKEEP_MIRROR").ok());
     let mirror = mirror.filter(|url| args.online && !url.is_empty());
-    if let Some(Err(error)) = mirror.clone().map(ServerUrl::try_from) {
-        return Err(Stop::Usage(format!("the mirror: {error}")));
+    for (name, url) in [("mirror", &mirror), ("proxy", &args.proxy)] {
+        if let Some(Err(error)) = url.clone().map(ServerUrl::try_from) {
+            return Err(Stop::Usage(format!("the {name}: {error}")));
+        }
     }
+    let uses_env = args.online && mirror.is_none() && args.proxy.is_none();
     Ok(Setup {
         cluster: if cluster.len() > 1 { cluster } else { Vec::new() },
         data_dir: common.data_dir.as_ref().map(std::path::absolute).transpose()?,
         is_online: args.online,
         mirror,
+        proxy: args.proxy.clone(),
+        env_proxy: if uses_env { env_proxy(machines) } else { None },
         without: args.without.clone(),
     })
+}
+
+fn env_proxy(machines: &[Machine]) -> Option<String> {
+    let read =
+        |name: &'static str| Some((name, std::env::var(name).ok().filter(|it| !it.is_empty())?));
+    let (name, text) =
+        ["HTTPS_PROXY", "https_proxy", "ALL_PROXY", "all_proxy"].into_iter().find_map(read)?;
+    let proxy = usable_proxy(&text, machines.iter().any(|it| !it.is_local));
+    if let Err(reason) = &proxy {
+        output::note(&format!("warning: {name} is not used, since {reason}; --proxy sets one"));
+    }
+    proxy.ok()
 }
 
 fn given_token(args: &InstallArgs, setup: &Setup) -> Result<Option<String>, Stop> {
@@ -102,30 +122,32 @@ fn given_token(args: &InstallArgs, setup: &Setup) -> Result<Option<String>, Stop
 async fn install_on(
     common: &Common,
     is_dry_run: bool,
-    machines: &mut [Machine],
+    machines: &[Machine],
     (setup, token): (&Setup, Option<String>),
 ) -> Outcome {
+    let is_complete = machines.len() >= setup.cluster.len();
+    if is_complete && lacks_programs(machines, setup).await? {
+        let bare = Inspection::default();
+        let named: Vec<_> = machines.iter().map(|it| (it.name.as_str(), &bare)).collect();
+        return print_checks(common, &named, &[plan::NO_PROGRAMS.into()]);
+    }
     let binary = OwnBinary::read(|file| Ok(file.metadata()?.len()))?;
-    all(join_all(machines.iter_mut().map(|it| it.upload(&binary))).await, UNCHANGED)?;
+    all(join_all(machines.iter().map(|it| it.prepare(&binary))).await, UNCHANGED)?;
     let inspections = all(join_all(machines.iter().map(|it| inspect(it, setup))).await, UNCHANGED)?;
     let nodes: Vec<Node<'_>> = machines.iter().zip(&inspections).collect();
     let named: Vec<_> = nodes.iter().map(|(machine, it)| (machine.name.as_str(), *it)).collect();
-    let is_complete = nodes.len() >= setup.cluster.len();
-    let problems = plan::problems(&named, is_complete);
-    if common.output == Format::Json && (is_dry_run || !problems.is_empty()) {
-        let machine = |(name, it): &plan::Machine<'_>| json!({"name": name, "member": it.membership.is_some(), "warnings": it.warnings});
-        output::json(
-            &json!({"machines": named.iter().map(machine).collect::<Vec<_>>(), "problems": problems}),
-        )?;
+    let mut problems = plan::problems(&named, is_complete);
+    if nodes.len() > 1 {
+        problems.extend(ports::check(&nodes).await?);
     }
     if !problems.is_empty() {
-        output::note(&format!("{}\n{UNCHANGED}", problems.join("\n")));
-        return Ok(Exit::Problems);
+        return print_checks(common, &named, &problems);
     }
     for (machine, it) in &nodes {
         it.warnings
             .iter()
             .chain(&it.network_problems)
+            .chain(it.port_warnings.iter().filter(|_| !is_complete))
             .for_each(|it| machine.show(&format!("warning: {it}")));
         machine.show(if it.membership.is_some() {
             "is a member already"
@@ -134,8 +156,7 @@ async fn install_on(
         });
     }
     if is_dry_run {
-        output::note(UNCHANGED);
-        return Ok(Exit::Done);
+        return print_checks(common, &named, &[]);
     }
 
     let (members, others): (Vec<Node<'_>>, Vec<Node<'_>>) =
@@ -148,8 +169,31 @@ async fn install_on(
         };
         start(&others, setup, token).await?;
     }
-    let states = wait_until_ready(&nodes).await?;
-    print_result(common, &states, &inspections[0].admin)
+    let states = wait_until_ready(&nodes, is_complete).await?;
+    if !is_complete {
+        ports::check_running(nodes[0], &states[0]).await?;
+    }
+    print_result(common, &states, &inspections[0]).await
+}
+
+/// Whether it is clear before any upload that the nodes would have no programs.
+async fn lacks_programs(machines: &[Machine], setup: &Setup) -> Result<bool, Stop> {
+    if setup.is_online || embed::of(Path::new(OWN_EXE))?.is_some() {
+        return Ok(false);
+    }
+    let bare = all(join_all(machines.iter().map(|it| it.is_bare(setup))).await, UNCHANGED)?;
+    Ok(!bare.contains(&false))
+}
+
+fn print_checks(common: &Common, machines: &[plan::Machine<'_>], problems: &[String]) -> Outcome {
+    if common.output == Format::Json {
+        let machine = |(name, it): &plan::Machine<'_>| json!({"name": name, "member": it.membership.is_some(), "warnings": it.warnings});
+        let machines: Vec<_> = machines.iter().map(machine).collect();
+        output::json(&json!({"machines": machines, "problems": problems}))?;
+    }
+    problems.iter().for_each(|it| output::note(it));
+    output::note(UNCHANGED);
+    Ok(if problems.is_empty() { Exit::Done } else { Exit::Problems })
 }
 
 async fn inspect(machine: &Machine, setup: &Setup) -> Result<Inspection, String> {
@@ -191,7 +235,7 @@ async fn new_token(members: &[Node<'_>], others: &[Node<'_>]) -> Result<String, 
     )))
 }
 
-async fn wait_until_ready(nodes: &[Node<'_>]) -> Result<Vec<NodeState>, Stop> {
+async fn wait_until_ready(nodes: &[Node<'_>], is_complete: bool) -> Result<Vec<NodeState>, Stop> {
     let mut deadline = Instant::now() + TIMEOUT;
     let mut lines: Vec<Option<(String, Instant)>> = vec![None; nodes.len()];
     loop {
@@ -201,7 +245,8 @@ async fn wait_until_ready(nodes: &[Node<'_>]) -> Result<Vec<NodeState>, Stop> {
         let states: Vec<NodeState> = all(join_all(nodes.iter().map(state)).await, CONTINUE)?;
         let mut waiting = Vec::new();
         for (((machine, it), state), line) in nodes.iter().zip(&states).zip(&mut lines) {
-            let progress = progress::of(state, it);
+            let progress =
+                if is_complete { progress::of(state, it) } else { progress::of_cluster(state, it) };
             let text = match &progress {
                 Progress::Failed(error) => {
                     return Err(anyhow!("{}: {error}\n{CONTINUE}", machine.name).into());
@@ -235,15 +280,23 @@ async fn wait_until_ready(nodes: &[Node<'_>]) -> Result<Vec<NodeState>, Stop> {
     }
 }
 
-fn print_result(common: &Common, states: &[NodeState], admin: &str) -> Outcome {
-    let (mut url, mut password, mut faults) = ("", None, &Value::Null);
+async fn print_result(common: &Common, states: &[NodeState], first: &Inspection) -> Outcome {
+    let (mut url, mut password, admin) = ("", None, &first.admin);
     for state in states {
-        if let NodeState::Serving { status, portal, first_password } = state {
-            (url, password, faults) =
-                (portal, password.or(first_password.as_deref()), &status["faults"]);
+        if let NodeState::Serving { portal, first_password, .. } = state {
+            (url, password) = (portal, password.or(first_password.as_deref()));
         }
     }
-    if !faults[0].is_null() {
+    for (program, message) in states[0].failed_downloads() {
+        output::note(&format!("warning: the cluster runs without {program}, which {message}"));
+    }
+    if !ports::reaches(url).await {
+        output::note(&format!(
+            "warning: the portal cannot be reached from here. If the nodes' firewall blocks it, run on each: `{}`",
+            first.firewall_command
+        ));
+    }
+    if states[0].list("faults").any(|it| it["code"] != "WK-3021") {
         output::note("warning: the cluster has faults; `watchkeep status` on a node shows them");
     }
     if common.output == Format::Json {

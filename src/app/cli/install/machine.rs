@@ -1,76 +1,88 @@
 //! A machine that is being installed: this one, or another over SSH.
 
-use super::step::Step;
+use super::{CONF_FILE, setup::Setup, step::Step};
 use crate::{
     output,
-    ssh::{self, OwnBinary, STAGED, Ssh},
+    ssh::{Logins, OwnBinary, Route, quoted, session::Session, targets::Target},
 };
 use serde::de::DeserializeOwned;
+use std::path::Path;
+use tokio::sync::Mutex;
 use watchkeep_peer::resolve;
 
 pub(super) struct Machine {
     /// The host that ssh connects to.
     pub(super) name: String,
-    /// `None` for this machine.
-    ssh: Option<Ssh>,
-    /// The path of this binary there.
-    program: String,
+    pub(super) is_local: bool,
+    /// With the program that runs the steps; on another machine first with a shell.
+    session: Mutex<Session>,
 }
 
 impl Machine {
-    pub(super) fn local(name: String) -> Self {
-        Self { name, ssh: None, program: OwnBinary::path() }
+    pub(super) fn local(name: String) -> Result<Self, String> {
+        let line = [OwnBinary::path(), "service".into(), "step".into()];
+        let session = Session::start(&line, &std::env::vars().collect())?;
+        Ok(Self { name, is_local: true, session: Mutex::new(session) })
     }
 
     /// Root needs no key to sign in to its own machine.
-    pub(super) async fn at(ssh: Ssh) -> Result<Self, String> {
-        let (name, is_direct) =
-            ssh.host().await.map_err(|error| format!("{}: {error}", ssh.target))?;
+    pub(super) async fn at(target: &Target, logins: &Logins) -> Result<Self, String> {
+        let route = Route::to(target).await.map_err(|error| format!("{target}: {error}"))?;
+        let name = route.host.clone();
         let is_own =
             resolve::lookup(&name).await.is_ok_and(|all| all.into_iter().any(resolve::is_own));
-        if is_own && is_direct && rustix::process::geteuid().is_root() {
-            return Ok(Self::local(name));
+        if is_own && route.is_direct() && rustix::process::geteuid().is_root() {
+            return Self::local(name);
         }
-        Ok(Self { name, ssh: Some(ssh), program: String::new() })
+        let shell = logins.root_shell(&route).await.map_err(|error| format!("{name}: {error}"))?;
+        Ok(Self { name, is_local: false, session: Mutex::new(shell) })
     }
 
     pub(super) fn show(&self, text: &str) {
-        output::note(&format!("{}: {text}", self.name));
+        output::note(&self.named(text));
+    }
+
+    /// Whether it has neither a conf file nor a data directory. Call it before [`Self::prepare`].
+    pub(super) async fn is_bare(&self, setup: &Setup) -> Result<bool, String> {
+        let data_dir = setup.data_dir.as_deref().unwrap_or(Path::new("/var/lib/watchkeep"));
+        if self.is_local {
+            return Ok(!Path::new(CONF_FILE).exists() && !data_dir.exists());
+        }
+        let data_dir = quoted(&data_dir.to_string_lossy());
+        let script = format!("[ -e {CONF_FILE} ] || [ -e {data_dir} ] || echo bare");
+        let output = self.session.lock().await.run(&script).await;
+        Ok(output.map_err(|error| self.named(&error))? == "bare")
     }
 
     /// Call it before the first step.
-    pub(super) async fn upload(&mut self, binary: &OwnBinary) -> Result<(), String> {
-        if let Some(ssh) = &self.ssh {
-            self.show(&format!(
-                "signing in, to send the program ({} MB)",
-                binary.bytes.div_ceil(1_000_000)
-            ));
-            self.program = ssh.upload(binary).await.map_err(|error| self.named(&error))?;
+    pub(super) async fn prepare(&self, binary: &OwnBinary) -> Result<(), String> {
+        let mut session = self.session.lock().await;
+        if !self.is_local {
+            let megabytes = binary.bytes.div_ceil(1_000_000);
+            let announce = || self.show(&format!("sending the program ({megabytes} MB)"));
+            binary.provide(&mut session, announce).await.map_err(|error| self.named(&error))?;
+            session.send_line(r#"exec "$program" service step"#).await;
         }
-        Ok(())
+        session.output().await.map(drop).map_err(|error| self.named(&error))
     }
 
     pub(super) async fn run<T: DeserializeOwned>(&self, step: &Step) -> Result<T, String> {
-        let request = serde_json::to_vec(step).map_err(|error| error.to_string())?;
-        let line = [&self.program, "service", "step"].map(str::to_owned);
-        let response = match &self.ssh {
-            Some(ssh) => ssh.run(&line.join(" "), request).await,
-            None => ssh::run(line.into(), request).await,
-        };
-        // The parser's own error could quote a secret.
-        serde_json::from_str(&response.map_err(|error| self.named(&error))?)
-            .map_err(|_| self.named("its shell printed unexpected output"))
+        let request = serde_json::to_string(step).map_err(|error| error.to_string())?;
+        let mut session = self.session.lock().await;
+        session.send_line(&request).await;
+        let output = session.output().await.map_err(|error| self.named(&error))?;
+        // Warnings may precede it. The parser's own error could quote a secret.
+        let response: Result<T, String> =
+            serde_json::from_str(output.lines().next_back().unwrap_or_default())
+                .map_err(|_| self.named("its response cannot be read"))?;
+        response.map_err(|error| self.named(&error))
     }
 
-    pub(super) async fn remove_upload(&self) {
-        if let Some(ssh) = self.ssh.as_ref().filter(|_| self.program == STAGED)
-            && let Err(error) = ssh.run(&format!("rm -f {STAGED}"), Vec::new()).await
-        {
-            self.show(&format!("{STAGED} was not removed: {error}"));
-        }
+    pub(super) async fn close(self) {
+        self.session.into_inner().close().await;
     }
 
-    fn named(&self, error: &str) -> String {
-        format!("{}: {error}", self.name)
+    fn named(&self, text: &str) -> String {
+        format!("{}: {text}", self.name)
     }
 }

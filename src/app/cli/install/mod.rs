@@ -8,6 +8,7 @@
 mod cluster;
 mod machine;
 mod plan;
+mod ports;
 mod progress;
 mod setup;
 mod step;
@@ -49,10 +50,9 @@ const PROGRAM: &str = "usr/local/bin/watchkeep";
 Other settings in /etc/watchkeep/watchkeep.toml stay as they are.")]
 #[command(group = ArgGroup::new("start").args(["ssh", "cluster", "online"]).multiple(true))]
 #[command(group = ArgGroup::new("node").multiple(true).conflicts_with_all(["package", "sbom", "root"])
-    .args(["ssh", "cluster", "online", "token_file", "without", "mirror", "accept_new_keys", "dry_run"]))]
+    .args(["ssh", "cluster", "online", "token_file", "without", "mirror", "proxy", "accept_new_keys", "dry_run"]))]
 pub(super) struct InstallArgs {
-    /// Machines to sign in to, as root or as a user who may use sudo without a
-    /// password
+    /// Machines to sign in to, as root or as a user who may use sudo
     #[arg(long, value_name = "USER@HOST", num_args = 1.., value_delimiter = ',')]
     ssh: Vec<String>,
     /// Sign in also where the machine's own key is not known yet, and remember it
@@ -70,6 +70,9 @@ pub(super) struct InstallArgs {
     /// Base URL of a mirror of those sites [env: WATCHKEEP_MIRROR]
     #[arg(long, value_name = "URL", requires = "online")]
     mirror: Option<String>,
+    /// HTTP proxy for the downloads [env: HTTPS_PROXY, unless there is a mirror]
+    #[arg(long, value_name = "URL", requires = "online")]
+    proxy: Option<String>,
     /// Do not download or run these, on small machines
     #[arg(long, value_name = "NAMES", value_delimiter = ',', requires = "start")]
     #[arg(value_parser = ["grafana", "thanos"])]

@@ -2,7 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 use std::{net::IpAddr, path::PathBuf};
+use watchkeep_model::cluster::Ports;
 
+pub(super) const NO_PROGRAMS: &str = "this file has no Prometheus in it: add --online, or run the file that `watchkeep bundle embed` writes";
 const MAX_SKEW_MS: i64 = 5_000;
 
 /// The state of one machine. It has no `Debug`, since it may hold a token.
@@ -10,8 +12,13 @@ const MAX_SKEW_MS: i64 = 5_000;
 pub struct Inspection {
     /// What has to be fixed first.
     pub problems: Vec<String>,
-    /// Of the other machines: closed ports, and clocks that differ.
+    /// Of the other machines: names without an address, and clocks that differ.
     pub network_problems: Vec<String>,
+    /// What it can tell of the others' ports while nothing listens there.
+    pub port_warnings: Vec<String>,
+    pub ports: Ports,
+    /// Opens its ports.
+    pub firewall_command: String,
     pub warnings: Vec<String>,
     /// Its address in the list of members; `None` for a cluster of one.
     pub address: Option<IpAddr>,
@@ -62,9 +69,7 @@ pub(super) fn problems(machines: &[Machine<'_>], is_complete: bool) -> Vec<Strin
     }
     let is_new = machines.iter().all(|(_, it)| it.membership.is_none());
     if is_new && is_complete && !machines.iter().any(|(_, it)| it.has_programs) {
-        found.push(
-            "this file has no Prometheus in it: add --online, or run the file that `watchkeep bundle embed` writes".into(),
-        );
+        found.push(NO_PROGRAMS.into());
     }
     found
 }

@@ -3,10 +3,18 @@
 use super::Inspection;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use std::{
+    collections::BTreeMap,
+    net::{IpAddr, SocketAddr},
+};
 use watchkeep_bundle::build::progress_text;
 
 /// Further nodes stay learners.
 const MAX_VOTERS: usize = 7;
+/// A program that has exited this often will not become ready by waiting.
+const MAX_RESTARTS: u64 = 3;
+/// The cluster monitors and notifies without these.
+const OPTIONAL: [&str; 2] = ["grafana", "thanos"];
 
 /// What a machine reports of its node. It has no `Debug`, since it may hold a password.
 #[derive(Serialize, Deserialize)]
@@ -31,15 +39,99 @@ pub(super) enum Progress {
     Ready,
 }
 
+impl NodeState {
+    /// A list of the cluster's status.
+    pub(super) fn list(&self, name: &str) -> std::slice::Iter<'_, Value> {
+        let Self::Serving { status, .. } = self else { return std::slice::Iter::default() };
+        status[name].as_array().map(|it| it.iter()).unwrap_or_default()
+    }
+
+    /// Each program whose download has failed, with the message.
+    pub(super) fn failed_downloads(&self) -> BTreeMap<String, String> {
+        let faults = self.list("faults").filter(|it| it["code"] == "WK-3021");
+        faults
+            .map(|it| (text(&it["object"]).replace("program/", ""), text(&it["message"])))
+            .collect()
+    }
+}
+
+fn text(value: &Value) -> String {
+    value.as_str().unwrap_or_default().to_owned()
+}
+
+/// The addresses of the other nodes that run.
+pub(super) fn others(state: &NodeState, machine: &Inspection) -> Vec<IpAddr> {
+    let running = state.list("nodes").filter(|it| it["state"] != "silent" && it["state"] != "gone");
+    let addresses = running.filter_map(|it| it["address"].as_str()?.parse::<IpAddr>().ok());
+    addresses.filter(|it| Some(*it) != machine.address).collect()
+}
+
+/// Where those listen, if they have the ports of `machine`. The cluster port has proven itself by now.
+pub(super) fn sockets_of_others(state: &NodeState, machine: &Inspection) -> Vec<SocketAddr> {
+    let (ports, mut found) = (machine.ports, Vec::new());
+    for address in others(state, machine) {
+        let nodes = state.list("nodes").filter(|it| it["address"] == address.to_string());
+        let components = state
+            .list("components")
+            .filter(|it| nodes.clone().any(|node| node["id"] == it["node"]));
+        let of_programs = components.filter_map(|it| match it["name"].as_str()? {
+            "alertmanager" => Some(ports.gossip),
+            "thanos_sidecar" => Some(ports.thanos_grpc),
+            _ => None,
+        });
+        found.extend(of_programs.chain([ports.scrape]).map(|it| SocketAddr::new(address, it)));
+    }
+    found
+}
+
+/// For a machine that installs itself: it is ready when the other nodes are, too.
+pub(super) fn of_cluster(state: &NodeState, machine: &Inspection) -> Progress {
+    let of_other = |address: IpAddr| match of(
+        state,
+        &Inspection { address: Some(address), ..machine.clone() },
+    ) {
+        Progress::Ready => None,
+        Progress::Failed(text) => Some(Progress::Failed(format!("on {address}, {text}"))),
+        Progress::Waiting(text) | Progress::Downloading(text) => {
+            Some(Progress::Waiting(format!("on {address}, {text}")))
+        }
+    };
+    match of(state, machine) {
+        Progress::Ready => {
+            others(state, machine).into_iter().find_map(of_other).unwrap_or(Progress::Ready)
+        }
+        own => own,
+    }
+}
+
+/// Leaves out the steps of a formation that goes well.
+fn startup_text(text: &str) -> String {
+    let steps = [
+        "everybody is here",
+        "formed",
+        "proposing",
+        "taking the agreed",
+        "starting over",
+        "joining the cluster",
+        "serving at",
+    ];
+    if steps.iter().any(|it| text.starts_with(it)) || text.contains("this node is in cluster") {
+        "joining the other nodes".into()
+    } else if text.contains("connection refused") {
+        format!("{text} (it has not started yet, or a firewall rejects the port)")
+    } else {
+        text.to_owned()
+    }
+}
+
 pub(super) fn of(state: &NodeState, machine: &Inspection) -> Progress {
     let address = machine.address;
     let status = match state {
         NodeState::Down(error) => return Progress::Failed(error.clone()),
-        NodeState::Starting(text) => return Progress::Waiting(text.clone()),
+        NodeState::Starting(text) => return Progress::Waiting(startup_text(text)),
         NodeState::Serving { status, .. } => status,
     };
-    let list = |name: &'static str| status[name].as_array().into_iter().flatten();
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+    let list = |name: &'static str| state.list(name);
     if status["cluster"]["quorum"] != true || list("nodes").next().is_none() {
         return Progress::Waiting("waiting for a majority of the nodes".into());
     }
@@ -50,33 +142,56 @@ pub(super) fn of(state: &NodeState, machine: &Inspection) -> Progress {
     if own().any(|it| it["state"] == "silent" || it["role"] == "learner" && !is_full) {
         return Progress::Waiting("catching up with the cluster".into());
     }
-    if let Some(fault) = list("faults").find(|it| it["code"] == "WK-3021") {
-        let program = text(&fault["object"]).replace("program/", "");
-        return Progress::Failed(format!(
-            "the cluster runs, but {program} {}",
-            text(&fault["message"])
-        ));
+    let failed = state.failed_downloads();
+    if let Some((program, message)) = failed.iter().find(|it| !OPTIONAL.contains(&it.0.as_str())) {
+        return Progress::Failed(format!("the cluster runs, but {program} {message}"));
     }
+    let awaited = || list("downloads").filter(|it| !failed.contains_key(&text(&it["name"])));
     let is_own =
         |item: &&Value| own().any(|it| it["id"] == item["node"] || it["name"] == item["node"]);
     let download = |it: &Value| {
         let progress = progress_text(it["bytes"].as_u64().unwrap_or(0), it["total_bytes"].as_u64());
         format!("{} {progress}", text(&it["name"]))
     };
-    let downloads: Vec<String> = list("downloads").filter(is_own).map(download).collect();
+    let downloads: Vec<String> = awaited().filter(is_own).map(download).collect();
     if !downloads.is_empty() {
         return Progress::Downloading(format!("downloading {}", downloads.join(", ")));
     }
-    let lacks_programs = list("downloads").next().is_some()
+    let lacks_programs = awaited().next().is_some()
         || list("faults").filter(is_own).any(|it| it["code"] == "WK-3014")
         || !list("components").any(|it| is_own(&it))
         || !machine.programs.iter().all(|name| list("components").any(|it| it["name"] == *name));
     if lacks_programs {
         return Progress::Waiting("waiting for its programs".into());
     }
-    let starting = list("components").filter(is_own).filter(|it| it["state"] == "starting");
-    match starting.map(|it| text(&it["name"])).collect::<Vec<_>>().join(", ") {
-        names if names.is_empty() => Progress::Ready,
+    let components: Vec<&Value> = list("components").filter(is_own).collect();
+    of_programs(&components, list("faults").filter(is_own))
+}
+
+fn of_programs<'a>(components: &[&Value], mut faults: impl Iterator<Item = &'a Value>) -> Progress {
+    let unready = || components.iter().copied().filter(|it| it["state"] != "ready");
+    let error = |it: &Value, verb: &str| {
+        format!(
+            "{} {verb}: {}",
+            text(&it["name"]),
+            it["error"].as_str().unwrap_or("see `watchkeep logs`")
+        )
+    };
+    if let Some(it) = unready()
+        .find(|it| it["state"] == "back_off" && it["restarts"].as_u64() >= Some(MAX_RESTARTS))
+    {
+        return Progress::Failed(error(it, "keeps exiting"));
+    }
+    if let Some(it) = unready().find(|it| it["state"] == "back_off" || it["state"] == "unhealthy") {
+        return Progress::Waiting(error(it, "is not ready"));
+    }
+    let never_started = faults.find_map(|fault| {
+        let name = fault["object"].as_str()?.strip_prefix("component/")?;
+        let is_missing = components.iter().all(|it| it["name"] != name);
+        is_missing.then(|| format!("{name} has not started: {}", text(&fault["message"])))
+    });
+    match unready().map(|it| text(&it["name"])).collect::<Vec<_>>().join(", ") {
+        names if names.is_empty() => never_started.map_or(Progress::Ready, Progress::Waiting),
         names => Progress::Waiting(format!("starting {names}")),
     }
 }
@@ -116,17 +231,41 @@ mod tests {
     }
 
     #[test]
-    fn a_download_shows_its_progress_and_its_failure_ends_the_wait() {
+    fn a_download_shows_its_progress_and_only_a_needed_one_fails_the_wait() {
         let download =
             json!([{"node": "1", "name": "thanos", "bytes": 2_000_000, "total_bytes": 9_000_000}]);
         assert_eq!(
             progress(|it| it["downloads"] = download),
             Progress::Downloading("downloading thanos 2 of 9 MB".into())
         );
-        let fault = json!([{"code": "WK-3021", "object": "program/thanos", "message": "cannot be downloaded"}]);
+        let fault = |name: &str| json!([{"code": "WK-3021", "object": format!("program/{name}"), "message": "cannot be downloaded"}]);
         assert_eq!(
-            progress(|it| it["faults"] = fault),
-            Progress::Failed("the cluster runs, but thanos cannot be downloaded".into())
+            progress(|it| it["faults"] = fault("prometheus")),
+            Progress::Failed("the cluster runs, but prometheus cannot be downloaded".into())
         );
+        let retry = json!([{"node": "1", "name": "thanos"}]);
+        assert_eq!(
+            progress(|it| {
+                it["faults"] = fault("thanos");
+                it["downloads"] = retry;
+            }),
+            Progress::Ready
+        );
+    }
+
+    #[test]
+    fn a_program_that_exits_is_not_ready() {
+        let after = |restarts: u64| {
+            let line = json!({"node": "1", "name": "prometheus", "state": "back_off", "restarts": restarts, "error": "no room"});
+            progress(|it| it["components"][0] = line)
+        };
+        assert_eq!(after(0), Progress::Waiting("prometheus is not ready: no room".into()));
+        assert_eq!(after(3), Progress::Failed("prometheus keeps exiting: no room".into()));
+    }
+
+    #[test]
+    fn a_starting_node_shows_obstacles_and_no_inner_states() {
+        assert_eq!(startup_text("formed"), "joining the other nodes");
+        assert!(startup_text("waiting for b:8421: connection refused, 35 s").contains("firewall"));
     }
 }

@@ -9,7 +9,9 @@ use crate::{
     Programs,
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
-    output, system, umask,
+    output,
+    ssh::session,
+    system, umask,
     up::UpArgs,
 };
 use anyhow::{Context as _, anyhow};
@@ -18,12 +20,15 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::{
     fs, io,
+    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener},
     os::unix::fs::PermissionsExt as _,
     path::{Path, PathBuf},
 };
 use watchkeep_base::{atomic_file, clock::now_unix_ms, systemd};
 use watchkeep_bundle::{embed, sum};
 use watchkeep_package::{self as package, Layout};
+use watchkeep_peer::reach;
+use watchkeep_preflight::network;
 
 /// How long a token for joining lasts.
 const TOKEN_S: u64 = 24 * 3_600;
@@ -33,6 +38,10 @@ const TOKEN_S: u64 = 24 * 3_600;
 pub(super) enum Step {
     /// Changes nothing. Responds with an [`Inspection`].
     Inspect(Setup),
+    /// Listens at those of these ports that are free, until the next such step.
+    Listen(Vec<SocketAddr>),
+    /// Responds with those that accept no connection.
+    Connect(Vec<SocketAddr>),
     /// Installs, configures and starts the node. A member keeps its program and its list.
     Install { setup: Setup, token: Option<String> },
     /// Responds with a token for these machines to join.
@@ -41,13 +50,30 @@ pub(super) enum Step {
     State { data_dir: PathBuf },
 }
 
-/// Reads one step from standard input, and prints its response.
+/// The other end of a [`session`]: reads steps from standard input, and prints the result of each.
 pub(crate) fn serve(programs: &Programs) -> Outcome {
     umask::reset();
-    // The parser's own error could quote a token.
-    let step =
-        serde_json::from_reader(io::stdin().lock()).map_err(|_| anyhow!("invalid request"))?;
-    let response = match step {
+    output::line(session::OK)?;
+    let mut listeners = Vec::new();
+    for line in io::stdin().lines().map_while(Result::ok).take_while(|it| it != session::EXIT) {
+        // The parser's own error could quote a token.
+        let step = serde_json::from_str(&line).map_err(|_| anyhow!("invalid request"))?;
+        let result = run(step, programs, &mut listeners).map_err(|stop| match stop {
+            Stop::Usage(text) => text,
+            Stop::Failed(error) => format!("{error:#}"),
+        });
+        output::line(&format!("\n{}{}", json!(result), session::OK))?;
+    }
+    Ok(Exit::Done)
+}
+
+fn run(step: Step, programs: &Programs, listeners: &mut Vec<TcpListener>) -> Result<Value, Stop> {
+    Ok(match step {
+        Step::Listen(sockets) => {
+            *listeners = sockets.into_iter().filter_map(listen).collect();
+            Value::Null
+        }
+        Step::Connect(sockets) => client::run(async { Ok(json!(reach::closed(&sockets).await)) })?,
         Step::Inspect(setup) => json!(inspect(&setup, programs)?),
         Step::Install { setup, token } => {
             let is_member = (programs.inspect)(flags(&setup, &[]))?.membership.is_some();
@@ -60,9 +86,14 @@ pub(crate) fn serve(programs: &Programs) -> Outcome {
             Ok(client.change(Method::POST, "/api/v1/join-tokens", &body).await?["token"].take())
         })?,
         Step::State { data_dir } => json!(client::run(state(&data_dir))?),
-    };
-    output::line(&response.to_string())?;
-    Ok(Exit::Done)
+    })
+}
+
+/// On all addresses, since the one that the others use may be translated.
+fn listen(socket: SocketAddr) -> Option<TcpListener> {
+    let any: IpAddr =
+        if socket.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
+    TcpListener::bind(SocketAddr::new(any, socket.port())).ok()
 }
 
 fn flags(setup: &Setup, cluster: &[String]) -> UpArgs {
@@ -85,6 +116,7 @@ fn inspect(setup: &Setup, programs: &Programs) -> Result<Inspection, Stop> {
         );
     }
     let mut found = (programs.inspect)(flags(setup, &setup.cluster))?;
+    found.firewall_command = network::firewall_command(Path::new("/"), &found.ports);
     client::run(async {
         if found.is_running && !matches!(&*service_state().await?, "running" | "start-post") {
             found
@@ -110,8 +142,9 @@ fn inspect(setup: &Setup, programs: &Programs) -> Result<Inspection, Stop> {
 }
 
 async fn service_state() -> anyhow::Result<String> {
-    let state = system::run(&["systemctl", "show", "--property=SubState", "--value", "watchkeep"]);
-    Ok(state.await?.trim().to_owned())
+    // systemd before 230 has no `--value`.
+    let state = system::run(&["systemctl", "show", "--property=SubState", "watchkeep"]);
+    Ok(state.await?.trim().trim_start_matches("SubState=").to_owned())
 }
 
 async fn install(setup: &Setup, token: Option<String>, is_member: bool) -> Result<(), Stop> {
@@ -163,7 +196,7 @@ fn configure(setup: &Setup, token: Option<String>) -> anyhow::Result<bool> {
     if after == before {
         return Ok(false);
     }
-    // The address of a mirror may have a login.
+    // The address of a mirror or a proxy may have a login.
     let mode = if after.contains('@') {
         0o600
     } else {
