@@ -221,7 +221,7 @@ fn a_closed_port_is_named(machines: &[Machine], programs: &Path) {
     let table = String::from_utf8_lossy(&output.stdout);
     assert_eq!(output.status.code(), Some(3), "{output:?}");
     for expected in
-        ["10.0.0.2 is reached at 8421, 8422, 9094", "10.0.0.3 is not reached at 9094: a firewall"]
+        ["10.0.0.2 refuses 8421, 8422, 9094", "10.0.0.3 is not reached at 9094: a firewall"]
     {
         assert!(table.contains(expected), "{table}");
     }

@@ -32,6 +32,7 @@ pub(super) async fn of(options: &NodeOptions, cluster: &[String]) -> anyhow::Res
             .map(str::to_owned)
             .collect(),
         formation_token,
+        ports: options.ports,
         ..Inspection::default()
     };
     if data_dir.join("node.json").exists() {
@@ -62,7 +63,8 @@ pub(super) async fn of(options: &NodeOptions, cluster: &[String]) -> anyhow::Res
     }
     for finding in node::preflight(options, cluster).await.into_iter().filter(|it| !it.is_good) {
         let list = match finding.check {
-            "ports" | "clock" => &mut found.network_problems,
+            "ports" => &mut found.port_warnings,
+            "address" | "clock" => &mut found.network_problems,
             // The programs of a member have taken their share.
             "disk" if found.membership.is_some() => &mut found.warnings,
             _ => &mut found.problems,

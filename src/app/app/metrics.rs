@@ -4,9 +4,12 @@ mod machine;
 
 use super::status::StatusSource;
 pub use machine::Machine;
-use std::sync::{
-    Arc,
-    atomic::{AtomicU64, Ordering},
+use std::{
+    collections::BTreeSet,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering},
+    },
 };
 use watchkeep_admission::kept_fault;
 use watchkeep_api_cluster::status::{STORAGE_FAILED, has_quorum};
@@ -14,6 +17,7 @@ use watchkeep_backup::schedule::Schedule;
 use watchkeep_base::clock::now;
 use watchkeep_discovery::rows::HELD;
 use watchkeep_health::failing_rules::FailingRules;
+use watchkeep_membership::status::ports::blocked_port;
 use watchkeep_model::{label::Labels, observed::Fault};
 use watchkeep_notify as notify;
 use watchkeep_store::Store;
@@ -48,7 +52,7 @@ pub fn of(
         )]
     });
     let members = source.clone();
-    metrics.view(move || vec![full_disks(&members)]);
+    metrics.view(move || vec![full_disks(&members), blocked_ports(&members)]);
     let lists = store.clone();
     metrics.view(move || vec![held_lists(&lists)]);
     let groups = store.clone();
@@ -158,6 +162,21 @@ fn full_disks(source: &StatusSource) -> Family {
         help: "1 for each member that has stopped because its disk is full",
         counter: false,
         samples: names.map(|name| (vec![("member", name)], 1.0)).collect(),
+    }
+}
+
+fn blocked_ports(source: &StatusSource) -> Family {
+    let (state, faults) = (source.store.state(), source.notes.all());
+    let sample = |name: &str| {
+        (vec![("member", name.to_owned())], f64::from(blocked_port(&faults, name).unwrap_or(0)))
+    };
+    // A wiped machine is a member twice for a while.
+    let names: BTreeSet<&str> = state.members.values().map(|it| it.name.as_str()).collect();
+    Family {
+        name: "watchkeep_member_blocked_port",
+        help: "The first port at which this node cannot reach a member that runs, or 0",
+        counter: false,
+        samples: names.into_iter().map(sample).collect(),
     }
 }
 

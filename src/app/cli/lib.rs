@@ -278,7 +278,7 @@ pub struct Programs {
 pub fn main(programs: Programs) -> ExitCode {
     // Before anything else: a launcher must still be a process of one thread.
     let helper = launcher::intercept().or_else(successor::intercept).or_else(lease::intercept);
-    if let Some(code) = helper {
+    if let Some(code) = helper.or_else(ssh::askpass::intercept) {
         return code;
     }
     let mut command = command();

@@ -15,7 +15,7 @@ use watchkeep_base::systemd;
 pub(super) enum ServiceCommand {
     /// Wait until the service's main process has started, or has exited
     Wait,
-    /// Run one step of `install --ssh`, which is read from standard input
+    /// Run the steps of `install --ssh`, which are read from standard input
     Step,
 }
 

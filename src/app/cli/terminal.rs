@@ -25,6 +25,11 @@ pub(super) fn confirm(question: &str) -> anyhow::Result<bool> {
 /// # Errors
 /// There is no terminal.
 pub fn ask_secret(prompt: &str) -> io::Result<Secret<String>> {
+    Ok(Secret::new(ask_verbatim(prompt)?.expose().trim().to_owned()))
+}
+
+/// Keeps spaces at the ends, which the password of another system may have.
+pub(crate) fn ask_verbatim(prompt: &str) -> io::Result<Secret<String>> {
     let mut terminal = File::options().read(true).write(true).open("/dev/tty")?;
     let before = tcgetattr(&terminal)?;
     let mut quiet = before.clone();
@@ -39,5 +44,5 @@ pub fn ask_secret(prompt: &str) -> io::Result<Secret<String>> {
     terminal.write_all(b"\n")?;
     read?;
     restored?;
-    Ok(Secret::new(line.expose().trim().to_owned()))
+    Ok(Secret::new(line.expose().trim_end_matches('\n').to_owned()))
 }

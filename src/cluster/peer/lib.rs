@@ -29,6 +29,7 @@ pub mod place;
 pub mod port_clash;
 #[cfg(test)]
 mod port_tests;
+pub mod reach;
 mod refused_login;
 pub mod renewal;
 pub mod replacement;

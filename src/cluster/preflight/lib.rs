@@ -1,7 +1,7 @@
 //! Checks whether a machine is fit for a node: free disk space, the versions of Linux and systemd, and the ports and
 //! clocks of the other nodes. Used by `watchkeep check --machine`, and for warnings at a node's first start.
 
-mod network;
+pub mod network;
 pub mod versions;
 
 use serde::Serialize;
@@ -14,7 +14,7 @@ const MIN_FREE_BYTES: u64 = 5_000_000_000;
 /// The outcome of one check of a machine.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Finding {
-    /// `disk`, `noexec`, `kernel`, `systemd`, `ports` or `clock`.
+    /// `disk`, `noexec`, `kernel`, `systemd`, `address`, `ports` or `clock`.
     pub check: &'static str,
     /// Nothing has to be done.
     #[serde(rename = "good")]

@@ -29,6 +29,7 @@ mod log_excerpt;
 mod log_rotator;
 mod logs;
 mod namespace;
+pub mod piped;
 mod probe;
 mod process;
 mod protections;

@@ -4,6 +4,7 @@ mod containers;
 mod hosts;
 mod install;
 mod lifecycle;
+mod logins;
 mod machines;
 mod service;
 mod strict;

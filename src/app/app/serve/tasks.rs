@@ -23,7 +23,7 @@ use watchkeep_membership::{
     address_book::AddressBook,
     level::LevelRaiser,
     relocation::Relocation,
-    status::{absent::AbsenceLog, board::StatusBroadcast, clock::ClockCheck},
+    status::{absent::AbsenceLog, board::StatusBroadcast, clock::ClockCheck, ports::PortCheck},
     sync::MembershipSync,
 };
 use watchkeep_observe::{metadata::MetadataRefresh, rules::FiringTracker};
@@ -124,6 +124,10 @@ impl Node {
             AddressBook::new(store(), self.client.clone()),
         );
         runner.spawn(every_node("absent-members"), AbsenceLog::new(board(), store(), me));
+        runner.spawn(
+            every_node("member-ports"),
+            PortCheck { me, board: board(), store: store(), notes: self.notes.clone() },
+        );
         runner.spawn(every_node("keys"), self.replacer()?);
         runner.spawn(leader("membership"), MembershipSync::new(store(), me, self.timeouts()));
         runner.spawn(leader("relocation"), Relocation::new(store(), view()));

@@ -4,3 +4,4 @@ pub mod absent;
 pub mod board;
 pub mod clock;
 pub mod notes;
+pub mod ports;

@@ -183,12 +183,12 @@ pub(super) const PAGES: &[Page] = &[
         "WK-3021",
         "A program cannot be downloaded",
         "The cluster needs a program that no node has, and its download failed. The message has the reason and the next attempt, which continues where this one ended. Other downloads go on.",
-        "Set `mirror` or `proxy` under `[bundle]` in the conf file. Without internet, write one file with `watchkeep bundle embed` on another machine, and repeat `watchkeep install` with that file.",
+        "Repeat `watchkeep install` with `--mirror` or `--proxy`, or set them under `[bundle]` in the conf file. Without internet, write one file with `watchkeep bundle embed` on another machine, and repeat `watchkeep install` with that file.",
     )
     .zh(
         "程序无法下载",
         "集群需要的程序在所有节点上都没有，而且下载失败。提示中有失败原因和下次重试的时间，重试会从中断处继续。其他下载不受影响。",
-        "请在配置文件的 `[bundle]` 中设置 `mirror` 或 `proxy`。完全无法联网时，请在其他机器上用 `watchkeep bundle embed` 生成一个文件，再用该文件重新运行 `watchkeep install`。",
+        "请加上 `--mirror` 或 `--proxy` 重新运行 `watchkeep install`，或在配置文件的 `[bundle]` 中设置。完全无法联网时，请在其他机器上用 `watchkeep bundle embed` 生成一个文件，再用该文件重新运行 `watchkeep install`。",
     ),
     p(
         "WK-3022",
@@ -442,5 +442,16 @@ pub(super) const PAGES: &[Page] = &[
         "正在使用的密钥没有值",
         "某个渠道、数据来源或其他对象需要这个密钥，在设置值之前无法工作。导出的配置不含密钥的值，因此把它应用到新集群后通常会出现这种情况。",
         "请运行 `watchkeep secret set NAME`，或在使用它的表单中重新输入密码。`watchkeep get secrets` 会标出所有没有值的密钥。",
+    ),
+    p(
+        "WK-3120",
+        "A port of a node is blocked",
+        "The node runs and listens at this port, but another node cannot connect to it. Its metrics may be missing, silences may not reach it, or queries may be incomplete.",
+        "Open the ports that the message names, in the node's firewall and in any between the nodes. The fault ends within seconds.",
+    )
+    .zh(
+        "节点的端口不通",
+        "该节点正在运行并监听此端口，但另一个节点无法连接。它的指标可能缺失，静默可能无法同步，查询结果也可能不完整。",
+        "请在该节点以及节点之间的防火墙上开放提示中的端口。故障会在数秒内消失。",
     ),
 ];

@@ -4,7 +4,9 @@ groups:
   - name: watchkeep
     rules:
       - alert: WatchkeepNodeDown
-        expr: up{job="watchkeep", component="watchkeep"} == 0
+        expr: >-
+          up{job="watchkeep", component="watchkeep"} == 0 unless on (node, project)
+          label_replace(watchkeep_member_blocked_port{job="watchkeep"}, "node", "$1", "member", "(.+)") != 0
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -25,6 +27,17 @@ groups:
             It cannot reach a majority of the nodes, so nothing can be changed through it. Scraping and alerting
             continue. Check the other nodes and the network. If most machines are lost for good, `watchkeep recover`
             rebuilds the cluster.
+
+      - alert: WatchkeepPortBlocked
+        expr: >-
+          max by (job, node, project) (
+          label_replace(watchkeep_member_blocked_port{job="watchkeep"}, "node", "$1", "member", "(.+)")
+          ) != 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Port {{ $value }} of node {{ $labels.node }} is blocked"
+          description: The node runs, but others cannot connect to it. `watchkeep status` lists the ports to open.
 
       - alert: WatchkeepReplicaMissing
         # A node that is down has an alert of its own.

@@ -52,6 +52,25 @@ tests:
                 that will not return with `watchkeep members remove a`.
       - {eval_time: 20m, alertname: WatchkeepReplicaMissing}
 
+  - name: a node behind a firewall is not down, until it stops
+    interval: 30s
+    input_series:
+      - {series: 'up{job="watchkeep",component="watchkeep",node="a",instance="a"}', values: 0x20}
+      - {series: 'watchkeep_member_blocked_port{job="watchkeep",node="b",member="a"}', values: 0 8422x9 0x9}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: WatchkeepNodeDown}
+      - eval_time: 4m
+        alertname: WatchkeepPortBlocked
+        exp_alerts:
+          - exp_labels: {severity: critical, job: watchkeep, node: a}
+            exp_annotations:
+              summary: Port 8422 of node a is blocked
+              description: The node runs, but others cannot connect to it. `watchkeep status` lists the ports to open.
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{labels: '{alertname="WatchkeepNodeDown"}', value: 1}]
+
   - name: a node that has stopped for a full disk
     interval: 30s
     input_series:

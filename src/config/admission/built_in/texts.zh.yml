@@ -5,6 +5,9 @@ WatchkeepNodeDown:
 WatchkeepNoQuorum:
   summary: "节点 {{ $labels.node }} 没有法定多数"
   description: "它无法连接多数节点，因此不能通过它进行变更。抓取和告警不受影响。请检查其他节点和网络。如果多数机器已永久丢失，可用 `watchkeep recover` 重建集群。"
+WatchkeepPortBlocked:
+  summary: "节点 {{ $labels.node }} 的 {{ $value }} 端口不通"
+  description: "该节点正在运行，但其他节点无法连接它。`watchkeep status` 会列出需要开放的端口。"
 WatchkeepReplicaMissing:
   summary: "节点 {{ $labels.node }} 上的 {{ $labels.component }} 不可用"
   description: "其他副本已接管，但冗余度降低。请查看 `watchkeep logs {{ $labels.component }} --node {{ $labels.node }}`。"

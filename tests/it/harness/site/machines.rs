@@ -53,6 +53,7 @@ esac
 
 /// A fake `ssh -o … -- DESTINATION COMMAND`, for machines whose process id is recorded in a folder.
 const SSH: &str = r#"#!/bin/sh
+case $1 in -V | -G) exit ;; esac
 while [ "$1" != -- ]; do shift; done
 machine=@MACHINES@/${2#root@}
 if [ ! -f "$machine" ]; then
