@@ -115,7 +115,7 @@ mod tests {
         }});
         expand(&mut document);
         let all = document["paths"].as_object().unwrap();
-        assert_eq!(all.len(), PROMETHEUS.api.len() + ALERTMANAGER.api.len());
+        assert_eq!(all.len(), PROMETHEUS.api.len() + REGION_PATHS.len() + ALERTMANAGER.api.len());
         assert_eq!(all["/alertmanager/api/v2/silences"]["get"], "as it was");
         let query = &all["/prometheus/api/v1/query"];
         assert_eq!(query["get"]["parameters"][0]["required"], true);

@@ -60,7 +60,7 @@ async fn one_query_sums_all_regions_and_names_the_one_that_is_cut_off() {
     kill_process(us.nodes[0].pid(), Signal::CONT).unwrap();
     gives(&centre, ALL, SUM, json!({own: 7, "eu": 70, "us": 700})).await;
 
-    us.delete("tokens/centre").await;
+    us.delete(&format!("tokens/{}", centre.nodes[0].config.address)).await;
     let partial = lacks_us(&centre, json!({own: 7, "eu": 70})).await;
     assert_eq!(partial["missing_regions"][0]["obstacle"], "token", "{partial}");
 }
@@ -95,6 +95,7 @@ async fn history_comes_from_a_regions_store_and_older_regions_are_named() {
         gives(&centre, name, "sum(orders)", json!({"": 7})).await;
     }
     let list = centre.cli(&["region", "list"]).unwrap();
+    let list = list.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(list.contains("too old") && list.contains("does not run Thanos"), "{list}");
 }
 
