@@ -24,6 +24,12 @@ async fn a_node_is_uninstalled_and_restored_onto_a_mount_point() {
     fails_with(node, "watchkeep uninstall", "--yes");
     assert!(node.succeeds("watchkeep uninstall --yes").contains("kept /etc/watchkeep/secret.key"));
     assert!(programs_of(node).is_empty());
+    let purge = format!("{full} uninstall --purge --yes");
+    node.succeeds("mv /var/lib/watchkeep /var/lib/shared; touch /var/lib/shared/theirs");
+    fails_with(node, &purge, "mount its disk");
+    node.succeeds("ln -s shared /var/lib/watchkeep");
+    fails_with(node, &purge, "theirs may not be");
+    node.succeeds("cd /var/lib; rm watchkeep shared/theirs; mv shared watchkeep");
     node.succeeds(&format!("{}; watchkeep get project shop", network.install_line("10.0.0.1")));
     node.succeeds("watchkeep uninstall --purge --yes");
     assert_eq!(node.succeeds(LIST_FILES), "");

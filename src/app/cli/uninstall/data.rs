@@ -1,6 +1,9 @@
 //! Deletes a node's data directory, but neither what is mounted or linked in it, nor a folder that others use too.
 
-use super::files::{entries, name, remove};
+use super::{
+    LocalNode,
+    files::{entries, name, remove},
+};
 use anyhow::{Context as _, bail};
 use std::{
     fs,
@@ -32,10 +35,12 @@ fn content(data_dir: &Path) -> anyhow::Result<Vec<PathBuf>> {
 }
 
 /// In a shared folder such as `/data`, even `logs` and `backups` may hold the files of others.
-pub(super) fn check(data_dir: &Path) -> anyhow::Result<()> {
+pub(super) fn check(data_dir: &Path, mount_points: &[PathBuf]) -> anyhow::Result<()> {
     let content = content(data_dir)?;
     let has_node = content.iter().any(|it| is_marker(it));
-    if data_dir != Path::new(DEFAULT)
+    // A link or a mount at the default place may lead to a shared folder, too.
+    let is_plain = !data_dir.is_symlink() && mount_points.iter().all(|it| it != data_dir);
+    if !(is_plain && data_dir == Path::new(DEFAULT))
         && let Some(other) = content.iter().find(|it| !(has_node && is_own(it)))
     {
         bail!(
@@ -45,6 +50,23 @@ pub(super) fn check(data_dir: &Path) -> anyhow::Result<()> {
         );
     }
     Ok(())
+}
+
+/// Data on a disk that is not mounted, or at another path than the given one, would be unreadable without its key.
+pub(super) fn check_key(node: &LocalNode) -> anyhow::Result<()> {
+    if content(&node.data_dir)?.iter().any(|it| is_marker(it)) {
+        return Ok(());
+    }
+    let advice = match node.key_files.first() {
+        Some(key) if !key.exists() => return Ok(()),
+        Some(key) => format!(". If the data is gone, delete {} first", key.display()),
+        None => String::new(),
+    };
+    bail!(
+        "the data of this machine's key is not in {}, so nothing was changed: mount its disk, or name it with \
+         --data-dir{advice}",
+        node.data_dir.display()
+    );
 }
 
 pub(super) fn mount_points() -> anyhow::Result<Vec<PathBuf>> {
@@ -100,9 +122,22 @@ mod tests {
 
     #[test]
     fn a_folder_that_others_use_is_refused() {
+        let check = |path: &Path| check(path, &[]);
         check(folder_with(&["node.json", "logs/a", "lost+found/b"]).path()).unwrap();
         assert!(check(folder_with(&["node.json", "mysql/a"]).path()).is_err());
         assert!(check(folder_with(&["backups/a"]).path()).is_err());
+    }
+
+    #[test]
+    fn a_key_is_deleted_only_with_its_data() {
+        let dir = folder_with(&["key", "data/node.json"]);
+        let is_allowed = |data: &str, keys: &[&str]| {
+            let key_files = keys.iter().map(|it| dir.path().join(it)).collect();
+            check_key(&LocalNode { data_dir: dir.path().join(data), key_files, is_running: false })
+                .is_ok()
+        };
+        assert!(is_allowed("data", &["key"]) && is_allowed("missing", &["deleted"]));
+        assert!(!is_allowed("missing", &["key"]) && !is_allowed("missing", &[]));
     }
 
     #[test]

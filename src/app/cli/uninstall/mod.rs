@@ -54,14 +54,21 @@ pub(super) fn run(common: &Common, args: &UninstallArgs, programs: &Programs) ->
     if client::own_uid() != 0 {
         return Err(anyhow!("this requires root: run it with `sudo`").into());
     }
-    let node =
-        (programs.locate)(UpArgs { data_dir: common.data_dir.clone(), ..UpArgs::default() })?;
+    let locate =
+        || (programs.locate)(UpArgs { data_dir: common.data_dir.clone(), ..UpArgs::default() });
+    let node = locate()?;
     if args.purge {
-        data::check(&node.data_dir)?;
+        data::check(&node.data_dir, &data::mount_points()?)?;
+        data::check_key(&node)?;
     }
     confirm(args, &node, &client::run(impact(&node))?)?;
     client::run(stop_service())?;
     if let Err(error) = (programs.end_programs)(&node.data_dir) {
+        if locate()?.is_running {
+            return Err(error
+                .context("the service is stopped and disabled, but no file was removed")
+                .into());
+        }
         output::note(&format!("warning: programs of the node may still run: {error:#}"));
     }
     let kept = remove_files(&node, args.purge)?;
