@@ -69,8 +69,10 @@ impl Route {
     /// machine asks or a jump host.
     pub(super) fn purpose_of(&self, prompt: &str) -> Option<String> {
         let is_password = prompt.trim_end().to_lowercase().ends_with("password:");
-        let names_host =
-            ['\'', ')'].iter().any(|end| prompt.contains(&format!("@{}{end}", self.host)));
+        // Only the beginning is ssh's own text: a server may choose the rest.
+        let account = format!("{}@{}", self.user, self.host);
+        let names_host = prompt.starts_with(&format!("{account}'s "))
+            || prompt.starts_with(&format!("({account}) "));
         if is_password && (names_host || !self.has_proxy) {
             return Some(self.login_purpose());
         }
@@ -107,6 +109,9 @@ mod tests {
         assert_eq!(direct.purpose_of("Password: "), shared);
         assert_eq!(behind.purpose_of("ops@db1's password: "), shared);
         assert_ne!(behind.purpose_of("ops@gate's password: "), shared);
+        assert_eq!(behind.purpose_of("(ops@db1) Password: "), shared);
+        assert_ne!(behind.purpose_of("(ops@gate) ops@db1's password: "), shared);
+        assert_ne!(behind.purpose_of("jump@db1's password: "), shared);
         assert_eq!(behind.purpose_of("Password: "), None);
         assert_eq!(direct.purpose_of("Verification code: "), None);
     }
