@@ -3,7 +3,7 @@
 use super::{board::Board, notes::Notes};
 use std::{net::SocketAddr, time::Duration};
 use watchkeep_model::{
-    NodeId,
+    NodeId, UnixMs,
     cluster::{Member, Ports},
     observed::{Fault, ProcessState},
     shard::{self, Shard},
@@ -43,8 +43,17 @@ fn port_of(component: &str, ports: &Ports) -> Option<u16> {
     }
 }
 
+/// An address, and when its member's process started.
+type Listener = (SocketAddr, UnixMs);
+
+/// A port that is closed once may be that of a program that restarts. A member that keeps crashing also reports, and
+/// is closed in every round, but it is down.
+fn closed_twice(now: &[Listener], before: &[Listener]) -> Vec<String> {
+    now.iter().filter(|it| before.contains(it)).map(|it| it.0.port().to_string()).collect()
+}
+
 impl PortCheck {
-    fn listening(&self) -> Vec<(Member, Vec<SocketAddr>)> {
+    fn listening(&self) -> Vec<(Member, Vec<Listener>)> {
         let (state, reports) = (self.store.state(), self.board.all());
         // These have a fault already.
         let own = reports.iter().filter(|it| it.status.id == self.me);
@@ -59,7 +68,7 @@ impl PortCheck {
             let ports = [member.ports.peer, member.ports.scrape].into_iter().chain(of_programs);
             found.push((
                 Member::clone(member),
-                ports.map(|it| SocketAddr::new(member.address, it)).collect(),
+                ports.map(|it| (SocketAddr::new(member.address, it), status.started)).collect(),
             ));
         }
         found
@@ -68,22 +77,23 @@ impl PortCheck {
 
 #[async_trait]
 impl Task for PortCheck {
-    /// What was closed in the last round. A port that is closed once may be that of a program that restarts.
-    type State = Vec<SocketAddr>;
+    /// What was closed in the last round.
+    type State = Vec<Listener>;
 
     async fn wait(&mut self, _: &mut Self::State) {
         tokio::time::sleep(INTERVAL).await;
     }
 
-    async fn round(&mut self, before: &mut Self::State) -> RoundResult {
+    async fn round(&mut self, state: &mut Self::State) -> RoundResult {
         let members = self.listening();
-        let all: Vec<SocketAddr> = members.iter().flat_map(|it| it.1.clone()).collect();
+        let all: Vec<SocketAddr> = members.iter().flat_map(|it| &it.1).map(|it| it.0).collect();
         let closed = reach::closed(&all).await;
         let mut objects = Vec::new();
-        for (member, sockets) in members {
-            let blocked =
-                sockets.into_iter().filter(|it| closed.contains(it) && before.contains(it));
-            let ports: Vec<String> = blocked.map(|it| it.port().to_string()).collect();
+        let before = std::mem::take(state);
+        for (member, mut listeners) in members {
+            listeners.retain(|it| closed.contains(&it.0));
+            let ports = closed_twice(&listeners, &before);
+            state.extend(listeners);
             let Some(first) = ports.first() else { continue };
             let (name, ports) = (member.name, ports.join(", "));
             let object = format!("{PREFIX}{name}:{first}");
@@ -93,7 +103,18 @@ impl Task for PortCheck {
             objects.push(object);
         }
         self.notes.clear_except(PREFIX, &objects);
-        *before = closed;
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_member_that_keeps_crashing_is_not_blocked() {
+        let closed = |started| [(SocketAddr::from(([10, 0, 0, 2], 8422)), UnixMs(started))];
+        assert_eq!(closed_twice(&closed(1), &closed(1)), ["8422"]);
+        assert!(closed_twice(&closed(2), &closed(1)).is_empty());
     }
 }
