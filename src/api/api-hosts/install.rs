@@ -1,8 +1,9 @@
 //! Installing the agent on a machine: the command line to run there, the script that it downloads, and the binary.
 //!
 //! The line comes from the portal and has the checksum of the script, which has that of the binary. So the machine needs
-//! to trust no CA, and its curl need not pin keys, which 7.29 cannot. The script and the binary are public, since they
-//! hold no secret: enrolling needs a token.
+//! to trust no CA, and its curl need not pin keys, which 7.29 cannot. An upgrade changes the checksum, and the line
+//! then relies on the node's pinned key. The script and the binary are public, since they hold no secret:
+//! enrolling needs a token.
 
 use axum::{
     Extension,
@@ -74,7 +75,7 @@ async fn host_installer(
     let (servers, pin) = (servers(&state), deps.installer.pin());
     // An embedded node serves no script, and its other fields are still needed.
     let checksum = deps.installer.program().await.map(|it| checksum(&it)).unwrap_or_default();
-    let line = line(&me.url, &checksum, &servers);
+    let line = line(&me.url, &checksum, pin.as_deref(), &servers);
     let certificate = deps.installer.certificate_pin();
     let windows_line = super::install_windows::line(&me.url, certificate.as_deref(), &state);
     Ok(axum::Json(HostInstaller { line, servers, pin, windows_line }))
@@ -101,13 +102,19 @@ fn servers(state: &DeclaredState) -> Vec<String> {
 }
 
 /// For any login shell. Further flags of `agent install` can be appended.
-fn line(url: &str, checksum: &str, servers: &[String]) -> String {
+fn line(url: &str, checksum: &str, pin: Option<&str>, servers: &[String]) -> String {
     let (url, servers) = (url.trim_end_matches('/'), servers.join(","));
-    let steps: [&str; 5] = [
+    // Without TLS, curl would ignore the pin and succeed.
+    let pin = pin.filter(|_| url.starts_with("https://"));
+    let or_pinned = pin.map(|it| format!(" || get --pinnedpubkey {it}")).unwrap_or_default();
+    let steps: [&str; 6] = [
         &format!("url={url}/{SCRIPT_PATH}"),
-        r#"s=$(curl -1gfsSk "$url" || curl -1gfsSk --noproxy "*" "$url") || exit"#,
+        r#"get() { s=$(curl -1gfsSk "$@" "$url") || s=$(curl -1gfsSk --noproxy "*" "$@" "$url"); }"#,
+        "get || exit",
         r#"s=$(printf %s "$s" | sed /^url=/d)"#,
-        &format!(r#"if printf %s "$s" | sha256sum | grep -q "^{checksum} "; then eval "$s""#),
+        &format!(
+            r#"if printf %s "$s" | sha256sum | grep -q "^{checksum} "{or_pinned}; then eval "$s""#
+        ),
         r#"else echo "wrong checksum: get a new line from the cluster" >&2; exit 1; fi"#,
     ];
     format!("sudo sh -c '{}' sh --server {servers}", steps.join("; "))
@@ -184,7 +191,8 @@ mod tests {
         third.ports.peer = 9421;
         let servers = servers(&state);
         assert_eq!(servers, ["10.0.0.1", "10.0.0.2", "10.0.0.3:9421"]);
-        let line = line("https://[::1]:8420/", "abc", &servers[..2]);
+        assert!(!line("http://a", "abc", Some("sha256//AbC="), &servers).contains("pinnedpubkey"));
+        let line = line("https://[::1]:8420/", "abc", None, &servers[..2]);
         assert!(line.starts_with("sudo sh -c 'url=https://[::1]:8420/install; "), "{line}");
         assert!(line.ends_with("' sh --server 10.0.0.1,10.0.0.2"), "{line}");
     }

@@ -44,6 +44,11 @@ async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
     fs::copy(site.node.home.join("host.token"), db1.home.join("host.token")).unwrap();
     let line = site.on_node("watchkeep host add");
     let line = line.trim().replace("sudo sh", "sh");
+    // After an upgrade the checksum differs. An impostor has another key as well.
+    let outdated = format!("{} --help", line.replace("grep -q \"^", "grep -q \"^0"));
+    site.run(&db1, &outdated);
+    let refused = db1.run(&site.programs, &outdated.replace("sha256//", "sha256//AAAA"));
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("wrong checksum"), "{refused:?}");
 
     let stdout = site.run(&db1, &format!("{line} --token-file host.token"));
     assert!(stdout.contains("db1 is now a host"), "{stdout}");

@@ -262,6 +262,8 @@ async fn any_node_gives_machines_the_script_and_the_program() {
     assert_eq!(run_line(line, &format!("url=; echo forged >&2\n{text}")).await, stderr);
     let stderr = run_line(line, &format!("echo forged >&2\n{text}")).await;
     assert!(stderr.starts_with("wrong checksum"), "{stderr}");
+    let upgraded = run_line(&format!("key=sha256//AbC=; {line}"), "echo newer >&2").await;
+    assert_eq!(upgraded.trim(), "newer");
     let invalid = send(&site.router, request("a';reboot;'").unwrap()).await;
     assert_eq!(invalid.status, StatusCode::BAD_REQUEST);
 
@@ -272,7 +274,8 @@ async fn any_node_gives_machines_the_script_and_the_program() {
 
 /// The errors of `line` if it downloads `script`, on a system where that stops at its first check.
 async fn run_line(line: &str, script: &str) -> String {
-    let fakes = r#"sudo() { eval "$3"; }; curl() { cat; }; uname() { echo Plan9; }"#;
+    let fakes = r#"script=$(cat); key=other; sudo() { eval "$3"; }; uname() { echo Plan9; }
+        curl() { case "$*" in *"pubkey $key "*) ;; *pubkey*) return 90 ;; esac; printf %s "$script"; }"#;
     let run = watchkeep_supervise::run_once(RunOnce {
         exe: "/bin/sh".into(),
         args: vec!["-c".into(), format!("{fakes}; {line}")],
