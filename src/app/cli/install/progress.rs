@@ -132,6 +132,10 @@ pub(super) fn of(state: &NodeState, machine: &Inspection) -> Progress {
         NodeState::Serving { status, .. } => status,
     };
     let list = |name: &'static str| state.list(name);
+    // Its status still lacks the other nodes' programs and faults.
+    if status["cluster"]["starting"] == true {
+        return Progress::Waiting("joining the other nodes".into());
+    }
     if status["cluster"]["quorum"] != true || list("nodes").next().is_none() {
         return Progress::Waiting("waiting for a majority of the nodes".into());
     }
@@ -216,6 +220,10 @@ mod tests {
     fn a_node_is_ready_when_it_votes_and_its_programs_have_started() {
         let waiting = |text: &str| Progress::Waiting(text.into());
         assert_eq!(progress(|it| it["nodes"][1]["state"] = json!("silent")), Progress::Ready);
+        assert_eq!(
+            progress(|it| it["cluster"]["starting"] = json!(true)),
+            waiting("joining the other nodes")
+        );
         assert_eq!(
             progress(|it| it["nodes"][0]["role"] = json!("learner")),
             waiting("catching up with the cluster")

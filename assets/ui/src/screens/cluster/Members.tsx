@@ -124,6 +124,7 @@ function Row({ member, status, ask }: RowProps) {
   const { t } = useTranslation();
   const node = status.nodes.find((each) => each.id === member.id);
   const { name } = member;
+  const isAwaited = status.cluster.starting && node?.state === "silent";
   const own = status.components.filter((component) => component.node === member.id);
   const ready = own.filter((component) => component.state === "ready").length;
   return (
@@ -133,8 +134,8 @@ function Row({ member, status, ask }: RowProps) {
         <div className={style.under}>{member.address}</div>
       </td>
       <td>
-        <Standing member={member} state={node?.state} />
-        {node?.state === "silent" || node?.state === "gone" ? (
+        {isAwaited ? "–" : <Standing member={member} state={node?.state} />}
+        {(node?.state === "silent" && !isAwaited) || node?.state === "gone" ? (
           <div className={style.under}>
             {t("cluster.seen")} <Ago at={node.last_seen} />
           </div>

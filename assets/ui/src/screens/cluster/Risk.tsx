@@ -6,6 +6,7 @@ import home from "../home/Home.module.css";
 import { type Level, riskOf, spare } from "./risk";
 
 const moods: Record<Level, string> = {
+  starting: "attention",
   safe: "good",
   reduced: "attention",
   no_quorum: "bad",
@@ -31,13 +32,15 @@ export function Risk({ status }: { status: Status }) {
         <p className={home.words}>
           {t(isAlone && level === "safe" ? "cluster.alone" : `cluster.risk.${level}`)}
         </p>
-        <p className={home.detail}>
-          {isAlone
-            ? t("cluster.alone_note")
-            : losable === 0
-              ? t("cluster.spare_none")
-              : t("cluster.spare", { count: losable })}
-        </p>
+        {level === "starting" ? null : (
+          <p className={home.detail}>
+            {isAlone
+              ? t("cluster.alone_note")
+              : losable === 0
+                ? t("cluster.spare_none")
+                : t("cluster.spare", { count: losable })}
+          </p>
+        )}
       </div>
     </div>
   );

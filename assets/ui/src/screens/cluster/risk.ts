@@ -2,9 +2,10 @@
 import type { Status } from "../../api/types";
 import { canAlert, isUp } from "../home/summary";
 
-export type Level = "safe" | "reduced" | "no_quorum" | "no_alerts";
+export type Level = "starting" | "safe" | "reduced" | "no_quorum" | "no_alerts";
 
 export function riskOf(status: Status): Level {
+  if (status.cluster.starting) return "starting";
   if (!status.cluster.quorum) return "no_quorum";
   if (!canAlert(status)) return "no_alerts";
   const missing = status.nodes.some((node) => node.state !== "ready");

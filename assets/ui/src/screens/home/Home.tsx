@@ -38,8 +38,9 @@ export function Home() {
   const firing = useQuery(alerts(scope, { state: "firing", limit: 50 }));
   const cluster = useQuery(status());
   const isPending = [unknown, down, firing, cluster].some((query) => query.isPending);
-  const summary =
-    unknown.data && firing.data && cluster.data && summarise(unknown.data, firing.data, cluster.data);
+  // A node that has just started cannot judge the cluster yet.
+  const known = cluster.data?.cluster.starting ? undefined : cluster.data;
+  const summary = unknown.data && firing.data && known && summarise(unknown.data, firing.data, known);
   const checklist = <RemainingSteps key="checklist" />;
   const state = (
     <Fragment key="state">
