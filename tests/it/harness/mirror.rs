@@ -2,7 +2,8 @@
 //! catalogue with their sums. Grafana is its stand-in, and exporters that no test bundle has are empty scripts.
 //!
 //! Over HTTP it is a mirror that breaks each first connection half way. Over HTTPS it plays upstream itself and
-//! serves the checksum of Thanos, which the catalogue lacks, as it does in the product.
+//! serves the checksum of Thanos, which the catalogue lacks, as it does in the product. At [`PROXY`] it is a proxy
+//! whose tunnels all end at itself.
 
 use super::{
     bundle,
@@ -23,12 +24,13 @@ use tokio::{
         AsyncBufReadExt as _, AsyncRead, AsyncReadExt as _, AsyncSeekExt as _, AsyncWrite,
         AsyncWriteExt as _, BufReader,
     },
-    net::TcpListener,
+    net::{TcpListener, TcpStream},
     runtime::Runtime,
 };
 use watchkeep_bundle::{Arch, catalog, sum};
 
 const ADDRESS: &str = "10.0.0.100";
+pub const PROXY: &str = "10.0.0.100:3128";
 
 /// A request to the mirror.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -65,8 +67,8 @@ impl Mirror {
         }
         let (content, runtime) = (Arc::new(Mutex::new(content)), runtime_on(&machine));
         let tls = tls(&dir.join("ca.pem"));
-        let (listening, both_listen) = std::sync::mpsc::channel();
-        for (port, tls) in [(80, None), (443, Some(tls))] {
+        let (listening, all_listen) = std::sync::mpsc::channel();
+        for (port, tls) in [(80, None), (443, Some(tls.clone())), (3128, Some(tls))] {
             let (content, listening) = (Arc::clone(&content), listening.clone());
             runtime.spawn(async move {
                 let listener = TcpListener::bind((ADDRESS, port)).await.unwrap();
@@ -76,6 +78,10 @@ impl Mirror {
                     let (content, tls) = (Arc::clone(&content), tls.clone());
                     tokio::spawn(async move {
                         match tls {
+                            Some(tls) if port == 3128 => {
+                                let tunnel = tls.accept(accept_tunnel(stream).await?).await?;
+                                respond(tunnel, Some(client.ip()), &content).await
+                            }
                             Some(tls) => respond(tls.accept(stream).await?, None, &content).await,
                             None => respond(stream, Some(client.ip()), &content).await,
                         }
@@ -84,7 +90,7 @@ impl Mirror {
             });
         }
         drop(listening);
-        assert_eq!(both_listen.iter().take(2).count(), 2);
+        assert_eq!(all_listen.iter().take(3).count(), 3);
         Self { content, dir, runtime: Some(runtime), _machine: machine }
     }
 
@@ -210,11 +216,18 @@ fn tls(ca_file: &Path) -> tokio_rustls::TlsAcceptor {
     let ca = rcgen::CertifiedIssuer::self_signed(ca, rcgen::KeyPair::generate().unwrap()).unwrap();
     fs::write(ca_file, ca.pem()).unwrap();
     let key = rcgen::KeyPair::generate().unwrap();
-    let leaf =
-        rcgen::CertificateParams::new([ADDRESS.to_owned()]).unwrap().signed_by(&key, &ca).unwrap();
+    let names = [ADDRESS, "github.com", "dl.grafana.com"].map(str::to_owned);
+    let leaf = rcgen::CertificateParams::new(names).unwrap().signed_by(&key, &ca).unwrap();
     let key = rustls::pki_types::PrivatePkcs8KeyDer::from(key.serialize_der());
     let config = rustls::ServerConfig::builder().with_no_client_auth();
     Arc::new(config.with_single_cert(vec![leaf.der().clone()], key.into()).unwrap()).into()
+}
+
+async fn accept_tunnel(stream: TcpStream) -> io::Result<BufReader<TcpStream>> {
+    let (mut stream, mut head) = (BufReader::new(stream), String::new());
+    while stream.read_line(&mut head).await? > 2 {}
+    stream.write_all(b"HTTP/1.1 200 OK\r\n\r\n").await?;
+    Ok(stream)
 }
 
 /// `client` is the peer's address for a request to the mirror, and `None` for one to upstream.
@@ -226,6 +239,7 @@ async fn respond(
     let (mut stream, mut head) = (BufReader::new(stream), String::new());
     while stream.read_line(&mut head).await? > 2 {}
     let path = head.split(' ').nth(1).unwrap_or_default();
+    let host = head.lines().find_map(|it| it.strip_prefix("host: ")).unwrap_or_default();
     let range =
         head.split_once("range: bytes=").and_then(|(_, rest)| rest.split('-').next()?.parse().ok());
     let Some(client) = client else {
@@ -240,6 +254,7 @@ async fn respond(
         let found = content
             .archives
             .get(path)
+            .or_else(|| content.archives.get(&format!("/files/{host}{path}")))
             .filter(|it| Some(&it.0) != content.withheld.as_ref())
             .cloned();
         found.map(|(program, archive)| {

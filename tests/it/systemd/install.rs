@@ -4,24 +4,34 @@ use super::{
     Inbox, Network, apply, fails_with, is_healthy, prints, programs_of, query_returns, text,
     with_prometheus,
 };
-use crate::{harness::mirror::Mirror, readme::lines_with};
+use crate::{
+    harness::{
+        mirror::{Mirror, PROXY},
+        systemd::SystemdMachine,
+    },
+    readme::lines_with,
+};
 use std::collections::BTreeSet;
 
 const IS_BARE: &str = "! ls -A /usr/local/bin /etc/systemd/system /var/lib | grep watchkeep";
+
+/// The stand-in for upstream has its own sums and its own CA.
+fn trust_stand_in(network: &Network, machine: &SystemdMachine) {
+    machine.succeeds(&format!(
+        "cat {dir}/ca.pem >> /etc/ssl/certs/ca-certificates.crt
+         mkdir /etc/watchkeep
+         printf '[bundle]\\ncatalogue = \"{dir}/catalogue\"\\n' > /etc/watchkeep/watchkeep.toml",
+        dir = network.path("upstream")
+    ));
+}
 
 #[tokio::test(flavor = "multi_thread")]
 async fn one_line_makes_a_cluster_through_a_mirror_and_an_alert_arrives_after_a_reboot() {
     let network = Network::new();
     let mirror = Mirror::start(&network.wire, network.dir.path());
     let mut machines = network.machines(3).await;
-    // The stand-in for upstream has its own sums and its own CA.
     for machine in &machines {
-        machine.succeeds(&format!(
-            "cat {dir}/ca.pem >> /etc/ssl/certs/ca-certificates.crt
-             mkdir /etc/watchkeep
-             printf '[bundle]\\ncatalogue = \"{dir}/catalogue\"\\n' > /etc/watchkeep/watchkeep.toml",
-            dir = network.path("upstream")
-        ));
+        trust_stand_in(&network, machine);
     }
     let line = lines_with("install --ssh").trim();
     let line = format!("PATH={}:$PATH {} {line}", network.path(""), mirror.variables());
@@ -66,6 +76,30 @@ async fn one_line_makes_a_cluster_through_a_mirror_and_an_alert_arrives_after_a_
     );
     inbox.receives("AfterReboot").await;
     assert!(!inbox.all().contains(r#""alertname":"Watchkeep"#), "{}", inbox.all());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn downloads_use_a_proxy_and_a_missing_grafana_is_a_warning() {
+    let network = Network::new();
+    let mirror = Mirror::start(&network.wire, network.dir.path());
+    let machine = network.machine("mon1", "10.0.0.1").await;
+    trust_stand_in(&network, &machine);
+    let line = format!("{} install --online --without thanos", network.path("watchkeep"));
+
+    mirror.withhold(Some("grafana"));
+    let shown = machine.succeeds(&format!("HTTPS_PROXY={PROXY} {line} 2>&1"));
+    for wanted in
+        ["warning: the cluster runs without grafana", "  portal   https://", "  password "]
+    {
+        assert!(shown.contains(wanted), "{shown}");
+    }
+
+    mirror.withhold(None);
+    let shown = machine.succeeds(&format!("{line} --proxy http://ops:hunter2@{PROXY} 2>&1"));
+    is_healthy(&machine, 1).await;
+    prints(&machine, "journalctl --unit watchkeep", "downloaded grafana").await;
+    assert!(!shown.contains("hunter2") && !machine.journal().contains("hunter2"), "{shown}");
+    assert_eq!(machine.succeeds("stat -c %a /etc/watchkeep/watchkeep.toml"), "600\n");
 }
 
 #[tokio::test(flavor = "multi_thread")]
