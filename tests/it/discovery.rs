@@ -50,7 +50,12 @@ async fn public_clients_of_consul_register_and_find_targets() {
     has_the_same_targets(&site, &["declared", "python"]).await;
     let other = OtherPrometheus::start(site.dir(), &site.nodes[0], &site.token, Some(&prometheus));
     other.finds(&site.http, &TARGETS).await;
+}
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn public_clients_of_the_catalog_get_the_same_as_from_consul() {
+    let (site, _cmdb) = start().await;
+    let run_script = python_client(&site).await;
     let program = needs::path("WATCHKEEP_TEST_CONSUL", "the binary of Consul");
     let _consul = start_real_consul(&site, &program).await;
     let node = format!("{FIRST_NODE}:8420");
