@@ -100,7 +100,8 @@ impl Manager {
     /// Commands that stop and disable the service.
     const fn stop(self) -> &'static [CommandLine] {
         match self {
-            Self::Systemd => &[&["systemctl", "disable", "--now", SERVICE]],
+            // systemd 219 has no `--now`.
+            Self::Systemd => &[&["systemctl", "stop", SERVICE], &["systemctl", "disable", SERVICE]],
             Self::OpenRc => {
                 &[&["rc-service", SERVICE, "stop"], &["rc-update", "del", SERVICE, "default"]]
             }

@@ -47,7 +47,7 @@ fi
 if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi
 "#;
 /// Runs before a package is removed, but not on an upgrade: restarting all nodes at once would lose the quorum.
-const BEFORE_REMOVAL: &str = r#"if [ -d /run/systemd/system ]; then systemctl disable --now watchkeep || :; fi
+const BEFORE_REMOVAL: &str = r#"if [ -d /run/systemd/system ]; then systemctl stop watchkeep || :; systemctl disable watchkeep || :; fi
 if [ "$(readlink /usr/local/bin/watchkeep)" = /usr/bin/watchkeep ]; then rm /usr/local/bin/watchkeep; fi
 "#;
 

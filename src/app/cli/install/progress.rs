@@ -61,6 +61,7 @@ fn text(value: &Value) -> String {
 
 /// The addresses of the other nodes that run.
 pub(super) fn others(state: &NodeState, machine: &Inspection) -> Vec<IpAddr> {
+    // A dead member is only a warning, since this machine may have come to replace it.
     let running = state.list("nodes").filter(|it| it["state"] != "silent" && it["state"] != "gone");
     let addresses = running.filter_map(|it| it["address"].as_str()?.parse::<IpAddr>().ok());
     addresses.filter(|it| Some(*it) != machine.address).collect()
