@@ -182,7 +182,7 @@ impl Agent {
         let mut session = self.begin(shutdown).await?;
         loop {
             let done = self.sync(&mut session).await;
-            session.port.set_table(programs::table(&self.stored.plan, &self.stored.ports));
+            session.port.set_table(programs::table(&self.stored.plan, &self.own_ports()));
             match done {
                 Ok(()) if session.is_incomplete => {}
                 Ok(()) => session.backoff.reset(),
@@ -220,7 +220,7 @@ impl Agent {
         self.port.send_replace(Some(port.clone()));
         let ca_hash = certificates.ca_hash()?;
         let nodes = self.connect(&identity, &ca_hash)?;
-        port.set_table(programs::table(&self.stored.plan, &self.stored.ports));
+        port.set_table(programs::table(&self.stored.plan, &self.own_ports()));
         let backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(60));
         Ok(Session { port, nodes, tag: String::new(), is_incomplete: false, backoff })
     }

@@ -73,6 +73,22 @@ fn state(instance: &Instance, process: Option<&ProcessStatus>) -> ExporterState 
     }
 }
 
+/// Without the ports of exporters that are known not to run: whatever listens there is another program.
+pub(super) fn own_ports(
+    ports: &BTreeMap<String, u16>,
+    instances: &Instances,
+    processes: &Processes,
+) -> BTreeMap<String, u16> {
+    let has_exited = |it: &ProcessStatus| {
+        it.error.is_some() && matches!(it.state, ProcessState::BackOff | ProcessState::Starting)
+    };
+    let is_absent =
+        |it: &Instance| it.process.is_empty() || processes.get(&it.process).is_some_and(has_exited);
+    let mut ports = ports.clone();
+    ports.retain(|name, _| !instances.get(name).is_some_and(is_absent));
+    ports
+}
+
 /// The exporters that cannot start because another program has their port.
 pub(super) fn displaced(instances: &Instances, processes: &Processes) -> Vec<String> {
     let is_lost = |instance: &Instance| {
@@ -235,5 +251,21 @@ mod tests {
         let read = message("exit status 1; its last words: open /etc/x: permission denied");
         assert!(read.contains(selinux::SHOW_DENIALS) && !read.contains("semanage"), "{read}");
         assert_eq!(message("no such flag"), "no such flag");
+    }
+
+    #[test]
+    fn the_port_of_an_exporter_that_does_not_run_is_not_its_own() {
+        let ports = BTreeMap::from([("mysql".to_owned(), 9501)]);
+        for (name, state, expected) in [
+            ("", ProcessState::Ready, 0),
+            ("exporter-mysql", ProcessState::BackOff, 0),
+            ("exporter-mysql", ProcessState::Starting, 0),
+            ("exporter-mysql", ProcessState::Ready, 1),
+        ] {
+            let instance = Instance { process: name.into(), ..Instance::default() };
+            let instances: Instances = [("mysql".to_owned(), instance)].into();
+            let own = own_ports(&ports, &instances, &process(state, 1, Some(IN_USE)));
+            assert_eq!(own.len(), expected, "{name} {state:?}");
+        }
     }
 }

@@ -7,6 +7,7 @@ use crate::{
     states::{self, Processes},
 };
 use anyhow::Context as _;
+use std::collections::BTreeMap;
 use watchkeep_peer::host::HostClient;
 
 impl Agent {
@@ -89,6 +90,15 @@ impl Agent {
             instances.iter().all(|(name, instance)| instance.error.as_ref() == planned_error(name));
         self.update_status(|status| status.instances = instances);
         Ok(is_complete)
+    }
+
+    /// Ignores the states of processes, since the scrape table is not renewed when they change.
+    pub(super) fn own_ports(&self) -> BTreeMap<String, u16> {
+        states::own_ports(
+            &self.stored.ports,
+            &self.plan_status.borrow().instances,
+            &Processes::new(),
+        )
     }
 
     /// Exporters without a declared port whose current port another program has taken.

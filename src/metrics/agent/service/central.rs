@@ -187,7 +187,9 @@ impl Central {
             *tried = self.wanted();
             let wanted = Self::plan(tried, running.plan.as_ref());
             self.follow(&mut running, wanted).await?;
-            if let Err(error) = self.report(&mut running).await {
+            let processes = running.processes.borrow_and_update().clone();
+            self.expose(&running, &processes);
+            if let Err(error) = self.report(&mut running, processes).await {
                 tracing::debug!(error = format!("{error:#}"), "not told how exporters do here");
             }
             tokio::select! {
@@ -238,15 +240,19 @@ impl Central {
         atomic_file::write(&file, &serde_json::to_vec(&ports)?, 0o600)
             .with_context(|| format!("cannot write {}", file.display()))?;
         running.instances = running.programs.run(&plan, &ports).await?;
-        self.port.set_exporters(programs::table(&plan, &ports).exporters);
         (running.plan, running.ports) = (Some(plan), ports);
         Ok(())
     }
 
+    fn expose(&self, running: &Running, processes: &Processes) {
+        let Some(plan) = &running.plan else { return };
+        let ports = states::own_ports(&running.ports, &running.instances, processes);
+        self.port.set_exporters(programs::table(plan, &ports).exporters);
+    }
+
     /// Stores the exporters' states, if they changed.
-    async fn report(&self, running: &mut Running) -> anyhow::Result<()> {
+    async fn report(&self, running: &mut Running, processes: Processes) -> anyhow::Result<()> {
         let instances = running.instances.clone();
-        let processes = running.processes.borrow_and_update().clone();
         let scraped = self.port.first_scrapes();
         let mut states = std::mem::take(&mut running.states);
         let collected = tokio::task::spawn_blocking(move || {
