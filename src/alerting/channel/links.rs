@@ -96,7 +96,10 @@ fn monitor_url(alert: &AlertView) -> Option<String> {
     let monitor =
         alert.extras.monitor.as_ref().filter(|_| alert.ended_without_recovery().is_none())?;
     let (portal, _) = alert.extras.page_url.as_deref()?.rsplit_once("/alerts/")?;
-    Some(format!("{portal}/monitors/{}", monitor.id))
+    // Mail programs take a final colon for punctuation.
+    let id =
+        monitor.id.strip_suffix(':').map_or_else(|| monitor.id.clone(), |id| format!("{id}%3A"));
+    Some(format!("{portal}/monitors/{id}"))
 }
 
 fn runbook_url(alert: &AlertView) -> Option<&str> {
@@ -212,5 +215,15 @@ mod tests {
             (LinkTarget::Graph, "https://wk.example/alerts/00000000000000f1"),
         ];
         assert_eq!(urls(&alert)[1..], expected.map(|(target, url)| (target, url.to_owned())));
+    }
+
+    #[test]
+    fn a_link_does_not_end_in_a_colon() {
+        let mut alert = linked(alert("RedisDown", "critical"));
+        alert.extras.monitor = Some(crate::message::AlertMonitor {
+            id: "exporter:cache:".into(),
+            title: "Cache".into(),
+        });
+        assert_eq!(urls(&alert)[1].1, "https://wk.example/monitors/exporter:cache%3A");
     }
 }
