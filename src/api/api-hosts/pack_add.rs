@@ -99,6 +99,7 @@ async fn monitor(
         deps.store.barrier(WRITE_DEADLINE).await?;
     }
     let new_project = default_project::fill(&deps, pack, &mut form.values, language);
+    pack.complete_address(&mut form.values);
     pack.fill_place(&mut form.values, &deps.state());
     let (recipients, try_login) = (form.recipients.take(), form.try_login);
     let (service, mut declaration) = declared(&deps.unconfined_state(), pack, form, language)?;

@@ -53,6 +53,15 @@ pub(super) fn shown(error: &str, instance: &Instance) -> Option<String> {
     Some(line.chars().filter(|c| !c.is_control()).take(MAX_CHARS).collect())
 }
 
+/// Reduces the supervisor's report of an exit to the last line of the log, which has the cause.
+pub(super) fn exit_cause(error: &str, instance: &Instance) -> String {
+    // Before it is cut, since a secret may have several lines.
+    let error = redact::scrub(error, &instance.secrets);
+    let Some((exit, log)) = error.split_once("; its last words: ") else { return error };
+    let last = log.lines().next_back().unwrap_or_default();
+    format!("{exit}: {}", message(last).as_deref().unwrap_or(last))
+}
+
 /// `None` if the last scrape cannot have written any of them. Blocking.
 fn recent_lines(log: &Path) -> Option<Vec<String>> {
     let age = log.metadata().ok()?.modified().ok()?.elapsed().unwrap_or_default();
@@ -82,7 +91,11 @@ fn in_line(line: &str) -> Option<String> {
         return Some(text.to_owned());
     };
     let is_error = ["error", "fatal"].iter().any(|it| level.eq_ignore_ascii_case(it));
-    ["err", "error", "msg"].iter().find_map(|name| field(line, name)).filter(|_| is_error)
+    message(line).filter(|_| is_error)
+}
+
+fn message(line: &str) -> Option<String> {
+    ["err", "error", "msg"].iter().find_map(|name| field(line, name))
 }
 
 fn field(line: &str, name: &str) -> Option<String> {
@@ -147,5 +160,12 @@ mod tests {
         assert!(error(&[NGINX, DENIED, DENIED]).unwrap().starts_with("Error 1130: Host"));
         assert_eq!(error(&[NGINX, DENIED]), error(&[DENIED, NGINX]));
         assert_eq!(error(&[DENIED, "level=INFO msg=Listening", "level=WARN err=old"]), None);
+    }
+
+    #[test]
+    fn an_exit_is_explained_by_the_end_of_the_log() {
+        let exit = "exited with code 1; its last words: level=INFO msg=Starting\n\
+            level=INFO msg=\"Error parsing host config\" err=\"missing port\"";
+        assert_eq!(exit_cause(exit, &Instance::default()), "exited with code 1: missing port");
     }
 }

@@ -4,7 +4,7 @@ use super::{
     FieldError, InputValue, Pack,
     declare::set_title,
     merge::{Versions, merge},
-    placement::keep_identity,
+    placement::{ADDRESS, keep_identity},
 };
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -48,6 +48,10 @@ impl Pack {
     ) -> Result<Edit, Vec<FieldError>> {
         self.clear_other_place(&mut change.values);
         let stored = self.stored_form(service.as_str(), objects);
+        // A stored address stays as it is, since passwords are bound to it.
+        if change.values.get(ADDRESS) != stored.values.get(ADDRESS) {
+            self.complete_address(&mut change.values);
+        }
         let touched: BTreeSet<&String> =
             change.values.keys().chain(change.secrets.keys()).collect();
         let untouched = self.own.iter().filter_map(|template| {

@@ -10,6 +10,7 @@ use watchkeep_model::{Kind, cluster::DeclaredState, monitor::host_of, spec::Expo
 pub(super) const CENTRAL: &str = "central";
 /// The field with the server's address.
 pub(super) const ADDRESS: &str = "address";
+const LOOPBACK: &str = "127.0.0.1";
 const NODE: &str = "${node}";
 
 type Values = BTreeMap<String, InputValue>;
@@ -35,6 +36,22 @@ impl Pack {
         match values.get(&field.name)? {
             InputValue::One(text) if field.kind != FieldKind::List => Some(text.trim().to_owned()),
             list => list.clone().texts().into_iter().next(),
+        }
+    }
+
+    /// An address that only names a machine gets the scheme, port and path of the default.
+    pub fn complete_address(&self, values: &mut Values) {
+        let default = self.field(ADDRESS).filter(|it| it.default != LOOPBACK);
+        let Some((before, after)) = default.and_then(|it| it.default.split_once(LOOPBACK)) else {
+            return;
+        };
+        let Some(InputValue::One(address)) = values.get_mut(ADDRESS) else { return };
+        let machine = address.trim().trim_matches(['[', ']']);
+        let is_name = machine.chars().all(|c| c.is_alphanumeric() || ".-_".contains(c));
+        if machine.parse::<IpAddr>().is_ok_and(|it| it.is_ipv6()) {
+            *address = format!("{before}[{machine}]{after}");
+        } else if is_name && !machine.is_empty() {
+            *address = format!("{before}{machine}{after}");
         }
     }
 
@@ -99,5 +116,30 @@ pub(super) fn keep_identity(before: &Value, after: &mut Value) {
         spec.insert("moved_from".to_owned(), first.unwrap_or_default().into());
     } else {
         spec.remove("moved_from");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_bare_machine_gets_the_usual_port() {
+        let form = |address: &str| {
+            Values::from([(ADDRESS.to_owned(), InputValue::One(address.to_owned()))])
+        };
+        for (pack, given, expected) in [
+            ("mysqld", "192.0.2.61", "192.0.2.61:3306"),
+            ("mysqld", "db:3307", "db:3307"),
+            ("mysqld", "", ""),
+            ("postgres", "fd00::1", "[fd00::1]:5432"),
+            ("kafka", "[fd00::1]:1", "[fd00::1]:1"),
+            ("mongodb", "db", "mongodb://db:27017"),
+            ("elasticsearch", "https://db", "https://db"),
+        ] {
+            let mut values = form(given);
+            crate::built_in::get(pack).unwrap().complete_address(&mut values);
+            assert_eq!(values, form(expected));
+        }
     }
 }

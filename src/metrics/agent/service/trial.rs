@@ -200,7 +200,9 @@ async fn scrape(
         let process = statuses.borrow_and_update().get(&instance.process).cloned();
         match process.map(|it| (it.state, it.error)) {
             Some((ProcessState::Ready, _)) => break,
-            Some((ProcessState::BackOff, Some(error))) => bail!(error),
+            Some((ProcessState::BackOff, Some(error))) => {
+                bail!(server_error::exit_cause(&error, instance));
+            }
             _ => statuses.changed().await?,
         }
     }
