@@ -229,6 +229,7 @@ fn table(regions: &Value) -> String {
         let last = &region["last"];
         let nodes = last["nodes"].as_array().into_iter().flatten();
         let ready = nodes.clone().filter(|node| node["state"] == "ready").count();
+        let ready = if region["state"] == "lost" { "?".to_owned() } else { ready.to_string() };
         let n_nodes = nodes.clone().count();
         let versions = nodes.clone().map(|node| text(&node["version"]));
         let version = versions.filter(|version| !version.is_empty()).min().unwrap_or_default();
@@ -307,7 +308,7 @@ mod tests {
         let regions = json!([lost, {"name": "us", "state": "unknown", "lost": null, "last": null}]);
         let table = table(&regions);
         let row: Vec<&str> = table.lines().nth(1).unwrap().split_whitespace().collect();
-        assert_eq!(row, ["eu", "lost", "1/2", "0.2", "2", "90s", "no", "connection"]);
+        assert_eq!(row, ["eu", "lost", "?/2", "0.2", "2", "90s", "no", "connection"]);
         assert_eq!(table.lines().nth(2), Some("us      unknown"));
         assert_eq!(exit_code(&regions), Exit::Problems);
     }

@@ -52,7 +52,9 @@ enum AlertCommand {
 
 #[derive(Debug, Args)]
 #[command(after_help = "Example:
-  watchkeep alert list --project shop --severity critical")]
+  watchkeep alert list --project shop --severity critical
+
+Exit code 3 when the alerts of a region are missing.")]
 struct ListArgs {
     /// Only this project
     #[arg(long, value_name = "NAME")]
@@ -126,7 +128,7 @@ fn list(common: &Common, args: &ListArgs) -> Outcome {
     let alerts = client::run(client.all("/api/v1/alerts", &query))?;
     if common.output == Format::Json {
         output::json(&alerts)?;
-        return Ok(Exit::Done);
+        return Ok(list_exit(&alerts));
     }
     let items = alerts["items"].as_array().into_iter().flatten();
     if table::is_wide() {
@@ -143,7 +145,9 @@ fn list(common: &Common, args: &ListArgs) -> Outcome {
         ];
         output::line(&output::table(&headings, &items.map(wide_row).collect::<Vec<_>>()))?;
     } else if alerts["items"][0].is_null() {
-        output::note(if query.is_empty() { "no alert is firing" } else { "no alert matches" });
+        if list_exit(&alerts) == Exit::Done {
+            output::note(if query.is_empty() { "no alert is firing" } else { "no alert matches" });
+        }
     } else {
         let headings = ["severity", "state", "since", "fingerprint", "alert"];
         output::line(&output::table(&headings, &distinct_rows(&items.collect::<Vec<_>>())))?;
@@ -161,7 +165,12 @@ fn list(common: &Common, args: &ListArgs) -> Outcome {
             name.as_str().unwrap_or_default()
         ));
     }
-    Ok(Exit::Done)
+    Ok(list_exit(&alerts))
+}
+
+/// A script must not take a lost region for a quiet one.
+fn list_exit(alerts: &Value) -> Exit {
+    if alerts["missing_regions"][0].is_null() { Exit::Done } else { Exit::Problems }
 }
 
 fn first_line(value: &Value) -> String {
@@ -244,5 +253,11 @@ mod tests {
         let rows = distinct_rows(&alerts.each_ref());
         let texts: Vec<_> = rows.iter().map(|row| row[4].as_str()).collect();
         assert_eq!(texts, ["Long a queue=q1", "Long a queue=q2", "Long b"]);
+    }
+
+    #[test]
+    fn a_missing_region_is_a_problem() {
+        assert_eq!(list_exit(&json!({"missing_regions": []})), Exit::Done);
+        assert_eq!(list_exit(&json!({"missing_regions": [{"name": "eu"}]})), Exit::Problems);
     }
 }
