@@ -14,7 +14,7 @@ use axum::{
 };
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
-use watchkeep_access::{Identity, Policy};
+use watchkeep_access::{Identity, Policy, policy::writes_somewhere};
 use watchkeep_admission::{
     Expect, Put,
     authorize::may_touch,
@@ -103,6 +103,7 @@ async fn monitor(
     pack.fill_place(&mut form.values, &deps.state());
     let (recipients, try_login) = (form.recipients.take(), form.try_login);
     let (service, mut declaration) = declared(&deps.unconfined_state(), pack, form, language)?;
+    authorize_exporter(&declaration.own, identity)?;
     // With the pack's label, the definition is removed with the last service, like all shared objects.
     let labels = [(PACK.to_owned(), pack.name.to_string())].into();
     let definition = offered.undeclared(pack.name.as_str()).cloned();
@@ -143,6 +144,18 @@ async fn monitor(
         false => None,
     };
     respond(&deps, &service, dry_run, outcome, logins).await
+}
+
+/// Admission would refuse the secret first, with advice that leads only to the next refusal.
+fn authorize_exporter(own: &[Declared], identity: &Identity) -> Result<(), Problem> {
+    if own.iter().all(|it| it.kind != Kind::Exporter)
+        || writes_somewhere(&identity.access, Kind::Exporter)
+    {
+        return Ok(());
+    }
+    Err(Problem::forbidden(
+        "this monitor runs an exporter: adding it needs the role operator for all projects",
+    ))
 }
 
 /// An object of a new service must be new. The exception are a pack's alerts with their defaults, which the leader adds

@@ -185,6 +185,7 @@ async fn services_need_an_operator_and_a_freed_name_can_be_reused() {
     );
     let confined = site.bearer(&tenants.developer, "POST", SERVICES, form("db-1")).await;
     assert_eq!(confined.status, StatusCode::FORBIDDEN, "{}", text(&confined));
+    assert!(text(&confined).contains("operator for all projects"), "{}", text(&confined));
 
     add_hosts(site).await;
     let olga = site.cookie("olga").await;
