@@ -49,9 +49,15 @@ impl AlertTexts {
         language: Option<Language>,
     ) -> bool {
         let (titles, mut is_stock) = (self.titles(labels), false);
+        let on_nodes = self
+            .monitor(labels)
+            .filter(|it| it.machine.is_none() && !it.label("exporter").is_empty());
         for (name, text) in annotations {
             if let Some(translated) = self.translations.translate(text, labels, &titles, language) {
                 (*text, is_stock) = (translated, is_stock || name == "summary");
+                if let Some(monitor) = on_nodes {
+                    *text = without_machine(text, &monitor.title);
+                }
             } else if let ("summary", Some((address, title))) =
                 (name.as_str(), labels.get("instance").zip(titles.get("instance")))
                 // A plain name could be a part of any word.
@@ -115,6 +121,14 @@ impl AlertTexts {
     }
 }
 
+/// Stock texts take `instance` for a machine. For an exporter on the nodes it is the monitor itself.
+fn without_machine(text: &str, title: &str) -> String {
+    text.replace(&format!("{title} on {title}"), title)
+        .replace(&format!(" on {title}"), &format!(" ({title})"))
+        .replace(&format!("{title} 上 {title}"), title)
+        .replace(&format!("{title} 上的"), &format!("{title} 的"))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -138,6 +152,8 @@ mod tests {
             "cache",
             json!({"program": "redis_exporter", "hosts": ["db-1"]}),
         );
+        let central = json!({"program": "redis_exporter", "central": true, "title": "Cart"});
+        fixture::put(&mut state, Kind::Exporter, "cart", central);
         let mut annotations = BTreeMap::from([("summary".to_owned(), text.to_owned())]);
         AlertTexts::of(&state).rewrite(
             &serde_json::from_value(labels).unwrap(),
@@ -173,6 +189,28 @@ mod tests {
         assert_eq!(
             summary(node("HostCpuBusy"), "10.0.0.3:8422: CPU at 99%", Language::En),
             "vm3: CPU at 99%"
+        );
+    }
+
+    #[test]
+    fn a_monitor_on_the_nodes_is_not_called_a_machine() {
+        let labels = |name| json!({"alertname": name, "job": "redis_exporter", "instance": "cart", "exporter": "cart"});
+        let down = |language| {
+            summary(
+                labels("WatchkeepExporterDown"),
+                "The exporter of cart on cart is down",
+                language,
+            )
+        };
+        assert_eq!(down(Language::En), "The exporter of Cart is down");
+        assert_eq!(down(Language::Zh), "Cart 的采集器不可用");
+        assert_eq!(
+            summary(
+                labels("RedisDown"),
+                "Redis on cart is down or refuses the login",
+                Language::En
+            ),
+            "Redis (Cart) is down or refuses the login"
         );
     }
 }

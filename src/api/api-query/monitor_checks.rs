@@ -195,7 +195,9 @@ fn checks(
                 check.add(thresholds.of_monitor(&parsed, monitor), visible);
                 let owner = object.labels.get(PACK).and_then(|name| packs.get(name));
                 let text = owner.and_then(|pack| check_text(pack, rule, &parsed));
-                check.wording = text.map(|it| CheckWording::new(it, language));
+                check.wording = text
+                    .map(|it| CheckWording::new(it, language))
+                    .or_else(|| CheckWording::built_in(&check.alert, language));
                 check.query = parsed.series_of(monitor).map(|series| (series, text.cloned()));
                 checks.push(check);
             }
@@ -231,6 +233,17 @@ fn check_text<'p>(pack: &'p Pack, rule: &Rule, parsed: &AlertRule) -> Option<&'p
 }
 
 impl CheckWording {
+    /// For the rules that watch monitors and belong to no pack.
+    fn built_in(alert: &str, language: Language) -> Option<Self> {
+        let (en, zh) = match alert {
+            "WatchkeepExporterDown" => ("Exporter is down", "采集器不可用"),
+            "WatchkeepTargetUnreadable" => ("Metrics cannot be read", "无法读取指标"),
+            _ => return None,
+        };
+        let text = if language == Language::Zh { zh } else { en };
+        Some(Self { text: text.to_owned(), offset: 0.0, scale: 1.0, suffix: "", part: None })
+    }
+
     fn new(text: &CheckText, language: Language) -> Self {
         let (offset, scale) = text.offset_and_scale();
         let (suffix, part) = (text.suffix(language), text.part.clone());
@@ -291,5 +304,17 @@ impl MonitorCheck {
                 break;
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn built_in_rules_have_a_wording() {
+        let text = |alert| CheckWording::built_in(alert, Language::En).map(|it| it.text);
+        assert_eq!(text("WatchkeepExporterDown").as_deref(), Some("Exporter is down"));
+        assert_eq!(text("Mine"), None);
     }
 }

@@ -295,7 +295,9 @@ fn values(pack: &Value, args: &MonitorArgs) -> Result<Map<String, Value>, Stop> 
         }
         let Some(field) = fields(pack, of_type).next() else {
             let name = pack["name"].as_str().unwrap_or_default();
-            return Err(Stop::Usage(format!("{name} does not take {flag}")));
+            let has_field = of_type == "list" && !field(pack, "address").is_null();
+            let hint = if has_field { " as an argument; use --set address=…" } else { "" };
+            return Err(Stop::Usage(format!("{name} does not take {flag}{hint}")));
         };
         values.insert(field.to_owned(), value);
     }
@@ -502,5 +504,12 @@ mod tests {
             refused(secrets(http, &given("password"))),
             "`password` is not a password field of this form"
         );
+    }
+
+    #[test]
+    fn an_address_as_an_argument_is_pointed_to_its_field() {
+        let pack = json!({"name": "mysqld", "fields": [{"name": "address", "type": "text"}]});
+        let args = MonitorArgs { addresses: vec!["db".into()], ..MonitorArgs::default() };
+        assert!(refused(values(&pack, &args)).ends_with("use --set address=…"));
     }
 }

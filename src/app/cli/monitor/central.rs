@@ -75,7 +75,11 @@ pub(super) fn try_login(
     if logins().all(|it| it["finding"] != "failed") {
         return Ok(());
     }
-    advice(pack, &body["values"]).lines().for_each(output::note);
+    if logins().any(|it| rejects_password(text(&it["detail"]))) {
+        output::note("check the user name and the password");
+    } else {
+        advice(pack, &body["values"]).lines().for_each(output::note);
+    }
     Err(anyhow!("nothing was saved; --no-login-test saves it anyway").into())
 }
 
@@ -89,6 +93,12 @@ fn line(login: &Value) -> String {
     }
 }
 
+/// Not `Access denied`, which can also mean that the account is for another machine.
+fn rejects_password(detail: &str) -> bool {
+    let detail = detail.to_lowercase();
+    ["wrongpass", "noauth", "authentication failed"].iter().any(|it| detail.contains(it))
+}
+
 fn advice(pack: &Value, values: &Value) -> String {
     let nodes: Vec<&str> =
         pack["central"]["addresses"].as_array().into_iter().flatten().map(text).collect();
@@ -97,4 +107,15 @@ fn advice(pack: &Value, values: &Value) -> String {
         .filter(|it| !user.is_empty() || !it.contains("${user}"));
     let account = account.unwrap_or_default().replace("${user}", user);
     format!("the server must accept the nodes: {}\n{account}", nodes.join(", "))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_wrong_password_differs_from_a_refused_node() {
+        assert!(rejects_password("WRONGPASS invalid username-password pair"));
+        assert!(!rejects_password("Host '192.0.2.1' is not allowed to connect"));
+    }
 }
