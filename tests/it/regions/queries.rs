@@ -168,7 +168,9 @@ async fn lists_alerts(centre: &Site, confined: &Client, us: &Site) {
     assert_eq!(alert["labels"]["region"], "us");
     let page = alert["region"]["url"].as_str().unwrap().strip_prefix(&us.url).unwrap();
     assert_eq!(us.get(&format!("/api/v1{page}")).await.unwrap()["name"], "Busy");
-    let table = centre.cli(&["alert", "list", "--all-regions"]).unwrap();
+    let listed = centre.nodes[0].config.run(&["alert", "list", "--all-regions"]);
+    assert_eq!(listed.status.code(), Some(3), "eu is missing: {listed:?}");
+    let table = String::from_utf8_lossy(&listed.stdout);
     assert!(table.contains(alert["fingerprint"].as_str().unwrap()), "{table}");
 }
 
