@@ -24,7 +24,7 @@ use watchkeep_base::{systemd, text_file};
       from a bucket; `watchkeep up` then starts the node
 
 The restored cluster is a new one, with this machine as its only node.
-`watchkeep install --ssh`, with this and other machines, adds those.")]
+To add nodes, run `watchkeep install --ssh THIS_MACHINE NEW_MACHINES`.")]
 pub struct RestoreArgs {
     /// A backup, or a folder or bucket of scheduled ones: the newest is taken
     pub file: PathBuf,
@@ -98,7 +98,7 @@ pub(super) fn run(common: &Common, args: &RestoreArgs, programs: Programs) -> Ou
         let exit = super::finish(outcome);
         output::note(&match exit {
             Exit::Done => {
-                "`watchkeep install --ssh`, with this and other machines, adds those".into()
+                "to add nodes, run `watchkeep install --ssh THIS_MACHINE NEW_MACHINES`".into()
             }
             _ => format!("the data is restored, so the command to repeat is `{line}`"),
         });

@@ -111,9 +111,16 @@ fn summary(status: &Value, now: UnixMs) -> String {
         row.push(components(status, node));
         row
     };
-    let rows: Vec<Vec<String>> = list(status, "nodes").map(row).collect();
-    parts
-        .push(output::table(&["node", "address", "role", "state", "version", "components"], &rows));
+    let mut rows: Vec<Vec<String>> = list(status, "nodes").map(row).collect();
+    let mut headings = vec!["node", "address", "role", "state", "version", "components"];
+    // A confined account gets no addresses.
+    if list(status, "nodes").all(|it| text(it, "address").is_empty()) {
+        headings.remove(1);
+        for row in &mut rows {
+            row.remove(1);
+        }
+    }
+    parts.push(output::table(&headings, &rows));
     parts.join("\n\n")
 }
 
@@ -132,7 +139,9 @@ fn sentence(status: &Value, n_faults: usize) -> String {
             format!("Cluster {name} has NO QUORUM and accepts no changes: {nodes}.")
         }
         0 if ready == all => format!("Cluster {name} is healthy: {nodes}."),
-        0 => format!("Cluster {name} has no faults: {nodes}."),
+        // A confined account sees the states of nodes, but not their faults.
+        0 if degraded > 0 => format!("Cluster {name} is running: {nodes}, {degraded} degraded."),
+        0 => format!("Cluster {name} is running: {nodes}."),
         1 => format!("Cluster {name} has 1 fault: {nodes}."),
         _ => format!("Cluster {name} has {n_faults} faults: {nodes}."),
     }
@@ -270,6 +279,18 @@ mod tests {
             text.contains("1 ready, prometheus starting") && text.lines().count() == 6,
             "{text}"
         );
+    }
+
+    #[test]
+    fn nothing_is_claimed_about_what_a_confined_account_cannot_see() {
+        let status = json!({"cluster": {"name": "main", "quorum": true},
+            "nodes": [{"name": "mon1", "address": "", "state": "degraded"}]});
+        let text = summary(&status, UnixMs(0));
+        assert!(
+            text.starts_with("Cluster main is running: 1 of 1 node is up, 1 degraded."),
+            "{text}"
+        );
+        assert!(!text.contains("ADDRESS"), "{text}");
     }
 
     #[test]

@@ -83,7 +83,7 @@ fn judge(name: &str, ports: &Ports, errors: &[(u16, Option<ErrorKind>)]) -> Find
         // The others are usually set up like this machine.
         let (closed, command) = (list(&closed, ", "), firewall_command(Path::new("/"), ports));
         let message = format!(
-            "{name} is not reached at {closed}: {or_off}a firewall blocks them. Run there: `{command}`"
+            "{name} is not reached at {closed}: {or_off}a firewall blocks them. Run there as root: `{command}`"
         );
         return Finding::problem("ports", message);
     }

@@ -65,9 +65,16 @@ fn check_empty(data_dir: &Path) -> anyhow::Result<()> {
         let name = entry?.file_name().to_string_lossy().into_owned();
         let is_leftover = was_interrupted && (name == FOLDER || STATE_FILES.contains(&&*name));
         if !(is_leftover || name == "lost+found" || name.ends_with(".wkb")) {
-            let content = if data_dir.join("node.json").exists() { "a node's data" } else { &name };
+            let (content, step) = if data_dir.join("node.json").exists() {
+                (
+                    "a node's data",
+                    "Copy the backup elsewhere and delete that node with `watchkeep uninstall --purge`",
+                )
+            } else {
+                (name.as_str(), "Move that away")
+            };
             bail!(
-                "{} is not empty, it has {content}: a backup is restored into an empty directory",
+                "{} is not empty, it has {content}. {step}, or choose an empty --data-dir",
                 data_dir.display()
             );
         }

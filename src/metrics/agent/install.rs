@@ -174,6 +174,10 @@ impl Machine {
                 _ => {}
             }
         }
+        // These stay unless they are empty.
+        for folder in ["/etc/watchkeep/checks", "/etc/watchkeep"] {
+            let _ = fs::remove_dir(self.path(folder));
+        }
         Ok(())
     }
 

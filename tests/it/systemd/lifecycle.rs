@@ -22,7 +22,9 @@ async fn a_node_is_uninstalled_and_restored_onto_a_mount_point() {
     );
     fails_with(node, "runuser -u nobody -- /usr/local/bin/watchkeep status", "`sudo`");
     fails_with(node, "watchkeep uninstall", "--yes");
-    assert!(node.succeeds("watchkeep uninstall --yes").contains("kept /etc/watchkeep/secret.key"));
+    let output = node.succeeds("watchkeep uninstall --yes 2>&1");
+    assert!(output.contains("kept /etc/watchkeep/secret.key"), "{output}");
+    assert!(output.contains("./watchkeep uninstall --purge"), "{output}");
     assert!(programs_of(node).is_empty());
     let purge = format!("{full} uninstall --purge --yes");
     node.succeeds("mv /var/lib/watchkeep /var/lib/shared; touch /var/lib/shared/theirs");

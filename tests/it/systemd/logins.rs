@@ -62,6 +62,7 @@ async fn one_password_installs_all_and_a_port_that_is_blocked_later_is_named() {
 
     nodes[1].succeeds("ufw insert 1 reject 8422,9094/tcp");
     prints(&nodes[0], "watchkeep status --output json", "open 8422, 9094 in its firewall").await;
+    nodes[0].succeeds("(watchkeep status || true) | grep '^10.0.0.2 .* degraded'");
     let alert = r#"ALERTS{alertname="WatchkeepPortBlocked",node="10.0.0.2"}"#;
     query_returns(with_prometheus(nodes), alert, "1").await;
     nodes[1].succeeds("ufw delete reject 8422,9094/tcp");

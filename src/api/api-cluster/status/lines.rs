@@ -3,6 +3,7 @@
 use super::{ComponentLine, ConfigLine, DownloadLine, NodeLine, SILENT_AGE_MS};
 use crate::members::role;
 use watchkeep_base::clock::now;
+use watchkeep_membership::status::ports::BLOCKED;
 use watchkeep_model::{
     UnixMs,
     cluster::Member,
@@ -15,7 +16,8 @@ pub(super) fn node(member: &Member, raft: &RaftStatus, report: Option<&ObservedN
     let role = role(member.id, raft);
     let is_degraded = |report: &ObservedNode| {
         let ready = |c: &ComponentStatus| c.state == ProcessState::Ready;
-        !report.status.faults.is_empty() || !report.status.components.iter().all(ready)
+        report.status.faults.iter().any(|it| it.code != BLOCKED)
+            || !report.status.components.iter().all(ready)
     };
     let state = match report {
         _ if member.gone => "gone",

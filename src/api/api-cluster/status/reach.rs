@@ -3,6 +3,7 @@
 use super::{FaultLine, NodeLine, SILENT_AGE_MS, STORAGE_FAILED};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_base::clock::now;
+use watchkeep_membership::status::ports::blocked_port;
 use watchkeep_model::cluster::Member;
 use watchkeep_web::deps::ObservedNode;
 
@@ -20,7 +21,18 @@ pub(super) fn faults(
     let silent = silent_faults(nodes, &explained, reports);
     let mut faults: Vec<FaultLine> = own.into_iter().chain(silent).collect();
     faults.extend(unreached_faults(reports, nodes));
+    degrade_blocked(reports, nodes);
     faults
+}
+
+/// Only the other nodes notice a blocked port.
+fn degrade_blocked(reports: &[ObservedNode], nodes: &mut [NodeLine]) {
+    for node in nodes.iter_mut().filter(|it| it.state == "ready") {
+        let mut fresh = reports.iter().filter(|it| it.age_ms < SILENT_AGE_MS);
+        if fresh.any(|it| blocked_port(&it.status.faults, &node.name).is_some()) {
+            node.state = "degraded".into();
+        }
+    }
 }
 
 /// A silent node cannot report its own fault. Those in `explained` are silent for a known reason.

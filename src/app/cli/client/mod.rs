@@ -57,6 +57,13 @@ impl Client {
         let logins = LoginFile::read()?;
         if common.server.is_empty() {
             let path = watchkeep_protocol::socket::path_for(&data_dir(common), own_uid());
+            if common.token.is_some() {
+                let text = "WATCHKEEP_TOKEN is only used with `--server URL` or WATCHKEEP_SERVER";
+                if !path.exists() && logins.last().is_none() {
+                    return Err(Stop::Usage(text.into()));
+                }
+                crate::output::note(&format!("warning: {text}, so it is ignored"));
+            }
             if path.exists() {
                 return Self::over_socket(path);
             }

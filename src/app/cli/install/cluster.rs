@@ -292,7 +292,7 @@ async fn print_result(common: &Common, states: &[NodeState], first: &Inspection)
     }
     if !ports::reaches(url).await {
         output::note(&format!(
-            "warning: the portal cannot be reached from here. If the nodes' firewall blocks it, run on each: `{}`",
+            "warning: the portal cannot be reached from here. If the nodes' firewall blocks it, run on each as root: `{}`",
             first.firewall_command
         ));
     }

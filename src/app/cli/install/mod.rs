@@ -165,6 +165,10 @@ fn install_files(common: &Common, root: &Path) -> Outcome {
     for (part, outcome) in &placed {
         output::line(&format!("{:<8} {}", word(*outcome), part.path))?;
     }
+    if root == Path::new("/") && client::run(async { Ok(system::is_service_up().await) })? {
+        output::note("the node is running: `systemctl restart watchkeep` makes it use these files");
+        return Ok(Exit::Done);
+    }
     let advice = match client::data_dir(common).join("node.json").exists() {
         true => "",
         false => "; for a new one, first fill in /etc/watchkeep/watchkeep.toml",

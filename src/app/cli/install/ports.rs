@@ -58,7 +58,7 @@ fn blocked(
     let sources = sources.map(|it| it.0).collect::<Vec<_>>().join(" and ");
     (!ports.is_empty()).then(|| {
         format!(
-            "is not reached at {} from {sources}: a firewall is in the way. Run there: `{command}`",
+            "is not reached at {} from {sources}: a firewall is in the way. Run there as root: `{command}`",
             list(&ports, ", ")
         )
     })

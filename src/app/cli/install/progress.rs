@@ -105,6 +105,13 @@ pub(super) fn of_cluster(state: &NodeState, machine: &Inspection) -> Progress {
     }
 }
 
+/// Nodes that start together wait for each other like this. It is an obstacle only if it lasts.
+fn is_brief_wait(text: &str) -> bool {
+    let usual = ["takes no part in formation", "does not see all machines", "holds a proposal"];
+    let seconds = text.strip_suffix(" s").and_then(|it| it.rsplit(' ').next()?.parse::<u64>().ok());
+    usual.iter().any(|it| text.contains(it)) && seconds.is_some_and(|it| it < 15)
+}
+
 /// Leaves out the steps of a formation that goes well.
 fn startup_text(text: &str) -> String {
     let steps = [
@@ -116,7 +123,10 @@ fn startup_text(text: &str) -> String {
         "joining the cluster",
         "serving at",
     ];
-    if steps.iter().any(|it| text.starts_with(it)) || text.contains("this node is in cluster") {
+    if steps.iter().any(|it| text.starts_with(it))
+        || text.contains("this node is in cluster")
+        || text.split("; ").all(is_brief_wait)
+    {
         "joining the other nodes".into()
     } else if text.contains("connection refused") {
         format!("{text} (it has not started yet, or a firewall rejects the port)")
@@ -275,6 +285,13 @@ mod tests {
     #[test]
     fn a_starting_node_shows_obstacles_and_no_inner_states() {
         assert_eq!(startup_text("formed"), "joining the other nodes");
+        let after = |seconds: u8| {
+            startup_text(&format!(
+                "waiting for b:8421: it does not see all machines yet, {seconds} s"
+            ))
+        };
+        assert_eq!(after(0), "joining the other nodes");
+        assert!(after(40).contains("does not see"));
         assert!(startup_text("waiting for b:8421: connection refused, 35 s").contains("firewall"));
     }
 }

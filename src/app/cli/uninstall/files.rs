@@ -52,7 +52,7 @@ pub(super) fn configuration() -> Vec<PathBuf> {
     [CONF_FOLDER, DROP_INS].map(|it| entries(Path::new(it)).unwrap_or_default()).concat()
 }
 
-pub(super) fn next_steps() -> Vec<&'static str> {
+pub(super) fn next_steps(can_purge: bool) -> Vec<&'static str> {
     let mut steps = Vec::new();
     if has_agent() {
         steps.push("The program stays for the agent, which `watchkeep agent uninstall` removes.");
@@ -61,6 +61,16 @@ pub(super) fn next_steps() -> Vec<&'static str> {
         steps.push(match Path::new("/var/lib/dpkg/info/watchkeep.list").exists() {
             true => "The package stays: `dpkg --remove watchkeep` removes it.",
             false => "The package stays: `rpm --erase watchkeep` removes it.",
+        });
+    }
+    let has_program = !steps.is_empty();
+    if !has_program {
+        steps.push("The program /usr/local/bin/watchkeep is removed, too.");
+    }
+    if can_purge {
+        steps.push(match has_program {
+            true => "To delete what is kept, first run `watchkeep uninstall --purge`.",
+            false => "To delete what is kept, run the downloaded file: `sudo ./watchkeep uninstall --purge`.",
         });
     }
     steps

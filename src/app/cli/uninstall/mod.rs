@@ -79,7 +79,7 @@ pub(super) fn run(common: &Common, args: &UninstallArgs, programs: &Programs) ->
             kept.iter().try_for_each(|it| output::line(&format!("  kept {}", it.display())))?;
         }
     }
-    files::next_steps().into_iter().for_each(output::note);
+    files::next_steps(!args.purge && !kept.is_empty()).into_iter().for_each(output::note);
     Ok(Exit::Done)
 }
 

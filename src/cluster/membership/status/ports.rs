@@ -13,7 +13,8 @@ use watchkeep_render::ALERTMANAGER;
 use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task, async_trait};
 
-const BLOCKED: &str = "WK-3120";
+/// The code of the fault, which is about another node than the one that reports it.
+pub const BLOCKED: &str = "WK-3120";
 /// A fault's object is `port/MEMBER:PORT`.
 const PREFIX: &str = "port/";
 const INTERVAL: Duration = Duration::from_secs(10);
