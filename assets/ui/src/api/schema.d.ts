@@ -5231,6 +5231,11 @@ export interface components {
             /** @description Whether writes are possible. */
             quorum: boolean;
             /**
+             * @description The responding node started less than ten seconds ago, and has not heard from all others: `quorum` and their
+             *     states mean nothing yet. Absent otherwise.
+             */
+            starting?: boolean;
+            /**
              * Format: int64
              * @description Raft term.
              */
@@ -8660,7 +8665,7 @@ export interface components {
          * @description Whether all regions can be queried at once.
          * @enum {string}
          */
-        UnionState: "ready" | "starting" | "no_thanos";
+        UnionState: "ready" | "starting" | "failing" | "no_thanos";
         /**
          * @description Why a person cannot be notified.
          * @enum {string}
