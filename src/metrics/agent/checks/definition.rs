@@ -12,14 +12,14 @@ use watchkeep_base::text_file;
 use watchkeep_model::{Name, duration::parse_duration};
 
 #[derive(Debug)]
-pub(super) struct Definition {
-    pub(super) source: Source,
-    pub(super) interval: Duration,
+pub(crate) struct Definition {
+    pub(crate) source: Source,
+    pub(crate) interval: Duration,
     pub(super) timeout: Duration,
 }
 
 #[derive(Debug)]
-pub(super) enum Source {
+pub(crate) enum Source {
     Command(Command),
     Folder(Folder),
     Log(Log),
@@ -27,15 +27,17 @@ pub(super) enum Source {
 }
 
 #[derive(Debug)]
-pub(super) struct Containers {
+pub(crate) struct Containers {
     /// Of Docker or Podman.
-    pub(super) socket: PathBuf,
+    pub(crate) socket: PathBuf,
     /// Names of containers that have failed whenever they do not run.
-    pub(super) must_run: Vec<String>,
+    pub(crate) must_run: Vec<String>,
+    /// Services that may be connected to although their network is the host's or another container's.
+    pub(crate) shared_network: Vec<String>,
 }
 
 #[derive(Debug)]
-pub(super) struct Command {
+pub(crate) struct Command {
     pub(super) program: PathBuf,
     pub(super) arguments: Vec<String>,
     pub(super) format: Format,
@@ -50,13 +52,13 @@ pub(super) enum Format {
 }
 
 #[derive(Debug)]
-pub(super) struct Folder {
+pub(crate) struct Folder {
     pub(super) path: PathBuf,
     pub(super) max_age: Option<Duration>,
 }
 
 #[derive(Debug)]
-pub(super) struct Log {
+pub(crate) struct Log {
     /// Its file name may be a pattern.
     pub(super) path: PathBuf,
     pub(super) pattern: Regex,
@@ -79,12 +81,13 @@ struct File {
     hold: Option<String>,
     containers: Option<PathBuf>,
     must_run: Option<Vec<String>>,
+    shared_network: Option<Vec<String>>,
     interval: Option<String>,
     timeout: Option<String>,
 }
 
 impl Definition {
-    pub(super) fn read(folder: &Path, check: &str) -> Result<Self, String> {
+    pub(crate) fn read(folder: &Path, check: &str) -> Result<Self, String> {
         let name: Name = check.parse().map_err(|_| "the name of the check is invalid")?;
         let path = folder.join(format!("{name}.toml"));
         if !path.exists() {
@@ -147,7 +150,9 @@ impl File {
             .take()
             .ok_or("it needs one of `command`, `folder`, `log` and `containers`")?;
         let must_run = self.must_run.take().unwrap_or_default();
-        Ok(Source::Containers(Containers { socket: absolute("`containers`", socket)?, must_run }))
+        let shared_network = self.shared_network.take().unwrap_or_default();
+        let socket = absolute("`containers`", socket)?;
+        Ok(Source::Containers(Containers { socket, must_run, shared_network }))
     }
 
     fn take_log(&mut self, path: PathBuf) -> Result<Log, String> {

@@ -4,8 +4,8 @@
 //! for every run. Checks run on a schedule, and scrapes get the last result: two Prometheus would run each twice.
 
 mod command;
-mod containers;
-mod definition;
+pub(crate) mod containers;
+pub(crate) mod definition;
 mod folder;
 mod log;
 mod memory;
@@ -28,7 +28,7 @@ use tokio::{
 use watchkeep_model::{exposition::Exposition, process::RunAs};
 use watchkeep_peer::scrape_port::InnerExporters;
 
-const FOLDER: &str = "/etc/watchkeep/checks";
+pub(crate) const FOLDER: &str = "/etc/watchkeep/checks";
 /// Per check.
 const MAX_SERIES: usize = 5_000;
 const MAX_TEXT_CHARS: usize = 300;

@@ -12,8 +12,10 @@ const EVENT_FILTERS: &str = "%7B%22type%22%3A%5B%22container%22%5D%7D";
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
-pub(super) struct Listing {
-    pub(super) id: String,
+pub(crate) struct Listing {
+    pub(crate) id: String,
+    #[serde(default)]
+    pub(crate) state: String,
     names: Option<Vec<String>>,
 }
 
@@ -123,7 +125,7 @@ pub(super) struct Network {
 
 impl Listing {
     /// Docker also lists the aliases of links, which have a further slash.
-    pub(super) fn name(&self) -> &str {
+    pub(crate) fn name(&self) -> &str {
         let mut names = self.names.iter().flatten().map(|it| it.trim_start_matches('/'));
         names.find(|it| !it.contains('/')).unwrap_or(&self.id)
     }
@@ -158,7 +160,7 @@ impl Event {
     }
 }
 
-pub(super) struct Engine {
+pub(crate) struct Engine {
     client: Client,
     pub(super) is_podman: bool,
     pub(super) timeout: Duration,
@@ -166,7 +168,7 @@ pub(super) struct Engine {
 
 impl Engine {
     /// Lists all containers. `timeout` is that of each request.
-    pub(super) async fn connect(
+    pub(crate) async fn connect(
         socket: &Path,
         timeout: Duration,
     ) -> Result<(Self, Vec<Listing>), String> {
@@ -184,6 +186,13 @@ impl Engine {
 
     /// `None` if it was removed meanwhile.
     pub(super) async fn inspect(&self, id: &str) -> Result<Option<Inspection>, String> {
+        self.inspect_as(id).await
+    }
+
+    pub(crate) async fn inspect_as<T: DeserializeOwned>(
+        &self,
+        id: &str,
+    ) -> Result<Option<T>, String> {
         self.get(&format!("containers/{id}/json")).await?.map(|(_, body)| parse(&body)).transpose()
     }
 

@@ -1,6 +1,6 @@
 //! The containers of Docker or Podman, as metrics. They have cAdvisor's names where it has them.
 
-mod engine;
+pub(crate) mod engine;
 mod history;
 
 pub(super) use history::History;
@@ -95,7 +95,7 @@ async fn read_one(engine: &Engine, listing: Listing, has_stats: &AtomicBool) -> 
 }
 
 /// The unit's name is a label, which whoever starts a container chooses.
-async fn unit_state(unit: &str, limit: Duration) -> Option<String> {
+pub(crate) async fn unit_state(unit: &str, limit: Duration) -> Option<String> {
     let path = env::var("PATH").ok()?;
     let run = RunOnce {
         exe: env::split_paths(&path).map(|it| it.join("systemctl")).find(|it| it.is_file())?,
@@ -214,7 +214,11 @@ mod tests {
     async fn states_and_figures_of_containers_become_metrics() {
         let dir = tempfile::tempdir().unwrap();
         let (socket, timeout) = (dir.path().join("engine.sock"), Duration::from_mins(1));
-        let check = Containers { socket: socket.clone(), must_run: vec!["cache".to_owned()] };
+        let check = Containers {
+            socket: socket.clone(),
+            must_run: vec!["cache".to_owned()],
+            shared_network: Vec::new(),
+        };
         let mut history = History::default();
         assert_eq!(read(&check, timeout, &mut history).await.state, State::Critical);
         tokio::spawn(
