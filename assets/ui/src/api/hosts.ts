@@ -46,6 +46,8 @@ export interface ObservedHost {
   exporters?: Record<string, ObservedExporter>;
   /** What runs there and could be monitored, but is not. */
   found?: FoundService[];
+  /** It runs Docker or Podman, and root has not allowed the agent to read it. */
+  containers_need_permission?: boolean;
   wrong: Wrong[];
 }
 
@@ -56,6 +58,8 @@ export interface FoundService {
   /** Such as `MariaDB`, if the host has identified it; the version is then known too. */
   product?: string | null;
   version?: string | null;
+  /** The container or Compose service that it runs in. */
+  container?: string | null;
   port: number;
   /** Values for the pack's form that were discovered. */
   values: Record<string, string>;

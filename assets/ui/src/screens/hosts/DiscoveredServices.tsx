@@ -1,54 +1,90 @@
-/** The unmonitored services found on a host, each with a button to monitor it. */
+/** The unmonitored services found on a host, with buttons to monitor each or all of them. */
+import { Button } from "@mantine/core";
 import { IconPlus } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
+import { lazy, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { FoundService } from "../../api/hosts";
-import { type Pack, packs } from "../../api/packs";
+import { packs } from "../../api/packs";
 import { known } from "../../app/i18n";
 import { useMayChange } from "../../app/session";
+import { CopyButton } from "../../parts/Copy";
 import { ButtonLink } from "../../parts/links";
 import { kindOf } from "../packs/draft";
 import style from "./Hosts.module.css";
+import { fillOf, keyOf, type Offer, titleOf } from "./offers";
+
+const MonitorAll = lazy(async () => ({ default: (await import("./MonitorAll")).MonitorAll }));
+const ALLOW = "sudo /usr/local/bin/watchkeep agent allow-containers";
 
 interface FoundProps {
   host: string;
+  project: string | undefined;
   found: readonly FoundService[];
+  needsPermission: boolean;
 }
 
-export function DiscoveredServices({ host, found }: FoundProps) {
-  const { i18n } = useTranslation();
+export function DiscoveredServices({ host, project, found, needsPermission }: FoundProps) {
+  const { t, i18n } = useTranslation();
+  const may = useMayChange("exporter");
+  // A copy, since the host's offers shrink while the dialog saves them.
+  const [accepting, setAccepting] = useState<Offer[]>();
   const all = useQuery({ ...packs(known(i18n.language)), enabled: found.length > 0 });
   const offers = found.flatMap((each) => {
     const pack = all.data?.find(({ name }) => name === each.pack);
-    return pack ? [{ ...each, pack }] : [];
+    return pack && !(needsPermission && pack.name === "containers") ? [{ ...each, pack }] : [];
   });
-  if (offers.length === 0) return null;
+  if (offers.length === 0 && !needsPermission && !accepting) return null;
   return (
-    <ul className={style.found}>
-      {offers.map((offer) => (
-        <Offer key={offer.pack.name} host={host} {...offer} />
-      ))}
-    </ul>
+    <>
+      <ul className={style.found}>
+        {needsPermission ? (
+          <li>
+            <span>
+              {t("hosts.allow_containers")} <code>{ALLOW}</code>
+            </span>
+            <CopyButton value={ALLOW} />
+          </li>
+        ) : null}
+        {offers.map((offer) => (
+          <OfferLine key={keyOf(offer)} host={host} offer={offer} />
+        ))}
+        {may && offers.length > 1 ? (
+          <li>
+            <Button size="compact-sm" onClick={() => setAccepting(offers)}>
+              {t("hosts.monitor_all")}
+            </Button>
+          </li>
+        ) : null}
+      </ul>
+      {accepting ? (
+        <Suspense>
+          <MonitorAll
+            host={host}
+            project={project}
+            offers={accepting}
+            close={() => setAccepting(undefined)}
+          />
+        </Suspense>
+      ) : null}
+    </>
   );
 }
 
-interface OfferProps extends Omit<FoundService, "pack"> {
-  host: string;
-  pack: Pack;
-}
-
-function Offer({ host, pack, product, version, port, values }: OfferProps) {
+function OfferLine({ host, offer }: { host: string; offer: Offer }) {
   const { t } = useTranslation();
+  const { pack, port, container, values } = offer;
   const may = useMayChange(kindOf(pack));
-  const words = { service: product && version ? `${product} ${version}` : pack.title, host };
+  const words = { service: titleOf(offer), host };
+  const hasPort = port !== 0 && !container;
   return (
     <li>
-      <span>{port === 0 ? t("hosts.found_without_port", words) : t("hosts.found", { ...words, port })}</span>
+      <span>{hasPort ? t("hosts.found", { ...words, port }) : t("hosts.found_without_port", words)}</span>
       {may ? (
         <ButtonLink
           to="/packs/$name"
           params={{ name: pack.name }}
-          search={{ host, fill: Object.entries(values).map((pair) => pair.join("=")) }}
+          search={{ host, fill: fillOf(values) }}
           variant="light"
           size="compact-sm"
           leftSection={<IconPlus size={15} aria-hidden />}

@@ -24,11 +24,16 @@ function useHost({ name, paused }: HostProps) {
 }
 
 export function HostNotices(props: HostProps) {
-  const { seen } = useHost(props);
+  const { query, seen } = useHost(props);
   return (
     <>
       <HostProblemList wrong={seen?.wrong ?? []} />
-      <DiscoveredServices host={props.name} found={seen?.found ?? []} />
+      <DiscoveredServices
+        host={props.name}
+        project={query.data?.labels?.project}
+        found={seen?.found ?? []}
+        needsPermission={seen?.containers_need_permission ?? false}
+      />
     </>
   );
 }
