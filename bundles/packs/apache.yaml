@@ -29,6 +29,7 @@ account: |
   </Location>
 
 finds:
+  container: {images: [httpd, apache2], address: "http://${container}:80/server-status?auto"}
   processes: [apache2, httpd]
   packages: {Apache HTTP Server: [apache2, apache2-bin, httpd, httpd-core]}
 

@@ -43,6 +43,7 @@ fields:
     advanced: true
 
 finds:
+  container: {images: [elasticsearch, opensearch], address: "http://${container}:9200"}
   perhaps: [java]
   port: 9200
   fills: {address: "http://${address}"}

@@ -84,6 +84,8 @@ manual:
   en: |
     # Endpoints and custom probes
 
+    `watchkeep monitor endpoint app-1:8080` scrapes `/metrics` there; a URL gives another scheme or path.
+
     These alerts [come with the first](monitor.md#alerts-come-with-the-monitors) target or probe that belongs to no
     other pack. If they are missing:
 
@@ -100,6 +102,8 @@ manual:
     `InstanceDown`, so that an outage is notified once.
   zh: |
     # 指标端点和自定义探测
+
+    `watchkeep monitor endpoint app-1:8080` 会采集该地址的 `/metrics`；其他协议或路径请写成 URL。
 
     添加第一个不属于其他监控包的采集目标或探测时，这些告警会[随之添加](monitor.md#告警随监控项添加)。如果没有，请运行：
 

@@ -34,6 +34,7 @@ account: |
   db.getSiblingDB("admin").createUser({user: "${user}", pwd: passwordPrompt(), roles: ["clusterMonitor", {role: "read", db: "local"}]})
 
 finds:
+  container: {images: [mongo, mongodb, mongodb-community-server], address: "mongodb://${container}:27017"}
   processes: [mongod]
   port: 27017
   fills: {address: "mongodb://${address}"}

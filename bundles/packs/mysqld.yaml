@@ -33,6 +33,7 @@ account: |
   GRANT PROCESS, REPLICATION CLIENT /*M!100509 , SLAVE MONITOR */ ON *.* TO '${user}'@'${node}';
 
 finds:
+  container: {images: [mysql, mysql-server, mariadb, percona, percona-server], address: "${container}:3306"}
   processes: [mysqld, mariadbd]
   port: 3306
   fills: {address: "${address}"}

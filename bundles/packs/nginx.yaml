@@ -32,6 +32,7 @@ account: |
   }
 
 finds:
+  container: {images: [nginx, nginx-unprivileged, openresty], address: "http://${container}:8080/stub_status"}
   processes: [nginx]
   packages:
     NGINX: [nginx, nginx-core, nginx-light, nginx-full, nginx-extras]

@@ -43,6 +43,7 @@ account: |
   -- host all ${user} ${node}/${bits} scram-sha-256
 
 finds:
+  container: {images: [postgres, postgresql, postgis, pgvector, timescaledb, timescaledb-ha], address: "${container}:5432"}
   processes: [postgres]
   port: 5432
   fills: {address: "${address}"}

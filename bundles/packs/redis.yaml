@@ -35,6 +35,7 @@ account: |
   ACL SETUSER ${user} on >PASSWORD +ping +info +latency +client|setname +cluster|info
 
 finds:
+  container: {images: [redis, redis-stack, redis-stack-server, valkey], address: "redis://${container}:6379"}
   processes: [redis-server, valkey-server]
   port: 6379
   fills: {address: "redis://${address}"}

@@ -43,7 +43,8 @@ use watch::Watch;
 use watchkeep_pack::{self as pack, Pack};
 
 /// Packs without a server of their own; `tests/it` has their faults.
-const IN_SYSTEM_TESTS: [&str; 5] = ["job", "push", "check", "containers", "endpoint"];
+const IN_SYSTEM_TESTS: [&str; 6] =
+    ["job", "push", "check", "containers", "application", "endpoint"];
 /// They have a round of their own: beside all the others, two cores would not answer scrapes in time.
 const HEAVY: [&str; 4] = ["java", "elasticsearch", "mongodb", "kafka"];
 

@@ -16,6 +16,9 @@ pub(super) struct FoundService {
     /// Which version of it runs.
     #[serde(skip_serializing_if = "Option::is_none")]
     version: Option<String>,
+    /// The container or Compose service that it runs in.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    container: Option<String>,
     /// Where it listens.
     port: u16,
     /// The values of the pack's form that are already known.
@@ -23,8 +26,9 @@ pub(super) struct FoundService {
 }
 
 impl From<DetectedService> for FoundService {
-    fn from(DetectedService { pack, product, port, values }: DetectedService) -> Self {
+    fn from(DetectedService { pack, product, port, values, container }: DetectedService) -> Self {
         let (product, version) = product.map(|Product { name, version }| (name, version)).unzip();
-        Self { pack: pack.name.to_string(), product, version, port, values }
+        let container = container.map(|it| it.name);
+        Self { pack: pack.name.to_string(), product, version, container, port, values }
     }
 }

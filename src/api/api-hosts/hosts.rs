@@ -59,6 +59,8 @@ pub struct ObservedHost {
     exporters: BTreeMap<String, ObservedExporter>,
     /// Services that run there and could be monitored, but are not.
     found: Vec<FoundService>,
+    /// It runs Docker or Podman, which its agent reads only after `watchkeep agent allow-containers`.
+    containers_need_permission: bool,
     /// Problems that need attention, the worst first.
     wrong: Vec<Wrong>,
 }
@@ -143,7 +145,7 @@ impl HostView {
         let duplicates = self.reports.machines.get(&report.machine).into_iter().flatten();
         let duplicates: Vec<&str> =
             duplicates.map(String::as_str).filter(|other| *other != name).collect();
-        let found = self.monitored.missing(object, &report.listening);
+        let found = self.monitored.missing(object, &report);
         let refused = self.refused.get(&object.key().to_string()).map(|why| Wrong {
             what: HostFault::Service,
             about: why.clone(),
@@ -166,6 +168,7 @@ impl HostView {
             clock_ahead_ms: report.clock_ahead_ms,
             exporters: exporters.collect(),
             found: found.into_iter().map(FoundService::from).collect(),
+            containers_need_permission: report.containers.needs_permission,
             wrong: wrong(stored, &duplicates).into_iter().chain(refused).collect(),
         }
     }

@@ -16,7 +16,7 @@ use std::{
 };
 use tokio::sync::watch;
 use watchkeep_agent::{
-    self as agent, HostSettings, HostStatus,
+    self as agent, HostSettings, HostStatus, container_permission,
     install::{Machine, PROGRAM},
 };
 use watchkeep_base::{redact::Secret, selinux, text_file};
@@ -114,7 +114,7 @@ impl AgentSettings {
     }
 
     /// Enrols the host, installs the agent and starts it. Steps that are already done are skipped.
-    pub(super) async fn install(self) -> anyhow::Result<()> {
+    pub(super) async fn install(self, with_containers: bool) -> anyhow::Result<()> {
         let machine = Machine::at(Path::new("/"));
         if !rustix::process::geteuid().is_root() {
             bail!("this requires root: run it with `sudo`");
@@ -127,9 +127,13 @@ impl AgentSettings {
             bail!(problem.message);
         }
         // If no node responds, the confirmation at the end says so.
-        if matches!(self.host_status().await, Ok(HostStatus::Unknown)) {
+        let is_new = matches!(self.host_status().await, Ok(HostStatus::Unknown));
+        if is_new {
             self.enrol(&machine).await?;
         }
+        // Scripts have a terminal, too. Only a typed token shows that a person is there.
+        let about_containers =
+            offer_containers(with_containers, is_new && self.token_file.is_none()).await;
         let program = fs::read("/proc/self/exe").context("cannot read this program")?;
         machine.put(&program, &self.settings())?;
         match machine.label(&self.data_dir).await {
@@ -159,7 +163,7 @@ impl AgentSettings {
         }
         let name = self.confirm().await?;
         output::line(&format!(
-            "{name} is now a host; {} starts the agent at boot",
+            "{name} is now a host; {} starts the agent at boot{about_containers}",
             manager.name()
         ))?;
         Ok(())
@@ -258,6 +262,33 @@ fn proxy(url: &str, login_file: Option<&Path>) -> Result<Proxy, Stop> {
     let login = login.filter(|line| line.contains(':'));
     let login = login.ok_or_else(|| invalid("it must hold USER:PASSWORD".into()))?;
     Ok(Proxy { login: Some(Secret::new(login.to_owned())), ..proxy })
+}
+
+/// Returns what the installer's last line adds about it. A machine without an engine still becomes a host.
+async fn offer_containers(is_wanted: bool, may_ask: bool) -> String {
+    let question = "May the agent read Docker or Podman here, to monitor what runs in containers?";
+    let is_missing = container_permission::is_missing();
+    if is_wanted || is_missing && may_ask && terminal::ask_yes(question).unwrap_or(false) {
+        let error = container_permission::grant(None).await.err();
+        error.map(|it| format!("; containers are not read: {it:#}")).unwrap_or_default()
+    } else if is_missing {
+        "; `watchkeep agent allow-containers` there lets it monitor containers".to_owned()
+    } else {
+        String::new()
+    }
+}
+
+pub(super) async fn allow_containers(socket: Option<PathBuf>) -> anyhow::Result<()> {
+    if !rustix::process::geteuid().is_root() {
+        bail!("this requires root: run it with `sudo`");
+    }
+    container_permission::grant(socket).await?;
+    let file = container_permission::file();
+    output::line(&format!(
+        "the agent may read the containers; deleting {} ends that",
+        file.display()
+    ))?;
+    Ok(())
 }
 
 fn ask_token() -> anyhow::Result<NodeToken> {

@@ -104,7 +104,11 @@ pub fn agent(args: AgentArgs, servers: &[String], data_dir: Option<PathBuf>) -> 
         Some(AgentCommand::Install(args)) => {
             logs::start("warn", false);
             let settings = host::AgentSettings::new(args.host, servers, data_dir)?;
-            run(|_| settings.install())
+            run(|_| settings.install(args.containers))
+        }
+        Some(AgentCommand::AllowContainers(args)) => {
+            logs::start("warn", false);
+            run(|_| host::allow_containers(args.socket))
         }
         Some(AgentCommand::Uninstall(_)) => {
             logs::start("warn", false);

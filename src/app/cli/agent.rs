@@ -59,6 +59,8 @@ pub enum AgentCommand {
     /// Put this program into place as the agent of this machine, and start it, now
     /// and at boot
     Install(InstallArgs),
+    /// Let the agent read Docker or Podman, and monitor what runs in containers
+    AllowContainers(AllowContainersArgs),
     /// Take the agent away from this machine, with all that it runs
     Uninstall(UninstallArgs),
 }
@@ -74,6 +76,19 @@ pub struct InstallArgs {
     /// As which host
     #[command(flatten)]
     pub host: HostArgs,
+    /// Let it read Docker or Podman [default: ask, if the token is asked for]
+    #[arg(long)]
+    pub containers: bool,
+}
+
+/// Flags of `watchkeep agent allow-containers`.
+#[derive(Debug, Clone, Args)]
+#[command(after_help = "Example:
+  watchkeep agent allow-containers")]
+pub struct AllowContainersArgs {
+    /// Socket of the engine [default: Docker's, or else Podman's]
+    #[arg(long, value_name = "FILE")]
+    pub socket: Option<PathBuf>,
 }
 
 /// Flags of `watchkeep agent uninstall`.

@@ -3,6 +3,8 @@
 
 mod central;
 mod edit;
+mod endpoint;
+mod found;
 mod list;
 
 use super::{
@@ -85,6 +87,8 @@ pub(super) struct MonitorArgs {
 enum MonitorCommand {
     /// List everything that is watched, with its state and the reason
     List(list::ListArgs),
+    /// Monitor all services that were found on a host
+    Found(found::FoundArgs),
 }
 
 pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
@@ -96,6 +100,9 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     let get = |request: reqwest::RequestBuilder| request.header("accept-language", language);
     let packs: Value =
         client::run(async { Ok(client.send(Method::GET, PACKS, get).await?.json().await?) })?;
+    if let Some(MonitorCommand::Found(args)) = &args.command {
+        return found::run(common, args, &client, &packs);
+    }
     let Some(name) = &args.pack else {
         match common.output {
             Format::Table => output::line(&list(&packs))?,
@@ -133,6 +140,9 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
             false => edit::change(common, args, &client, pack, &path),
         };
     }
+    if name == "endpoint" && !args.addresses.is_empty() {
+        return endpoint::add(common, args, &client);
+    }
     if name == "windows" && is_bare {
         return windows_line(common, &client);
     }
@@ -157,13 +167,7 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     let response: Value =
         client::run(async { Ok(client.send(Method::POST, &services, fill).await?.json().await?) })?;
     apply::print(common, &response, args.dry_run)?;
-    if pack["program_missing"] == true {
-        let program = pack["program"].as_str().unwrap_or_default();
-        output::note(&format!(
-            "warning: the cluster does not have {program} yet: add a bundle that has it with `watchkeep \
-             bundle import FILE`"
-        ));
-    }
+    warn_of_missing_program(pack);
     if args.dry_run {
         let has_errors = response["errors"].as_array().is_some_and(|errors| !errors.is_empty());
         return Ok(if has_errors { Exit::Problems } else { Exit::Done });
@@ -184,6 +188,16 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
         }
     }
     Ok(Exit::Done)
+}
+
+fn warn_of_missing_program(pack: &Value) {
+    if pack["program_missing"] == true {
+        let program = pack["program"].as_str().unwrap_or_default();
+        output::note(&format!(
+            "warning: the cluster does not have {program} yet: add a bundle that has it with `watchkeep \
+             bundle import FILE`"
+        ));
+    }
 }
 
 fn add_alerts(common: &Common, args: &MonitorArgs, client: &Client, path: &str) -> Outcome {
@@ -359,12 +373,7 @@ fn secrets<'p>(
         let secret = match files.remove(field) {
             None if args.edit.is_some() || !is_prompted_for(pack, field, args) => continue,
             _ if args.dry_run => Secret::new("any".to_owned()),
-            Some(file) => {
-                let text = text_file::read(Path::new(file));
-                let text = Secret::new(text.with_context(|| format!("reading {file}"))?);
-                let text = text.expose();
-                Secret::new(text.strip_suffix('\n').unwrap_or(text).to_owned())
-            }
+            Some(file) => read_secret(file)?,
             None => account::ask_password(&prompt(pack, field))?,
         };
         secrets.push((field, secret));
@@ -373,6 +382,13 @@ fn secrets<'p>(
         Some(field) => Err(Stop::Usage(format!("`{field}` is not a password field of this form"))),
         None => Ok(secrets),
     }
+}
+
+fn read_secret(file: &str) -> Result<Secret<String>, Stop> {
+    let text = text_file::read(Path::new(file));
+    let text = Secret::new(text.with_context(|| format!("reading {file}"))?);
+    let text = text.expose();
+    Ok(Secret::new(text.strip_suffix('\n').unwrap_or(text).to_owned()))
 }
 
 fn field<'p>(pack: &'p Value, name: &str) -> &'p Value {

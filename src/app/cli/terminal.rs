@@ -20,6 +20,18 @@ pub(super) fn confirm(question: &str) -> anyhow::Result<bool> {
     Ok(["y", "yes"].contains(&answer.trim().to_lowercase().as_str()))
 }
 
+/// Asks for a yes or no, whatever standard input is.
+///
+/// # Errors
+/// There is no terminal.
+pub fn ask_yes(question: &str) -> io::Result<bool> {
+    let mut terminal = File::options().read(true).write(true).open("/dev/tty")?;
+    write!(terminal, "{question} [y/N] ")?;
+    let mut line = String::new();
+    BufReader::new(&terminal).read_line(&mut line)?;
+    Ok(["y", "yes"].contains(&line.trim().to_lowercase().as_str()))
+}
+
 /// Reads a line without showing it, whatever standard input is.
 ///
 /// # Errors

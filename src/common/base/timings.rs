@@ -37,6 +37,10 @@ pub struct Timings {
     pub hosts_renew: Duration,
     /// How long Prometheus keeps a series without new samples, and a firing waits for a series that is lost.
     pub lookback: Duration,
+    /// Between two searches of the hosts' reports for services that have come or gone.
+    pub services_found: Duration,
+    /// A container that is removed for this long has no successor. The agent measures it.
+    pub container_removed: Duration,
 }
 
 /// An invalid entry in [`VARIABLE`].
@@ -62,6 +66,8 @@ impl Timings {
         replica_moves: Duration::from_mins(15),
         hosts_renew: Duration::from_secs(90),
         lookback: Duration::from_mins(5),
+        services_found: Duration::from_secs(30),
+        container_removed: Duration::from_mins(10),
     };
 
     /// The timers of this process. A variable that cannot be parsed is ignored.
@@ -94,6 +100,8 @@ impl Timings {
                 "replica_moves" => &mut timings.replica_moves,
                 "hosts_renew" => &mut timings.hosts_renew,
                 "lookback" => &mut timings.lookback,
+                "services_found" => &mut timings.services_found,
+                "container_removed" => &mut timings.container_removed,
                 _ => return Err(OverrideError::UnknownTimer(name.to_owned())),
             };
             let seconds: NonZeroU16 = seconds

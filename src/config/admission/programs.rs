@@ -7,7 +7,9 @@ use watchkeep_bundle::{
     manifest::{Description, ItemKind},
     version,
 };
-use watchkeep_model::spec::{AGENT_PROGRAMS, CHECK_PARAMETER, HOST_EXPORTER};
+use watchkeep_model::spec::{
+    AGENT_PROGRAMS, APPLICATION_PROGRAM, CHECK_PARAMETER, CONTAINER_PARAMETER, HOST_EXPORTER,
+};
 use watchkeep_store::{Store, StoreError, command::Space};
 
 /// A limit that is never reached.
@@ -33,15 +35,18 @@ pub struct Program {
 pub fn exporters(store: &Store) -> Result<Vec<Program>, StoreError> {
     let mut programs = of_items(announced(store)?, store.state().settings().bundles.online);
     programs.extend(
-        AGENT_PROGRAMS.into_iter().zip(["A check of the host", "Containers"]).map(of_agent),
+        AGENT_PROGRAMS
+            .into_iter()
+            .zip(["A check of the host", "Containers", "An application in a container"])
+            .map(of_agent),
     );
     Ok(programs)
 }
 
 fn of_agent((name, title): (&str, &str)) -> Program {
     let machines = [Arch::Amd64, Arch::Arm64].map(|arch| arch.to_string()).into();
-    let parameters =
-        [(CHECK_PARAMETER.to_owned(), name.trim_start_matches("agent_").to_owned())].into();
+    let parameter = if name == APPLICATION_PROGRAM { CONTAINER_PARAMETER } else { CHECK_PARAMETER };
+    let parameters = [(parameter.to_owned(), name.trim_start_matches("agent_").to_owned())].into();
     Program {
         name: name.to_owned(),
         title: title.to_owned(),

@@ -1,19 +1,23 @@
-//! Automatically monitors services detected on hosts, if the settings list their pack. This happens once per host
-//! and pack: if a user removes the monitoring, it stays removed until the host is deleted.
+//! Automatically monitors services detected on hosts, if the settings list their pack or their container has labels for
+//! it. This happens once: if a user removes the monitoring, it stays removed until the host is deleted. The monitors of
+//! removed containers are deleted.
 
 use super::{
+    orphans::{self, Orphan},
     refused::{Basis, RefusalCache, why},
     writes::{DEADLINE, Failure, begin, write},
 };
 use bytes::Bytes;
-use std::{
-    collections::BTreeMap,
-    time::{Duration, Instant},
-};
+use std::{collections::BTreeMap, time::Instant};
 use watchkeep_admission::{Admission, Expect, Put, Request, pack_alerts};
+use watchkeep_base::timings::Timings;
 use watchkeep_model::{
-    Kind, Name, Resource, cluster::DeclaredState, host::StoredHost, language::Language,
-    name::NameError, spec::Host,
+    Kind, Name, Resource,
+    cluster::DeclaredState,
+    host::StoredHost,
+    language::Language,
+    name::NameError,
+    spec::{APPLICATION_PROGRAM, Exporter, Host},
 };
 use watchkeep_pack::{Coverage, DetectedService, FieldKind, InputValue, Packs};
 use watchkeep_store::{
@@ -22,7 +26,10 @@ use watchkeep_store::{
 };
 use watchkeep_task::{RoundResult, Task, async_trait};
 
-const INTERVAL: Duration = Duration::from_secs(30);
+/// Nodes of earlier levels know no services in containers.
+const CONTAINERS_LEVEL: u32 = 7;
+/// Per host, which must not be able to fill the store.
+const MAX_APPLICATIONS: usize = 100;
 /// Prefix of the rows that mark a service as already handled.
 const MARKER_PREFIX: &str = "found/";
 /// Effectively unlimited.
@@ -37,7 +44,26 @@ pub struct Finder {
 
 /// Key of the row that marks the service as handled.
 fn key(host: &Name, found: &DetectedService) -> String {
-    format!("{MARKER_PREFIX}{host}/{}", found.pack.name)
+    match &found.container {
+        Some(container) => container_key(host, found.pack.name.as_str(), &container.name),
+        None => format!("{MARKER_PREFIX}{host}/{}", found.pack.name),
+    }
+}
+
+fn container_key(host: &Name, pack: &str, container: &str) -> String {
+    format!("{MARKER_PREFIX}{host}/{pack}/{container}")
+}
+
+/// What is to be done, each with its host.
+#[derive(Default)]
+struct Findings {
+    missing: Vec<(Resource, DetectedService)>,
+    orphans: Vec<(Resource, Orphan)>,
+}
+
+fn application_count(state: &DeclaredState, host: &Name) -> usize {
+    let exporters = state.specs::<Exporter>();
+    exporters.filter(|it| it.program == APPLICATION_PROGRAM && it.hosts == [host.as_str()]).count()
 }
 
 #[async_trait]
@@ -45,7 +71,7 @@ impl Task for Finder {
     type State = RefusalCache;
 
     async fn wait(&mut self, _: &mut RefusalCache) {
-        tokio::time::sleep(INTERVAL).await;
+        tokio::time::sleep(Timings::get().services_found).await;
     }
 
     async fn round(&mut self, refused: &mut RefusalCache) -> RoundResult {
@@ -58,14 +84,17 @@ impl Finder {
     pub async fn declare_detected(&self, refused: &mut RefusalCache) -> Result<(), Failure> {
         let settings = self.store.state().settings().clone();
         let language = settings.language.unwrap_or_default();
-        let mut missing = Vec::new();
-        if !settings.monitor.is_empty() {
-            self.remove_stale_markers().await?;
-            let (me, packs) = (self.clone(), settings.monitor);
-            missing = tokio::task::spawn_blocking(move || me.missing(&packs)).await??;
+        self.remove_stale_markers().await?;
+        let (me, packs) = (self.clone(), settings.monitor);
+        let Findings { missing, orphans } =
+            tokio::task::spawn_blocking(move || me.read_reports(&packs)).await??;
+        let wanted = missing.iter().map(|(host, found)| key(&host.name, found));
+        let unwanted =
+            orphans.iter().map(|(host, it)| container_key(&host.name, &it.pack, &it.container));
+        refused.retain(&wanted.chain(unwanted).collect());
+        for (host, orphan) in orphans {
+            self.remove(&host, orphan, refused).await?;
         }
-        let wanted = missing.iter().map(|(host, found)| key(&host.name, found)).collect();
-        refused.retain(&wanted);
         for (host, found) in missing {
             self.monitor(&host, found, language, refused).await?;
         }
@@ -107,24 +136,62 @@ impl Finder {
             .collect())
     }
 
-    /// Detected services of these packs that are not monitored and have no marker.
-    fn missing(&self, packs: &[String]) -> Result<Vec<(Resource, DetectedService)>, Failure> {
+    /// `packs` are monitored automatically.
+    fn read_reports(&self, packs: &[String]) -> Result<Findings, Failure> {
         let state = self.store.state();
         let monitored = Coverage::of(state.clone(), Packs::of(&state));
-        let mut missing = Vec::new();
+        let mut findings = Findings::default();
         for host in state.of(Kind::Host) {
-            let agent = &host.try_spec::<Host>()?.agent;
+            let Some(Host { agent, .. }) = host.spec::<Host>() else { continue };
             let Some((_, row)) = self.store.row(Space::Host, agent.as_bytes())? else { continue };
             let Ok(stored) = serde_json::from_slice::<StoredHost>(&row) else { continue };
-            for found in monitored.missing(host, &stored.report.listening) {
-                let is_wanted = packs.iter().any(|pack| pack == found.pack.name.as_str());
+            let orphans = orphans::of_host(&state, host, &stored).into_iter();
+            findings.orphans.extend(orphans.map(|it| (host.clone(), it)));
+            if packs.is_empty()
+                && !stored.report.containers.services.iter().any(|it| it.is_application)
+            {
+                continue;
+            }
+            for found in monitored.missing(host, &stored.report) {
+                let is_wanted = found.is_application()
+                    || packs.iter().any(|pack| pack == found.pack.name.as_str());
+                let is_supported = found.container.is_none()
+                    || !(1..CONTAINERS_LEVEL).contains(&state.meta.feature_level);
                 let key = key(&host.name, &found);
-                if is_wanted && self.store.row(Space::Discovery, key.as_bytes())?.is_none() {
-                    missing.push((host.clone(), found));
+                if is_wanted
+                    && is_supported
+                    && self.store.row(Space::Discovery, key.as_bytes())?.is_none()
+                {
+                    findings.missing.push((host.clone(), found));
                 }
             }
         }
-        Ok(missing)
+        Ok(findings)
+    }
+
+    /// The marker goes too, so that a container that returns is monitored again.
+    async fn remove(
+        &self,
+        host: &Resource,
+        orphan: Orphan,
+        refused: &mut RefusalCache,
+    ) -> Result<(), Failure> {
+        let Orphan { pack, container, deletes } = orphan;
+        let key = container_key(&host.name, &pack, &container);
+        let basis = Basis::of(&self.store.state(), host, &[]);
+        if !refused.is_due(&key, &basis, Instant::now()) {
+            return Ok(());
+        }
+        let (request, note) =
+            begin(format!("container {container} was removed from {}", host.name));
+        let rows = vec![(&note).into(), Change::DeleteRow(Space::Discovery, key.clone().into())];
+        let outcome = self.admission.submit(Request { deletes, rows, ..request }, DEADLINE).await?;
+        let refusal = outcome
+            .written
+            .is_none()
+            .then(|| format!("the monitor of {container} cannot be removed: {}", why(&outcome)));
+        refused.record_attempt(key, &host.name, basis, refusal, Instant::now());
+        Ok(())
     }
 
     async fn monitor(
@@ -135,7 +202,10 @@ impl Finder {
         refused: &mut RefusalCache,
     ) -> Result<(), Failure> {
         let (key, pack, state) = (key(&host.name, &found), found.pack.clone(), self.store.state());
+        let is_full =
+            found.is_application() && application_count(&state, &host.name) >= MAX_APPLICATIONS;
         let puts = match declare(host, found, language, &state) {
+            _ if is_full => Err(format!("the host has {MAX_APPLICATIONS} already")),
             Ok(Some(mut puts)) => {
                 pack_alerts::withhold(&self.store, &pack, &mut puts)?;
                 Ok(puts)

@@ -14,6 +14,7 @@ mod fetch;
 mod found;
 mod gone;
 mod list;
+mod orphans;
 mod pull;
 mod refused;
 pub mod rows;

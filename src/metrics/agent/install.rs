@@ -236,7 +236,7 @@ fn lines(settings: &[(&str, String)]) -> anyhow::Result<String> {
     Ok(text)
 }
 
-async fn run(line: &[&str]) -> anyhow::Result<RunOutput> {
+pub(crate) async fn run(line: &[&str]) -> anyhow::Result<RunOutput> {
     let search = std::env::var("PATH").unwrap_or_default();
     // `sudo` and cron omit these folders.
     let path = format!("{search}:/usr/sbin:/usr/bin:/sbin:/bin");

@@ -32,9 +32,11 @@ mod requests;
 pub mod run;
 mod server_error;
 pub mod service;
+mod services;
 mod states;
 
 pub use confirmation::{HostStatus, host_status};
 pub use enrolment::{HostSettings, enrol_with_token};
 pub use reporter::Addresses;
 pub use run::{Options, end_all, run};
+pub use services::permission as container_permission;

@@ -47,7 +47,8 @@ struct Owner {
 }
 
 impl Sockets {
-    pub(super) fn scan(&mut self) -> Vec<Listening> {
+    /// `has_containers`: there is an engine, wherever its socket is.
+    pub(super) fn scan(&mut self, has_containers: bool) -> Vec<Listening> {
         let open = TABLES.iter().filter_map(|table| listening(File::open(table).ok()?).ok());
         let mut open: Vec<TcpNetEntry> = open.flatten().collect();
         open.retain(|socket| socket.local_address.port() < FIRST_EPHEMERAL_PORT);
@@ -57,12 +58,17 @@ impl Sockets {
         if self.packages.refresh() || is_new {
             self.owners = owners(open.iter().map(|socket| socket.inode), &self.packages);
         }
-        listed(&open, &self.owners).into_iter().chain(engine()).collect()
+        listed(&open, &self.owners).into_iter().chain(engine(has_containers)).collect()
     }
 }
 
-fn engine() -> Option<Listening> {
-    let (process, _) = ENGINES.into_iter().find(|(_, file)| Path::new(file).exists())?;
+/// The process name of the machine's container engine.
+pub(super) fn engine_process() -> Option<&'static str> {
+    ENGINES.into_iter().find(|(_, file)| Path::new(file).exists()).map(|(process, _)| process)
+}
+
+fn engine(has_containers: bool) -> Option<Listening> {
+    let process = engine_process().or(has_containers.then_some("dockerd"))?;
     Some(Listening {
         port: 0,
         address: Ipv4Addr::LOCALHOST.into(),
@@ -168,6 +174,6 @@ mod tests {
         let owners = owners([socket.inode].into_iter(), &Packages::default());
         assert_eq!(owners[&socket.inode].name, name);
         drop(listener);
-        assert!(Sockets::default().scan().iter().all(|it| it.port < FIRST_EPHEMERAL_PORT));
+        assert!(Sockets::default().scan(false).iter().all(|it| it.port < FIRST_EPHEMERAL_PORT));
     }
 }

@@ -6,7 +6,12 @@ use sha2::{Digest as _, Sha256};
 use std::{collections::BTreeMap, net::IpAddr, sync::Arc};
 use watchkeep_base::redact::Secret;
 use watchkeep_bundle::{Arch, Item};
-use watchkeep_model::spec::{AGENT_PROGRAMS, CHECK_PARAMETER, HOST_EXPORTER};
+use watchkeep_model::{
+    host::ContainerAddress,
+    spec::{
+        AGENT_PROGRAMS, APPLICATION_PROGRAM, CHECK_PARAMETER, CONTAINER_PARAMETER, HOST_EXPORTER,
+    },
+};
 
 /// `GET`: the plan. Long-polls while it matches `If-None-Match`. `?arch=amd64&declared=true`
 pub(super) const PLAN: &str = "/host/v1/plan";
@@ -88,7 +93,23 @@ impl Assignment {
     /// The name of the host's own check, if it is one.
     pub(super) fn check(&self) -> Option<&str> {
         let name = self.parameters.get(CHECK_PARAMETER)?;
-        AGENT_PROGRAMS.contains(&self.program.as_str()).then_some(name)
+        self.is_built_in().then_some(name)
+    }
+
+    /// Whether it runs within the agent.
+    pub(super) fn is_built_in(&self) -> bool {
+        AGENT_PROGRAMS.contains(&self.program.as_str())
+    }
+
+    /// The service that the agent scrapes for it, if it is an application.
+    pub(super) fn application(&self) -> Option<&str> {
+        let name = self.parameters.get(CONTAINER_PARAMETER)?;
+        (self.program == APPLICATION_PROGRAM).then_some(name.as_str())
+    }
+
+    pub(super) fn container_address(&self) -> Option<ContainerAddress> {
+        let mut values = self.parameters.values().chain(self.environment.values());
+        values.find_map(|it| ContainerAddress::within(it))
     }
 
     pub(super) fn secrets(&self) -> impl Iterator<Item = &SecretValue> {
@@ -145,7 +166,7 @@ impl Plan {
                     "no bundle contains {program} for {arch}; import one that does, unless it is being downloaded"
                 )
             };
-            let is_missing = item.is_none() && assignment.check().is_none();
+            let is_missing = item.is_none() && !assignment.is_built_in();
             let error = assignment.error.clone().or_else(|| is_missing.then(missing));
             (name.clone(), Assignment { item, error, ..Assignment::clone(assignment) })
         };

@@ -172,7 +172,7 @@ impl Programs {
                 programs: self.programs_dir.clone(),
                 error: assignment.error.clone(),
                 secrets: assignment.secrets().cloned().collect(),
-                is_check: assignment.check().is_some(),
+                is_check: assignment.is_built_in(),
                 ..Instance::default()
             };
             let mut spec = None;

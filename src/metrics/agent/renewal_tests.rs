@@ -55,6 +55,8 @@ async fn agent(data_dir: &Path, listen: IpAddr, node: Endpoint) -> Agent {
         options,
         stored,
         programs,
+        services: crate::services::Services::default(),
+        relays: crate::services::Relays::default(),
         checks: crate::checks::Checks::new(None, std::path::Path::new("")),
         nodes,
         plan_status,
@@ -134,6 +136,7 @@ async fn an_unchanged_report_is_sent_again_after_a_renewal() {
     let mut agent = agent(dir.path(), own_loopback(), node).await;
     let mut session = agent.begin(&shutdown).await.unwrap();
     let reporter = Reporter::new(Sources {
+        services: agent.services.clone(),
         addresses: Arc::clone(&agent.options.addresses),
         nodes: agent.nodes.subscribe(),
         plan_status: agent.plan_status.subscribe(),

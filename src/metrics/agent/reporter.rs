@@ -8,6 +8,7 @@ use super::{
     requests,
     run::PlanStatus,
     server_error,
+    services::Services,
     states::{self, Processes, States},
 };
 use std::{
@@ -22,7 +23,10 @@ use tokio::{
     time::{Instant, sleep},
 };
 use watchkeep_base::{backoff::Backoff, clock::now_unix_ms, random, selinux};
-use watchkeep_model::{UnixMs, host::Report};
+use watchkeep_model::{
+    UnixMs,
+    host::{ContainerReport, Report},
+};
 use watchkeep_peer::{host::HostClient, scrape_port::ScrapePort};
 
 const INTERVAL: Duration = Duration::from_secs(30);
@@ -36,6 +40,7 @@ pub type Addresses = Arc<dyn Fn() -> Vec<IpAddr> + Send + Sync>;
 
 pub(super) struct Sources {
     pub(super) addresses: Addresses,
+    pub(super) services: Services,
     pub(super) nodes: watch::Receiver<Option<Arc<HostClient>>>,
     pub(super) plan_status: watch::Receiver<PlanStatus>,
     pub(super) processes: watch::Receiver<Processes>,
@@ -45,6 +50,7 @@ pub(super) struct Sources {
 
 pub(super) struct Reporter {
     from: Sources,
+    containers: watch::Receiver<Option<ContainerReport>>,
     states: States,
     sockets: Sockets,
     life: String,
@@ -54,7 +60,15 @@ pub(super) struct Reporter {
 impl Reporter {
     pub(super) fn new(from: Sources) -> Self {
         let life = format!("{:016x}", random::next_u64());
-        Self { from, states: States::default(), sockets: Sockets::default(), life, clock: None }
+        let containers = from.services.reports();
+        Self {
+            from,
+            containers,
+            states: States::default(),
+            sockets: Sockets::default(),
+            life,
+            clock: None,
+        }
     }
 
     /// Runs until it is dropped.
@@ -97,6 +111,7 @@ impl Reporter {
             tokio::select! {
                 changed = self.from.nodes.changed() => changed.is_ok(),
                 changed = self.from.plan_status.changed() => changed.is_ok(),
+                changed = self.containers.changed() => changed.is_ok(),
                 changed = self.from.processes.changed() => changed.is_ok(),
             }
         };
@@ -110,12 +125,14 @@ impl Reporter {
         let PlanStatus { instances, error, .. } = self.from.plan_status.borrow_and_update().clone();
         let processes = self.from.processes.borrow_and_update().clone();
         let scraped = self.from.port.borrow().as_ref().map(ScrapePort::first_scrapes);
+        let containers = self.containers.borrow_and_update().clone().unwrap_or_default();
+        let has_containers = !containers.services.is_empty();
         let mut states = std::mem::take(&mut self.states);
         let mut sockets = std::mem::take(&mut self.sockets);
         let collected = tokio::task::spawn_blocking(move || {
             let mut exporters = states.reports(&instances, &processes);
             states::add_scrapes(&mut exporters, &scraped.unwrap_or_default());
-            let listening = sockets.scan();
+            let listening = sockets.scan(has_containers);
             let trouble = error.map(|error| selinux::advised(error, Path::new("/")));
             (
                 states,
@@ -127,7 +144,9 @@ impl Reporter {
         let (states, sockets, instances, mut facts) = collected.await.unwrap_or_default();
         (self.states, self.sockets) = (states, sockets);
         server_error::add(&mut facts.exporters, &instances).await;
+        self.from.services.explain(&mut facts.exporters);
         Report {
+            containers,
             life: self.life.clone(),
             addresses: (self.from.addresses)(),
             clock_ahead_ms: self.clock.as_ref().map(Clock::ahead_ms),

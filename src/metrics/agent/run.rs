@@ -12,6 +12,7 @@ use super::{
     programs::{self, Instances, Programs},
     reporter::{Addresses, Reporter, Sources},
     requests,
+    services::{Relays, Services},
 };
 use anyhow::{Context as _, anyhow, bail};
 use poll::PlanResponse;
@@ -74,7 +75,10 @@ pub async fn run<F: Future<Output = Infallible>>(
     let programs = Programs::open(&owner(&stored), data, secrets, options.run_as).await?;
     let (nodes, plan_status) = (watch::Sender::new(None), watch::Sender::default());
     let (port, listeners) = (watch::Sender::new(None), watch::Sender::default());
+    let services = Services::default();
+    let watcher = Box::pin(services.clone().watch(options.data_dir.join("services.json")));
     let reporter = Reporter::new(Sources {
+        services: services.clone(),
         addresses: Arc::clone(&options.addresses),
         nodes: nodes.subscribe(),
         plan_status: plan_status.subscribe(),
@@ -90,11 +94,22 @@ pub async fn run<F: Future<Output = Infallible>>(
         shutdown: to_end.clone(),
     };
     let checks = Checks::new(options.check_user, &options.data_dir);
-    let mut agent =
-        Agent { options, stored, programs, checks, nodes, plan_status, port, listeners };
+    let mut agent = Agent {
+        options,
+        stored,
+        programs,
+        checks,
+        services,
+        relays: Relays::default(),
+        nodes,
+        plan_status,
+        port,
+        listeners,
+    };
     let result = tokio::select! {
         result = agent.work(&to_end) => result,
         never = reporter.run() => match never {},
+        never = watcher => match never {},
         never = tunnels.run() => match never {},
         never = beside => match never {},
         () = to_end.cancelled() => Ok(()),
@@ -141,6 +156,8 @@ struct Agent {
     stored: IdentityFile,
     programs: Programs,
     checks: Checks,
+    services: Services,
+    relays: Relays,
     /// The client for the nodes, shared with other tasks.
     nodes: watch::Sender<Option<Arc<HostClient>>>,
     /// For the reporter.
@@ -209,11 +226,12 @@ impl Agent {
         systemd::mark_started().context("cannot report the start to systemd")?;
         let identity = certificates.identity(&self.stored.key)?;
         let metrics = Arc::clone(&self.options.metrics);
+        let (checks, applications) = (self.checks.exporters(), self.services.exporters());
         let port = ScrapePort::start(
             listener,
             &identity,
             metrics,
-            self.checks.exporters(),
+            Arc::new(move |name: &str| checks(name).or_else(|| applications(name))),
             axum::Router::new(),
             shutdown.clone(),
         )?;

@@ -148,6 +148,13 @@ impl Pack {
             };
             problems.push((format!("fields/{at}"), message));
         }
+        if let Some(container) = self.finds.as_ref().and_then(|it| it.container.as_ref())
+            && (container.address("db").is_none()
+                || self.field("address").and(self.program()).is_none())
+        {
+            let message = "must be like ${container}:5432, for an exporter and the field `address`";
+            problems.push(("finds/container/address".into(), message.into()));
+        }
         for name in self.finds.iter().flat_map(|it| it.fills.keys()) {
             if self.field(name).is_none() {
                 problems.push((format!("finds/fills/{name}"), "is not a field of the form".into()));

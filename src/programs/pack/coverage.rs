@@ -1,6 +1,6 @@
 //! Finds services on hosts that a pack could monitor, and that are not monitored yet.
 
-use super::{DetectedService, Packs, found};
+use super::{DetectedService, Packs, find::in_containers, found};
 use std::{
     collections::BTreeSet,
     sync::{Arc, OnceLock},
@@ -8,7 +8,7 @@ use std::{
 use watchkeep_model::{
     Kind, Resource,
     cluster::DeclaredState,
-    host::{Choice, Listening},
+    host::{Choice, Listening, Report},
     spec::{Exporter, Host},
 };
 
@@ -16,10 +16,31 @@ use watchkeep_model::{
 pub struct Coverage {
     state: Arc<DeclaredState>,
     packs: Arc<Packs>,
-    /// Programs, each with the hosts that run it, or did before it moved to the nodes.
-    exporters: OnceLock<Vec<(String, Choice)>>,
+    exporters: OnceLock<Vec<DeclaredExporter>>,
     /// Addresses of targets.
     targets: OnceLock<BTreeSet<String>>,
+}
+
+struct DeclaredExporter {
+    spec: Exporter,
+    /// The hosts that run it, or did before it moved to the nodes.
+    hosts: Choice,
+    container: Option<String>,
+}
+
+impl DeclaredExporter {
+    fn reads(&self, found: &DetectedService) -> bool {
+        match (&self.container, &found.container) {
+            (Some(own), Some(service)) => *own == service.name,
+            (None, Some(service)) => service.published.iter().any(|port| self.has_port(*port)),
+            (own, None) => own.is_none(),
+        }
+    }
+
+    fn has_port(&self, port: u16) -> bool {
+        let suffix = format!(":{port}");
+        self.spec.settings().flat_map(|it| it.split('/')).any(|it| it.ends_with(&suffix))
+    }
 }
 
 impl Coverage {
@@ -28,12 +49,19 @@ impl Coverage {
         Self { state, packs, exporters: OnceLock::new(), targets: OnceLock::new() }
     }
 
-    /// The services among `listening` on a host that are not monitored.
+    /// The services of a host that are not monitored.
     #[must_use]
-    pub fn missing(&self, host: &Resource, listening: &[Listening]) -> Vec<DetectedService> {
+    pub fn missing(&self, host: &Resource, report: &Report) -> Vec<DetectedService> {
+        let contained = in_containers(&self.packs, &report.containers.services);
+        let by_image = contained.iter().filter(|it| !it.is_application());
+        let published: BTreeSet<u16> =
+            by_image.flat_map(|it| &it.container).flat_map(|it| &it.published).copied().collect();
+        let listening = report.listening.iter().filter(|it| !published.contains(&it.port));
+        let listening: Vec<Listening> = listening.cloned().collect();
         let address = host.spec::<Host>().and_then(|spec| spec.address.parse().ok());
         let mut found =
-            address.map(|address| found(&self.packs, listening, address)).unwrap_or_default();
+            address.map(|address| found(&self.packs, &listening, address)).unwrap_or_default();
+        found.extend(contained);
         // A service without an exporter is scraped at the host's address.
         let is_reachable = |found: &DetectedService| {
             found.pack.program().is_some() || !watchkeep_model::host::is_outbound(host)
@@ -45,9 +73,8 @@ impl Coverage {
     fn has(&self, host: &Resource, found: &DetectedService) -> bool {
         if let Some(program) = found.pack.program() {
             let mut exporters = self.exporters().iter();
-            return exporters.any(|(exporter_program, choice)| {
-                exporter_program == program && choice.takes(host)
-            });
+            return exporters
+                .any(|it| it.spec.program == program && it.hosts.takes(host) && it.reads(found));
         }
         // A target may name the host by its address or by its name.
         let of_host = |address: &String| {
@@ -58,13 +85,14 @@ impl Coverage {
         found.values.values().any(of_host)
     }
 
-    fn exporters(&self) -> &[(String, Choice)] {
+    fn exporters(&self) -> &[DeclaredExporter] {
         self.exporters.get_or_init(|| {
             self.state
                 .specs::<Exporter>()
                 .map(|spec| {
                     let hosts = spec.hosts.iter().chain(&spec.moved_from).cloned().collect();
-                    (spec.program.clone(), Choice::of(&Exporter { hosts, ..spec.clone() }))
+                    let spec = Exporter { hosts, ..spec.clone() };
+                    DeclaredExporter { hosts: Choice::of(&spec), container: spec.container(), spec }
                 })
                 .collect()
         })

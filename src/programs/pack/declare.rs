@@ -3,11 +3,19 @@
 use super::{
     FormValues, MONITOR_KINDS, Pack, Template,
     fill::{fill, fill_secret, fill_text},
+    placement::ADDRESS,
 };
 use serde_json::{Map, Value};
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{
-    Kind, Name, label::Labels, language::Language, monitor, name::NameError, resource::Declared,
+    Kind, Name,
+    host::ContainerAddress,
+    label::Labels,
+    language::Language,
+    monitor,
+    name::NameError,
+    resource::Declared,
+    spec::{APPLICATION_PROGRAM, CONTAINER_PARAMETER},
 };
 
 /// The label with the pack's name, on all objects that a pack has declared.
@@ -51,7 +59,7 @@ pub(super) fn set_title(object: &mut Declared, title: &str) {
 }
 
 impl Pack {
-    /// The default name of a service: the pack's name, and the host or address.
+    /// The default name of a service: the pack's name, the host or address, and the container.
     #[must_use]
     pub fn usual_name(&self, form_values: &FormValues) -> String {
         let place = form_values.place(self).map(name_part).filter(|place| !place.is_empty());
@@ -59,7 +67,12 @@ impl Pack {
         let prefix = naming
             .and_then(|field| form_values.text(&field.name))
             .map_or_else(|| self.name.to_string(), name_part);
-        place.map_or_else(|| prefix.clone(), |place| format!("{prefix}-{place}"))
+        let container = if self.program() == Some(APPLICATION_PROGRAM) {
+            form_values.text(CONTAINER_PARAMETER).map(name_part)
+        } else {
+            form_values.text(ADDRESS).and_then(ContainerAddress::within).map(|it| it.service)
+        };
+        [Some(prefix), place, container].into_iter().flatten().collect::<Vec<_>>().join("-")
     }
 
     /// An id for a service that people call `title`: its Latin letters and digits, or else the usual name.

@@ -1,13 +1,16 @@
 //! Detects which packs could monitor the programs that listen on a host.
 
-use super::{Field, FieldKind, Pack, Packs, built_in::files};
+use super::{Field, FieldKind, Pack, Packs, built_in::files, placement::ADDRESS};
 use serde::Deserialize;
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::{IpAddr, SocketAddr},
     sync::{Arc, LazyLock},
 };
-use watchkeep_model::host::{Listening, Package};
+use watchkeep_model::{
+    host::{CONTAINER_DOMAIN, ContainerAddress, ContainerService, Listening, Package},
+    spec::{APPLICATION_PROGRAM, CONTAINER_PARAMETER},
+};
 
 /// Processes that listen on behalf of a container. The empty name stands for an unknown process.
 const PORT_PROXIES: [&str; 3] = ["docker-proxy", "rootlessport", ""];
@@ -33,6 +36,27 @@ pub(super) struct Finds {
     /// `postgresql` also matches `postgresql-17`.
     #[serde(default)]
     packages: BTreeMap<String, Vec<String>>,
+    #[serde(default)]
+    pub(super) container: Option<InContainer>,
+}
+
+/// How to recognise a container.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct InContainer {
+    /// Without registry, path and tag.
+    images: Vec<String>,
+    /// For the field `address`, with `${container}` and a port.
+    address: String,
+}
+
+impl InContainer {
+    /// The address of a service, and its port.
+    pub(super) fn address(&self, service: &str) -> Option<(String, u16)> {
+        let address = self.address.replace("${container}", &format!("{service}{CONTAINER_DOMAIN}"));
+        let port = ContainerAddress::within(&address)?.port;
+        Some((address, port))
+    }
 }
 
 /// The only part of a pack that agents parse. Whole packs would cost them megabytes of memory.
@@ -62,6 +86,35 @@ pub struct DetectedService {
     pub port: u16,
     /// Values for the form's fields.
     pub values: BTreeMap<String, String>,
+    /// Set if it runs in a container.
+    pub container: Option<ContainerService>,
+}
+
+impl DetectedService {
+    /// Whether its container's labels ask for monitoring.
+    #[must_use]
+    pub fn is_application(&self) -> bool {
+        self.pack.program() == Some(APPLICATION_PROGRAM)
+    }
+}
+
+/// The services that can be monitored in containers, by their images and labels.
+pub(super) fn in_containers(packs: &Packs, services: &[ContainerService]) -> Vec<DetectedService> {
+    let reachable = services.iter().filter(|it| it.problem.is_none());
+    reachable.flat_map(|it| packs.iter().filter_map(move |pack| in_container(pack, it))).collect()
+}
+
+fn in_container(pack: &Arc<Pack>, service: &ContainerService) -> Option<DetectedService> {
+    let (field, (value, port)) = if service.is_application
+        && pack.program() == Some(APPLICATION_PROGRAM)
+    {
+        (CONTAINER_PARAMETER, (service.name.clone(), 0))
+    } else {
+        let finds = pack.finds.as_ref()?.container.as_ref();
+        (ADDRESS, finds.filter(|it| it.images.contains(&service.image))?.address(&service.name)?)
+    };
+    let (values, container) = ([(field.to_owned(), value)].into(), Some(service.clone()));
+    Some(DetectedService { pack: Arc::clone(pack), product: None, port, values, container })
 }
 
 /// The services that can be monitored on the host at `host`, at most one for each pack.
@@ -130,6 +183,7 @@ impl Finds {
             product,
             port: it.port,
             values: values.collect(),
+            container: None,
         })
     }
 

@@ -4,7 +4,9 @@ use super::{Field, FieldKind, InputValue, Pack};
 use serde::Deserialize as _;
 use serde_json::Value;
 use std::{collections::BTreeMap, net::IpAddr};
-use watchkeep_model::{Kind, cluster::DeclaredState, monitor::host_of, spec::Exporter};
+use watchkeep_model::{
+    Kind, cluster::DeclaredState, host::CONTAINER_DOMAIN, monitor::host_of, spec::Exporter,
+};
 
 /// The flag that stands instead of the hosts.
 pub(super) const CENTRAL: &str = "central";
@@ -60,6 +62,7 @@ impl Pack {
         let Some((hosts, address)) = self.movable_hosts().zip(self.address(values)) else { return };
         let machine = host_of(&address).to_lowercase();
         let is_local = ["", "localhost"].contains(&machine.as_str())
+            || machine.ends_with(CONTAINER_DOMAIN)
             || machine.parse::<IpAddr>().is_ok_and(|it| it.is_loopback());
         if is_local || is_filled(values, &hosts.name) || is_filled(values, CENTRAL) {
             return;

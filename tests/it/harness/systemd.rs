@@ -80,8 +80,11 @@ impl SystemdMachine {
 
     async fn boot(&mut self) {
         let Self { name, cgroup, shared, hardware, .. } = &*self;
+        // Podman sets the sysctls of its bridge. Strict machines have no Podman.
+        let writable = if self.kernel.is_none() { "network" } else { "no" };
         let script = format!(
             "sh -ec 'mkdir {cgroup}; echo $$ > {cgroup}/cgroup.procs
+             export SYSTEMD_NSPAWN_API_VFS_WRITABLE={writable}
              SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn --boot --directory=root --machine={name} \
              --register=no --keep-unit --network-namespace-path=/proc/{pid}/ns/net --bind-ro={shared} \
              --capability=CAP_NET_ADMIN --link-journal=no --resolv-conf=off --timezone=off --console=read-only'",

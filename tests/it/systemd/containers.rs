@@ -72,3 +72,59 @@ async fn podman_is_offered_and_a_unit_that_fails_is_notified_but_not_one_that_is
     host.succeeds("systemctl start db");
     receives(&inbox, &expected).await;
 }
+
+/// After [`SET_UP`]: an application and a stand-in for NGINX in a bridge network, without published ports.
+const SERVICES: &str = r#"
+printf '[network]\nfirewall_driver = "none"\n' >>/etc/containers/containers.conf
+echo 'orders{project="bank"} 7' >image/metrics
+printf 'Active connections: 1 \nserver accepts handled requests\n 1 1 1 \nReading: 0 Writing: 1 Waiting: 0 \n' >image/stub_status
+for name in web nginx; do
+tar -C image -c . | podman import - localhost/$name
+cat >/etc/containers/systemd/$name.container <<END
+[Install]
+WantedBy=multi-user.target
+[Container]
+Image=localhost/$name
+ContainerName=$name
+CgroupsMode=disabled
+Exec=sh -c 'trap "exit 0" TERM; busybox httpd -f -p 8080 & wait'
+END
+done
+echo 'Label=prometheus.io/scrape=true prometheus.io/port=8080' >>/etc/containers/systemd/web.container
+mkdir /etc/systemd/system/watchkeep-agent.service.d
+printf '[Service]\nEnvironment=WATCHKEEP_TEST_TIMINGS=container_removed=20\n' >/etc/systemd/system/watchkeep-agent.service.d/test.conf
+systemctl daemon-reload; systemctl stop db cache; systemctl start web nginx
+"#;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn services_keep_their_series_through_a_deployment_and_a_reboot_and_go_with_their_unit() {
+    let network = Network::new();
+    let node = &network.cluster(1).await[0];
+    let mut host = network.machine("app", "10.0.0.4").await;
+    host.succeeds(SET_UP);
+    host.succeeds(SERVICES);
+    node.succeeds("watchkeep host add --ssh 10.0.0.4 --containers");
+    prints(node, "watchkeep host list", "nginx (nginx)").await;
+    node.succeeds("watchkeep monitor found --host app");
+    let are_read = async || {
+        let now = node.succeeds("date +%s");
+        for series in [r#"orders{project="",container="web"}"#, "nginx_connections_active"] {
+            query_returns(node, &format!("count(timestamp({series}) > {} + 1)", now.trim()), "1")
+                .await;
+            query_returns(node, &format!("count(last_over_time({series}[1h]))"), "1").await;
+        }
+    };
+    are_read().await;
+    host.succeeds("systemctl restart web nginx");
+    are_read().await;
+    host.reboot().await;
+    are_read().await;
+
+    // The crash comes first, so that its monitor would be the first to go.
+    host.succeeds("kill -9 $(podman inspect -f '{{.State.Pid}}' nginx)");
+    prints(&host, "systemctl is-active nginx", "failed").await;
+    host.succeeds("systemctl stop web");
+    prints(node, "watchkeep get exporter application-app-web || echo no-monitor", "no-monitor")
+        .await;
+    node.succeeds("watchkeep get exporter nginx-app-nginx");
+}

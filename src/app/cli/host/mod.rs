@@ -57,6 +57,9 @@ struct AddArgs {
     /// Sign in also where the machine's own key is not known yet, and remember it
     #[arg(long, requires = "machines")]
     accept_new_keys: bool,
+    /// Let their agents read Docker or Podman, and monitor what runs in containers
+    #[arg(long)]
+    containers: bool,
     /// How many at once
     #[arg(long, value_name = "N", default_value_t = 16, requires = "machines")]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=200))]
@@ -73,8 +76,11 @@ pub(super) fn run(common: &Common, args: HostArgs) -> Outcome {
 fn add(common: &Common, args: &AddArgs) -> Outcome {
     let targets = targets::all(&args.ssh, args.from.as_deref())?;
     let client = Client::new(common)?;
+    let flags = if args.containers { " --containers" } else { "" };
     if targets.is_empty() {
-        let installer = client::run(client.get("/api/v1/host-installer", &[]))?;
+        let mut installer = client::run(client.get("/api/v1/host-installer", &[]))?;
+        installer["line"] =
+            json!(format!("{}{flags}", installer["line"].as_str().unwrap_or_default()));
         match common.output {
             Format::Table => output::line(installer["line"].as_str().unwrap_or_default())?,
             Format::Json => output::json(&installer)?,
@@ -88,7 +94,7 @@ fn add(common: &Common, args: &AddArgs) -> Outcome {
         let installer = client.get("/api/v1/host-installer", &[]).await?;
         let body = json!({ "role": "host", "expires_in_s": TOKEN_S, "uses": targets.len() });
         let token = client.change(Method::POST, "/api/v1/join-tokens", &body).await?;
-        let installation = Installation::new(&installer, &token, args.accept_new_keys)?;
+        let installation = Installation::new(&installer, &token, args.accept_new_keys, flags)?;
         let results = install_on_all(common, &installation, targets, args.parallel.into()).await;
         // Revoke the token whatever happened, so that its remaining uses let nobody in.
         let path = format!("/api/v1/join-tokens/{}", token["id"].as_str().unwrap_or_default());
@@ -149,6 +155,15 @@ fn list(common: &Common) -> Outcome {
     }
     let headings = ["name", "address", "state", "system", "agent", "wrong", "not monitored"];
     output::line(&output::table(&headings, &rows))?;
+    let hosts = page["items"].as_array().into_iter().flatten();
+    let unread = hosts.filter(|it| it["observed"]["containers_need_permission"] == true);
+    let unread: Vec<&str> = unread.filter_map(|it| it["name"].as_str()).collect();
+    if !unread.is_empty() {
+        output::note(&format!(
+            "to find services in containers, run `watchkeep agent allow-containers` on {}",
+            unread.join(", ")
+        ));
+    }
     Ok(Exit::Done)
 }
 
@@ -186,7 +201,9 @@ fn service(found: &Value) -> String {
     let pack = found["pack"].as_str().unwrap_or_default();
     match (found["product"].as_str(), found["version"].as_str()) {
         (Some(product), Some(version)) => format!("{pack} ({product} {version})"),
-        _ => pack.to_owned(),
+        _ => found["container"]
+            .as_str()
+            .map_or_else(|| pack.to_owned(), |it| format!("{pack} ({it})")),
     }
 }
 

@@ -15,6 +15,8 @@ pub(super) struct Installation {
     token: Secret<String>,
     binary: OwnBinary,
     logins: Logins,
+    /// Further flags of `agent install`, each after a space.
+    flags: &'static str,
 }
 
 /// The result for one machine.
@@ -45,7 +47,12 @@ impl Installed {
 
 impl Installation {
     /// The installation of the running binary, from the cluster's responses for the installer and the token.
-    pub(super) fn new(installer: &Value, token: &Value, accept: bool) -> Result<Self, Stop> {
+    pub(super) fn new(
+        installer: &Value,
+        token: &Value,
+        accept: bool,
+        flags: &'static str,
+    ) -> Result<Self, Stop> {
         let servers = installer["servers"].as_array().into_iter().flatten();
         let servers: Vec<&str> = servers.filter_map(Value::as_str).collect();
         let token = token["token"].as_str().context("the server returned no token")?;
@@ -54,6 +61,7 @@ impl Installation {
             token: Secret::new(token.to_owned()),
             binary: OwnBinary::read(embed::program_bytes)?,
             logins: Logins::new(accept),
+            flags,
         })
     }
 
@@ -67,7 +75,8 @@ impl Installation {
         let (token, servers) = (quoted(self.token.expose()), quoted(&self.servers));
         // `printf` is built into the shell, so the token is no argument of a process.
         let install = format!(
-            r#"printf '%s\n' {token} | "$program" agent install --server {servers} --token-file /dev/stdin"#
+            r#"printf '%s\n' {token} | "$program" agent install --server {servers} --token-file /dev/stdin{}"#,
+            self.flags
         );
         // Standard error counts only after a failure.
         let script =

@@ -4,12 +4,14 @@
 //! from the last one, so that idle hosts cause no writes.
 
 mod choice;
+mod container;
 pub mod dimensions;
 mod exporter;
 mod fit;
 pub mod wrong;
 
 pub use choice::Choice;
+pub use container::{CONTAINER_DOMAIN, ContainerAddress, ContainerReport, ContainerService};
 pub use dimensions::dimensions;
 pub use exporter::{ExporterReport, ExporterState, LOG_LINES};
 pub use fit::{Needs, Obstacle};
@@ -30,6 +32,8 @@ const TEXT_MAX: usize = 200;
 const ERROR_MAX: usize = 1000;
 const ITEMS_MAX: usize = 32;
 const PORTS_MAX: usize = 100;
+/// Checks and applications, whose reports are small.
+const BUILT_IN_MAX: usize = 200;
 
 /// The state of a host, as its agent reports it. Fields that an older agent does not send are empty.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -62,6 +66,7 @@ pub struct Report {
     pub exporters: BTreeMap<String, ExporterReport>,
     /// The listening programs, sorted by port.
     pub listening: Vec<Listening>,
+    pub containers: ContainerReport,
 }
 
 /// A port on which a program listens.
@@ -138,8 +143,14 @@ impl Report {
                 *text = truncate_text(text, TEXT_MAX);
             }
         }
+        self.containers.bound();
+        let (built_in, programs): (Vec<_>, Vec<_>) =
+            self.exporters.into_iter().partition(|(_, it)| {
+                it.state == ExporterState::Running && it.port.is_none() && it.log.is_empty()
+            });
+        let built_in = built_in.into_iter().take(BUILT_IN_MAX);
+        self.exporters = programs.into_iter().take(ITEMS_MAX).chain(built_in).collect();
         // Only valid object names are ever looked up, so others are dropped.
-        self.exporters = self.exporters.into_iter().take(ITEMS_MAX).collect();
         self.exporters.retain(|name, _| name.parse::<Name>().is_ok());
         self.exporters.values_mut().for_each(ExporterReport::bound);
         self

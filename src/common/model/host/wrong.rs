@@ -87,6 +87,11 @@ pub fn wrong(stored: &StoredHost, same: &[&str]) -> Vec<Wrong> {
         );
         add(HostFault::Clock, "", Some(ahead), message);
     }
+    for service in report.containers.services.iter().filter(|it| it.is_application) {
+        let Some(problem) = &service.problem else { continue };
+        let message = format!("the application {} is not scraped: {problem}", service.name);
+        add(HostFault::Service, &message, None, message.clone());
+    }
     if !same.is_empty() {
         let others = same.join(", ");
         let message = format!(

@@ -5,10 +5,14 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Programs built into the agent. Each runs a check defined by a file on the host; they differ only in their packs.
-pub const AGENT_PROGRAMS: [&str; 2] = ["agent_check", "agent_containers"];
-/// Their one parameter: the name of that file, without `.toml`.
+/// Programs built into the agent. The first two run a check defined by a file on the host, and differ only in their packs.
+pub const AGENT_PROGRAMS: [&str; 3] = ["agent_check", "agent_containers", APPLICATION_PROGRAM];
+/// A check's one parameter: the name of that file, without `.toml`.
 pub const CHECK_PARAMETER: &str = "check";
+/// Scrapes the containers of a service, as their labels say.
+pub const APPLICATION_PROGRAM: &str = "agent_application";
+/// Its one parameter: the name of that service.
+pub const CONTAINER_PARAMETER: &str = "container";
 
 /// Spec of an `exporter`: a program from the cluster's bundles, which runs on hosts or on the nodes. It listens on
 /// the host's loopback, and Prometheus reaches it through the agent. Its series have the program's name as

@@ -32,7 +32,10 @@ pub use backups::BackupSettings;
 pub use channel::{Channel, ChannelKind, MailTls};
 pub use daily_summary::{DailySummary, InvalidTime};
 pub use dashboard::Dashboard;
-pub use exporter::{AGENT_PROGRAMS, CHECK_PARAMETER, Exporter, ExporterSecret, RemoteTargets};
+pub use exporter::{
+    AGENT_PROGRAMS, APPLICATION_PROGRAM, CHECK_PARAMETER, CONTAINER_PARAMETER, Exporter,
+    ExporterSecret, RemoteTargets,
+};
 pub use http_check::{HttpCheck, JsonCondition};
 pub use job::{Job, JobPush};
 pub use notification::{Receiver, Secret};

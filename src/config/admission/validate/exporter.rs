@@ -7,7 +7,8 @@ use watchkeep_model::{
     label::is_label_name,
     name::Name,
     spec::{
-        AGENT_PROGRAMS, CHECK_PARAMETER, Exporter, ExporterSecret, HOST_EXPORTER, RemoteTargets,
+        AGENT_PROGRAMS, APPLICATION_PROGRAM, CHECK_PARAMETER, CONTAINER_PARAMETER, Exporter,
+        ExporterSecret, HOST_EXPORTER, RemoteTargets,
     },
 };
 
@@ -45,6 +46,9 @@ pub(super) fn check(name: &str, it: &Exporter, state: &DeclaredState, findings: 
     matcher::check(findings, "matchers", &it.matchers);
     if AGENT_PROGRAMS.contains(&it.program.as_str()) {
         of_agent(it, findings);
+    } else if it.central && it.container().is_some() {
+        let message = "a container is reached only from its own host: name that in `hosts`";
+        findings.spec("central", Code::BadValue, message);
     }
     if it.moved_from.as_ref().is_some_and(|host| !host.is_empty() && host.parse::<Name>().is_err())
     {
@@ -96,10 +100,19 @@ pub(super) fn check(name: &str, it: &Exporter, state: &DeclaredState, findings: 
 
 /// The cluster only names a check: arguments would let an operator's account run anything on every host.
 fn of_agent(it: &Exporter, findings: &mut Findings) {
-    if it.parameters.get(CHECK_PARAMETER).is_none_or(|name| name.parse::<Name>().is_err()) {
-        let message =
-            "must be the name of a file in the hosts' /etc/watchkeep/checks, without `.toml`";
-        findings.spec(format_args!("parameters/{CHECK_PARAMETER}"), Code::BadValue, message);
+    let (parameter, message) = if it.program == APPLICATION_PROGRAM {
+        (
+            CONTAINER_PARAMETER,
+            "must be a container's name or Compose's PROJECT-SERVICE, in lower case",
+        )
+    } else {
+        (
+            CHECK_PARAMETER,
+            "must be the name of a file in the hosts' /etc/watchkeep/checks, without `.toml`",
+        )
+    };
+    if it.parameters.get(parameter).is_none_or(|name| name.parse::<Name>().is_err()) {
+        findings.spec(format_args!("parameters/{parameter}"), Code::BadValue, message);
     }
     for (field, is_set) in [
         ("parameters", it.parameters.len() > 1),

@@ -54,6 +54,8 @@ receivers:
 async fn containers_are_refused_with_the_way_that_works_and_a_service_is_a_note() {
     let job = "scrape_configs: [{job_name: pods, kubernetes_sd_configs: [{role: pod}]}]";
     assert!(Import::of(&[("prometheus.yml", job)]).problems()[0].contains("agent mode"));
+    let job = "scrape_configs: [{job_name: apps, docker_sd_configs: [{host: 'unix:///none'}]}]";
+    assert!(Import::of(&[("prometheus.yml", job)]).problems()[0].contains("prometheus.io/scrape"));
     let folder = Import::setup("27-kubernetes-folder", None);
     assert_eq!(folder.problems(), [""; 0]);
     assert_eq!(folder.targets(), ["racks 192.0.2.57:9201"]);

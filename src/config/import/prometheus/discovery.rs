@@ -17,6 +17,9 @@ use watchkeep_model::{Kind, Name, label::Labels, resource::Declared, spec::Sourc
 const SYSTEMS: [(&str, &str); 3] = [("consul", "consul"), ("dns", "dns"), ("http", "http-sd")];
 /// Fields that do not affect which targets are discovered.
 const IGNORED: [&str; 3] = ["allow_stale", "enable_http2", "follow_redirects"];
+const USE_LABELS: &str = "is done by the host's agent, so remove this job. Add the machine with `watchkeep host add \
+    --containers`, and give each container the labels `prometheus.io/scrape=true`, `prometheus.io/port` and, unless it is \
+    /metrics, `prometheus.io/path`. Rules then select `container=\"NAME\"` instead of this job: see `watchkeep manual application`";
 
 impl Reader<'_> {
     /// Declares a source for each system that a job has its targets from. Returns one of them, and labels that a
@@ -43,9 +46,12 @@ impl Reader<'_> {
                     self.file.note(value.place.0, note);
                 }
             } else {
-                let why = match kind.starts_with("docker") || kind == "kubernetes" {
-                    true => format!("is not supported yet. {}", super::USE_AN_AGENT),
-                    false => "is not supported yet; import a list of its hosts".to_owned(),
+                let why = match kind {
+                    "docker" => USE_LABELS.to_owned(),
+                    "dockerswarm" | "kubernetes" => {
+                        format!("is not supported yet. {}", super::USE_AN_AGENT)
+                    }
+                    _ => "is not supported yet; import a list of its hosts".to_owned(),
                 };
                 let message = format!("job {job_name}: discovery by {kind} {why}");
                 self.file.problem(value.place.0, Code::NotSupported, message);

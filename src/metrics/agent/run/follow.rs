@@ -72,9 +72,11 @@ impl Agent {
         let planned = plan.exporters.iter().filter(|(_, item)| item.is_some());
         let planned = planned.map(|(name, _)| (name.as_str(), None));
         let declared =
-            plan.declared.iter().flatten().filter(|(_, assignment)| assignment.check().is_none());
+            plan.declared.iter().flatten().filter(|(_, assignment)| !assignment.is_built_in());
         let declared = declared.map(|(name, assignment)| (name.as_str(), assignment.port));
-        let wanted: Vec<(&str, Option<u16>)> = planned.chain(declared).collect();
+        let relays = self.relays.port_names(plan, &mut self.stored.ports);
+        let relays = relays.iter().map(|name| (name.as_str(), None));
+        let wanted: Vec<(&str, Option<u16>)> = planned.chain(declared).chain(relays).collect();
         let ports = exporter::ports(&self.stored.ports, &wanted, exporter::FIRST_PORT)
             .context("no free port")?;
         if ports != self.stored.ports {
@@ -83,7 +85,10 @@ impl Agent {
             self.stored.save()?;
         }
         self.checks.follow(&self.stored.plan);
-        let instances = self.programs.run(&self.stored.plan, &self.stored.ports).await?;
+        self.services.follow(&self.stored.plan);
+        let relayed =
+            self.relays.follow(&self.stored.plan, &self.stored.ports, &self.services).await?;
+        let instances = self.programs.run(&relayed, &self.stored.ports).await?;
         let planned_error =
             |name: &str| self.stored.plan.declared.as_ref()?.get(name)?.error.as_ref();
         let is_complete =

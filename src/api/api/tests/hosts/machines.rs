@@ -6,7 +6,10 @@ use serde_json::json;
 use watchkeep_discovery::{Finder, RefusalCache};
 use watchkeep_model::{
     HostId, Kind,
-    host::{ExporterReport, ExporterState, Listening, Package, Report, StoredHost},
+    host::{
+        ContainerReport, ContainerService, ExporterReport, ExporterState, Listening, Package,
+        Report, StoredHost,
+    },
     process::RunOnce,
 };
 use watchkeep_store::command::{Change, Space};
@@ -193,6 +196,93 @@ async fn packs_in_the_settings_monitor_found_services_until_a_user_removes_them(
     assert!(exporters().await.is_empty());
     host(&site, "db-1", 2, report).await;
     assert_eq!(exporters().await.len(), 1);
+}
+
+fn container(name: &str, image: &str) -> ContainerService {
+    ContainerService { name: name.into(), image: image.into(), ..ContainerService::default() }
+}
+
+fn with_containers(services: Vec<ContainerService>, orphans: &[&str]) -> Report {
+    let orphans = orphans.iter().map(|it| (*it).to_owned()).collect();
+    Report {
+        containers: ContainerReport { services, orphans, needs_permission: false },
+        ..Report::default()
+    }
+}
+
+#[tokio::test]
+async fn each_container_is_offered_once_until_it_is_monitored_by_name_or_published_port() {
+    let site = site().await;
+    let admin = site.cookie("admin").await;
+    let published = ContainerService { published: vec![6379], ..container("queue", "valkey") };
+    let mut report = with_containers(
+        vec![container("cache", "redis"), published, container("x", "redis-ui")],
+        &[],
+    );
+    let (address, process) = ([127, 0, 0, 1].into(), "docker-proxy".into());
+    report.listening.push(Listening { port: 6379, address, process, package: None });
+    host(&site, "app", 1, report).await;
+    let found = async || {
+        site.call(&admin, "GET", "/api/v1/hosts/app", Value::Null).await.json()["observed"]["found"]
+            .clone()
+    };
+    let offer = |name: &str| {
+        json!({"pack": "redis", "container": name, "port": 6379,
+            "values": {"address": format!("redis://{name}.container:6379")}})
+    };
+    assert_eq!(found().await, json!([offer("cache"), offer("queue")]));
+    for (address, left) in [
+        ("redis://cache.container:6379", json!([offer("queue")])),
+        ("redis://127.0.0.1:6379", json!([])),
+    ] {
+        let form = json!({"values": {"hosts": "app", "address": address}});
+        assert!(
+            site.call(&admin, "POST", "/api/v1/packs/redis/services", form)
+                .await
+                .status
+                .is_success()
+        );
+        assert_eq!(found().await, left);
+    }
+}
+
+#[tokio::test]
+async fn monitors_come_and_go_with_containers_and_a_host_removes_no_others() {
+    let site = site().await;
+    let admin = site.cookie("admin").await;
+    let admission = site.state.deps().unwrap().admission.clone();
+    let finder = Finder { store: site.store.clone(), admission };
+    let exporters_after = async |report: Report| {
+        host(&site, "app", 1, report).await;
+        finder.declare_detected(&mut RefusalCache::default()).await.unwrap();
+        site.store.state().of(Kind::Exporter).map(|it| it.name.to_string()).collect::<Vec<_>>()
+    };
+    let web = ContainerService { is_application: true, ..container("web", "shop") };
+    let refused =
+        ContainerService { name: "vpn".into(), problem: Some("no".into()), ..web.clone() };
+    let running = with_containers(vec![web, refused, container("cache", "redis")], &[]);
+    assert_eq!(exporters_after(running.clone()).await, ["application-app-web"]);
+    host(&site, "other", 2, Report::default()).await;
+    for (on, server) in
+        [("app", "cache.container"), ("other", "cache.container"), ("app", "127.0.0.1")]
+    {
+        let values = json!({"hosts": on, "address": format!("{server}:6379")});
+        let form = json!({"values": values, "secrets": {"password": "x"}});
+        assert!(
+            site.call(&admin, "POST", "/api/v1/packs/redis/services", form)
+                .await
+                .status
+                .is_success()
+        );
+    }
+    let all = ["application-app-web", "redis-app", "redis-app-cache", "redis-other-cache"];
+    assert_eq!(exporters_after(running.clone()).await, all);
+    assert_eq!(
+        exporters_after(with_containers(Vec::new(), &all)).await,
+        ["redis-app", "redis-other-cache"]
+    );
+    assert!(site.store.state().get(Kind::Secret, "redis-app-cache").is_none());
+    assert_eq!(exporters_after(running).await[0], "application-app-web");
 }
 
 #[tokio::test]

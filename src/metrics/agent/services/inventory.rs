@@ -1,0 +1,90 @@
+//! The containers as they were last read, and where the agent may connect to them.
+
+use super::container::Container;
+use crate::checks::containers::engine::Engine;
+use std::{
+    collections::BTreeMap,
+    net::{IpAddr, Ipv4Addr},
+    sync::Arc,
+};
+use watchkeep_model::host::ContainerService;
+
+#[derive(Default)]
+pub(super) struct Inventory {
+    pub(super) engine: Option<Arc<Engine>>,
+    /// By id.
+    pub(super) containers: BTreeMap<String, Container>,
+    /// From root's file.
+    pub(super) shared_network: Vec<String>,
+}
+
+impl Inventory {
+    /// The running containers of a service, by their numbers; at least one.
+    pub(super) fn replicas(&self, service: &str) -> Result<BTreeMap<u32, &Container>, String> {
+        if self.engine.is_none() {
+            let reason = "the host's containers are not read: start the engine, and run `watchkeep agent allow-containers` there";
+            return Err(reason.to_owned());
+        }
+        let running = self.containers.values().filter(|it| it.is_running() && it.is_named(service));
+        let replicas: BTreeMap<_, _> = running.map(|it| (it.number().unwrap_or(1), it)).collect();
+        if replicas.is_empty() {
+            return Err(format!("no container of {service} is running"));
+        }
+        Ok(replicas)
+    }
+
+    /// Of its first replica, so that an exporter's counters come from one server.
+    pub(super) fn service_address(&self, service: &str) -> Result<IpAddr, String> {
+        let first = self.replicas(service)?.into_values().next();
+        self.address(first.ok_or("it has no container")?)
+    }
+
+    pub(super) fn address(&self, container: &Container) -> Result<IpAddr, String> {
+        let is_shared = container.has_host_network() || container.network_owner().is_some();
+        if is_shared && !self.shared_network.iter().any(|it| container.is_named(&it.to_lowercase()))
+        {
+            return Err(format!(
+                "its network is the host's or another container's; to allow that, add \
+                 `shared_network = [\"{}\"]` to {}",
+                container.service(),
+                super::permission::file().display()
+            ));
+        }
+        let owner = self.network_owner(container).map_or(container, |(_, owner)| owner);
+        if owner.has_host_network() {
+            return Ok(Ipv4Addr::LOCALHOST.into());
+        }
+        owner
+            .bridge_address()
+            .ok_or_else(|| "it has no IPv4 address in a bridge network of this host".to_owned())
+    }
+
+    fn network_owner(&self, container: &Container) -> Option<(&String, &Container)> {
+        let owner = container.network_owner()?;
+        self.containers.iter().find(|(id, it)| *id == owner || it.name() == owner)
+    }
+
+    /// The ids of the containers that decide where a service is.
+    pub(super) fn ids(&self, service: &str) -> Vec<String> {
+        let own = self.containers.iter().filter(|(_, it)| it.is_named(service));
+        let with_owners =
+            own.flat_map(|(id, it)| [Some(id), self.network_owner(it).map(|(id, _)| id)]);
+        with_owners.flatten().cloned().collect()
+    }
+
+    pub(super) fn services(&self) -> Vec<ContainerService> {
+        let running = self.containers.values().filter(|it| it.is_running() && !it.is_transient());
+        let by_name: BTreeMap<_, _> = running.map(|it| (it.service(), it)).collect();
+        let service = |(name, it): (String, &Container)| {
+            let wrong_label = it.endpoint().err().filter(|_| it.is_application());
+            ContainerService {
+                name,
+                image: it.image().to_owned(),
+                published: it.published(),
+                is_application: it.is_application(),
+                problem: self.address(it).err().or(wrong_label),
+            }
+        };
+        by_name.into_iter().map(service).collect()
+    }
+}

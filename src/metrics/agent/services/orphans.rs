@@ -1,0 +1,89 @@
+//! Finds exporters whose container is gone for good. Only time in which the engine responds counts, so neither a
+//! reboot nor an outage removes a monitor.
+
+use super::{ENGINE_TIMEOUT, Services, Subjects, inventory::Inventory};
+use crate::checks::containers::unit_state;
+use std::{collections::BTreeMap, path::PathBuf};
+use tokio::{task::spawn_blocking, time::Instant};
+use watchkeep_base::{atomic_file, timings::Timings};
+
+pub(super) struct Orphans {
+    file: PathBuf,
+    /// The monitored services that have existed, with their systemd units. A misspelt name must stay down instead
+    /// of being removed.
+    seen: BTreeMap<String, Option<String>>,
+    /// By exporter.
+    missing_since: BTreeMap<String, Instant>,
+}
+
+impl Orphans {
+    pub(super) async fn load(file: PathBuf) -> Self {
+        let bytes = tokio::fs::read(&file).await.unwrap_or_default();
+        let seen = serde_json::from_slice(&bytes).unwrap_or_default();
+        Self { file, seen, missing_since: BTreeMap::new() }
+    }
+
+    pub(super) fn restart_timers(&mut self) {
+        self.missing_since.clear();
+    }
+
+    /// The names of the exporters. The inventory must be complete.
+    pub(super) async fn find(
+        &mut self,
+        services: &Services,
+        must_run: &[String],
+        now: Instant,
+    ) -> Vec<String> {
+        let subjects = services.0.subjects.borrow().clone();
+        let Some(subjects) = subjects else { return Vec::new() };
+        let before = self.seen.clone();
+        self.update(&subjects, &services.inventory(), now);
+        if self.seen != before {
+            self.save().await;
+        }
+        let mut orphans = Vec::new();
+        for (name, subject) in subjects {
+            let Some(since) = self.missing_since.get(&name).copied() else { continue };
+            if now.duration_since(since) < Timings::get().container_removed {
+                continue;
+            }
+            if self.is_expected(&subject.service, must_run).await {
+                self.missing_since.remove(&name);
+            } else {
+                orphans.push(name);
+            }
+        }
+        orphans
+    }
+
+    fn update(&mut self, subjects: &Subjects, inventory: &Inventory, now: Instant) {
+        self.seen.retain(|service, _| subjects.values().any(|it| it.service == *service));
+        let before = std::mem::take(&mut self.missing_since);
+        for (name, subject) in subjects {
+            let mut own = inventory.containers.values().filter(|it| it.is_named(&subject.service));
+            if let Some(container) = own.find(|it| it.is_application() || !subject.is_application) {
+                self.seen.insert(subject.service.clone(), container.unit().map(str::to_owned));
+            } else if subject.is_application || self.seen.contains_key(&subject.service) {
+                self.missing_since.insert(name.clone(), before.get(name).copied().unwrap_or(now));
+            }
+        }
+    }
+
+    /// A unit removes its container after a crash, too.
+    async fn is_expected(&self, service: &str, must_run: &[String]) -> bool {
+        if must_run.iter().any(|it| it.eq_ignore_ascii_case(service)) {
+            return true;
+        }
+        let Some(Some(unit)) = self.seen.get(service) else { return false };
+        matches!(unit_state(unit, ENGINE_TIMEOUT).await.as_deref(), Some("failed" | "activating"))
+    }
+
+    async fn save(&self) {
+        let (file, bytes) = (self.file.clone(), serde_json::to_vec(&self.seen).unwrap_or_default());
+        if let Ok(Err(error)) =
+            spawn_blocking(move || atomic_file::write(&file, &bytes, 0o600)).await
+        {
+            tracing::warn!(%error, "cannot save which containers are known");
+        }
+    }
+}

@@ -1,0 +1,188 @@
+//! A stand-in for the engine, whose containers are servers on loopback.
+
+use super::*;
+use crate::exporter;
+use axum::{
+    Json, Router, extract::Path as UrlPath, http::StatusCode, response::Redirect, routing::get,
+};
+use serde_json::{Value, json};
+use tokio::net::{TcpListener, UnixListener};
+use watchkeep_base::http_client;
+
+struct Host {
+    dir: tempfile::TempDir,
+    containers: watch::Sender<BTreeMap<String, Value>>,
+    services: Services,
+}
+
+impl Host {
+    fn new() -> Self {
+        let dir = tempfile::tempdir().unwrap();
+        let (containers, all) = watch::channel(BTreeMap::<String, Value>::new());
+        let one = all.clone();
+        let list = move || {
+            let listing = |(id, it): (&String, &Value)| json!({"Id": id, "Names": [it["Name"]], "State": it["State"]["Status"]});
+            std::future::ready(Json(all.borrow().iter().map(listing).collect::<Vec<_>>()))
+        };
+        let inspect = move |UrlPath(id): UrlPath<String>| {
+            std::future::ready(
+                one.borrow().get(&id).cloned().map(Json).ok_or(StatusCode::NOT_FOUND),
+            )
+        };
+        let routes = Router::new()
+            .route("/containers/json", get(list))
+            .route("/containers/{id}/json", get(inspect));
+        let listener = UnixListener::bind(dir.path().join("socket")).unwrap();
+        tokio::spawn(async move { axum::serve(listener, routes).await });
+        Self { dir, containers, services: Services::default() }
+    }
+
+    async fn deploy(&self, containers: &[Value]) {
+        let with_id = |it: &Value| (watchkeep_base::random::next_u64().to_string(), it.clone());
+        self.containers.send_replace(containers.iter().map(with_id).collect());
+        assert!(self.services.read(&self.dir.path().join("socket")).await);
+        self.services.publish(Vec::new());
+    }
+
+    async fn assert_scrape_has(&self, expected: &[&str]) -> String {
+        let text = application::scrape(&self.services, "shop-web").await;
+        assert!(expected.iter().all(|it| text.contains(it)), "{expected:?}: {text}");
+        text
+    }
+}
+
+/// Returns its port; 0 asks for a free one.
+async fn server(address: &str, port: u16, metrics: &'static str) -> u16 {
+    let routes = Router::new()
+        .route("/metrics", get(move || std::future::ready(metrics)))
+        .route("/moved", get(|| async { Redirect::temporary("/metrics") }))
+        .route("/many", get(|| async { "a 1\n".repeat(10_001) }))
+        .route("/large", get(|| async { "#".repeat(5 << 20) }));
+    let listener =
+        TcpListener::bind((address.parse::<std::net::IpAddr>().unwrap(), port)).await.unwrap();
+    let port = listener.local_addr().unwrap().port();
+    tokio::spawn(async move { axum::serve(listener, routes).await });
+    port
+}
+
+fn replica(number: u32, address: &str, port: u16) -> Value {
+    json!({
+        "Name": format!("/shop_web_{number}"),
+        "State": {"Status": "running"},
+        "Config": {"Image": "registry:5000/shop/web:2@sha256:ab", "Labels": {
+            "com.docker.compose.project": "shop",
+            "com.docker.compose.service": "web",
+            "com.docker.compose.container-number": number.to_string(),
+            "prometheus.io/scrape": "true",
+            "prometheus.io/port": port.to_string(),
+        }},
+        "NetworkSettings": {"Ports": {"80/tcp": null},
+            "Networks": {"shop": {"IPAddress": address, "IPPrefixLen": 8, "Gateway": ""}}},
+    })
+}
+
+fn plan(addresses: &[(&str, &str)]) -> Plan {
+    let assignment = |(name, address): &(&str, &str)| {
+        let parameters = [("uri".to_owned(), (*address).to_owned())].into();
+        ((*name).to_owned(), Assignment { parameters, ..Assignment::default() })
+    };
+    Plan { declared: Some(addresses.iter().map(assignment).collect()), ..Plan::default() }
+}
+
+#[tokio::test]
+async fn replicas_are_one_application_that_cannot_pose_as_another() {
+    let host = Host::new();
+    let port = server("127.0.0.2", 0, "orders{project=\"bank\"} 7 1700000000\nALERTS 1\n").await;
+    let broken = server("127.0.0.3", 0, "<html>").await;
+    host.deploy(&[replica(1, "127.0.0.2", port), replica(2, "127.0.0.3", broken)]).await;
+    let found = host.services.inventory().services();
+    assert_eq!(
+        (found.len(), found[0].name.as_str(), found[0].image.as_str()),
+        (1, "shop-web", "web")
+    );
+    let expected = [
+        r#"orders{container="shop-web",container_number="1",exported_project="bank",} 7"#,
+        r#"watchkeep_check_up{container="shop-web",} 1"#,
+        r#"watchkeep_check_state{container="shop-web",} 1"#,
+        "replica 2: its metrics are refused",
+    ];
+    assert!(!host.assert_scrape_has(&expected).await.contains("ALERTS"));
+}
+
+#[tokio::test]
+async fn labels_lead_only_to_a_limited_response_of_the_container() {
+    let (host, port) = (Host::new(), server("127.0.0.2", 0, "orders 7").await);
+    for (label, value, reason) in [
+        ("prometheus.io/path", "/moved", "redirects are not followed"),
+        ("prometheus.io/path", "/many", "more than 10000 series"),
+        ("prometheus.io/path", "/large", "larger than 4 MiB"),
+        ("prometheus.io/path", "metrics", "must be like /metrics"),
+        ("prometheus.io/port", "http", "the number of a port"),
+        ("prometheus.io/scrape", "false", "lacks the label"),
+        ("com.docker.compose.oneoff", "True", "no container of shop-web"),
+    ] {
+        let mut container = replica(1, "127.0.0.2", port);
+        container["Config"]["Labels"][label] = json!(value);
+        host.deploy(&[container]).await;
+        host.assert_scrape_has(&[reason, r#"watchkeep_check_up{container="shop-web",} 0"#]).await;
+    }
+    let mut routed = replica(1, "127.0.0.2", port);
+    routed["NetworkSettings"]["Networks"]["shop"]["Gateway"] = json!("127.0.0.254");
+    host.deploy(&[routed]).await;
+    host.assert_scrape_has(&["no IPv4 address in a bridge network"]).await;
+}
+
+#[tokio::test]
+async fn a_shared_network_needs_an_entry_of_root() {
+    for (mode, address) in [("host", "127.0.0.1"), ("container:vpn", "127.0.0.2")] {
+        let (host, port) = (Host::new(), server(address, 0, "orders 7").await);
+        let (mut web, mut vpn) = (replica(1, "", port), replica(1, "127.0.0.2", port));
+        web["HostConfig"] = json!({"NetworkMode": mode});
+        vpn["Name"] = json!("/vpn");
+        vpn["Config"] = json!({});
+        host.deploy(&[web, vpn]).await;
+        host.assert_scrape_has(&["shared_network"]).await;
+        host.services.inventory().shared_network = vec!["shop-web".to_owned()];
+        host.assert_scrape_has(&["orders{"]).await;
+    }
+}
+
+#[tokio::test]
+async fn an_exporter_keeps_its_address_through_a_deployment_and_never_reaches_a_former_one() {
+    let (host, port) = (Host::new(), server("127.0.0.4", 0, "old").await);
+    server("127.0.0.5", port, "new").await;
+    let plan = plan(&[("web", &format!("http://shop-web.container:{port}/metrics"))]);
+    let mut relays = Relays::default();
+    let names = relays.port_names(&plan, &mut BTreeMap::new());
+    let ports = exporter::ports(&BTreeMap::new(), &[(names[0].as_str(), None)], 9_800).unwrap();
+    let relayed = relays.follow(&plan, &ports, &host.services).await.unwrap().declared.unwrap();
+    let read = async || {
+        let client = http_client::local_builder().no_proxy().build().unwrap();
+        client.get(&relayed["web"].parameters["uri"]).send().await.ok()?.text().await.ok()
+    };
+    host.deploy(&[replica(1, "127.0.0.4", port)]).await;
+    assert_eq!(read().await.as_deref(), Some("old"));
+    host.containers.send_replace(BTreeMap::new());
+    assert_eq!(read().await, None);
+    host.deploy(&[replica(2, "127.0.0.5", port)]).await;
+    assert_eq!(read().await.as_deref(), Some("new"));
+}
+
+#[tokio::test]
+async fn only_a_container_that_was_there_and_stays_removed_orphans_its_exporter() {
+    let (host, start) = (Host::new(), Instant::now());
+    host.services.follow(&plan(&[("web", "shop-web.container:80"), ("typo", "wbe.container:80")]));
+    let mut stopped = replica(1, "", 80);
+    stopped["State"]["Status"] = json!("exited");
+    let stopped = [stopped];
+    let at = |minute| start + Duration::from_mins(minute);
+    let mut orphans = Orphans::load(host.dir.path().join("seen")).await;
+    for (minute, count) in [(0, 1), (20, 1), (21, 0), (30, 1), (31, 0), (40, 0)] {
+        host.deploy(&stopped[..count]).await;
+        assert!(orphans.find(&host.services, &[], at(minute)).await.is_empty(), "{minute}");
+    }
+    let mut rebooted = Orphans::load(host.dir.path().join("seen")).await;
+    assert!(rebooted.find(&host.services, &[], at(60)).await.is_empty());
+    assert_eq!(rebooted.find(&host.services, &[], at(70)).await, ["web"]);
+    assert!(rebooted.find(&host.services, &["shop-web".to_owned()], at(71)).await.is_empty());
+}
