@@ -159,11 +159,13 @@ manual:
     | `command` | runs a Nagios plugin, without a shell. Its exit code is the state, its first line is in the alert, and its values become `check_value`, `check_value_seconds`, `_bytes`, `_percent` or `_total` | `user` (default: one without privileges), `timeout` (`30s`; then it is critical) |
     | `command`, `format = "prometheus"` | runs a script that prints metrics. An exit code other than 0 is critical | the same |
     | `folder` | reads its `*.prom` files; write each elsewhere and rename it | `max_age`: an older file is critical |
-    | `log`, `pattern` | counts new lines that match the regular expression. A match is critical, and the last three are in the alert | `encoding` (`utf-8`, `gbk`, …), `hold` (`5m`: how long it stays critical; more than a minute) |
+    | `log`, `pattern` | counts new lines that match the regular expression. A match is critical, and the last three are in the alert | `encoding` (`utf-8`, `gbk`, …), `hold` (`5m`: how long it stays critical; more than a minute), `olddir` (as in logrotate; default: `old` and `archive`) |
+    | `container_log`, `pattern` | the same for the output of a [container](containers.md), by its name or Compose's `PROJECT-SERVICE`. Unread lines are lost when it is removed | `encoding`, `hold` |
 
     `interval` is `1m` for commands, and otherwise `15s`. A log's file name may be a pattern, such as `app-*.log`; links
-    are not followed. No line is lost to a restart of the agent, or to a rotation that adds a number or date to the name,
-    also with `copytruncate` or gzip. Lines from before the check's first run do not count. At most 400 files are read.
+    are not followed. Each line counts once through restarts of the agent and rotations, also with `copytruncate`,
+    `dateext`, `extension`, gzip, xz or zstd; other compressors need `delaycompress`. A log that is deleted warns after
+    three minutes. Lines from before the check's first run do not count. At most 400 files are read.
 
     ```toml
     log = "/var/log/app/server.log"
@@ -199,9 +201,10 @@ manual:
     | `command` | 运行 Nagios 插件，不经过 shell。退出码是状态，第一行输出会出现在告警中，数值成为 `check_value`、`check_value_seconds`、`_bytes`、`_percent` 或 `_total` | `user`（默认是无特权用户）、`timeout`（`30s`，超时为严重） |
     | `command`、`format = "prometheus"` | 运行输出指标的脚本。退出码非 0 为严重 | 同上 |
     | `folder` | 读取其中的 `*.prom` 文件；请先写到别处再重命名 | `max_age`：文件更旧时为严重 |
-    | `log`、`pattern` | 统计与正则表达式匹配的新行。匹配即为严重，最近三行会出现在告警中 | `encoding`（`utf-8`、`gbk` 等）、`hold`（`5m`：保持严重状态的时长，须大于一分钟） |
+    | `log`、`pattern` | 统计与正则表达式匹配的新行。匹配即为严重，最近三行会出现在告警中 | `encoding`（`utf-8`、`gbk` 等）、`hold`（`5m`：保持严重状态的时长，须大于一分钟）、`olddir`（同 logrotate，默认为 `old` 和 `archive`） |
+    | `container_log`、`pattern` | 同上，读取容器的输出；填写容器名或 Compose 的 `PROJECT-SERVICE`。删除容器时，尚未读取的行会丢失 | `encoding`、`hold` |
 
-    `interval` 对命令默认为 `1m`，其他为 `15s`。日志的文件名可以是通配模式，例如 `app-*.log`；不会跟随链接。代理重启，或在文件名后加上编号或日期的轮转（包括 `copytruncate` 和 gzip），都不会丢失任何一行。检查首次运行之前的行不计入。最多读取 400 个文件。
+    `interval` 对命令默认为 `1m`，其他为 `15s`。日志的文件名可以是通配模式，例如 `app-*.log`；不会跟随链接。代理重启或日志轮转时，每行只计一次，包括 `copytruncate`、`dateext`、`extension`、gzip、xz 和 zstd；其他压缩程序需要 `delaycompress`。日志被删除三分钟后会发出警告。检查首次运行之前的行不计入。最多读取 400 个文件。
 
     ```toml
     log = "/var/log/app/server.log"

@@ -50,9 +50,9 @@ shared:
           for: 2m
           labels: {severity: critical}
           annotations:
-            summary:
-              en: "Container {{ $labels.name }} on {{ $labels.instance }} has stopped{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}"
-              zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 已停止{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}"
+            summary: &container_stopped
+              en: "Container {{ $labels.name }} on {{ $labels.instance }} has stopped{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}{{ if printf `container_oom_killed{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}: killed at its memory limit{{ end }}{{ if printf `container_interrupted{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}: it did not come back after a restart of the host or engine{{ end }}"
+              zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 已停止{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}{{ if printf `container_oom_killed{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}：因达到内存上限而被终止{{ end }}{{ if printf `container_interrupted{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}：主机或引擎重启后未再启动{{ end }}"
         - alert: ContainerUnhealthy
           expr: container_unhealthy{job="agent_containers"} == 1
           for: 2m
@@ -67,9 +67,9 @@ shared:
           for: 0s
           labels: {severity: warning}
           annotations:
-            summary:
-              en: "Container {{ $labels.name }} on {{ $labels.instance }} keeps restarting{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}"
-              zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 反复重启{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}"
+            summary: &container_restarting
+              en: "Container {{ $labels.name }} on {{ $labels.instance }} keeps restarting{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}{{ if printf `container_oom_killed{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}: killed at its memory limit{{ end }}"
+              zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 反复重启{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}{{ if printf `container_oom_killed{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}：因达到内存上限而被终止{{ end }}"
   # A group of its own, so that it also comes to clusters that have the one above already.
   - kind: rule-group
     name: containers-unreadable
@@ -167,13 +167,13 @@ updates:
       - old:
           en: "Container {{ $labels.name }} on {{ $labels.instance }} has stopped"
           zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 已停止"
-        new:
+        new: &stopped_with_code
           en: "Container {{ $labels.name }} on {{ $labels.instance }} has stopped{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}"
           zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 已停止{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}"
       - old:
           en: "Container {{ $labels.name }} on {{ $labels.instance }} keeps restarting"
           zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 反复重启"
-        new:
+        new: &restarting_with_code
           en: "Container {{ $labels.name }} on {{ $labels.instance }} keeps restarting{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}"
           zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 反复重启{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}"
   - edition: 17
@@ -181,6 +181,10 @@ updates:
       - old: >-
           container_unreadable{job="agent_containers"} == 1
         new: *container_unreadable
+  - edition: 19
+    replaces:
+      - {old: *stopped_with_code, new: *container_stopped}
+      - {old: *restarting_with_code, new: *container_restarting}
 
 tests:
   - name: each rule fires
@@ -191,6 +195,9 @@ tests:
       - {series: 'watchkeep_check_text{job="agent_containers",instance="app-1",exporter="c",text="why"}', values: "1x60"}
       - {series: 'container_stopped{job="agent_containers",instance="app-1",name="db"}', values: "1x60"}
       - {series: 'container_exit_code{job="agent_containers",instance="app-1",name="db"}', values: "137x60"}
+      - {series: 'container_oom_killed{job="agent_containers",instance="app-1",name="db"}', values: "1x60"}
+      - {series: 'container_stopped{job="agent_containers",instance="app-1",name="worker"}', values: "1x60"}
+      - {series: 'container_interrupted{job="agent_containers",instance="app-1",name="worker"}', values: "1x60"}
       - {series: 'container_unreadable{job="agent_containers",instance="app-1",name="stuck"}', values: "1x60"}
       - {series: 'container_restarts_total{job="agent_containers",instance="app-1",name="mended"}', values: "0+1x22 22x38"}
       - {series: 'container_unhealthy{job="agent_containers",instance="app-1",name="web"}', values: "1x60"}
@@ -211,7 +218,9 @@ tests:
         alertname: ContainerStopped
         exp_alerts:
           - exp_labels: {severity: critical, job: agent_containers, instance: app-1, name: db}
-            exp_annotations: {summary: "Container db on app-1 has stopped (exit code 137)"}
+            exp_annotations: {summary: "Container db on app-1 has stopped (exit code 137): killed at its memory limit"}
+          - exp_labels: {severity: critical, job: agent_containers, instance: app-1, name: worker}
+            exp_annotations: {summary: "Container worker on app-1 has stopped: it did not come back after a restart of the host or engine"}
       - eval_time: 30m
         alertname: ContainerUnreadable
         exp_alerts:
@@ -235,29 +244,32 @@ manual:
     The agent reads the engine's socket only where root has allowed it. On the host, then on a node:
 
     ```text
-    mkdir -p /etc/watchkeep/checks
-    echo 'containers = "/run/docker.sock"' >/etc/watchkeep/checks/containers.toml
+    watchkeep agent allow-containers
     ```
 
     ```
     watchkeep monitor containers --host app-1
     ```
 
-    For Podman, the socket is `/run/podman/podman.sock`, after `systemctl enable --now podman.socket`. The agent only
-    reads containers and their events, and keeps nothing of their environment.
+    The first writes `/etc/watchkeep/checks/containers.toml`. Podman needs `systemctl enable --now podman.socket`. The
+    agent only reads, and keeps nothing of a container's environment. See also [services in containers](application.md)
+    and [their logs](check.md).
 
-    The containers of a host are one monitor, with an alert for each container, which has its exit code.
+    The containers of a host are one monitor, with an alert for each container, which has its exit code and names a kill
+    at the memory limit.
 
     | a container | alerts |
     | --- | --- |
     | with a restart policy | when it has stopped or cannot start; with `always` or `unless-stopped` also when it is paused |
-    | without one, of Compose or seen running before | when it ends with an error or cannot start, but not after `stop` or `kill` |
+    | without one, of Compose or seen running before | when it ends with an error, cannot start, or is not back after a restart of the host or engine; not after `stop` or `kill` |
     | of a systemd unit (Podman) | when it has crashed and the unit has failed |
     | in `must_run = ["db", "web"]` of that file | whenever it does not run, also if it is missing |
     | of any kind | when its name has crashed more than three times in 15 minutes, or the engine cannot report on it |
 
     Containers with `--rm` or `-i`, those of `compose run`, and those that had ended before the first read stay quiet.
-    Removing a container ends its alert. At most 500 are read. Tested with Debian's Docker, Compose 1 and Podman, also
+    A restart alone ends no alert: the container must keep running, or pass its health check. Removing it ends the alert
+    as `GONE`. While the check has no result, alerts stay open. CPU and memory are read for 500 containers.
+    Tested with Debian's Docker, Compose 1 and Podman, also
     under systemd; not with rootless engines.
 
     | if it does not work | what to do |
@@ -270,27 +282,26 @@ manual:
     只有 root 允许后，代理才会读取容器引擎的套接字。先在主机上执行，再在节点上执行：
 
     ```text
-    mkdir -p /etc/watchkeep/checks
-    echo 'containers = "/run/docker.sock"' >/etc/watchkeep/checks/containers.toml
+    watchkeep agent allow-containers
     ```
 
     ```
     watchkeep monitor containers --host app-1
     ```
 
-    Podman 的套接字是 `/run/podman/podman.sock`，需要先执行 `systemctl enable --now podman.socket`。代理只会读取容器及其事件，不会保留它们的环境变量。
+    第一条命令会写入 `/etc/watchkeep/checks/containers.toml`。Podman 需要先执行 `systemctl enable --now podman.socket`。代理只做读取，不会保留容器的环境变量。容器中的服务见 `watchkeep manual application`，容器日志见 `watchkeep manual check`。
 
-    一台主机上的所有容器是一个监控项，每个容器有各自的告警，其中带有退出码。
+    一台主机上的所有容器是一个监控项，每个容器有各自的告警，其中带有退出码，因内存上限被终止时也会注明。
 
     | 容器 | 何时告警 |
     | --- | --- |
     | 有重启策略 | 已停止或无法启动时；策略为 `always` 或 `unless-stopped` 时，暂停也会告警 |
-    | 没有重启策略，但属于 Compose 或曾经运行过 | 因错误退出或无法启动时，`stop` 或 `kill` 之后除外 |
+    | 没有重启策略，但属于 Compose 或曾经运行过 | 因错误退出、无法启动，或主机或引擎重启后未再启动时；`stop` 或 `kill` 之后除外 |
     | 属于 systemd 单元（Podman） | 已崩溃且单元处于失败状态时 |
     | 列在该文件的 `must_run = ["db", "web"]` 中 | 只要没有运行就告警，不存在时也一样 |
     | 任何容器 | 同一名称在 15 分钟内崩溃超过三次，或引擎无法报告其状态时 |
 
-    使用 `--rm` 或 `-i` 的容器、`compose run` 的容器，以及首次读取之前就已结束的容器不会告警。删除容器会结束它的告警。最多读取 500 个容器。已用 Debian 的 Docker、Compose 1 和 Podman（包括由 systemd 运行）测试；未测试 rootless 引擎。
+    使用 `--rm` 或 `-i` 的容器、`compose run` 的容器，以及首次读取之前就已结束的容器不会告警。仅仅重启不会结束告警：容器必须持续运行或通过健康检查。删除容器后，告警以 `GONE` 结束。检查没有结果时，告警保持不变。最多读取 500 个容器的 CPU 和内存。已用 Debian 的 Docker、Compose 1 和 Podman（包括由 systemd 运行）测试；未测试 rootless 引擎。
 
     | 遇到的问题 | 处理方法 |
     | --- | --- |

@@ -22,7 +22,9 @@ pub(crate) struct Definition {
 pub(crate) enum Source {
     Command(Command),
     Folder(Folder),
-    Log(Log),
+    Log(LogFiles, Log),
+    /// With the name of a container, or `PROJECT-SERVICE` of Compose.
+    ContainerLog(String, Log),
     Containers(Containers),
 }
 
@@ -58,9 +60,15 @@ pub(crate) struct Folder {
 }
 
 #[derive(Debug)]
-pub(crate) struct Log {
+pub(crate) struct LogFiles {
     /// Its file name may be a pattern.
     pub(super) path: PathBuf,
+    /// Where rotated copies go: absolute, or relative to the log's folder.
+    pub(super) olddir: Option<PathBuf>,
+}
+
+#[derive(Debug)]
+pub(crate) struct Log {
     pub(super) pattern: Regex,
     pub(super) encoding: &'static Encoding,
     /// How long a match keeps the check critical.
@@ -76,6 +84,8 @@ struct File {
     folder: Option<PathBuf>,
     max_age: Option<String>,
     log: Option<PathBuf>,
+    olddir: Option<PathBuf>,
+    container_log: Option<String>,
     pattern: Option<String>,
     encoding: Option<String>,
     hold: Option<String>,
@@ -115,7 +125,7 @@ impl Definition {
         let timeout = duration("timeout", file.timeout.take())?.unwrap_or(Duration::from_secs(30));
         if file != File::default() {
             return Err(
-                "it has settings of more than one of `command`, `folder`, `log` and `containers`"
+                "it has settings of more than one of `command`, `folder`, `log`, `container_log` and `containers`"
                     .to_owned(),
             );
         }
@@ -143,20 +153,23 @@ impl File {
             return Ok(Source::Folder(Folder { path: absolute("`folder`", path)?, max_age }));
         }
         if let Some(path) = self.log.take() {
-            return self.take_log(absolute("`log`", path)?).map(Source::Log);
+            let files = LogFiles { path: absolute("`log`", path)?, olddir: self.olddir.take() };
+            return Ok(Source::Log(files, self.take_log()?));
         }
-        let socket = self
-            .containers
-            .take()
-            .ok_or("it needs one of `command`, `folder`, `log` and `containers`")?;
+        if let Some(name) = self.container_log.take() {
+            return Ok(Source::ContainerLog(name, self.take_log()?));
+        }
+        let socket = self.containers.take().ok_or(
+            "it needs one of `command`, `folder`, `log`, `container_log` and `containers`",
+        )?;
         let must_run = self.must_run.take().unwrap_or_default();
         let shared_network = self.shared_network.take().unwrap_or_default();
         let socket = absolute("`containers`", socket)?;
         Ok(Source::Containers(Containers { socket, must_run, shared_network }))
     }
 
-    fn take_log(&mut self, path: PathBuf) -> Result<Log, String> {
-        let pattern = self.pattern.take().ok_or("`log` needs a `pattern`")?;
+    fn take_log(&mut self) -> Result<Log, String> {
+        let pattern = self.pattern.take().ok_or("a log needs a `pattern`")?;
         let pattern = Regex::new(&pattern).map_err(|_| "`pattern` is not a regular expression")?;
         let encoding =
             Encoding::for_label(self.encoding.take().as_deref().unwrap_or("utf-8").as_bytes());
@@ -164,7 +177,7 @@ impl File {
         let encoding = encoding
             .ok_or("`encoding` must be one like utf-8, gbk or latin1; UTF-16 is not supported")?;
         let hold = duration("hold", self.hold.take())?.unwrap_or(Duration::from_mins(5));
-        Ok(Log { path, pattern, encoding, hold })
+        Ok(Log { pattern, encoding, hold })
     }
 }
 

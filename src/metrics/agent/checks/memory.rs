@@ -1,6 +1,9 @@
 //! What a check remembers across a restart of the agent. Blocking.
 
-use super::{containers::History, log::Tail};
+use super::{
+    containers::{EventStream, History},
+    log::Tail,
+};
 use serde::{Deserialize, Serialize};
 use std::{
     fs,
@@ -15,6 +18,8 @@ pub(super) struct Memory {
     source: PathBuf,
     pub(super) log: Tail,
     pub(super) containers: History,
+    #[serde(skip)]
+    pub(super) events: Option<EventStream>,
 }
 
 impl Memory {

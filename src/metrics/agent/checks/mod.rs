@@ -175,7 +175,9 @@ async fn repeat(
         let definition = blocking(move || Definition::read(Path::new(FOLDER), &file)).await;
         let (interval, timeout) =
             definition.as_ref().map_or((RETRY, RETRY), |it| (it.interval, it.timeout));
-        let is_log = definition.as_ref().is_ok_and(|it| matches!(it.source, Source::Log(_)));
+        let is_log = definition
+            .as_ref()
+            .is_ok_and(|it| matches!(it.source, Source::Log(..) | Source::ContainerLog(..)));
         let refresh = if is_log { LOG_TEXT_REFRESH } else { TEXT_REFRESH };
         let outcome = match definition {
             Ok(definition) => run(definition, user, &mut memory).await,
@@ -219,15 +221,27 @@ async fn run(
         Source::Folder(folder) => blocking(move || folder::read(&folder)).await,
         Source::Containers(check) => {
             memory.keep_for(&check.socket);
-            Ok(containers::read(&check, timeout, &mut memory.containers).await)
+            Ok(containers::read(&check, timeout, &mut memory.containers, &mut memory.events).await)
         }
-        Source::Log(log) => {
-            memory.keep_for(&log.path);
+        Source::ContainerLog(name, log) => {
+            let socket = blocking(engine_socket).await?;
+            memory.keep_for(&socket.join(&name));
+            memory.log.read_container(&socket, &name, &log, timeout).await
+        }
+        Source::Log(files, log) => {
+            memory.keep_for(&files.path);
             let mut tail = std::mem::take(&mut memory.log);
-            let (outcome, tail) = blocking(move || Ok((tail.read(&log), tail))).await?;
+            let (outcome, tail) = blocking(move || Ok((tail.read(&files, &log), tail))).await?;
             memory.log = tail;
             outcome
         }
+    }
+}
+
+fn engine_socket() -> Result<PathBuf, String> {
+    match Definition::read(Path::new(FOLDER), "containers")?.source {
+        Source::Containers(check) => Ok(check.socket),
+        _ => Err(format!("{FOLDER}/containers.toml does not name the engine's socket")),
     }
 }
 

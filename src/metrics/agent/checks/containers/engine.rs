@@ -1,12 +1,13 @@
-//! The API of Docker and Podman. Access to the socket is root on the machine, so only these five `GET`s are sent. Paths
+//! The API of Docker and Podman. Access to the socket is root on the machine, so only these `GET`s are sent. Paths
 //! have no version, since engines refuse old ones.
 
-use reqwest::{Client, StatusCode, header::HeaderMap};
+use reqwest::{Client, RequestBuilder, Response, StatusCode, header::HeaderMap};
 use serde::{Deserialize, de::DeserializeOwned};
 use std::{collections::BTreeMap, path::Path, time::Duration};
 use watchkeep_base::{error_chain::ErrorChain, http_client};
 
-const MAX_RESPONSE_BYTES: usize = 8 << 20;
+/// The list takes about 2 KiB for each container.
+const MAX_RESPONSE_BYTES: usize = 64 << 20;
 /// `{"type":["container"]}`
 const EVENT_FILTERS: &str = "%7B%22type%22%3A%5B%22container%22%5D%7D";
 
@@ -17,6 +18,7 @@ pub(crate) struct Listing {
     #[serde(default)]
     pub(crate) state: String,
     names: Option<Vec<String>>,
+    labels: Option<BTreeMap<String, String>>,
 }
 
 /// Without the environment, which holds passwords.
@@ -36,6 +38,8 @@ pub(super) struct Inspection {
 pub(super) struct ContainerState {
     pub(super) status: String,
     pub(super) exit_code: i32,
+    #[serde(rename = "OOMKilled")]
+    pub(super) oom_killed: bool,
     /// Why Docker could not start it.
     pub(super) error: String,
     health: Option<Health>,
@@ -54,6 +58,8 @@ struct Health {
 pub(super) struct HostConfig {
     restart_policy: Option<RestartPolicy>,
     pub(super) auto_remove: bool,
+    /// The limit in bytes, or 0.
+    pub(super) memory: i64,
 }
 
 #[derive(Default, Deserialize)]
@@ -129,6 +135,12 @@ impl Listing {
         let mut names = self.names.iter().flatten().map(|it| it.trim_start_matches('/'));
         names.find(|it| !it.contains('/')).unwrap_or(&self.id)
     }
+
+    /// `PROJECT-SERVICE`
+    pub(crate) fn compose_service(&self) -> Option<String> {
+        let label = |name: &str| self.labels.as_ref()?.get(&format!("com.docker.compose.{name}"));
+        Some(format!("{}-{}", label("project")?, label("service")?))
+    }
 }
 
 impl Inspection {
@@ -140,9 +152,11 @@ impl Inspection {
         self.state.status == "running"
     }
 
-    pub(super) fn is_unhealthy(&self) -> bool {
+    /// `None` while it does not run, or its health check has no result yet.
+    pub(super) fn is_unhealthy(&self) -> Option<bool> {
         let health = self.state.health.as_ref().or(self.state.healthcheck.as_ref());
-        self.is_running() && health.is_some_and(|it| it.status == "unhealthy")
+        let status = health.map_or("", |it| it.status.as_str());
+        (self.is_running() && status != "starting").then_some(status == "unhealthy")
     }
 
     pub(super) fn restart_policy(&self) -> &str {
@@ -172,7 +186,7 @@ impl Engine {
         socket: &Path,
         timeout: Duration,
     ) -> Result<(Self, Vec<Listing>), String> {
-        let client = http_client::local_builder().unix_socket(socket).timeout(timeout);
+        let client = http_client::local_builder().unix_socket(socket);
         let client = client.redirect(reqwest::redirect::Policy::none()).build();
         let mut engine =
             Self { client: client.map_err(|error| error.to_string())?, is_podman: false, timeout };
@@ -208,27 +222,50 @@ impl Engine {
 
     /// What happened to containers between two times, in nanoseconds.
     pub(super) async fn events(&self, after: u64, now: u64) -> Result<Vec<Event>, String> {
-        let time = |nanos: u64| format!("{}.{:09}", nanos / 1_000_000_000, nanos % 1_000_000_000);
         // Podman 4 ends the response at once if `until` has passed, and Docker knows no `stream`.
-        let end =
-            if self.is_podman { "stream=false".to_owned() } else { format!("until={}", time(now)) };
+        let end = if self.is_podman {
+            "stream=false".to_owned()
+        } else {
+            format!("until={}", timestamp(now))
+        };
         let response = self
-            .get(&format!("events?since={}&{end}&filters={EVENT_FILTERS}", time(after)))
+            .get(&format!("events?since={}&{end}&filters={EVENT_FILTERS}", timestamp(after)))
             .await?;
         let body = response.map(|(_, body)| body).unwrap_or_default();
         let events = serde_json::Deserializer::from_slice(&body).into_iter::<Event>();
         Ok(events.map_while(Result::ok).filter(|it| it.nanos > after).collect())
     }
 
+    /// The response lasts as long as the engine runs.
+    pub(super) async fn follow_events(&self, after: u64) -> Option<Response> {
+        let request =
+            self.request(&format!("events?since={}&filters={EVENT_FILTERS}", timestamp(after)));
+        tokio::time::timeout(self.timeout, send(request)).await.ok()?.ok()?
+    }
+
+    /// Those of its last `limit` lines that are not older than the Unix second `since`, each after its time.
+    pub(crate) async fn logs(
+        &self,
+        id: &str,
+        since: u64,
+        limit: usize,
+    ) -> Result<Option<Response>, String> {
+        let path = format!(
+            "containers/{id}/logs?stdout=1&stderr=1&timestamps=1&since={since}&tail={limit}"
+        );
+        send(self.request(&path).timeout(self.timeout)).await
+    }
+
+    fn request(&self, path: &str) -> RequestBuilder {
+        self.client.get(format!("http://localhost/{path}"))
+    }
+
     async fn get(&self, path: &str) -> Result<Option<(HeaderMap, Vec<u8>)>, String> {
-        let failed = |error: reqwest::Error| ErrorChain(&error.without_url()).to_string();
-        let response =
-            self.client.get(format!("http://localhost/{path}")).send().await.map_err(failed)?;
-        if response.status() == StatusCode::NOT_FOUND {
+        let Some(mut response) = send(self.request(path).timeout(self.timeout)).await? else {
             return Ok(None);
-        }
-        let (mut response, mut body) = (response.error_for_status().map_err(failed)?, Vec::new());
-        while let Some(chunk) = response.chunk().await.map_err(failed)? {
+        };
+        let mut body = Vec::new();
+        while let Some(chunk) = response.chunk().await.map_err(describe)? {
             body.extend(chunk);
             if body.len() > MAX_RESPONSE_BYTES {
                 return Err("its response is too large".to_owned());
@@ -236,6 +273,23 @@ impl Engine {
         }
         Ok(Some((std::mem::take(response.headers_mut()), body)))
     }
+}
+
+/// `None` for 404.
+async fn send(request: RequestBuilder) -> Result<Option<Response>, String> {
+    let response = request.send().await.map_err(describe)?;
+    if response.status() == StatusCode::NOT_FOUND {
+        return Ok(None);
+    }
+    response.error_for_status().map(Some).map_err(describe)
+}
+
+pub(crate) fn describe(error: reqwest::Error) -> String {
+    ErrorChain(&error.without_url()).to_string()
+}
+
+fn timestamp(nanos: u64) -> String {
+    format!("{}.{:09}", nanos / 1_000_000_000, nanos % 1_000_000_000)
 }
 
 fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, String> {

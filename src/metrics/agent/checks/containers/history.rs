@@ -23,6 +23,15 @@ pub(in crate::checks) struct History {
     stopped: BTreeSet<String>,
     /// The ids of those that have not run since the first read.
     dormant: BTreeSet<String>,
+    /// The ids of those that ran at the last read.
+    running: BTreeSet<String>,
+    /// The ids of those that ran before the engine restarted, and not since.
+    interrupted: BTreeSet<String>,
+    /// The ids of those that have run out of memory since their start.
+    out_of_memory: BTreeSet<String>,
+    socket_created: Option<i64>,
+    /// The names whose last result of a health check was bad.
+    pub(super) unhealthy: BTreeSet<String>,
     pub(super) names: BTreeMap<String, Record>,
 }
 
@@ -33,12 +42,29 @@ pub(super) struct Record {
     pub(super) has_failed: bool,
     pub(super) restarts: u32,
     pub(super) exit_code: Option<i32>,
+    pub(super) cause: Option<Cause>,
     /// The systemd unit whose container has crashed and is gone.
     pub(super) unit: Option<String>,
     /// It ran at two reads in a row.
     is_established: bool,
     restart_count: Option<u32>,
     last_event: u64,
+    /// In bytes, or 0; `None` if it was never inspected.
+    memory_limit: Option<i64>,
+}
+
+/// Why a container last ended, where its exit code does not say so.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Cause {
+    MemoryLimit,
+    EngineRestart,
+}
+
+impl Record {
+    fn set_exit(&mut self, code: Option<i32>, is_out_of_memory: bool) {
+        let is_at_limit = is_out_of_memory && code == Some(KILLED) && self.memory_limit != Some(0);
+        (self.exit_code, self.cause) = (code, is_at_limit.then_some(Cause::MemoryLimit));
+    }
 }
 
 /// One read of an engine.
@@ -46,6 +72,10 @@ pub(super) struct Record {
 pub(super) struct Reading<'a> {
     pub(super) now: u64,
     pub(super) is_podman: bool,
+    /// Changes with each boot.
+    pub(super) socket_created: Option<i64>,
+    /// Shows a restart of an engine whose socket systemd keeps open.
+    pub(super) has_stream_ended: bool,
     pub(super) containers: Vec<&'a Inspection>,
     /// Ids and names of those that could not be inspected. They keep their state.
     pub(super) unreadable: Vec<(&'a str, &'a str)>,
@@ -58,8 +88,16 @@ impl History {
     pub(super) fn update(&mut self, reading: &Reading<'_>, must_run: &[String]) {
         let Reading { now, containers, unreadable, .. } = reading;
         let is_first = self.cursor.is_none();
+        let ran = std::mem::take(&mut self.running);
+        if reading.has_stream_ended || self.socket_created != reading.socket_created {
+            self.interrupted.extend(ran.iter().cloned());
+        }
+        self.socket_created = reading.socket_created;
+        self.running.extend(unreadable.iter().filter_map(|(id, _)| ran.get(*id).cloned()));
         for container in containers {
             if container.is_running() {
+                self.running.insert(container.id.clone());
+                self.interrupted.remove(&container.id);
                 self.stopped.remove(&container.id);
                 self.dormant.remove(&container.id);
                 self.names.entry(container.name().to_owned()).or_default().unit = None;
@@ -71,18 +109,7 @@ impl History {
         self.cursor = reading.events.iter().map(|it| it.nanos).max().or(self.cursor).or(Some(*now));
         for container in containers {
             let has_failed = self.has_failed(container) && !has_replacement(container, containers);
-            let record = self.names.entry(container.name().to_owned()).or_default();
-            // The engine's own count covers restarts whose events were lost, and those after exit code 0.
-            let before = record.restart_count.replace(container.restart_count);
-            let restarts =
-                container.restart_count.saturating_sub(before.unwrap_or(container.restart_count));
-            record.restarts += restarts.max(crashes.remove(container.name()).unwrap_or(0));
-            record.is_established |= record.is_running && container.is_running();
-            (record.is_running, record.has_failed) = (container.is_running(), has_failed);
-            if !container.is_running() {
-                record.exit_code = Some(container.state.exit_code)
-                    .filter(|code| *code != 0 || container.state.status != "created");
-            }
+            self.apply_state(container, has_failed, crashes.remove(container.name()).unwrap_or(0));
         }
         let listed: Vec<_> = containers
             .iter()
@@ -90,8 +117,11 @@ impl History {
             .chain(unreadable.iter().copied())
             .collect();
         let (ids, names): (BTreeSet<&str>, BTreeSet<&str>) = listed.into_iter().unzip();
-        self.stopped.retain(|id| ids.contains(id.as_str()));
-        self.dormant.retain(|id| ids.contains(id.as_str()));
+        for set in
+            [&mut self.stopped, &mut self.dormant, &mut self.interrupted, &mut self.out_of_memory]
+        {
+            set.retain(|id| ids.contains(id.as_str()));
+        }
         self.names.retain(|name, record| {
             if !names.contains(name.as_str()) {
                 record.restarts += crashes.remove(name).unwrap_or(0);
@@ -101,9 +131,39 @@ impl History {
                 || record.unit.is_some()
                 || now.saturating_sub(record.last_event) < KEPT_NANOS
         });
+        self.unhealthy.retain(|name| self.names.contains_key(name));
         for name in must_run {
             let record = self.names.entry(name.clone()).or_default();
-            record.has_failed = !record.is_running;
+            record.has_failed |= !record.is_running;
+        }
+    }
+
+    fn apply_state(&mut self, container: &Inspection, has_failed: bool, crashes: u32) {
+        let (state, name) = (&container.state, container.name());
+        let record = self.names.entry(name.to_owned()).or_default();
+        // The engine's own count covers restarts whose events were lost, and those after exit code 0.
+        let count = container.restart_count;
+        let restarts =
+            count.saturating_sub(record.restart_count.replace(count).unwrap_or(count)).max(crashes);
+        record.restarts += restarts;
+        let keeps_running = record.is_running && container.is_running();
+        record.is_established |= keeps_running;
+        // A start is no recovery until the container has lasted from one read to the next.
+        let is_unproven = ["running", "restarting", "removing"].contains(&state.status.as_str())
+            && (!keeps_running || restarts > 0);
+        record.has_failed = has_failed || (record.has_failed && is_unproven);
+        record.is_running = container.is_running();
+        record.memory_limit = Some(container.host_config.memory);
+        if self.interrupted.contains(&container.id) {
+            (record.exit_code, record.cause) = (None, Some(Cause::EngineRestart));
+        } else if !container.is_running() {
+            let code = Some(state.exit_code).filter(|code| *code != 0 || state.status != "created");
+            record.set_exit(code, state.oom_killed || self.out_of_memory.contains(&container.id));
+        }
+        match container.is_unhealthy() {
+            Some(true) => _ = self.unhealthy.insert(name.to_owned()),
+            Some(false) => _ = self.unhealthy.remove(name),
+            None => {}
         }
     }
 
@@ -119,7 +179,10 @@ impl History {
                 "start" => {
                     self.stopped.remove(id);
                     self.dormant.remove(id);
+                    self.interrupted.remove(id);
+                    self.out_of_memory.remove(id);
                 }
+                "oom" => _ = self.out_of_memory.insert(id.clone()),
                 // Other signals make a program read its configuration.
                 "stop" | "kill"
                     if event
@@ -144,7 +207,8 @@ impl History {
                     }
                     let is_crash = code != 0 && !self.stopped.contains(id);
                     let record = self.names.entry(name.to_owned()).or_default();
-                    (record.last_event, record.exit_code) = (event.nanos, Some(code));
+                    record.last_event = event.nanos;
+                    record.set_exit(Some(code), self.out_of_memory.contains(id) || is_next("oom"));
                     record.unit = unit.filter(|_| is_crash).map(str::to_owned);
                     *crashes.entry(name.to_owned()).or_default() += u32::from(is_crash);
                 }
@@ -159,17 +223,20 @@ impl History {
         let is_always = ["always", "unless-stopped"].contains(&policy);
         let has_policy = is_always || policy == "on-failure";
         let has_ended = ["exited", "stopped", "dead"].contains(&state.status.as_str());
+        let has_run = self.names.get(container.name()).is_some_and(|it| it.is_established);
+        let is_service = match container.label(ONE_OFF_LABEL) {
+            Some(is_one_off) => !is_one_off.eq_ignore_ascii_case("true"),
+            None => has_run && !container.host_config.auto_remove && !container.config.open_stdin,
+        };
+        if self.interrupted.contains(&container.id) {
+            return has_policy || is_service;
+        }
         if has_ended && has_policy {
             return is_always || state.exit_code != 0;
         }
         if self.dormant.contains(&container.id) || self.stopped.contains(&container.id) {
             return false;
         }
-        let has_run = self.names.get(container.name()).is_some_and(|it| it.is_established);
-        let is_service = match container.label(ONE_OFF_LABEL) {
-            Some(is_one_off) => !is_one_off.eq_ignore_ascii_case("true"),
-            None => has_run && !container.host_config.auto_remove && !container.config.open_stdin,
-        };
         match state.status.as_str() {
             "paused" => is_always,
             // Podman keeps no error of a start that has failed.
@@ -269,6 +336,62 @@ mod tests {
         assert!(!history.names["db"].has_failed);
         read(&mut history, &dead, "start die:exitCode=1");
         assert!(history.names["db"].has_failed);
+    }
+
+    #[test]
+    fn a_service_that_is_not_back_after_a_restart_of_the_engine_has_failed_until_it_lasts() {
+        let plain = json!({});
+        let [ended, running] = ["exited", "running"].map(|it| [container("1", it, 0, &plain)]);
+        for (socket_created, has_stream_ended) in [(Some(1), false), (None, true)] {
+            let containers = vec![&ended[0]];
+            let restart =
+                Reading { socket_created, has_stream_ended, containers, ..Reading::default() };
+            let mut history = after_running(&plain);
+            history.update(&restart, &[]);
+            read(&mut history, &ended, "kill:signal=15 die:exitCode=0 stop");
+            assert_eq!(history.names["db"].cause, Some(Cause::EngineRestart));
+            for events in ["start", "die:exitCode=1 start", ""] {
+                assert!(history.names["db"].has_failed, "before {events}");
+                read(&mut history, &running, events);
+            }
+            assert!(!history.names["db"].has_failed);
+
+            read(&mut history, &ended, "stop");
+            history.update(&restart, &[]);
+            assert!(!history.names["db"].has_failed, "it was stopped before");
+        }
+    }
+
+    #[test]
+    fn a_restart_keeps_the_last_health() {
+        let mut history = History::default();
+        for (status, health, is_unhealthy) in [
+            ("running", "starting", false),
+            ("running", "unhealthy", true),
+            ("exited", "unhealthy", true),
+            ("running", "starting", true),
+            ("running", "healthy", false),
+            ("exited", "unhealthy", false),
+        ] {
+            let state = json!({"State": {"Status": status, "Health": {"Status": health}}});
+            read(&mut history, &[container("1", status, 0, &state)], "");
+            assert_eq!(history.unhealthy.contains("db"), is_unhealthy, "{state}");
+        }
+    }
+
+    #[test]
+    fn only_a_kill_at_the_memory_limit_is_named_so() {
+        for (limit, events, cause) in [
+            (9, "oom die:exitCode=137 start", Some(Cause::MemoryLimit)),
+            (9, "oom die:exitCode=137 start die:exitCode=137 start", None),
+            (9, "oom die:exitCode=1 start", None),
+            (0, "oom die:exitCode=137 start", None),
+        ] {
+            let more = json!({"HostConfig": {"Memory": limit}});
+            let mut history = after_running(&more);
+            read(&mut history, &[container("1", "running", 0, &more)], events);
+            assert_eq!(history.names["db"].cause, cause, "{limit} {events}");
+        }
     }
 
     #[test]

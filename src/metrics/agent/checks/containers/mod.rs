@@ -1,16 +1,20 @@
 //! The containers of Docker or Podman, as metrics. They have cAdvisor's names where it has them.
 
 pub(crate) mod engine;
+mod events;
 mod history;
 
+pub(super) use events::EventStream;
 pub(super) use history::History;
 
 use super::{MAX_SERIES, Outcome, State, definition::Containers};
 use engine::{Engine, Inspection, Listing, Stats};
 use futures_util::{StreamExt as _, stream};
-use history::Reading;
+use history::{Cause, Reading};
 use std::{
+    collections::BTreeSet,
     env,
+    os::unix::fs::MetadataExt as _,
     sync::atomic::{AtomicBool, Ordering::Relaxed},
     time::Duration,
 };
@@ -19,7 +23,9 @@ use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{exposition::Exposition, process::RunOnce};
 use watchkeep_supervise::run_once;
 
-const MAX_CONTAINERS: usize = MAX_SERIES / 10;
+/// All containers are judged, but only so many have series: first those that alert, then those that run.
+const MAX_WITH_SERIES: usize = MAX_SERIES / 5;
+const MAX_WITH_FIGURES: usize = MAX_SERIES / 10;
 /// Engines before Docker 25 take a second or two for the figures of one container.
 const CONCURRENCY: usize = 32;
 
@@ -32,21 +38,26 @@ struct Container {
 }
 
 /// An engine that does not list its containers is critical. Each request may take a quarter of `limit`.
-pub(super) async fn read(check: &Containers, limit: Duration, history: &mut History) -> Outcome {
-    let (engine, listed) = match Engine::connect(&check.socket, limit / 4).await {
+pub(super) async fn read(
+    check: &Containers,
+    limit: Duration,
+    history: &mut History,
+    event_stream: &mut Option<EventStream>,
+) -> Outcome {
+    let (engine, mut listed) = match Engine::connect(&check.socket, limit / 4).await {
         Ok(connected) => connected,
         Err(reason) => {
             return Outcome::new(State::Critical, format!("{}: {reason}", check.socket.display()));
         }
     };
-    if listed.len() > MAX_CONTAINERS {
-        let text =
-            format!("it has {} containers, and at most {MAX_CONTAINERS} are read", listed.len());
-        return Outcome::new(State::Unknown, text);
-    }
-    let has_stats = AtomicBool::new(true);
+    listed.sort_by_key(|it| it.state != "running");
+    let (has_stats, started) = (AtomicBool::new(true), Instant::now());
     let all = stream::iter(listed)
-        .map(|it| read_one(&engine, it, &has_stats))
+        .enumerate()
+        .map(|(at, it)| {
+            let wants_stats = at < MAX_WITH_FIGURES && started.elapsed() < limit / 2;
+            read_one(&engine, it, wants_stats, &has_stats)
+        })
         .buffer_unordered(CONCURRENCY);
     let Ok(containers) = timeout(limit, all.collect::<Vec<_>>()).await else {
         return Outcome::new(
@@ -55,14 +66,18 @@ pub(super) async fn read(check: &Containers, limit: Duration, history: &mut Hist
         );
     };
     let now = now_unix_ms().saturating_mul(1_000_000);
+    let socket_created = tokio::fs::metadata(&check.socket).await.ok().map(|it| it.mtime());
+    let has_stream_ended = event_stream.take_if(|it| it.has_ended()).is_some();
+    let events = events::read(&engine, event_stream, history.cursor.unwrap_or(now), now).await;
     let unreadable = containers.iter().filter(|it| it.is_unreadable && it.inspection.is_none());
     let reading = Reading {
         now,
         is_podman: engine.is_podman,
+        socket_created,
+        has_stream_ended,
         containers: containers.iter().filter_map(|it| it.inspection.as_ref()).collect(),
         unreadable: unreadable.map(|it| (it.listing.id.as_str(), it.listing.name())).collect(),
-        // After an error, the next read gets these events.
-        events: engine.events(history.cursor.unwrap_or(now), now).await.unwrap_or_default(),
+        events,
     };
     history.update(&reading, &check.must_run);
     for record in history.names.values_mut() {
@@ -79,11 +94,16 @@ pub(super) async fn read(check: &Containers, limit: Duration, history: &mut Hist
 
 /// One stuck container holds up Docker's figures of all. So they are given up for this read, and each container is asked
 /// on its own whether it is the one.
-async fn read_one(engine: &Engine, listing: Listing, has_stats: &AtomicBool) -> Container {
+async fn read_one(
+    engine: &Engine,
+    listing: Listing,
+    wants_stats: bool,
+    has_stats: &AtomicBool,
+) -> Container {
     let inspection = engine.inspect(&listing.id).await;
     let (mut stats, mut is_unreadable) = (None, inspection.is_err());
     let inspection = inspection.ok().flatten();
-    if inspection.as_ref().is_some_and(Inspection::is_running) {
+    if wants_stats && inspection.as_ref().is_some_and(Inspection::is_running) {
         if has_stats.load(Relaxed) {
             let started = Instant::now();
             stats = engine.stats(&listing.id).await.ok().flatten();
@@ -114,28 +134,42 @@ fn metrics(history: &History, containers: &[Container]) -> Exposition {
     let mut metrics = Exposition::default();
     let mut add =
         |metric: &str, name: &str, value: f64| metrics.add(metric, [("name", name)], value);
-    let is_listed = |name: &str| {
-        containers.iter().any(|it| it.inspection.is_some() && it.listing.name() == name)
-    };
-    // Each one-off container has a new name, and is no series unless it comes back.
-    let records = history
-        .names
+    let listed: BTreeSet<&str> = containers
         .iter()
-        .filter(|(name, it)| it.is_running || it.has_failed || it.restarts > 1 || is_listed(name));
-    for (name, record) in records.take(2 * MAX_CONTAINERS) {
+        .filter(|it| it.inspection.is_some())
+        .map(|it| it.listing.name())
+        .collect();
+    let mut records: Vec<_> = history.names.iter().collect();
+    records.sort_by_key(|(name, it)| {
+        let may_alert = it.has_failed || it.restarts > 1 || history.unhealthy.contains(*name);
+        (!may_alert, !it.is_running)
+    });
+    for (name, record) in records.into_iter().take(MAX_WITH_SERIES) {
+        // A 0 is a recovery, so a container that was removed, or stopped while unhealthy, has no value.
+        if record.is_running || record.has_failed || listed.contains(name.as_str()) {
+            add("container_stopped", name, f64::from(record.has_failed));
+            let is_unhealthy = history.unhealthy.contains(name);
+            if record.is_running || !is_unhealthy {
+                add("container_unhealthy", name, f64::from(is_unhealthy));
+            }
+        } else if record.restarts <= 1 {
+            // Each one-off container has a new name, and is no series unless it comes back.
+            continue;
+        }
         add("container_running", name, f64::from(record.is_running));
-        add("container_stopped", name, f64::from(record.has_failed));
         add("container_restarts_total", name, record.restarts.into());
         record.exit_code.into_iter().for_each(|code| add("container_exit_code", name, code.into()));
+        match record.cause {
+            Some(Cause::MemoryLimit) => add("container_oom_killed", name, 1.0),
+            Some(Cause::EngineRestart) => add("container_interrupted", name, 1.0),
+            None => {}
+        }
     }
-    for Container { listing, inspection, stats, is_unreadable } in containers {
+    for Container { listing, stats, is_unreadable, .. } in containers {
         let name = listing.name();
         if *is_unreadable {
             add("container_unreadable", name, 1.0);
         }
-        inspection
-            .iter()
-            .for_each(|it| add("container_unhealthy", name, f64::from(it.is_unhealthy())));
         for (metric, value) in stats.iter().flat_map(figures) {
             add(metric, name, value);
         }
@@ -193,6 +227,7 @@ mod tests {
                 }
                 "db" => (json!({"Status": "exited", "ExitCode": 137}), "on-failure"),
                 "once" => (json!({"Status": "exited", "ExitCode": 1, "Health": null}), "no"),
+                old if old.starts_with("build") => (json!({"Status": "exited"}), "no"),
                 "damaged" => return StatusCode::INTERNAL_SERVER_ERROR.into_response(),
                 _ => return StatusCode::NOT_FOUND.into_response(),
             };
@@ -203,7 +238,10 @@ mod tests {
         let stats = json!({"cpu_stats": {"cpu_usage": {"total_usage": 2_500_000_000_u64}},
             "memory_stats": {"usage": 900, "limit": 1000, "stats": {"inactive_file": 100}},
             "networks": {"eth0": {"rx_bytes": 1, "tx_bytes": 2}, "eth1": {"rx_bytes": 4, "tx_bytes": 8}}});
-        let list = ["web", "db", "once", "gone", "damaged"].map(|id| json!({"Id": id}));
+        let mut list: Vec<_> =
+            (0..MAX_WITH_FIGURES).map(|n| json!({"Id": format!("build{n}")})).collect();
+        list.extend(["db", "once", "gone", "damaged"].map(|id| json!({"Id": id})));
+        list.push(json!({"Id": "web", "State": "running"}));
         Router::new()
             .route("/containers/json", routing::get(Json(list)))
             .route("/containers/{id}/json", routing::get(inspect))
@@ -220,11 +258,11 @@ mod tests {
             shared_network: Vec::new(),
         };
         let mut history = History::default();
-        assert_eq!(read(&check, timeout, &mut history).await.state, State::Critical);
+        assert_eq!(read(&check, timeout, &mut history, &mut None).await.state, State::Critical);
         tokio::spawn(
             axum::serve(tokio::net::UnixListener::bind(&socket).unwrap(), engine()).into_future(),
         );
-        let text = read(&check, timeout, &mut history).await.exposition();
+        let text = read(&check, timeout, &mut history, &mut None).await.exposition();
         for line in [
             "watchkeep_check_up{} 1",
             r#"container_unhealthy{name="web",} 1"#,
