@@ -15,15 +15,26 @@ else
     mount -t cgroup -o "$controllers" none "/sys/fs/cgroup/$controllers"
     case $controllers in *,*) for name in $(echo "$controllers" | tr , ' '); do ln -s "$controllers" "/sys/fs/cgroup/$name"; done ;; esac
   done
+  # `docker exec` and health checks fail without it.
+  if grep -q name=systemd /proc/self/cgroup; then
+    mkdir /sys/fs/cgroup/systemd
+    mount -t cgroup -o none,name=systemd none /sys/fs/cgroup/systemd
+  fi
 fi
 export PATH=/usr/sbin:/usr/bin TMPDIR=/tmp
 mkdir -p /tmp/image/bin /etc/containers
 cp /usr/bin/busybox /tmp/image/bin
 for name in sh sleep false; do ln -s busybox "/tmp/image/bin/$name"; done
+# A container that mounts /usr can run the machine's programs.
+ln -s usr/lib usr/lib64 /tmp/image
+mkdir -m 1777 /tmp/image/tmp
+mkdir /tmp/image/etc
+grep -E '^(root|nobody):' /etc/passwd >/tmp/image/etc/passwd
 tar -C /tmp/image -cf /tmp/bb.tar .
 if [ "$1" = docker ]; then
-  dockerd --iptables=false --ip6tables=false --ip-forward=false --ip-masq=false --bridge=none --storage-driver=vfs \
-    -H unix:///run/engine.sock &
+  # After SIGTERM it starts again, as at a reboot.
+  while dockerd --iptables=false --ip6tables=false --ip-forward=false --ip-masq=false --bridge=none --storage-driver=vfs \
+    -H unix:///run/engine.sock; do :; done &
   until docker -H unix:///run/engine.sock version >/dev/null 2>&1; do kill -0 $!; sleep 0.1; done
   docker -H unix:///run/engine.sock import /tmp/bb.tar bb
 else

@@ -1,15 +1,17 @@
 //! Containers of a real Docker and a real Podman: each fault is one firing and one resolved message, and nothing else is
 //! notified. The waits of the rules are shortened. A script stands in for systemd; `systemd::containers` has the real one.
 
+mod week;
+
 use super::checks::DECLARED;
 use crate::harness::{
     machine::{Machine, Running, runtime_on},
     needs,
     node::TIMEOUT,
     site::{Site, machines::MachineSite, program::ALL_PROGRAMS},
-    wait::eventually,
+    wait::{always, eventually},
 };
-use std::{collections::BTreeMap, fs};
+use std::{collections::BTreeMap, fs, time::Duration};
 use watchkeep_demo::inbox::Inbox;
 
 /// Ends at SIGTERM, as most services do.
@@ -37,7 +39,12 @@ struct Engine<'s> {
 fn story(name: &'static str) {
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let site = runtime.block_on(
-        Site::builder().programs(ALL_PROGRAMS).real_timers().intervals(2, 2).start_on_machines(),
+        Site::builder()
+            .programs(ALL_PROGRAMS)
+            .real_timers()
+            .timers("lookback=20")
+            .intervals(2, 2)
+            .start_on_machines(),
     );
     let services = runtime_on(&site.node);
     let chat = runtime.block_on(services.spawn(Inbox::start("127.0.0.1:0".parse().unwrap())));
@@ -117,8 +124,13 @@ impl<'s> Engine<'s> {
     }
 
     async fn faults_fire_and_resolve(&self) {
+        // Docker forgets the stop before the agent's next read.
+        self.script(match self.name {
+            "docker" => "e stop stopped; curl -sf -X POST --unix-socket /run/engine.sock 'http://localhost/images/bb/tag?repo=busy&tag=[1-300]'",
+            _ => "e stop stopped",
+        });
         self.script(&format!(
-            "e stop stopped; run --name once bb false || true; run --rm bb false || true
+            "run --name once bb false || true; run --rm bb false || true
              for round in 1 2 3 4 5; do e rm -f recreated; run -d --name recreated {SERVICE}; done
              kill -9 $(e inspect -f '{{{{.State.Pid}}}}' killed)
              e rm -f web; run -d --name web --restart always bb /bin/missing || true
@@ -143,6 +155,7 @@ impl<'s> Engine<'s> {
             self.notified(name, text, &["firing"]).await;
         }
         self.notified("loop", "keeps restarting (exit code 3)", &["firing", "resolved"]).await;
+        self.a_mistake_in_the_file_ends_no_alert().await;
 
         self.site.run(&self.host, "systemctl restart watchkeep-agent");
         if self.name == "docker" {
@@ -155,9 +168,29 @@ impl<'s> Engine<'s> {
         for (name, text) in &faults {
             self.notified(name, text, &["firing", "resolved"]).await;
         }
-        assert_eq!(self.messages().len(), faults.len() + 1, "{:#?}", self.messages());
+        let ends = ["killed", "replaced"].map(|name| self.messages()[name][1][2].clone());
+        assert_eq!(ends, ["recovered", "gone"]);
+        assert_eq!(self.messages().len(), faults.len() + 2, "{:#?}", self.messages());
         let figures = self.site.node.prometheus_query("container_memory_working_set_bytes > 0");
         assert!(figures.contains("recreated"), "{figures}");
+    }
+
+    async fn a_mistake_in_the_file_ends_no_alert(&self) {
+        let file = "/etc/watchkeep/checks/containers.toml";
+        self.site.run(&self.host, &format!("echo mistake >>{file}"));
+        self.notified("", "are not read", &["firing"]).await;
+        let before = self.messages();
+        always(
+            "no message, beyond the wait for a lost series",
+            Duration::from_secs(25),
+            || async {
+                let now = self.messages();
+                if now == before { Ok(()) } else { Err(format!("{now:#?}")) }
+            },
+        )
+        .await;
+        self.site.run(&self.host, &format!("sed -i /mistake/d {file}"));
+        self.notified("", "are not read", &["firing", "resolved"]).await;
     }
 
     async fn a_failed_deployment_fires_and_the_next_resolves(&self) {
@@ -181,8 +214,8 @@ impl<'s> Engine<'s> {
         assert_eq!(self.messages().len(), n_earlier + 1, "{:#?}", self.messages());
     }
 
-    /// Status and summary of each message, by container.
-    fn messages(&self) -> BTreeMap<String, Vec<[String; 2]>> {
+    /// Status, summary and end reason of each message, by container.
+    fn messages(&self) -> BTreeMap<String, Vec<[String; 3]>> {
         let mut by_name: BTreeMap<String, Vec<_>> = BTreeMap::new();
         for message in self.chat.messages(0) {
             for alert in message.body["data"]["alerts"].as_array().into_iter().flatten() {
@@ -193,7 +226,7 @@ impl<'s> Engine<'s> {
                     by_name
                         .entry(text("/labels/name"))
                         .or_default()
-                        .push(["/status", "/annotations/summary"].map(text));
+                        .push(["/status", "/annotations/summary", "/endReason"].map(text));
                 }
             }
         }
@@ -203,7 +236,7 @@ impl<'s> Engine<'s> {
     async fn notified(&self, name: &str, text: &str, states: &[&str]) {
         eventually(&format!("{states:?} for {name}"), TIMEOUT, || async {
             let all = self.messages();
-            let is_expected = |own: &Vec<[String; 2]>| {
+            let is_expected = |own: &Vec<[String; 3]>| {
                 own.iter().map(|it| &it[0]).eq(states) && own[0][1].contains(text)
             };
             if all.get(name).is_some_and(is_expected) { Ok(()) } else { Err(format!("{all:#?}")) }
