@@ -99,16 +99,21 @@ shared:
           annotations:
             summary: {en: "{{ $labels.instance }} does not respond to SNMP", zh: "{{ $labels.instance }} 的 SNMP 没有响应"}
         - alert: PortWentDown
-          # Ports without a cable are down for good.
-          # The product is 1 for an enabled port that was up within the hour. After that, the alert no longer applies.
+          # It begins for a port that was up within the hour and is not dormant (5), and then holds itself until the port
+          # is up or shut. The description is no label of it, since people edit that during an outage.
           expr: &port_went_down >-
-            ifOperStatus == 2 unless min_over_time(ifOperStatus[1h]) * ifAdminStatus != 1
+            max without (ifAlias) (ifOperStatus) != 1
+            unless ignoring (ifAlias) ifAdminStatus == 2
+            unless ignoring (ifAlias) (
+            (min without (ifAlias) (min_over_time(ifOperStatus[1h])) != 1 or ifOperStatus == 5)
+            unless on (project, instance, ifIndex, ifName) last_over_time(ALERTS{alertname="PortWentDown"}[1d])
+            )
           for: 2m
           labels: {severity: warning}
           annotations:
-            summary:
-              en: "Port {{ $labels.ifName }} of {{ $labels.instance }} went down{{ with $labels.ifAlias }} ({{ . }}){{ end }}"
-              zh: "{{ $labels.instance }} 的端口 {{ $labels.ifName }}{{ with $labels.ifAlias }}（{{ . }}）{{ end }}已断开"
+            summary: &port_went_down_summary
+              en: 'Port {{ $labels.ifName }} of {{ $labels.instance }} went down{{ with printf `ifOperStatus{project=%q,instance=%q,ifIndex=%q,ifName=%q,ifAlias!=""}` $labels.project $labels.instance $labels.ifIndex $labels.ifName | query }} ({{ . | first | label "ifAlias" }}){{ end }}'
+              zh: '{{ $labels.instance }} 的端口 {{ $labels.ifName }}{{ with printf `ifOperStatus{project=%q,instance=%q,ifIndex=%q,ifName=%q,ifAlias!=""}` $labels.project $labels.instance $labels.ifIndex $labels.ifName | query }}（{{ . | first | label "ifAlias" }}）{{ end }}已断开'
         - alert: PortErrors
           expr: rate(ifInErrors[10m]) + rate(ifOutErrors[10m]) > 1
           for: 10m
@@ -306,6 +311,14 @@ updates:
       - old: >-
           ifOperStatus == 2 and ifAdminStatus == 1 and min_over_time(ifOperStatus[1h]) == 1
         new: *port_went_down
+  - edition: 19
+    replaces:
+      - old: ifOperStatus == 2 unless min_over_time(ifOperStatus[1h]) * ifAdminStatus != 1
+        new: *port_went_down
+      - old:
+          en: "Port {{ $labels.ifName }} of {{ $labels.instance }} went down{{ with $labels.ifAlias }} ({{ . }}){{ end }}"
+          zh: "{{ $labels.instance }} 的端口 {{ $labels.ifName }}{{ with $labels.ifAlias }}（{{ . }}）{{ end }}已断开"
+        new: *port_went_down_summary
 
 tests:
   - name: nothing fires where all is well
@@ -369,7 +382,7 @@ tests:
       - eval_time: 1h
         alertname: PortWentDown
         exp_alerts:
-          - exp_labels: {severity: warning, instance: 10.0.9.2, ifName: ge-1, ifAlias: to Berlin}
+          - exp_labels: {severity: warning, instance: 10.0.9.2, ifName: ge-1}
             exp_annotations: {summary: Port ge-1 of 10.0.9.2 went down (to Berlin)}
       - eval_time: 1h
         alertname: PortErrors
@@ -381,6 +394,28 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: 10.0.9.4, ifName: ge-1}
             exp_annotations: {summary: "Port ge-1 of 10.0.9.4 is at 95% of its bandwidth"}
+  - name: a port stays down until it is up or shut, whatever its description
+    interval: 1m
+    input_series:
+      - {series: 'ifOperStatus{instance="sw",ifName="ge-1",ifAlias="uplink"}', values: "1x9 2x89 stale"}
+      - {series: 'ifAdminStatus{instance="sw",ifName="ge-1",ifAlias="uplink"}', values: "1x99 stale"}
+      - {series: 'ifOperStatus{instance="sw",ifName="ge-1",ifAlias="ticket 7"}', values: "_x100 2x80 1x20"}
+      - {series: 'ifAdminStatus{instance="sw",ifName="ge-1",ifAlias="ticket 7"}', values: "_x100 1x100"}
+      - {series: 'ifOperStatus{instance="sw",ifName="po-1"}', values: "1x9 7x190"}
+      - {series: 'ifAdminStatus{instance="sw",ifName="po-1"}', values: "1x180 2x20"}
+      - {series: 'ifOperStatus{instance="sw",ifName="dialer"}', values: "1x9 5x190"}
+      - {series: 'ifAdminStatus{instance="sw",ifName="dialer"}', values: "1x200"}
+    alert_rule_test:
+      - eval_time: 101m
+        alertname: PortWentDown
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: sw, ifName: ge-1}
+            exp_annotations: {summary: Port ge-1 of sw went down (ticket 7)}
+          - exp_labels: {severity: warning, instance: sw, ifName: po-1}
+            exp_annotations: {summary: Port po-1 of sw went down}
+      - eval_time: 182m
+        alertname: PortWentDown
+        exp_alerts: []
   - name: Cisco's newer MIBs give percent and degrees
     interval: 1m
     input_series:
@@ -454,6 +489,9 @@ manual:
     The first line asks for the community, the second for the user's two passwords. To change a login, choose *Edit* on
     the monitor's page, and enter the whole login again.
 
+    A port that goes down alerts until it is up or shut. For one that may be down, such as a desk's, switch the alert off
+    with a [threshold](thresholds.md).
+
     The vendor need not be named. All have the same metrics, `device_cpu_percent`, `device_memory_percent` and
     `device_temperature_celsius`, with the board or sensor as `part`:
 
@@ -491,6 +529,8 @@ manual:
     ```
 
     第一行会提示输入团体名，第二行会提示输入该用户的两个密码。如需更改登录信息，请在监控项的页面上选择*编辑*，并重新输入完整的登录信息。
+
+    端口断开后会持续告警，直到它恢复或被关闭（shutdown）。允许断开的端口（例如工位端口）请用[阈值](thresholds.md)关闭该告警。
 
     不需要指定厂商。所有厂商都使用相同的指标 `device_cpu_percent`、`device_memory_percent` 和 `device_temperature_celsius`，标签 `part` 是板卡或传感器：
 

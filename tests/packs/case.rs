@@ -78,6 +78,9 @@ pub struct Fault {
     pub reason: Option<String>,
     #[serde(rename = "do")]
     pub script: String,
+    /// A later change that repairs nothing. The alerts must outlast it and the rules' windows.
+    #[serde(default)]
+    pub despite: Option<String>,
     /// After it the alerts must resolve. Empty for a fault that passes by itself.
     #[serde(default)]
     pub undo: Option<String>,

@@ -364,12 +364,29 @@ impl<'s> Watch<'s> {
             })
             .await;
         }
+        if let Some(script) = &fault.despite {
+            self.outlasts(script, &fault.fires[0]).await;
+        }
         let Some(script) = &fault.undo else { return };
         self.script(script);
         for alert in &fault.fires {
             eventually("the alert to resolve", TIMEOUT, || is_quiet(alert)).await;
             println!("{}: {alert} resolved", self.pack.name);
         }
+    }
+
+    async fn outlasts(&self, script: &str, alert: &str) {
+        self.script(script);
+        let firing =
+            self.of_machine("ALERTS", &format!("alertname=\"{alert}\",alertstate=\"firing\","));
+        let lasting = format!("{firing} and {firing} offset 40s");
+        eventually("the alert to last", TIMEOUT, || async {
+            let found = self.asks(&lasting).await?;
+            if found.is_empty() { Err(lasting.clone()) } else { Ok(()) }
+        })
+        .await;
+        let messages = self.messages(alert);
+        assert!(!messages.is_empty() && messages.iter().all(|it| it == "firing"), "{messages:?}");
     }
 
     /// A rule that is added to a pack needs a fault.

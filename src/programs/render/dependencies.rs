@@ -105,7 +105,20 @@ fn is_down(monitor: &Monitor, packs: &Packs) -> String {
     }
     let name = Matcher::any_of("__name__", &metrics.into_iter().collect::<Vec<_>>());
     let matchers = texts([name].into_iter().chain(matcher_sets([monitor]).into_iter().flatten()));
-    format!("min without () ({{{}}}) == 0", matchers.join(","))
+    let expr = format!("min without () ({{{}}}) == 0", matchers.join(","));
+    match poller(monitor).filter(|_| own != Some("probe_success")) {
+        // Nothing is known of a device while its poller is down, nor until the next poll after that.
+        Some(poller) => format!("{expr} unless on () min_over_time(up{{{poller}}}[2m]) == 0"),
+        None => expr,
+    }
+}
+
+/// The matchers of the exporter that polls it.
+fn poller(monitor: &Monitor) -> Option<String> {
+    let exporter = monitor.labels.get("via")?.as_str();
+    let instance = monitor.labels.get("host").map_or(exporter, String::as_str);
+    let labels = [("project", monitor.project()), ("exporter", exporter), ("instance", instance)];
+    Some(texts(labels.map(|(name, value)| Matcher::new(name, Op::Equal, value))).join(","))
 }
 
 fn summary(parent: &Parent<'_>, language: Language) -> String {

@@ -92,6 +92,12 @@ faults:
   # Not the first: the port must have been scraped while it was up.
   - fires: [PortWentDown]
     do: ip link set far1 down
+    despite: |
+      echo "override 1.3.6.1.2.1.31.1.1.1.18.$(ip -o link show port1 | cut -d: -f1) octet_str \"ticket 7\"" >>snmpd.conf
+      stop "$(cat pid)"
+      SNMP_PERSISTENT_DIR=$(mktemp -d -p "$PWD") MIBS= run snmpd -f -Lo -C -c snmpd.conf udp:127.0.0.1:2161
+      echo $! >pid
+    undo: ip link set far1 up
   # A tunnel to a place that no route leads to.
   - fires: [PortErrors]
     do: |

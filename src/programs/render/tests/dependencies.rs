@@ -98,6 +98,39 @@ fn the_topmost_parent_fires_first_and_outlasts_those_behind_it() {
 }
 
 #[test]
+#[ignore = "needs the real programs: run scripts/test"]
+fn a_switch_is_not_down_because_its_poller_is() {
+    let mut state = site();
+    fixture::put(
+        &mut state,
+        Kind::Host,
+        "ops",
+        json!({"agent": "1".repeat(32), "address": "10.0.0.7"}),
+    );
+    let exporter = json!({"program": "snmp_exporter", "hosts": ["ops"], "project": "shop",
+        "asks": {"path": "/snmp", "targets": ["switch"]}});
+    fixture::put(&mut state, Kind::Exporter, "snmp", exporter);
+    fixture::put(
+        &mut state,
+        Kind::Dependency,
+        "core",
+        json!({"parent": "switch", "monitors": ["db:9104"]}),
+    );
+    let home = tempfile::tempdir().unwrap();
+    let facts = real(fixture::facts(), home.path(), &programs());
+    let rendered = render(&state, NodeId(1), &facts).unwrap();
+    install(&rendered.components["prometheus"]);
+    let up = |labels: &str, values: &str| json!({"series": format!(r#"up{{job="snmp_exporter",project="shop",{labels}}}"#), "values": values});
+    let count = |at: &str, n: u8| json!({"expr": "count(ALERTS) or vector(0)", "eval_time": at, "exp_samples": [{"labels": "{}", "value": n}]});
+    // The poller is back after six minutes, the switch is polled a minute later, and fails after ten.
+    let test = json!({"interval": "1m",
+        "input_series": [up(r#"instance="ops",exporter="snmp""#, "0x5 1x9"),
+            up(r#"instance="switch",host="ops",via="snmp""#, "0x6 1x2 0x5")],
+        "promql_expr_test": [count("4m", 0), count("6m45s", 0), count("12m", 1)]});
+    promtool_test(&rendered, &json!([test]));
+}
+
+#[test]
 fn a_parent_inhibits_its_own_alerts_and_all_behind_it_within_its_project() {
     let rules = inhibitions(&site(), &BTreeSet::new());
     let holds = |matchers: &[String], labels: &Labels| {
