@@ -85,6 +85,34 @@ own:
             summary:
               en: "{{ $labels.instance }} ran out of memory and killed a process"
               zh: "{{ $labels.instance }} 内存耗尽，内核终止了程序"
+        - alert: HostDiskFull
+          # A read-only disk may be full, unless it had this alert before it became read-only.
+          expr: >-
+            node_filesystem_avail_bytes{fstype!~"tmpfs|ramfs|devtmpfs|squashfs|iso9660|nsfs|fuse.*"}
+            / node_filesystem_size_bytes * 100 < 1
+            unless (node_filesystem_readonly == 1
+            unless on (project, job, instance, mountpoint) last_over_time(ALERTS{alertname="HostDiskFull"}[1d]))
+            unless (node_filesystem_size_bytes{mountpoint!="/"} and on (project, job, instance, device) node_filesystem_size_bytes{mountpoint="/"})
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary:
+              en: "{{ $labels.mountpoint }} on {{ $labels.instance }} is full"
+              zh: "{{ $labels.instance }} 的 {{ $labels.mountpoint }} 已写满"
+        - alert: HostDiskReadOnly
+          # It was writable within the hour, or has this alert already. An agent also reports the kernel's own verdict.
+          expr: >-
+            node_filesystem_readonly{fstype!~"tmpfs|ramfs|devtmpfs|squashfs|iso9660|nsfs|fuse.*"} == 1
+            unless (min_over_time(node_filesystem_readonly[1h]) == 1
+            unless on (project, job, instance, mountpoint) last_over_time(ALERTS{alertname="HostDiskReadOnly"}[1d]))
+            unless (node_filesystem_size_bytes{mountpoint!="/"} and on (project, job, instance, device) node_filesystem_size_bytes{mountpoint="/"})
+            or watchkeep_filesystem_failed == 1
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary:
+              en: "{{ $labels.mountpoint }} on {{ $labels.instance }} has become read-only"
+              zh: "{{ $labels.instance }} 的 {{ $labels.mountpoint }} 已变为只读"
 
 shared:
   - kind: inhibition
@@ -95,6 +123,13 @@ shared:
       # A critical alert may have another receiver, and HostDown also fires if only node_exporter has stopped.
       target_matchers: ['severity=~"warning|info"']
       equal: [instance]
+  - kind: inhibition
+    name: node-disk-full
+    spec:
+      title: {en: No warnings about a disk that is full, zh: 磁盘写满时不再通知它的警告}
+      source_matchers: ['alertname="HostDiskFull"']
+      target_matchers: ['alertname=~"HostDiskAlmostFull|HostDiskFullSoon"']
+      equal: [instance, mountpoint]
 
 dashboard: machines
 
@@ -102,6 +137,8 @@ checks:
   HostDown: {text: {en: Machine is down, zh: 主机失联}}
   HostDiskAlmostFull: {text: {en: "Disk more than {} full", zh: "磁盘使用率超过 {}"}, unit: percent, inverted: true, part: mountpoint}
   HostDiskFullSoon: {text: {en: Disk will be full within a day, zh: 磁盘将在一天内写满}, part: mountpoint}
+  HostDiskFull: {text: {en: "Disk is full (above {})", zh: "磁盘已写满（超过 {}）"}, unit: percent, inverted: true, part: mountpoint}
+  HostDiskReadOnly: {text: {en: Disk has become read-only, zh: 磁盘变为只读}, part: mountpoint}
   HostMemoryShort: {text: {en: "Memory more than {} used", zh: "内存使用率超过 {}"}, unit: percent, inverted: true}
   HostCpuBusy: {text: {en: "CPU above {}", zh: "CPU 使用率超过 {}"}, unit: percent}
   HostOutOfMemory: {text: {en: Out-of-memory kill, zh: "内存耗尽，进程被终止"}}
@@ -212,6 +249,35 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: db-6}
             exp_annotations: {summary: "db-6 ran out of memory and killed a process"}
+  - name: a disk that is full or has become read-only alerts until it is repaired
+    interval: 1m
+    input_series:
+      - {series: 'node_filesystem_avail_bytes{instance="db-1",mountpoint="/data"}', values: "0x180 500x20"}
+      - {series: 'node_filesystem_size_bytes{instance="db-1",mountpoint="/data"}', values: "1000x200"}
+      - {series: 'node_filesystem_readonly{instance="db-1",mountpoint="/data"}', values: "0x10 1x169 0x20"}
+      - {series: 'node_filesystem_avail_bytes{instance="db-1",mountpoint="/archive"}', values: "0x200"}
+      - {series: 'node_filesystem_size_bytes{instance="db-1",mountpoint="/archive"}', values: "1000x200"}
+      - {series: 'node_filesystem_readonly{instance="db-1",mountpoint="/archive"}', values: "1x200"}
+      - {series: 'watchkeep_filesystem_failed{instance="db-1",mountpoint="/wal"}', values: "1x180 0x20"}
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: HostDiskFull
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: db-1, mountpoint: /data}
+            exp_annotations: {summary: /data on db-1 is full}
+      - eval_time: 3h
+        alertname: HostDiskReadOnly
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: db-1, mountpoint: /data}
+            exp_annotations: {summary: /data on db-1 has become read-only}
+          - exp_labels: {severity: critical, instance: db-1, mountpoint: /wal}
+            exp_annotations: {summary: /wal on db-1 has become read-only}
+      - eval_time: 182m
+        alertname: HostDiskFull
+        exp_alerts: []
+      - eval_time: 182m
+        alertname: HostDiskReadOnly
+        exp_alerts: []
   - name: a machine is down whatever its job is called, for as long as it lasts
     interval: 5m
     input_series:
@@ -249,6 +315,10 @@ manual:
     that run node_exporter: add these as [targets](targets.md#add-targets). In a job that is not called `node` or
     `node_exporter`, `HostDown` knows a machine once it has been scraped.
 
+    A disk that is full or has become read-only is critical; after an upgrade, the first command adds these two alerts.
+    For a disk that you remount read-only on purpose, switch the alert off with a threshold. An agent also measures the
+    disks that node_exporter cannot, such as those below `/var/lib/docker` or a private folder.
+
     A machine that is down is one alert. While `HostDown` is pending or firing, its exporters raise no
     `WatchkeepExporterDown`, and the inhibition `node-host-down` holds back its other warnings. Both apply within one
     project: an exporter that belongs to another project than its host still alerts that project.
@@ -263,5 +333,7 @@ manual:
     ```
 
     这个监控包只需添加一次，适用于所有主机；它是一个普通的规则组，可以在 *规则* 页面修改。如需为某台主机或某个挂载点使用其他数值，请设置[阈值](thresholds.md)。没有 agent 但运行着 node_exporter 的机器也适用：请把它们添加为[采集目标](targets.md#添加采集目标)。如果任务名不是 `node` 或 `node_exporter`，机器至少被成功采集一次后，`HostDown` 才会覆盖它。
+
+    磁盘写满或变为只读属于严重告警；升级后可用第一条命令添加这两条告警。有意重新挂载为只读的磁盘，请用阈值关闭该告警。agent 还会采集 node_exporter 无法访问的磁盘，例如 `/var/lib/docker` 或私有目录下的磁盘。
 
     一台主机失联只产生一条告警。`HostDown` 处于等待或触发状态时，该主机上的 exporter 不会触发 `WatchkeepExporterDown`，抑制规则 `node-host-down` 也会拦下它的其他警告。两者都只在同一项目内生效：exporter 与主机属于不同项目时，仍会向它所属的项目告警。

@@ -165,9 +165,14 @@ fn own_put(state: &DeclaredState, pack: &Pack, declared: Declared) -> Put {
     let defaults = [Language::En, Language::Zh].into_iter().filter_map(|it| pack.alerts(it).ok());
     let defaults: Vec<Declared> = defaults.flatten().filter(is_same).collect();
     let is_default = |stored: &Resource| {
-        defaults
-            .iter()
-            .any(|it| it.labels == stored.labels && it.spec["rules"] == stored.spec["rules"])
+        // The critical rules that a later release has appended are only offered.
+        let begins = |it: &Declared| {
+            let rules = it.spec["rules"].as_array().zip(stored.spec["rules"].as_array());
+            let absent = rules.and_then(|(all, present)| all.strip_prefix(present.as_slice()));
+            absent
+                .is_some_and(|rules| rules.iter().all(|it| it["labels"]["severity"] == "critical"))
+        };
+        defaults.iter().any(|it| it.labels == stored.labels && begins(it))
     };
     let expect = match state.get(declared.kind, declared.name.as_str()) {
         None if !defaults.is_empty() => Expect::Any,

@@ -34,6 +34,7 @@ mod refused_login;
 pub mod renewal;
 pub mod replacement;
 pub mod resolve;
+pub mod rewrite;
 mod rpc;
 pub mod scrape_port;
 pub mod server;

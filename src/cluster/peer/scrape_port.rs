@@ -7,6 +7,7 @@ use super::{
     connection::serve_http,
     local_http::LocalTarget,
     refused_login,
+    rewrite::{Rewrite, Rewriter},
     tls::{Identity, TlsError},
     unreadable,
 };
@@ -21,7 +22,7 @@ use http::{StatusCode, Uri, header};
 use rustls::ServerConfig;
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::{Arc, PoisonError, RwLock},
+    sync::{Arc, OnceLock, PoisonError, RwLock},
     time::Duration,
 };
 use tokio::{
@@ -71,6 +72,7 @@ struct Shared {
     scraped: RwLock<BTreeMap<String, UnixMs>>,
     own: OwnMetrics,
     inner: InnerExporters,
+    rewriter: OnceLock<Rewriter>,
 }
 
 impl ScrapePort {
@@ -90,6 +92,7 @@ impl ScrapePort {
             scraped: RwLock::default(),
             own,
             inner,
+            rewriter: OnceLock::new(),
         });
         let router = Router::new()
             .route("/components/{name}/metrics", get(component))
@@ -103,6 +106,11 @@ impl ScrapePort {
     /// The routes of the port, for serving them on a tunnel.
     pub fn router(&self) -> Router {
         self.router.clone()
+    }
+
+    /// Passes the metrics of one exporter through `rewrite`. Only the first call counts.
+    pub fn rewrite(&self, exporter: &'static str, rewrite: Rewrite) {
+        self.shared.rewriter.get_or_init(|| Rewriter::new(exporter, rewrite));
     }
 
     /// Replaces what can be scraped.
@@ -209,7 +217,7 @@ async fn component(
 async fn exporter(
     State(shared): State<Arc<Shared>>,
     Path(name): Path<String>,
-    request: Request,
+    mut request: Request,
 ) -> Response {
     let target = {
         let table = shared.table.read().unwrap_or_else(PoisonError::into_inner);
@@ -221,6 +229,8 @@ async fn exporter(
             return ([(header::CONTENT_TYPE, METRICS_TYPE)], text).into_response();
         }
     }
+    let rewriter = shared.rewriter.get().filter(|it| it.exporter == name);
+    let accepts_gzip = rewriter.is_some() && Rewriter::prepare(&mut request);
     let may_be_unreadable = unreadable::is_requested(&request);
     let (limit, late) = unreadable::deadline(&request).unzip();
     let scrape = timeout(limit.unwrap_or(Duration::MAX), scrape(target, &name, request));
@@ -230,6 +240,9 @@ async fn exporter(
     }
     if response.status().is_success() {
         shared.note_scrape(name);
+        if let Some(rewriter) = rewriter {
+            return rewriter.respond(response.into_body(), accepts_gzip).await;
+        }
     }
     response
 }

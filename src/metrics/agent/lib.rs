@@ -17,6 +17,7 @@
 
 mod checks;
 mod confirmation;
+mod disks;
 mod enrolment;
 mod exporter;
 mod facts;

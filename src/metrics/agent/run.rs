@@ -6,6 +6,7 @@ mod tunnels;
 
 use super::{
     checks::Checks,
+    disks,
     enrolment::{self, HostSettings},
     identity_file::IdentityFile,
     plan::{CERTIFICATE, Plan},
@@ -25,7 +26,7 @@ use std::{
 };
 use tokio::{net::TcpListener, sync::watch, time::sleep};
 use watchkeep_base::{backoff::Backoff, shutdown::Shutdown, systemd};
-use watchkeep_model::process::RunAs;
+use watchkeep_model::{process::RunAs, spec::HOST_EXPORTER};
 use watchkeep_peer::{
     host::{HostCertificates, HostClient},
     join::NodeToken,
@@ -235,6 +236,7 @@ impl Agent {
             axum::Router::new(),
             shutdown.clone(),
         )?;
+        port.rewrite(HOST_EXPORTER, disks::complete_metrics);
         self.port.send_replace(Some(port.clone()));
         let ca_hash = certificates.ca_hash()?;
         let nodes = self.connect(&identity, &ca_hash)?;

@@ -65,7 +65,39 @@ impl PacksInUse {
     }
 }
 
+/// By pack, the names of the critical alerts that its rule groups lack, such as those of a newer release.
+pub struct OfferedAlerts(pub BTreeMap<String, Vec<String>>);
+
+impl OfferedAlerts {
+    #[must_use]
+    pub fn of(state: &DeclaredState) -> Arc<Self> {
+        state.cached(&[Kind::RuleGroup, Kind::PackDefinition], |_| {
+            let packs = Packs::of(state);
+            let all = packs.iter().map(|it| (it.name.to_string(), it.absent_alerts(state)));
+            Self(all.filter(|it| !it.1.is_empty()).collect())
+        })
+    }
+}
+
+fn rules_of(spec: &Value) -> impl Iterator<Item = &Value> {
+    spec["rules"].as_array().into_iter().flatten()
+}
+
 impl Pack {
+    fn absent_alerts(&self, state: &DeclaredState) -> Vec<String> {
+        let present: Vec<&Value> =
+            self.rule_groups(state).flat_map(|it| rules_of(&it.spec)).collect();
+        if present.is_empty() {
+            return Vec::new();
+        }
+        let shipped = self.alerts(Language::En).unwrap_or_default();
+        let absent = shipped.iter().flat_map(|it| rules_of(&it.spec)).filter(|rule| {
+            rule["labels"]["severity"] == "critical"
+                && present.iter().all(|it| it["alert"] != rule["alert"])
+        });
+        absent.filter_map(|rule| rule["alert"].as_str().map(str::to_owned)).collect()
+    }
+
     /// Its rule groups in a cluster, without those that are about one of several services.
     pub fn rule_groups<'s>(&self, state: &'s DeclaredState) -> impl Iterator<Item = &'s Resource> {
         state

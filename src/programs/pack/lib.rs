@@ -42,7 +42,7 @@ mod translation;
 mod update;
 mod upgrade;
 
-pub use alerts::{ENDPOINT, MONITOR_KINDS, PacksInUse};
+pub use alerts::{ENDPOINT, MONITOR_KINDS, OfferedAlerts, PacksInUse};
 pub use check_text::{CheckText, Unit};
 pub use coverage::Coverage;
 pub use declare::{Declaration, PACK, SERVICE};

@@ -4,6 +4,7 @@
 mod central;
 mod chat;
 mod checks;
+mod disks;
 mod down;
 mod engines;
 mod examples;

@@ -120,7 +120,7 @@ async fn night(site: &MachineSite, chat: &Inbox, phone: &Faulty) {
     })
     .await;
 
-    site.run(&web1, "cat /dev/zero >/mnt/data/full || true");
+    site.run(&web1, "cat /dev/zero >/mnt/data/full || truncate -s -1M /mnt/data/full");
     gets(2).await;
     // The other requests ask for the state of a message.
     let paid = || phone.requests().iter().filter(|request| request.starts_with("POST ")).count();

@@ -10,10 +10,14 @@ monitor: [{}]
 edits:
   HostDiskAlmostFull: ["{fstype", '{mountpoint="/srv", fstype']
   HostDiskFullSoon: ["{fstype", '{mountpoint="/srv", fstype']
+  HostDiskFull: ["{fstype", '{mountpoint="/srv", fstype']
 faults:
-  - fires: [HostDiskAlmostFull, HostDiskFullSoon]
+  - fires: [HostDiskAlmostFull, HostDiskFullSoon, HostDiskFull]
     do: head -c 64M /dev/zero >/srv/fill || true
     undo: rm /srv/fill
+  - fires: [HostDiskReadOnly]
+    do: mount -o remount,ro /srv; for list in mounts mountinfo; do cat "/proc/self/$list" >"$list"; done
+    undo: mount -o remount,rw /srv; for list in mounts mountinfo; do cat "/proc/self/$list" >"$list"; done
   - fires: [HostDown]
     do: ip link set eth0 down
 promtool:

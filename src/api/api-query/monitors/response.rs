@@ -87,8 +87,12 @@ pub(super) struct Monitor {
     down_alerts: Vec<String>,
     /// Who gets those alerts; empty = nobody.
     notifies: Vec<MonitorReceiver>,
-    /// While no alert is set up: the pack whose alerts would report it down, for `POST /api/v1/packs/{pack}/alerts`.
+    /// The pack whose alerts would report it down while none does, or that has `offered_alerts`; for
+    /// `POST /api/v1/packs/{pack}/alerts`.
     offered_pack: Option<String>,
+    /// Critical alerts of its pack that the cluster lacks, such as those of a newer release.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    offered_alerts: Vec<String>,
     /// Share of the last day's checks that found it up, without those in maintenance; none without checks.
     availability: Option<f64>,
     /// The last day in half hours, the oldest first; empty if Prometheus does not respond.
@@ -189,11 +193,16 @@ pub(super) async fn monitors(
     let matching = tree.as_ref().and_then(|tree| Matching::of(tree).ok());
     let (seen, parents) = (deps.state(), ParentAlerts::among(alerts));
     let (rules, texts) = (Rules::of(state.clone()), AlertTexts::of(&state));
+    let offers = watchkeep_pack::OfferedAlerts::of(&state);
     let item = |status: &Status<'_>| {
         let past = (days.next().unwrap_or_default(), usage.next().flatten());
         let mut down = rules.reporting_down(status);
         down.retain(|rule| !rule.never);
         let offered = down.is_empty().then(|| rules.offered_pack(status)).flatten();
+        let further = status
+            .pack
+            .filter(|_| !down.is_empty())
+            .and_then(|it| offers.0.get_key_value(it.name.as_str()));
         let own = &status.entry.monitor;
         let ranked = acknowledged_first(&status.alerts, |it| handlers.contains_key(it));
         Monitor {
@@ -205,7 +214,10 @@ pub(super) async fn monitors(
             n_behind: behind.count(&own.id),
             notifies: matching.iter().flat_map(|it| notifies(&state, it, &down)).collect(),
             down_alerts: down.into_iter().map(|rule| rule.alert).collect(),
-            offered_pack: offered.map(|pack| pack.name.to_string()),
+            offered_pack: offered
+                .map(|pack| pack.name.to_string())
+                .or_else(|| further.map(|it| it.0.clone())),
+            offered_alerts: further.map(|it| it.1.clone()).unwrap_or_default(),
             maintenance: maintenance(&seen, status),
             held_back: parents.held_back(status),
             ..monitor(&state, status, past)
@@ -301,6 +313,7 @@ fn monitor(
         down_alerts: Vec::new(),
         notifies: Vec::new(),
         offered_pack: None,
+        offered_alerts: Vec::new(),
         availability: day.availability,
         day: buckets.collect(),
         usage: usage.map(|Usage { cpu, memory, disk }| MonitorUsage { cpu, memory, disk }),

@@ -1,4 +1,4 @@
-/** Adds the alerts of the pack that is offered for a monitor without any. */
+/** Adds the alerts of the pack that is offered for a monitor. */
 import { Button } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import type { Monitor } from "../../api/monitors";
@@ -15,6 +15,8 @@ export function AddAlerts({ pack, monitor }: { pack: string; monitor: Monitor })
   const may = useMayChangeShared("rule-group");
   const { save, busy, error } = useSave();
   const mayWriteRule = useMayChangeThis("rule-group", monitor);
+  const alerts = monitor.offered_alerts?.join(", ");
+  if (!may && alerts) return null;
   if (!may && mayWriteRule && monitor.type === "application" && monitor.source.kind === "target") {
     const search = { project: monitor.project, expr: `up{${monitor.matchers.join(",")}} == 0` };
     return (
@@ -26,7 +28,9 @@ export function AddAlerts({ pack, monitor }: { pack: string; monitor: Monitor })
   if (!may) return <p className={style.quiet}>{t("monitors.ask_for_alerts")}</p>;
   return (
     <>
-      <p className={style.quiet}>{t("monitors.add_alerts_note")}</p>
+      <p className={style.quiet}>
+        {alerts ? t("monitors.offered_alerts", { alerts }) : t("monitors.add_alerts_note")}
+      </p>
       <Button
         size="xs"
         mt="sm"

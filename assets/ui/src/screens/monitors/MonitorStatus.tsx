@@ -72,6 +72,11 @@ export function MonitorStatus({ monitor, events, edit }: MonitorStatusProps) {
           </Link>
         ) : null}
         <WhoKnows monitor={monitor} />
+        {monitor.offered_pack && monitor.offered_alerts ? (
+          <div>
+            <AddAlerts pack={monitor.offered_pack} monitor={monitor} />
+          </div>
+        ) : null}
       </div>
       <Availability monitor={monitor} month={events?.availability} />
     </section>

@@ -91,6 +91,21 @@ async fn the_form_for_machines_replaces_the_defaults_that_the_first_machine_brou
 }
 
 #[tokio::test]
+async fn critical_alerts_of_a_newer_release_are_offered_and_not_imposed() {
+    let site = shop().await;
+    site.put(Kind::Host, "db-1", json!({"agent": "1".repeat(32), "address": "10.0.0.1"})).await;
+    reconcile(&site).await;
+    let path = "/api/v1/rule-groups/node";
+    let mut group = ok(&site, "GET", path, Value::Null).await.json();
+    group["spec"]["rules"].as_array_mut().unwrap().retain(|it| it["alert"] != "HostDiskFull");
+    ok(&site, "PUT", path, json!({"labels": group["labels"], "spec": group["spec"]})).await;
+    reconcile(&site).await;
+    assert_eq!(alerting(&site).await, json!([["HostDown"], "ops", "node"]));
+    ok(&site, "POST", "/api/v1/packs/node/alerts", Value::Null).await;
+    assert_eq!(alerting(&site).await, json!([["HostDown"], "ops", null]));
+}
+
+#[tokio::test]
 async fn a_project_cannot_add_alerts_for_all_projects() {
     let Tenants { site, developer } = Tenants::new().await;
     let refused = site.bearer(&developer, "POST", "/api/v1/packs/tcp/alerts", Value::Null).await;

@@ -222,7 +222,14 @@ async fn the_pack_for_machines_adds_and_removes_its_inhibition() {
     let (olga, path) = (site.cookie("olga").await, "/api/v1/packs/node/services");
     let created = site.call(&olga, "POST", path, json!({})).await;
     assert_eq!(created.status, StatusCode::OK, "{}", text(&created));
-    assert_eq!(declared(&site), ["inhibition/node-host-down node ", "rule-group/node node node"]);
+    assert_eq!(
+        declared(&site),
+        [
+            "inhibition/node-disk-full node ",
+            "inhibition/node-host-down node ",
+            "rule-group/node node node"
+        ]
+    );
     for path in [path.to_owned(), format!("{path}?dry_run=true")] {
         let again = site.call(&olga, "POST", &path, json!({"name": "web-3"})).await;
         assert_eq!(again.status, StatusCode::CONFLICT);
