@@ -6,10 +6,10 @@ use axum::http::header::{CONTENT_TYPE, LOCATION};
 use encoding_rs::{Encoding, UTF_8};
 use reqwest::Url;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
+use serde_json::{Value, json};
 use std::time::Duration;
 use watchkeep_access::{Identity, Policy};
-use watchkeep_admission::{Put, Request};
+use watchkeep_admission::{Put, Request, authorize::may_touch};
 use watchkeep_base::{error_chain::ErrorChain, http_client};
 use watchkeep_egress::outgoing::Guard;
 use watchkeep_model::{Kind, label::Labels, resource::Declared};
@@ -48,6 +48,17 @@ struct WebsiteTrial {
     insecure: bool,
 }
 
+impl WebsiteTrial {
+    /// Whether a target checks this already. Other texts would reveal more of a page that may be another project's.
+    fn repeats(&self, target: &Value) -> bool {
+        let texts = [("contains", &self.contains), ("excludes", &self.excludes)];
+        target["targets"].as_array().is_some_and(|all| all.iter().any(|it| *it == self.address))
+            && texts
+                .into_iter()
+                .all(|(field, text)| text.is_empty() || target["check"][field] == *text)
+    }
+}
+
 /// What the check would find.
 #[derive(Debug, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 struct WebsiteTrialResult {
@@ -84,7 +95,13 @@ async fn try_website(
     let name = format!("trial-{:x}", watchkeep_base::unguessable::id128()).parse();
     let name = name.map_err(|error| Problem::internal(format!("{error}")))?;
     let put = Put::new(Declared { kind: Kind::Target, name, labels: Labels::new(), spec });
-    deps.authorizer(&identity).authorize(&mut Request { puts: vec![put], ..Request::default() })?;
+    let is_own = visible.of(Kind::Target).any(|it| {
+        trial.repeats(&it.spec) && may_touch(&deps.unconfined_state(), &it.key(), &identity).is_ok()
+    });
+    if !is_own {
+        deps.authorizer(&identity)
+            .authorize(&mut Request { puts: vec![put], ..Request::default() })?;
+    }
     let tls = (!trial.ca.trim().is_empty()).then(|| http_client::config_for(&trial.ca));
     let tls = tls.transpose().map_err(|error| invalid("ca", error.to_string()))?;
     let guard = Guard::of(&deps.unconfined_state());
@@ -167,6 +184,21 @@ fn charset(text: &str) -> Option<&'static Encoding> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_trial_repeats_a_monitor_only_with_its_address_and_text() {
+        let target = json!({"targets": ["http://a/"], "check": {"contains": "OK"}});
+        let repeats = |address: &str, text: &str| {
+            WebsiteTrial {
+                address: address.into(),
+                contains: text.into(),
+                ..WebsiteTrial::default()
+            }
+            .repeats(&target)
+        };
+        assert!(repeats("http://a/", "OK") && repeats("http://a/", ""));
+        assert!(!repeats("http://a/", "secret") && !repeats("http://a/metrics", "OK"));
+    }
 
     #[test]
     fn a_word_on_a_page_in_another_encoding_is_explained() {

@@ -243,7 +243,15 @@ fn read_binary(
     let mut file = FileRead::new(&source.name, FileKind::Targets, "XLSX");
     match spreadsheet::sheets(&source.bytes) {
         Ok(sheets) => {
+            let has_list = sheets.iter().any(|it| !targets::is_prose(&it.1));
             for (name, rows) in sheets {
+                if has_list && targets::is_prose(&rows) {
+                    file.interpretation(
+                        0,
+                        format!("{name}: this sheet has no addresses and is left out"),
+                    );
+                    continue;
+                }
                 let mut part = FileRead::new(&source.name, FileKind::Targets, "XLSX");
                 targets::of_rows(rows, options, state, &mut part);
                 file.add(part, |finding| Finding {

@@ -207,6 +207,18 @@ pub(super) mod tests {
     }
 
     #[test]
+    fn a_sheet_of_notes_differs_from_one_of_hosts() {
+        let is_prose = |rows: &str| crate::targets::is_prose(&sheets(&book(rows)).unwrap()[0].1);
+        let row = |n: u8, text: &str| {
+            format!(r#"<row r="{n}"><c r="A{n}" t="inlineStr"><is><t>{text}</t></is></c></row>"#)
+        };
+        assert!(is_prose(
+            &[row(1, "Ask Ann before you edit"), row(2, "Last checked in May")].concat()
+        ));
+        assert!(!is_prose(&[row(1, "web-1"), row(2, "web-2")].concat()) && !is_prose(HOSTS));
+    }
+
+    #[test]
     fn a_date_is_what_the_cell_shows() {
         for (days, kind, shown) in [
             (45_356.0, DateTime, "2024-03-05"),

@@ -15,8 +15,12 @@ fn job_state(store: &Store, state: &DeclaredState, monitor: &Monitor) -> Option<
     JobState::read(store, job).ok()?
 }
 
+/// Indented lines continue the one before them, as in the errors of `pg_dump` or a stack trace.
 fn last_line(output: &str) -> Option<String> {
-    let line = output.lines().map(str::trim).rfind(|line| !line.is_empty())?;
+    let lines: Vec<&str> = output.lines().filter(|line| !line.trim().is_empty()).collect();
+    let last = lines.len().checked_sub(1)?;
+    let start = lines.iter().rposition(|line| !line.starts_with([' ', '\t'])).unwrap_or(last);
+    let line = lines[start..].iter().map(|line| line.trim()).collect::<Vec<_>>().join(" ");
     Some(line.chars().filter(|c| !c.is_control()).take(MAX_OUTPUT).collect())
 }
 
@@ -43,4 +47,20 @@ pub fn job_detail(
 /// Why the last push of a sender was refused.
 pub(crate) fn refusal(store: &Store, state: &DeclaredState, monitor: &Monitor) -> Option<String> {
     last_line(&job_state(store, state, monitor)?.log?.output)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_error_of_several_lines_is_shown_from_its_start() {
+        let output = "dumping\npg_dump: error: server closed\n\tbefore or while processing.\n\n";
+        assert_eq!(
+            last_line(output).unwrap(),
+            "pg_dump: error: server closed before or while processing."
+        );
+        assert_eq!(last_line(" a\n b").unwrap(), "b");
+        assert_eq!(last_line(" \n"), None);
+    }
 }

@@ -32,6 +32,11 @@ pub(super) fn error(put: &Put, reference: &Reference) -> FieldError {
                 reference.name
             )
         }
+        Kind::Receiver if put.declared.kind == Kind::Team => format!(
+            "receiver/{} belongs to one project, but a team can serve several: use a shared receiver, or name \
+             this one in a policy of that project",
+            reference.name
+        ),
         kind => format!("{kind}/{} belongs to a different project", reference.name),
     };
     let mut error = FieldError::new(path, Code::OthersObject, message);

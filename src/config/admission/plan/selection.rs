@@ -24,6 +24,8 @@ use watchkeep_model::{
 
 /// A hint compares a name with all projects, and a request can have any number of errors.
 const MAX_HINTS: usize = 20;
+/// Of a missing object that the request itself declares.
+const REFUSED: &str = "cannot be used until its own error is corrected";
 
 /// The valid part of a request.
 pub(super) struct Selection<'a> {
@@ -49,9 +51,10 @@ impl<'a> Selection<'a> {
         selection.drop_repeated();
         selection.candidate = candidate(state, &selection, request);
         selection.drop_invalid(&request.newer_promql);
+        let requested: BTreeSet<Key> = request.puts.iter().map(Put::key).collect();
         loop {
             selection.candidate = candidate(state, &selection, request);
-            let dropped = selection.drop_dangling()
+            let dropped = selection.drop_dangling(&requested)
                 | selection.drop_misusing(state)
                 | selection.drop_referenced();
             if !dropped && !selection.drop_last_admin(state, request) {
@@ -75,7 +78,8 @@ impl<'a> Selection<'a> {
             let named = named.filter(|(_, name)| self.candidate.get(Kind::Project, name).is_none());
             unknown.extend(named.map(|(path, name)| (format!("{}/{path}", put.key()), name)));
         }
-        let errors = self.errors.iter_mut().filter_map(|it| Some((unknown.get(&it.path)?, it)));
+        let errors = self.errors.iter_mut().filter(|it| !it.message.ends_with(REFUSED));
+        let errors = errors.filter_map(|it| Some((unknown.get(&it.path)?, it)));
         for (name, error) in errors.take(MAX_HINTS) {
             let hint = project_hint(name, &self.candidate, visible);
             error.message = format!("{}; {hint}", error.message);
@@ -116,7 +120,7 @@ impl<'a> Selection<'a> {
     }
 
     /// Drops puts that refer to missing objects. Returns whether it dropped any.
-    fn drop_dangling(&mut self) -> bool {
+    fn drop_dangling(&mut self, requested: &BTreeSet<Key>) -> bool {
         let before = self.puts.len();
         let candidate = &self.candidate;
         let errors = &mut self.errors;
@@ -124,7 +128,7 @@ impl<'a> Selection<'a> {
             let mut missing: Vec<FieldError> = references(put.declared.kind, &put.declared.spec)
                 .into_iter()
                 .filter(|reference| candidate.get(reference.kind, &reference.name).is_none())
-                .map(|reference| missing(put, &reference, candidate))
+                .map(|reference| missing(put, &reference, candidate, requested))
                 .collect();
             let complete = missing.is_empty();
             errors.append(&mut missing);
@@ -229,8 +233,14 @@ fn remaining_admin(
     Some((left.key(), left.revision))
 }
 
-fn missing(put: &Put, reference: &Reference, candidate: &DeclaredState) -> FieldError {
+fn missing(
+    put: &Put,
+    reference: &Reference,
+    candidate: &DeclaredState,
+    requested: &BTreeSet<Key>,
+) -> FieldError {
     let message = match reference.key() {
+        Some(key) if requested.contains(&key) => format!("{key} {REFUSED}"),
         _ if reference.kind == Kind::Role => no_role(&reference.name, candidate),
         Some(key) => format!("{key} does not exist"),
         None => format!("`{}` is not the name of a {}", reference.name, reference.kind),

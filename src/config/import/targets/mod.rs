@@ -107,6 +107,14 @@ pub(super) fn of_rows(
     declare(list, options, state, file);
 }
 
+/// Whether a sheet has neither addresses nor column headings, and is no list of names either.
+pub(super) fn is_prose(rows: &[Row]) -> bool {
+    let mut words = rows.iter().flat_map(|row| &row.cells).flat_map(|it| it.split_whitespace());
+    !words.any(address::looks_like_address)
+        && table::of_rows(rows.to_vec()).is_none()
+        && lines::of_rows(rows).0.iter().any(|it| it.fault.is_some())
+}
+
 /// Reads a document of JSON or YAML, if it is a list.
 pub(super) fn of_document(
     document: &Raw,
