@@ -23,11 +23,16 @@ fields:
   - name: project
     type: project
     title: {en: Project, zh: 项目}
+  - name: host
+    title: {en: Machine that runs it, zh: 运行它的主机}
+    help: {en: "Its name, such as db-1. Its maintenance then covers the job.", zh: "主机名称，例如 db-1。该主机的维护也会覆盖此任务。"}
+    example: db-1
+    optional: true
 
 own:
   - kind: job
     name: "${name}"
-    spec: {project: "${project}", schedule: "${schedule}", zone: "${zone}", grace: "${grace}"}
+    spec: {project: "${project}", host: "${host}", schedule: "${schedule}", zone: "${zone}", grace: "${grace}"}
 
 shared:
   - kind: rule-group
@@ -127,6 +132,8 @@ manual:
     watchkeep job backup
     ```
 
+    With `--host db1`, that host's maintenances cover the job, and retiring the host offers to remove it.
+
     The job's page has a `curl` command that includes the cluster's CA, so it outlasts renewals of certificates. Copy it
     again if you change to a certificate of your own. It calls one node, unless `public_url` is a virtual address or a proxy.
 
@@ -168,7 +175,7 @@ manual:
 
     | if it does not work | what to do |
     | --- | --- |
-    | it is late although it ran | the grace time must be longer than the job takes, and the time zone that of its machine |
+    | it is late although it ran | the grace time must be longer than the job takes, and the time zone that of its machine. With a cron line, a report may be at most 30 seconds early |
     | the certificate is not trusted | give it the [cluster's authority](cluster.md#certificates) |
     | 404 | a job gets a new address when it moves to another project |
     | the address has become known | raise `generation` in the job |
@@ -181,6 +188,8 @@ manual:
     watchkeep monitor job --name backup --project shop --set "schedule=30 2 * * *" --set zone=Europe/Berlin
     watchkeep job backup
     ```
+
+    加上 `--host db1` 后，该主机的维护会覆盖此任务，下线主机时也可以一并移除它。
 
     任务的页面提供一条包含集群 CA 的 `curl` 命令，证书续期后仍然有效。改用自己的证书后请重新复制。除非 `public_url` 是虚拟地址或代理，它只调用一个节点。
 
@@ -215,7 +224,7 @@ manual:
 
     | 遇到的问题 | 处理方法 |
     | --- | --- |
-    | 任务已运行却显示超时 | 宽限时间必须长于任务的运行时间，时区必须与运行任务的机器一致 |
+    | 任务已运行却显示超时 | 宽限时间必须长于任务的运行时间，时区必须与运行任务的机器一致。使用 cron 表达式时，报告最多可提前 30 秒 |
     | 证书不受信任 | 为它提供[集群的证书颁发机构](cluster.md#证书) |
     | 返回 404 | 任务移到其他项目后会得到新地址 |
     | 地址已泄露 | 增大任务的 `generation` |

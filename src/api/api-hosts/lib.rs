@@ -19,6 +19,7 @@ mod pack_remove;
 mod pack_trial;
 mod pack_update;
 mod packs;
+mod retirement;
 mod source_pulls;
 mod sources;
 mod version_rollouts;
@@ -44,6 +45,7 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         pack_update::routes,
         pack_add::routes,
         pack_remove::routes,
+        retirement::routes,
         version_rollouts::routes,
         website_trial::routes,
         source_pulls::routes,

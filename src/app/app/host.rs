@@ -329,7 +329,7 @@ pub(super) async fn uninstall(data_dir: Option<PathBuf>) -> anyhow::Result<()> {
     output::line("the agent and its exporters were removed")?;
     if let Some(name) = settings.get("WATCHKEEP_NAME") {
         output::note(&format!(
-            "the cluster still expects this host: run `watchkeep delete host {name}` on a node"
+            "the cluster still expects this host: run `watchkeep host retire {name}` on a node"
         ));
     }
     Ok(())

@@ -300,7 +300,13 @@ fn pair(text: &str) -> Result<(&str, &str), Stop> {
 /// The form's values from the flags. The server validates them.
 fn values(pack: &Value, args: &MonitorArgs) -> Result<Map<String, Value>, Stop> {
     let mut values = Map::new();
-    let hosts = ("hosts", "--host", json!(args.host), !args.host.is_empty());
+    // A job names one host, on which nothing is installed.
+    let has_one_host =
+        fields(pack, "hosts").next().is_none() && fields(pack, "text").any(|it| it == "host");
+    if has_one_host && !args.host.is_empty() {
+        values.insert("host".to_owned(), args.host.join(",").into());
+    }
+    let hosts = ("hosts", "--host", json!(args.host), !has_one_host && !args.host.is_empty());
     let addresses = ("list", "an address", json!(args.addresses), !args.addresses.is_empty());
     let project = ("project", "--project", json!(args.project), args.project.is_some());
     for (of_type, flag, value, is_given) in [hosts, addresses, project] {

@@ -141,8 +141,13 @@ fn summary(spec: &Value) -> String {
 pub(super) fn delete(common: &Common, args: &DeleteArgs) -> Outcome {
     let client = Client::new(common)?;
     let path = format!("/api/v1/{}/{}", args.kind.plural(), encode_segment(&args.name));
+    let leftovers =
+        (args.kind == Kind::Host).then(|| crate::host::retire::leftovers(&client, &args.name));
     client::run(client.send(Method::DELETE, &path, |request| request))?;
     output::note(&format!("deleted {}/{}", args.kind, args.name));
+    if let Some(warning) = leftovers.flatten() {
+        output::note(&warning);
+    }
     Ok(Exit::Done)
 }
 

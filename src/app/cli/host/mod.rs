@@ -1,6 +1,7 @@
 //! `watchkeep host`.
 
 mod over_ssh;
+pub(crate) mod retire;
 mod state;
 
 use super::{
@@ -35,6 +36,8 @@ enum HostCommand {
     /// Show the hosts, what they are and what is wrong there
     #[command(after_help = "Example:\n  watchkeep host list")]
     List,
+    /// Remove a host with its monitors, jobs, exporters and secrets
+    Retire(retire::RetireArgs),
 }
 
 /// Flags of `watchkeep host add`.
@@ -70,6 +73,7 @@ pub(super) fn run(common: &Common, args: HostArgs) -> Outcome {
     match args.command {
         HostCommand::Add(args) => add(common, &args),
         HostCommand::List => list(common),
+        HostCommand::Retire(args) => retire::run(common, &args),
     }
 }
 

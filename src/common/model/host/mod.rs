@@ -8,6 +8,7 @@ mod container;
 pub mod dimensions;
 mod exporter;
 mod fit;
+pub mod retirement;
 pub mod wrong;
 
 pub use choice::Choice;

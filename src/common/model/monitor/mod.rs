@@ -249,7 +249,7 @@ pub fn of_job(object: &Resource, state: &DeclaredState) -> Monitor {
         title: title(own_title(object), None, name),
         source: object.key(),
         address: name.to_owned(),
-        machine: None,
+        machine: object.spec["host"].as_str().map(str::to_owned),
         distinct: Vec::new(),
         labels: with(labels, [("job", job::pool(&object.spec)), ("instance", name)]),
     }

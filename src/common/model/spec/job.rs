@@ -12,6 +12,9 @@ pub struct Job {
     pub title: String,
     /// Name of the project that it belongs to.
     pub project: String,
+    /// Name of the host that runs it. That host's maintenances and dependencies cover it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub host: Option<String>,
     /// When it runs: a period such as `1d`, or a cron line such as `30 2 * * *`.
     pub schedule: String,
     /// Time zone of the cron line, such as `Europe/Berlin`. None = UTC.

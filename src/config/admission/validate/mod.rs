@@ -83,6 +83,9 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
             http_check::check(declared.name.as_str(), it, state, found);
         }),
         Kind::Job => with(value, found, |it: &spec::Job, found| {
+            if it.host.as_ref().is_some_and(|it| it.parse::<watchkeep_model::Name>().is_err()) {
+                found.spec("host", Code::BadValue, "must be the name of a host, such as db-1");
+            }
             if let Err((path, message)) = watchkeep_model::job::Schedule::parse(it) {
                 found.spec(path, Code::BadValue, message);
             }

@@ -88,7 +88,8 @@ export function Editor<Kind extends ObjectKind, Draft extends Named>(props: Edit
         </ReadOnly>
         {existing && !may ? null : preview}
         <Group justify="flex-end">
-          {existing && may ? (
+          {/* A host is removed on its page, together with what belongs to it. */}
+          {existing && may && kind !== "host" ? (
             <Button
               variant="default"
               mr="auto"

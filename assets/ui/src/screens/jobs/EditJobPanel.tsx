@@ -25,7 +25,7 @@ function JobForm({ existing, close }: { existing: Objects["job"]; close: () => v
   const { schedule, title = "", zone = "", push } = spec;
   const limits = { max_series: String(push?.max_series ?? 100_000), expiry: push?.expiry ?? "2d" };
   const fields = useFields(
-    { name, title, schedule, zone, grace: spec.grace ?? "1h", renew: false, ...limits },
+    { name, title, schedule, zone, host: spec.host ?? "", grace: spec.grace ?? "1h", renew: false, ...limits },
     (draft) => ({
       schedule: first([draft.schedule.trim() !== "", "required"]),
       grace: first([isDuration(draft.grace), "duration"]),
@@ -40,6 +40,7 @@ function JobForm({ existing, close }: { existing: Objects["job"]; close: () => v
     schedule: draft.schedule.trim(),
     zone: draft.zone || undefined,
     grace: draft.grace,
+    host: draft.host.trim() || undefined,
     generation: draft.renew ? (spec.generation ?? 0) + 1 : spec.generation,
     push: push ? { max_series: Number(draft.max_series), expiry: draft.expiry } : undefined,
   };
@@ -62,6 +63,7 @@ function JobForm({ existing, close }: { existing: Objects["job"]; close: () => v
         searchable
       />
       <TextField fields={fields} name="grace" label={t("jobs.grace")} help={t("jobs.grace_help")} />
+      <TextField fields={fields} name="host" label={t("jobs.host")} help={t("jobs.host_help")} />
       {push ? (
         <>
           <TextField

@@ -10,6 +10,7 @@ import { target } from "../../api/queries";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { Dialog } from "../../parts/Dialog";
 import { ProblemBox } from "../../parts/Problem";
+import { RetireHost } from "./RetireHost";
 
 interface RemoveMonitorProps {
   monitor: Monitor;
@@ -17,7 +18,25 @@ interface RemoveMonitorProps {
   onClose: () => void;
 }
 
-export function RemoveMonitor({ monitor, setRemoving, onClose }: RemoveMonitorProps) {
+export function RemoveMonitor(props: RemoveMonitorProps) {
+  const { monitor, setRemoving, onClose } = props;
+  const navigate = useNavigate();
+  if (monitor.source.kind !== "host") return <RemoveSource {...props} />;
+  return (
+    <RetireHost
+      host={monitor.source.name}
+      name={monitor.title}
+      onConfirm={() => setRemoving(true)}
+      close={() => {
+        onClose();
+        setRemoving(false);
+      }}
+      done={() => void navigate({ to: "/monitors" })}
+    />
+  );
+}
+
+function RemoveSource({ monitor, setRemoving, onClose }: RemoveMonitorProps) {
   const { t } = useTranslation();
   const queries = useQueryClient();
   const navigate = useNavigate();

@@ -9,4 +9,5 @@ mod pack_alerts;
 mod packs;
 mod push;
 mod renewals;
+mod retirement;
 mod sources;

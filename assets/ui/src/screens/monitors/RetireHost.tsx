@@ -1,0 +1,82 @@
+/** Removes a machine, and those of its monitors, jobs, exporters and secrets that stay checked. */
+import { Button, Checkbox, Group, Stack } from "@mantine/core";
+import { keepPreviousData, useQuery } from "@tanstack/react-query";
+import { useState } from "react";
+import { useTranslation } from "react-i18next";
+import type { Change } from "../../api/changes";
+import { get } from "../../api/http";
+import type { Schemas } from "../../api/types";
+import { ApplyDialog } from "../../parts/ApplyDialog";
+import { Dialog } from "../../parts/Dialog";
+import { useKindWords } from "../../parts/kindWords";
+import { ProblemBox } from "../../parts/Problem";
+
+interface Retirement {
+  items: Schemas["RetirementItem"][];
+  documents: Change[];
+}
+
+interface RetireHostProps {
+  host: string;
+  /** What people call it. */
+  name: string;
+  onConfirm: () => void;
+  close: () => void;
+  done: () => void;
+}
+
+export function RetireHost({ host, name, onConfirm, close, done }: RetireHostProps) {
+  const { t } = useTranslation();
+  const { called } = useKindWords();
+  const [keep, setKeep] = useState<string[]>([]);
+  const [documents, setDocuments] = useState<Change[]>();
+  const path = `/api/v1/hosts/${encodeURIComponent(host)}/retirement`;
+  const { data, error, isPlaceholderData } = useQuery({
+    queryKey: ["retirement", host, keep],
+    queryFn: ({ signal }) => get<Retirement>(path, { keep: keep.join(",") }, signal),
+    placeholderData: keepPreviousData,
+    enabled: !documents,
+    gcTime: 0,
+  });
+  const title = t("monitors.remove_title", { name });
+  if (documents) {
+    const said = t("monitors.removed", { name });
+    return <ApplyDialog title={title} documents={documents} said={said} close={close} done={done} />;
+  }
+  const confirm = () => {
+    onConfirm();
+    setDocuments(data?.documents);
+  };
+  return (
+    <Dialog opened title={title} close={close}>
+      <Stack gap="sm" style={{ overflowWrap: "anywhere" }}>
+        <p>{t("monitors.remove_words.host", { source: name })}</p>
+        {data?.items.length ? <p>{t("monitors.retire_items")}</p> : null}
+        {data?.items.map((item) => {
+          const key = `${item.kind}/${item.name}`;
+          const isChosen = !keep.includes(key);
+          const monitors = item.monitors.join(", ");
+          return (
+            <Checkbox
+              key={key}
+              label={called(item.kind, item.name)}
+              description={item.shared ? t("monitors.retire_shared", { monitors }) : monitors}
+              checked={isChosen && !item.kept}
+              disabled={isChosen && item.kept && !isPlaceholderData}
+              onChange={() => setKeep(isChosen ? [...keep, key] : keep.filter((it) => it !== key))}
+            />
+          );
+        })}
+        {error ? <ProblemBox error={error} title={t("review.failed")} /> : null}
+        <Group justify="flex-end">
+          <Button variant="default" onClick={close}>
+            {t("action.cancel")}
+          </Button>
+          <Button disabled={!data || isPlaceholderData} onClick={confirm}>
+            {t("monitors.remove")}
+          </Button>
+        </Group>
+      </Stack>
+    </Dialog>
+  );
+}
