@@ -285,7 +285,7 @@ pub(super) async fn allow_containers(socket: Option<PathBuf>) -> anyhow::Result<
     container_permission::grant(socket).await?;
     let file = container_permission::file();
     output::line(&format!(
-        "the agent may read the containers; deleting {} ends that",
+        "the agent may read the containers and connect to them; deleting {} ends that",
         file.display()
     ))?;
     Ok(())

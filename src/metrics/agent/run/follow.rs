@@ -74,11 +74,12 @@ impl Agent {
         let declared =
             plan.declared.iter().flatten().filter(|(_, assignment)| !assignment.is_built_in());
         let declared = declared.map(|(name, assignment)| (name.as_str(), assignment.port));
-        let relays = self.relays.port_names(plan, &mut self.stored.ports);
+        let mut known = self.stored.ports.clone();
+        let relays = self.relays.port_names(plan, &mut known);
         let relays = relays.iter().map(|name| (name.as_str(), None));
         let wanted: Vec<(&str, Option<u16>)> = planned.chain(declared).chain(relays).collect();
-        let ports = exporter::ports(&self.stored.ports, &wanted, exporter::FIRST_PORT)
-            .context("no free port")?;
+        let ports =
+            exporter::ports(&known, &wanted, exporter::FIRST_PORT).context("no free port")?;
         if ports != self.stored.ports {
             self.stored.ports = ports;
             // Saved before use, so that an agent that dies now finds its exporters again.

@@ -63,6 +63,8 @@ struct Network {
     prefix: u32,
     #[serde(rename = "Gateway")]
     gateway: String,
+    #[serde(rename = "Aliases")]
+    aliases: Option<Vec<String>>,
 }
 
 impl Container {
@@ -83,15 +85,25 @@ impl Container {
         self.name.trim_matches(|c: char| !c.is_ascii_alphanumeric()).to_lowercase()
     }
 
+    /// Its project and service. An image can bring these labels, so they count only with the name or the alias that
+    /// Compose gives.
+    pub(super) fn compose(&self) -> Option<(&str, &str)> {
+        let project = self.label("com.docker.compose.project")?;
+        let service = self.label("com.docker.compose.service")?;
+        let number = self.number()?;
+        let has_name = ['-', '_'].iter().any(|it| {
+            self.name().eq_ignore_ascii_case(&format!("{project}{it}{service}{it}{number}"))
+        });
+        let networks = self.network_settings.networks.iter().flat_map(BTreeMap::values);
+        let has_alias = networks.flat_map(|it| it.aliases.iter().flatten()).any(|it| it == service);
+        (has_name || has_alias).then_some((project, service))
+    }
+
     /// The name that its successors have, too.
     pub(super) fn service(&self) -> String {
-        let project = self.label("com.docker.compose.project");
-        match project.zip(self.label("com.docker.compose.service")) {
-            // An image that Compose has built has these two labels, whoever runs it.
-            Some((project, service)) if self.number().is_some() => {
-                format!("{project}-{service}").to_lowercase()
-            }
-            _ => self.name(),
+        match self.compose() {
+            Some((project, service)) => format!("{project}-{service}").to_lowercase(),
+            None => self.name(),
         }
     }
 

@@ -12,6 +12,8 @@ use watchkeep_model::host::ContainerService;
 #[derive(Default)]
 pub(super) struct Inventory {
     pub(super) engine: Option<Arc<Engine>>,
+    /// Changes with each boot, and when the engine creates its socket again.
+    pub(super) socket_created: Option<i64>,
     /// By id.
     pub(super) containers: BTreeMap<String, Container>,
     /// From root's file.
@@ -26,11 +28,15 @@ impl Inventory {
             return Err(reason.to_owned());
         }
         let running = self.containers.values().filter(|it| it.is_running() && it.is_named(service));
-        let replicas: BTreeMap<_, _> = running.map(|it| (it.number().unwrap_or(1), it)).collect();
-        if replicas.is_empty() {
+        let running: Vec<&Container> = running.collect();
+        let Some((first, others)) = running.split_first() else {
             return Err(format!("no container of {service} is running"));
+        };
+        // Otherwise chance would decide which of them gets the password.
+        if others.iter().any(|it| it.compose().is_none() || it.compose() != first.compose()) {
+            return Err(format!("unrelated containers are named {service}: rename one"));
         }
-        Ok(replicas)
+        Ok(running.into_iter().map(|it| (it.number().unwrap_or(1), it)).collect())
     }
 
     /// Of its first replica, so that an exporter's counters come from one server.

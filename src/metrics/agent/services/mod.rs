@@ -28,6 +28,7 @@ use orphans::Orphans;
 use std::{
     collections::{BTreeMap, BTreeSet},
     convert::Infallible,
+    os::unix::fs::MetadataExt as _,
     path::{Path, PathBuf},
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::Duration,
@@ -132,14 +133,15 @@ impl Services {
             let definition =
                 spawn_blocking(|| Definition::read(Path::new(FOLDER), permission::CHECK)).await;
             let (mut pause, mut must_run) = (INTERVAL, None);
-            if let Ok(Ok(Definition { source: Source::Containers(check), interval, .. })) =
-                definition
+            if !permission::is_granted(Path::new(FOLDER)) {
+                *self.inventory() = Inventory::default();
+            } else if let Ok(Ok(Definition {
+                source: Source::Containers(check), interval, ..
+            })) = definition
             {
                 pause = pause.min(interval);
                 self.inventory().shared_network.clone_from(&check.shared_network);
                 must_run = self.read(&check.socket).await.then_some(check.must_run);
-            } else if !permission::file().exists() {
-                *self.inventory() = Inventory::default();
             }
             let names = if let Some(must_run) = must_run {
                 orphans.find(&self, &must_run, Instant::now()).await
@@ -166,13 +168,16 @@ impl Services {
         let Ok((engine, listed)) = Engine::connect(socket, ENGINE_TIMEOUT).await else {
             return false;
         };
+        let Ok(metadata) = tokio::fs::metadata(socket).await else { return false };
+        self.inventory().socket_created = Some(metadata.mtime());
         let engine = Arc::new(engine);
         self.inventory().engine = Some(Arc::clone(&engine));
         let changed = self.take_listing(&listed);
+        let mut is_complete = true;
         for chunk in changed.chunks(CONCURRENCY) {
-            self.inspect_all(&engine, chunk).await;
+            is_complete &= self.inspect_all(&engine, chunk).await;
         }
-        self.inventory().containers.len() == listed.len()
+        is_complete
     }
 
     /// Forgets removed containers. Returns the ids of those that are new, renamed, or in another state.
@@ -189,18 +194,20 @@ impl Services {
         listed.iter().filter(|it| !is_current(it)).map(|it| it.id.clone()).collect()
     }
 
-    async fn inspect_all(&self, engine: &Engine, ids: &[String]) {
+    /// Returns whether the engine responded for each, if only that it was removed meanwhile.
+    async fn inspect_all(&self, engine: &Engine, ids: &[String]) -> bool {
         let requests: Vec<_> = ids.iter().map(|id| self.inspect(engine, id)).collect();
-        join_all(requests).await;
+        !join_all(requests).await.contains(&false)
     }
 
-    async fn inspect(&self, engine: &Engine, id: &str) {
-        let Ok(container) = engine.inspect_as::<Container>(id).await else { return };
+    async fn inspect(&self, engine: &Engine, id: &str) -> bool {
+        let Ok(container) = engine.inspect_as::<Container>(id).await else { return false };
         let mut inventory = self.inventory();
         match container {
             Some(container) => inventory.containers.insert(id.to_owned(), container),
             None => inventory.containers.remove(id),
         };
+        true
     }
 
     /// Inspects a service again: another container may have its address by now, and must not get its password.

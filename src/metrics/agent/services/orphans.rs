@@ -1,19 +1,28 @@
 //! Finds exporters whose container is gone for good. Only time in which the engine responds counts, so neither a
-//! reboot nor an outage removes a monitor.
+//! reboot nor an outage removes a monitor. A container that did not return from a reboot is a fault, not a removal.
 
 use super::{ENGINE_TIMEOUT, Services, Subjects, inventory::Inventory};
 use crate::checks::containers::unit_state;
-use std::{collections::BTreeMap, path::PathBuf};
+use serde::{Deserialize, Serialize};
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+};
 use tokio::{task::spawn_blocking, time::Instant};
 use watchkeep_base::{atomic_file, timings::Timings};
 
 pub(super) struct Orphans {
     file: PathBuf,
-    /// The monitored services that have existed, with their systemd units. A misspelt name must stay down instead
-    /// of being removed.
-    seen: BTreeMap<String, Option<String>>,
+    /// The monitored services that have existed. A misspelt name must stay down instead of being removed.
+    seen: BTreeMap<String, LastSeen>,
     /// By exporter.
     missing_since: BTreeMap<String, Instant>,
+}
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+struct LastSeen {
+    unit: Option<String>,
+    socket_created: Option<i64>,
 }
 
 impl Orphans {
@@ -59,11 +68,20 @@ impl Orphans {
     fn update(&mut self, subjects: &Subjects, inventory: &Inventory, now: Instant) {
         self.seen.retain(|service, _| subjects.values().any(|it| it.service == *service));
         let before = std::mem::take(&mut self.missing_since);
+        let socket_created = inventory.socket_created;
         for (name, subject) in subjects {
-            let mut own = inventory.containers.values().filter(|it| it.is_named(&subject.service));
-            if let Some(container) = own.find(|it| it.is_application() || !subject.is_application) {
-                self.seen.insert(subject.service.clone(), container.unit().map(str::to_owned));
-            } else if subject.is_application || self.seen.contains_key(&subject.service) {
+            let own = || inventory.containers.values().filter(|it| it.is_named(&subject.service));
+            if let Some(container) = own().next() {
+                let unit = container.unit().map(str::to_owned);
+                self.seen.insert(subject.service.clone(), LastSeen { unit, socket_created });
+            }
+            let exists = own().any(|it| it.is_application() || !subject.is_application);
+            // A short-lived application may be gone before its exporter is declared.
+            let is_removable = self
+                .seen
+                .get(&subject.service)
+                .map_or(subject.is_application, |it| it.socket_created == socket_created);
+            if !exists && is_removable {
                 self.missing_since.insert(name.clone(), before.get(name).copied().unwrap_or(now));
             }
         }
@@ -74,8 +92,12 @@ impl Orphans {
         if must_run.iter().any(|it| it.eq_ignore_ascii_case(service)) {
             return true;
         }
-        let Some(Some(unit)) = self.seen.get(service) else { return false };
-        matches!(unit_state(unit, ENGINE_TIMEOUT).await.as_deref(), Some("failed" | "activating"))
+        let Some(LastSeen { unit: Some(unit), .. }) = self.seen.get(service) else { return false };
+        match unit_state(unit, ENGINE_TIMEOUT).await.as_deref() {
+            // podman-compose names a unit even where there is no systemd.
+            None | Some("") => Path::new("/run/systemd/system").exists(),
+            Some(state) => ["failed", "activating"].contains(&state),
+        }
     }
 
     async fn save(&self) {

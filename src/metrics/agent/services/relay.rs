@@ -32,7 +32,7 @@ impl Drop for Relay {
 }
 
 impl Relays {
-    /// The names of the ports that the plan needs. Removes from `ports` those that another program has taken.
+    /// The names of the ports that the plan needs. Replaces in `ports` those that another program has taken.
     pub(crate) fn port_names(&self, plan: &Plan, ports: &mut BTreeMap<String, u16>) -> Vec<String> {
         let assignments = plan.declared.iter().flat_map(BTreeMap::values);
         let names: Vec<String> =
@@ -40,6 +40,13 @@ impl Relays {
         ports.retain(|name, port| {
             !names.contains(name) || self.0.contains_key(name) || exporter::is_free(*port)
         });
+        for name in &names {
+            if !ports.contains_key(name)
+                && let Some(port) = privileged_port(ports)
+            {
+                ports.insert(name.clone(), port);
+            }
+        }
         names
     }
 
@@ -73,6 +80,13 @@ impl Relays {
         }
         Ok(plan)
     }
+}
+
+/// Exporters outlive the agent. While it is away, any user could listen at a higher port and receive their passwords.
+/// IANA has assigned none of these.
+fn privileged_port(taken: &BTreeMap<String, u16>) -> Option<u16> {
+    let mut ports = (914..=952).chain(954..=988);
+    ports.find(|port| !taken.values().any(|it| it == port) && exporter::is_free(*port))
 }
 
 async fn serve(listener: TcpListener, services: Services, target: ContainerAddress) {

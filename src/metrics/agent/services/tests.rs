@@ -181,8 +181,68 @@ async fn only_a_container_that_was_there_and_stays_removed_orphans_its_exporter(
         host.deploy(&stopped[..count]).await;
         assert!(orphans.find(&host.services, &[], at(minute)).await.is_empty(), "{minute}");
     }
-    let mut rebooted = Orphans::load(host.dir.path().join("seen")).await;
-    assert!(rebooted.find(&host.services, &[], at(60)).await.is_empty());
-    assert_eq!(rebooted.find(&host.services, &[], at(70)).await, ["web"]);
-    assert!(rebooted.find(&host.services, &["shop-web".to_owned()], at(71)).await.is_empty());
+    let mut restarted = Orphans::load(host.dir.path().join("seen")).await;
+    assert!(restarted.find(&host.services, &[], at(60)).await.is_empty());
+    assert_eq!(restarted.find(&host.services, &[], at(70)).await, ["web"]);
+    assert!(restarted.find(&host.services, &["shop-web".to_owned()], at(71)).await.is_empty());
+}
+
+#[tokio::test]
+async fn a_container_that_does_not_return_from_a_reboot_keeps_its_exporter() {
+    let (host, start) = (Host::new(), Instant::now());
+    host.services.follow(&plan(&[("web", "shop-web.container:80")]));
+    let web = [replica(1, "", 80)];
+    let mut orphans = Orphans::load(host.dir.path().join("seen")).await;
+    // It is removed at the shutdown, started by hand an hour later, and then removed for good.
+    for (minute, boot, count) in
+        [(0, 1, 1), (1, 1, 0), (2, 2, 0), (60, 2, 0), (61, 2, 1), (62, 2, 0), (72, 2, 0)]
+    {
+        host.deploy(&web[..count]).await;
+        host.services.inventory().socket_created = Some(boot);
+        let found = orphans.find(&host.services, &[], start + Duration::from_mins(minute)).await;
+        assert_eq!(found.is_empty(), minute < 72, "{minute}");
+    }
+}
+
+#[tokio::test]
+async fn neither_the_labels_of_an_image_nor_an_equal_name_take_over_a_service() {
+    let host = Host::new();
+    let address = || host.services.inventory().service_address("shop-web");
+    let mut copy = replica(1, "127.0.0.3", 80);
+    copy["Name"] = json!("/copy");
+    host.deploy(std::slice::from_ref(&copy)).await;
+    assert!(address().unwrap_err().contains("no container"));
+
+    // Compose's `container_name`.
+    let mut web = replica(1, "127.0.0.2", 80);
+    web["Name"] = json!("/front");
+    web["NetworkSettings"]["Networks"]["shop"]["Aliases"] = json!(["web"]);
+    host.deploy(&[web.clone(), copy.clone()]).await;
+    assert_eq!(address().unwrap().to_string(), "127.0.0.2");
+
+    copy["Name"] = json!("/shop-web");
+    host.deploy(&[web, copy]).await;
+    assert!(address().unwrap_err().contains("unrelated containers"));
+}
+
+#[tokio::test]
+async fn the_file_of_an_earlier_check_allows_no_connections_until_root_agrees() {
+    let dir = tempfile::tempdir().unwrap();
+    let (file, text) = (dir.path().join("containers.toml"), "containers = '/own.sock'");
+    tokio::fs::write(&file, text).await.unwrap();
+    assert!(!permission::is_granted(dir.path()));
+    permission::grant_in(dir.path(), None).await.unwrap();
+    assert!(permission::is_granted(dir.path()));
+    assert_eq!(tokio::fs::read_to_string(&file).await.unwrap(), text);
+    tokio::fs::remove_file(&file).await.unwrap();
+    assert!(!permission::is_granted(dir.path()));
+}
+
+#[test]
+fn relays_get_privileged_ports_where_the_agent_may_bind_them() {
+    let plan = plan(&[("a", "a.container:80"), ("b", "b.container:80")]);
+    let mut ports = BTreeMap::new();
+    Relays::default().port_names(&plan, &mut ports);
+    let privileged: BTreeSet<u16> = ports.into_values().filter(|it| *it < 1024).collect();
+    assert_eq!(privileged.len(), if exporter::is_free(988) { 2 } else { 0 });
 }
