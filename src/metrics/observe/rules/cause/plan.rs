@@ -244,12 +244,13 @@ impl Signals {
         format!("max by ({}) ({{{names},{instances}}} {at}) == 0", IDENTITY.join(","))
     }
 
-    /// The query for the targets without data, and the senders whose last push was well before `held`.
+    /// The query for targets without data, checks without a result, and senders whose last push was well before `held`.
     pub(super) fn dead_sources(&self, instances: &str, held: UnixMs) -> String {
         let (signals, pushed) =
             (self.down(instances, ""), UnixSeconds(before(held, lookback_ms() / 2)));
         format!(
             "up{{{instances}}} == 0 or {signals} or {UNREADABLE}{{{instances}}} \
+             or watchkeep_check_state{{{instances}}} == 3 \
              or watchkeep_sender_last_push_timestamp_seconds{{{instances}}} < {pushed}"
         )
     }
