@@ -25,7 +25,16 @@ function JobForm({ existing, close }: { existing: Objects["job"]; close: () => v
   const { schedule, title = "", zone = "", push } = spec;
   const limits = { max_series: String(push?.max_series ?? 100_000), expiry: push?.expiry ?? "2d" };
   const fields = useFields(
-    { name, title, schedule, zone, host: spec.host ?? "", grace: spec.grace ?? "1h", renew: false, ...limits },
+    {
+      name,
+      title,
+      schedule,
+      zone,
+      host: spec.host ?? "",
+      grace: spec.grace ?? "1h",
+      renew: false,
+      ...limits,
+    },
     (draft) => ({
       schedule: first([draft.schedule.trim() !== "", "required"]),
       grace: first([isDuration(draft.grace), "duration"]),

@@ -1,4 +1,3 @@
-
 use super::*;
 use std::{fs, io::Write as _, path::Path};
 
@@ -74,8 +73,7 @@ fn logrotate(path: &Path, settings: &str) {
     let daemons = watchkeep_base::testing::required_path("WATCHKEEP_TEST_DAEMONS");
     #[expect(clippy::disallowed_methods, reason = "the real program is the judge")]
     let mut command = std::process::Command::new(daemons.join("bin/logrotate"));
-    let output =
-        command.args(["-f", "-s", "state", "conf"]).current_dir(folder).output().unwrap();
+    let output = command.args(["-f", "-s", "state", "conf"]).current_dir(folder).output().unwrap();
     assert!(output.status.success(), "{output:?}");
 }
 
