@@ -21,6 +21,8 @@ pub(crate) const EXIT: &str = "exit";
 /// Runs each line of its input. It has no `'`, `!`, `\\` or line break, which tcsh or fish would read differently.
 /// `stty` makes a terminal pass all bytes unchanged.
 pub(super) const SHELL: &str = concat!(
+    // If ssh passed this on, the program there would take its arguments for a prompt.
+    "unset WATCHKEEP_ASKPASS; ",
     "exec 2>&1; stty raw -echo -iexten 2>/dev/null; ",
     r#"mark() { printf "\036wk:%s\037" "$1"; }; fail() { echo "$*"; exit 1; }; "#,
     r#"mark ok; while IFS= read -r line; do eval "$line"; done"#
