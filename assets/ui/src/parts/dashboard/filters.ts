@@ -4,7 +4,8 @@ import type { Chosens } from "./interpolate";
 import type { Variable } from "./variables";
 
 /** Strings, durations and numbers, names, what is around label lists, any other sign. */
-const token = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`|#[^\n]*|\d[\w.]*|[a-zA-Z_:][\w:.]*|\s+|[\s\S]/g;
+export const token =
+  /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`|#[^\n]*|\d[\w.]*|[a-zA-Z_:][\w:.]*|\s+|[\s\S]/g;
 const beforeLabels = /^(by|without|on|ignoring|group_left|group_right)$/i;
 const words =
   /^(bool|offset|and|or|unless|atan2|inf|nan|start|end|by|without|on|ignoring|group_left|group_right)$/i;

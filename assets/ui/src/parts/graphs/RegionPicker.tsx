@@ -47,7 +47,12 @@ export function RegionNotice({ region, withMissing = false }: RegionNoticeProps)
   if (data === undefined || region === undefined) return null;
   const lines: string[] = [];
   if (region !== ALL_REGIONS || data.regions.length === 0) {
-    if (!data.regions.some(({ name }) => name === region)) lines.push(t("graphs.region.unknown"));
+    const chosen = data.regions.find(({ name }) => name === region);
+    const obstacle = chosen?.obstacle;
+    if (!chosen) lines.push(t("graphs.region.unknown"));
+    // The other obstacles only keep it out of a query over all regions.
+    if (obstacle === "lost" || obstacle === "token" || obstacle === "slow")
+      lines.push(missingRegionText(t, { name: region, obstacle }));
   } else if (data.union !== "ready") {
     lines.push(t(`graphs.region.union.${data.union}`));
   } else if (withMissing) {

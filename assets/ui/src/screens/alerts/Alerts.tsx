@@ -59,20 +59,26 @@ export function Alerts() {
       search: (before) => ({ ...before, ...change }),
       replace: true,
     });
+  const hasGaps = Boolean(query.data?.missing_regions?.length);
+  // A region that did not respond may have any number of alerts.
+  const isUnknown = hasGaps && region !== ALL_REGIONS && query.data?.total === 0;
+  const zero = isUnknown ? undefined : 0;
   const facets = query.data?.facets ?? {};
   const shownStates = states.filter(
     (value) => value === "firing" || facets.state?.[value] || list(state).includes(value),
   );
   // "All quiet" vouches for this cluster's alerting, so it fits neither one region nor an incomplete list.
-  const isPartial =
-    region === ALL_REGIONS ? Boolean(query.data?.missing_regions?.length) : region !== undefined;
+  const isPartial = region === ALL_REGIONS ? hasGaps : region !== undefined;
   const filtered = isPartial || [q, state, severity, acknowledged].some((each) => each !== undefined);
   const severities = [...new Set([...Object.keys(facets.severity ?? {}), ...list(severity)])].sort(
     (a, b) => severityRank(a) - severityRank(b) || a.localeCompare(b),
   );
 
   return (
-    <Page title={t("alerts.title")} lead={query.data ? <Lead alerts={query.data} /> : t("alerts.about")}>
+    <Page
+      title={t("alerts.title")}
+      lead={query.data && !isUnknown ? <Lead alerts={query.data} /> : t("alerts.about")}
+    >
       <FilterBar
         search={
           <SearchBox label={t("alerts.search")} value={q ?? ""} search={(text) => filter({ q: text })} />
@@ -89,8 +95,8 @@ export function Alerts() {
           // Selecting both would filter nothing, so the last one pressed wins.
           choose={(values) => filter({ acknowledged: values.at(-1) ?? "" })}
           values={[
-            { value: "false", text: t("alerts.care.nobodys"), count: facets.acknowledged?.false ?? 0 },
-            { value: "true", text: t("alerts.care.somebodys"), count: facets.acknowledged?.true ?? 0 },
+            { value: "false", text: t("alerts.care.nobodys"), count: facets.acknowledged?.false ?? zero },
+            { value: "true", text: t("alerts.care.somebodys"), count: facets.acknowledged?.true ?? zero },
           ]}
         />
         <Facets<AlertState>
@@ -100,7 +106,7 @@ export function Alerts() {
           values={shownStates.map((value) => ({
             value,
             text: t(`alerts.state.${value}`),
-            count: facets.state?.[value] ?? 0,
+            count: facets.state?.[value] ?? zero,
           }))}
         />
         <Facets
@@ -110,7 +116,7 @@ export function Alerts() {
           values={severities.map((value) => ({
             value,
             text: severityText(t, value),
-            count: facets.severity?.[value] ?? 0,
+            count: facets.severity?.[value] ?? zero,
           }))}
         />
         <SegmentedControl
@@ -161,6 +167,8 @@ export function Alerts() {
             selection={selection}
             busy={query.isPlaceholderData}
           />
+        ) : isUnknown ? (
+          <Empty title={t("alerts.failed")} />
         ) : filtered ? (
           <Empty
             icon={IconFilterOff}

@@ -275,6 +275,15 @@ describe("regions on a dashboard", () => {
     expect(screen.queryByRole("combobox", picker)).toBeNull();
   });
 
+  it.each([
+    ["_all", "region, instance"],
+    ["eu", "instance"],
+  ])("group %s by %s", async (region, labels) => {
+    regions = [eu];
+    await open({ panels: [panel("bargauge", "Servers", "path by (instance)")] }, { region });
+    expect(await screen.findByText(`path by (${labels})`, { exact: false })).toBeVisible();
+  });
+
   it("get the queries of panels and variables, unless a panel has its own", async () => {
     regions = [eu];
     const pinned = { ...panel("bargauge", "Pinned", "path", at(6, 0)), datasource: { uid: "wk-region-us" } };
@@ -300,10 +309,14 @@ describe("regions on a dashboard", () => {
   it.each([
     ["_all", "no_thanos", /install Thanos here/],
     ["_all", "failing", /Thanos has failed/],
+    ["us", "ready", /region us is missing. It is not responding/],
     ["_all", "ready", /region eu is missing. Install Thanos there/],
     ["deleted", "ready", /does not exist/],
   ])("say what would help for %s when the union is %s", async (region, state, text) => {
-    regions = [{ ...eu, obstacle: "no_thanos" }];
+    regions = [
+      { ...eu, obstacle: "no_thanos" },
+      { name: "us", obstacle: "lost" },
+    ];
     union = state;
     await open({ panels: [] }, { region });
     expect(await screen.findByText(text)).toBeVisible();

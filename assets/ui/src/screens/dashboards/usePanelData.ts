@@ -7,6 +7,7 @@ import { series } from "../../api/series";
 import { valuesAt } from "../../api/values";
 import { boot } from "../../app/boot";
 import { type Interval, intervalOf } from "../../app/timeRange";
+import { byRegion } from "../../parts/dashboard/byRegion";
 import { type Drawn, drawnOf } from "../../parts/dashboard/drawn";
 import { withMatchers } from "../../parts/dashboard/filters";
 import { type Answered, framesOf, legendWithRegion } from "../../parts/dashboard/frames";
@@ -47,8 +48,9 @@ export function usePanelData(panel: Panel, chosens: Chosens, isSeen: boolean): P
   const span = intervalOf(time, Date.now() / 1000);
   const requests = panel.queries.map((query): QueryRequest => {
     const clock = clockOf(panel, query, span, scrape ?? boot.scrapeSeconds, chosens);
-    const expr = inExpr(query.expr, { ...ofClock(clock), ...chosens });
-    return { query, expr: withMatchers(expr, filters), step: clock.step, region: regionOf(query.source) };
+    const expr = withMatchers(inExpr(query.expr, { ...ofClock(clock), ...chosens }), filters);
+    const region = regionOf(query.source);
+    return { query, expr: region === ALL_REGIONS ? byRegion(expr) : expr, step: clock.step, region };
   });
   const needed = panel.queries.flatMap(({ expr }) => mentioned(expr));
   const enabled = isSeen && scrape !== undefined && !needed.some((name) => waiting.has(name));
