@@ -57,6 +57,10 @@ interface PackFormProps {
   close: () => void;
 }
 
+function reveal(element: HTMLElement | null) {
+  element?.scrollIntoView({ block: "center" });
+}
+
 export function PackForm({ pack, given, stored, close }: PackFormProps) {
   const { t, i18n } = useTranslation();
   const language = known(i18n.language);
@@ -188,12 +192,13 @@ export function PackForm({ pack, given, stored, close }: PackFormProps) {
           </Alert>
         ) : null}
         {isTriedByNode ? <WebsiteTrial draft={draft} set={set} /> : null}
-        {trial.error ? <ProblemBox error={trial.error} /> : null}
-        {logins ? <Logins logins={logins} /> : null}
         {logins || trial.error ? (
-          <Button variant="default" onClick={() => setSaving(true)}>
-            {t("packs.save_anyway")}
-          </Button>
+          <Stack gap="md" ref={reveal}>
+            {logins ? <Logins logins={logins} /> : <ProblemBox error={trial.error} />}
+            <Button variant="default" onClick={() => setSaving(true)}>
+              {t("packs.save_anyway")}
+            </Button>
+          </Stack>
         ) : null}
         <FormButtons cancel={close} loading={trial.isPending} />
       </Stack>
@@ -322,6 +327,7 @@ function Input({ of, fields: { draft, set, field }, isSealed, hasDefault }: Inpu
           label={label}
           value={text}
           onChange={({ currentTarget: { value } }) => change(value)}
+          placeholder={name === "address" ? of.default.replace("127.0.0.1", "server.example.com") : undefined}
           spellCheck={false}
           withAsterisk={!optional}
         />

@@ -35,7 +35,10 @@ export function draftOf(pack: Pack, { host, fill = [] }: Given = {}): Draft {
     const text = known?.slice(field.name.length + 1) ?? (isCronZone ? ownZone() : field.default);
     return isList(field) ? listOf({ it: text }, "it") : text;
   };
-  return { ...Object.fromEntries(pack.fields.map((field) => [field.name, start(field)])), name: "" };
+  // The default address depends on the place, so `placed` adds it.
+  const followsPlace = pack.central && !fill.some((pair) => pair.startsWith("address="));
+  const fields = pack.fields.filter(({ name }) => !followsPlace || name !== "address");
+  return { ...Object.fromEntries(fields.map((field) => [field.name, start(field)])), name: "" };
 }
 
 /** The form of an existing service. Sealed fields are empty. */

@@ -24,7 +24,7 @@ export const isLoopback = (pack: Pack, draft: Draft) =>
   /^(localhost|127\.[\d.]+|::1)$/.test(machineOf(pack, draft));
 
 /** The draft with one place. Until the user chooses, it is the machine with that address, or else the nodes. */
-export function placed(pack: Pack, draft: Draft, hosts: readonly Host[] | undefined): Draft {
+function withPlace(pack: Pack, draft: Draft, hosts: readonly Host[] | undefined): Draft {
   const field = hostsField(pack)?.name;
   if (!pack.central || !field) return draft;
   const onNodes = { ...draft, central: "true", [field]: [] };
@@ -34,6 +34,14 @@ export function placed(pack: Pack, draft: Draft, hosts: readonly Host[] | undefi
   const host = hosts.find(({ name, spec }) => name === machine || spec.address === machine);
   if (host) return { ...draft, [field]: [host.name] };
   return hosts.length === 0 || (machine !== "" && !isLoopback(pack, draft)) ? onNodes : draft;
+}
+
+/** The draft with its place and, until the user types one, the default address. A loopback is none for the nodes. */
+export function placed(pack: Pack, draft: Draft, hosts: readonly Host[] | undefined): Draft {
+  const address = pack.fields.find(({ name }) => name === "address")?.default;
+  if (address === undefined || "address" in draft) return withPlace(pack, draft, hosts);
+  const result = withPlace(pack, { ...draft, address }, hosts);
+  return isCentral(pack, result) && isLoopback(pack, result) ? { ...result, address: "" } : result;
 }
 
 /** Empty while it lacks its user name. */
