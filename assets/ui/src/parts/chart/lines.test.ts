@@ -63,6 +63,7 @@ describe("a chart", () => {
     expect(namesOf([...hosts, { ...same, instance: "b", rack: "2", host: "y" }])[2]).toBe("b rack=2 host=y");
     expect(namesOf([{ ...same, instance: "a" }])).toEqual(["a job=node"]);
     expect(namesOf([{ __name__: "up" }])).toEqual(["up"]);
+    expect(namesOf([{ project: "shop", region: "eu" }])).toEqual(["project=shop region=eu"]);
   });
 
   it("calls a machine by its name, unless two of its addresses are drawn", () => {

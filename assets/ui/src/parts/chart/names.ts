@@ -22,9 +22,9 @@ export function withNames(sets: readonly Labels[], names: InstanceNames): Labels
 export function namesOf(sets: readonly Labels[]): string[] {
   const metrics = new Set(sets.map((labels) => labels.__name__ ?? ""));
   const names = byLabels(sets);
-  return sets.map(({ __name__ = "" }, at) => {
+  return sets.map(({ __name__ = "", ...rest }, at) => {
     const labels = names[at] ?? "";
-    if (metrics.size < 2) return labels || __name__ || "{}";
+    if (metrics.size < 2) return labels || __name__ || allPairs(rest) || "{}";
     // If every series has a different metric, that is enough.
     const parts = metrics.size === sets.length ? [__name__ || labels] : [__name__, labels];
     return parts.filter(Boolean).join(" ") || "{}";
@@ -50,6 +50,11 @@ function byLabels(sets: readonly Labels[]): string[] {
     return shown.flatMap((key) => (labels[key] ? [pair(key, labels[key])] : [])).join(" ");
   });
 }
+
+const allPairs = (labels: Labels) =>
+  Object.entries(labels)
+    .map(([key, value]) => pair(key, value))
+    .join(" ");
 
 /** An instance needs no `instance=` prefix. */
 const pair = (key: string, value: string) => (key === "instance" ? value : `${key}=${value}`);
