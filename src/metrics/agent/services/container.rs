@@ -13,7 +13,7 @@ const TASK_LABELS: [&str; 2] = ["io.kubernetes.pod.name", "com.docker.swarm.task
 /// Without the environment, which holds passwords.
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-pub(super) struct Container {
+pub(crate) struct Container {
     name: String,
     state: State,
     config: Config,
@@ -107,7 +107,7 @@ impl Container {
         }
     }
 
-    pub(super) fn is_named(&self, name: &str) -> bool {
+    pub(crate) fn is_named(&self, name: &str) -> bool {
         !self.is_transient() && (self.service() == name || self.name() == name)
     }
 

@@ -3,7 +3,7 @@
 //! While the engine does not respond, the last known containers count, so that its outage is none of its services.
 
 mod application;
-mod container;
+pub(crate) mod container;
 mod inventory;
 mod orphans;
 pub mod permission;

@@ -136,8 +136,8 @@ impl Listing {
         names.find(|it| !it.contains('/')).unwrap_or(&self.id)
     }
 
-    /// `PROJECT-SERVICE`
-    pub(crate) fn compose_service(&self) -> Option<String> {
+    /// `PROJECT-SERVICE` by its labels, which may have come with its image.
+    pub(crate) fn claimed_service(&self) -> Option<String> {
         let label = |name: &str| self.labels.as_ref()?.get(&format!("com.docker.compose.{name}"));
         Some(format!("{}-{}", label("project")?, label("service")?))
     }

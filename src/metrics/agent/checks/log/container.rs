@@ -3,10 +3,13 @@
 //! Each read takes the lines of whole seconds that have passed, since Podman's timestamps have no fractions.
 
 use super::{MAX_LINE_BYTES, Matches, Tail};
-use crate::checks::{
-    Outcome,
-    containers::engine::{Engine, describe},
-    definition::Log,
+use crate::{
+    checks::{
+        Outcome,
+        containers::engine::{Engine, Listing, describe},
+        definition::Log,
+    },
+    services::container::Container,
 };
 use std::{ops::Range, path::Path, time::Duration};
 use watchkeep_base::clock::now_unix_ms;
@@ -26,14 +29,10 @@ impl Tail {
         let until = (now_unix_ms() / 1000).saturating_sub(1);
         let seconds = *self.read_until.get_or_insert(until)..until;
         let read = async {
-            let (engine, mut listed) = Engine::connect(socket, timeout).await?;
-            listed.retain(|it| it.name() == name || it.compose_service().as_deref() == Some(name));
-            if listed.is_empty() {
-                return Err("there is no such container".to_owned());
-            }
+            let (engine, listed) = Engine::connect(socket, timeout).await?;
             let mut matches = self.matches.clone();
-            for container in listed {
-                matches = add_matches(&engine, &container.id, &seconds, log, &matches).await?;
+            for id in ids_of(name, &engine, listed).await? {
+                matches = add_matches(&engine, &id, &seconds, log, &matches).await?;
             }
             (self.matches, self.read_until) = (matches, Some(until));
             Ok(())
@@ -41,6 +40,25 @@ impl Tail {
         let result = read.await.map_err(|reason| format!("the log of {name}: {reason}"));
         self.matches.outcome(log, result)
     }
+}
+
+/// At least one.
+async fn ids_of(name: &str, engine: &Engine, listed: Vec<Listing>) -> Result<Vec<String>, String> {
+    let mut ids = Vec::new();
+    for listing in listed {
+        if listing.name() == name {
+            ids.push(listing.id);
+        } else if listing.claimed_service().is_some_and(|it| it.eq_ignore_ascii_case(name)) {
+            let container = engine.inspect_as::<Container>(&listing.id).await?;
+            if container.is_some_and(|it| it.is_named(&name.to_lowercase())) {
+                ids.push(listing.id);
+            }
+        }
+    }
+    if ids.is_empty() {
+        return Err("there is no such container".to_owned());
+    }
+    Ok(ids)
 }
 
 async fn add_matches(
@@ -132,14 +150,17 @@ mod tests {
             lines.extend(std::iter::repeat_n("1970-01-01T01:00:10+01:00 FATAL new\n", 1500));
             lines[lines.len().saturating_sub(limit)..].concat()
         };
-        let labels =
-            json!({"com.docker.compose.project": "shop", "com.docker.compose.service": "web"});
+        let labels = json!({"com.docker.compose.project": "shop", "com.docker.compose.service": "web",
+            "com.docker.compose.container-number": "1"});
+        let list =
+            json!([{"Id": "1", "Labels": labels}, {"Id": "2", "Labels": labels}, {"Id": "3"}]);
+        let named = |name: &str| Json(json!({"Name": name, "Config": {"Labels": labels}}));
         let routes = Router::new()
-            .route(
-                "/containers/json",
-                get(Json(json!([{"Id": "1", "Labels": labels}, {"Id": "2"}]))),
-            )
-            .route("/containers/{id}/logs", get(logs));
+            .route("/containers/json", get(Json(list)))
+            .route("/containers/1/json", get(named("/shop-web-1")))
+            .route("/containers/2/json", get(named("/same-image")))
+            .route("/containers/1/logs", get(logs))
+            .route("/containers/2/logs", get(logs));
         let dir = tempfile::tempdir().unwrap();
         let (socket, log) = (dir.path().join("engine.sock"), fatal_lines());
         tokio::spawn(

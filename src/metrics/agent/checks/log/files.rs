@@ -4,12 +4,13 @@ use super::super::{definition::LogFiles, trust};
 use flate2::read::MultiGzDecoder;
 use glob::Pattern;
 use lzma_rust2::XzReader;
+use rustix::fs::{Mode, OFlags};
 use ruzstd::decoding::StreamingDecoder;
 use std::{
     collections::BTreeSet,
     fs::{self, File},
     io::{self, BufRead as _, BufReader, ErrorKind, Read, Seek as _, SeekFrom},
-    os::unix::fs::MetadataExt as _,
+    os::{fd::AsRawFd as _, unix::fs::MetadataExt as _},
     path::Path,
 };
 
@@ -20,6 +21,8 @@ const COMPRESSED: [&str; 3] = [".gz", ".xz", ".zst"];
 const USUAL_OLDDIRS: [&str; 2] = ["old", "archive"];
 /// So many bytes are compared to tell whether one file is a copy of another.
 const HEAD_BYTES: u64 = 4096;
+/// The memory that a compressed file may demand, since other users write it. Enough for each level of xz and zstd.
+const MAX_WINDOW_BYTES: u32 = 128 << 20;
 
 pub(super) struct LogFile {
     pub(super) file: File,
@@ -81,10 +84,28 @@ fn decompress(file: &File) -> io::Result<Box<dyn Read + '_>> {
     let mut file = BufReader::new(file);
     let first_byte = file.fill_buf()?.first().copied();
     Ok(match first_byte {
-        Some(0xfd) => Box::new(XzReader::new(file, true)),
-        Some(0x28) => Box::new(StreamingDecoder::new(file).map_err(|_| ErrorKind::InvalidData)?),
+        Some(0xfd) => Box::new(XzReader::new_mem_limit(file, true, MAX_WINDOW_BYTES / 1024)),
+        Some(0x28) => Box::new(zstd(file)?),
         _ => Box::new(MultiGzDecoder::new(file)),
     })
+}
+
+/// The library limits no window of a first frame, and fills it before it returns a byte. See RFC 8878, 3.1.1.1.
+fn zstd(mut file: BufReader<&File>) -> io::Result<impl Read> {
+    const SINGLE_SEGMENT: u8 = 0x20;
+    let &[_, _, _, _, flags, window, ..] = file.fill_buf()? else {
+        return Err(ErrorKind::InvalidData.into());
+    };
+    let text = StreamingDecoder::new(file).map_err(|_| ErrorKind::InvalidData)?;
+    let window_bytes = if flags & SINGLE_SEGMENT == 0 {
+        (8 + u64::from(window % 8)) << (7 + window / 8)
+    } else {
+        text.decoder.content_size()
+    };
+    if window_bytes > u64::from(MAX_WINDOW_BYTES) {
+        return Err(ErrorKind::OutOfMemory.into());
+    }
+    Ok(text)
 }
 
 fn uncompressed_name(name: &str) -> Option<&str> {
@@ -103,13 +124,21 @@ pub(super) fn list(LogFiles { path, olddir }: &LogFiles) -> io::Result<Vec<LogFi
         None => USUAL_OLDDIRS.map(|it| folder.join(it)).into(),
     };
     for olddir in olddirs {
-        if olddir != folder && fs::symlink_metadata(&olddir).is_ok_and(|it| it.is_dir()) {
-            let found = list_folder(&olddir, own, MAX_FILES.saturating_sub(files.len()));
+        if olddir != folder {
+            let found = list_olddir(&olddir, own, MAX_FILES.saturating_sub(files.len()));
             files.extend(found.into_iter().flatten().filter(|it| it.copy_of.is_some()));
         }
     }
     files.sort_by_key(|it| it.modified);
     Ok(files)
+}
+
+/// Reads through a descriptor, since the log's owner could replace the folder with a link at any moment.
+fn list_olddir(olddir: &Path, own: &str, limit: usize) -> io::Result<Vec<LogFile>> {
+    let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::NOFOLLOW | OFlags::CLOEXEC;
+    // With a final slash, a link would be followed.
+    let folder = rustix::fs::open(olddir.components().as_path(), flags, Mode::empty())?;
+    list_folder(Path::new(&format!("/proc/self/fd/{}", folder.as_raw_fd())), own, limit)
 }
 
 fn list_folder(folder: &Path, own: &str, limit: usize) -> io::Result<Vec<LogFile>> {

@@ -181,3 +181,43 @@ fn a_pattern_follows_dated_logs_but_no_link() {
     std::os::unix::fs::symlink(at("secret"), at("app-03.log")).unwrap();
     assert_eq!([count(), count()], [2, 2]);
 }
+
+#[test]
+fn an_olddir_that_is_a_link_is_not_read() {
+    let dir = tempfile::tempdir().unwrap();
+    let at = |name: &str| dir.path().join(name);
+    fs::create_dir(at("real")).unwrap();
+    append(&at("real/app.log.1"), "FATAL\n");
+    std::os::unix::fs::symlink(at("real"), at("old")).unwrap();
+    for (olddir, count) in [(Some("real/"), 1), (Some("old/"), 0), (None, 0)] {
+        let source = LogFiles { path: at("app.log"), olddir: olddir.map(Into::into) };
+        assert_eq!(files::list(&source).unwrap().len(), count, "{olddir:?}");
+    }
+}
+
+#[test]
+fn a_compressed_copy_cannot_demand_any_amount_of_memory() {
+    let xz = |text: &str| data_encoding::BASE64.decode(text.as_bytes()).unwrap();
+    let zstd = |window: u8| {
+        [&[0x28, 0xb5, 0x2f, 0xfd, 0, window, 0x31, 0, 0][..], &b"FATAL\n"[..]].concat()
+    };
+    // The window of each format's highest level, and one of 1 GiB.
+    for (bytes, is_read) in [
+        (
+            xz("/Td6WFoAAAFpIt42AgAhARwAAAAQz1jMAQAFRkFUQUwKAAAAPq9+hAABGgbF6sh5kEKZDQEAAAAAAVla"),
+            true,
+        ),
+        (
+            xz("/Td6WFoAAAFpIt42AgAhASQAAABeH8f5AQAFRkFUQUwKAAAAPq9+hAABGgbF6sh5kEKZDQEAAAAAAVla"),
+            false,
+        ),
+        (zstd(0x88), true),
+        (zstd(0xa0), false),
+    ] {
+        let mut file = tempfile::tempfile().unwrap();
+        file.write_all(&bytes).unwrap();
+        let copy = LogFile::new(file, "app.log.1.gz".to_owned(), None).unwrap();
+        let text = copy.text_from(0).and_then(io::read_to_string).ok();
+        assert_eq!(text.as_deref(), is_read.then_some("FATAL\n"), "{bytes:x?}");
+    }
+}
