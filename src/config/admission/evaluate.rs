@@ -6,6 +6,7 @@ use super::{
     blame,
     checker::CheckFailure,
     field_error::FieldError,
+    missing_hosts,
     plan::{Action, ObjectPlan, plan},
     preexisting_errors,
     prepare::{PreparedRequest, prepare},
@@ -150,6 +151,7 @@ impl Admission {
                 let plan = plan(&state, &request);
                 let mut warnings = rule_checks::warnings(&plan, &*facts);
                 warnings.extend(recipients::detached(&state, &plan));
+                warnings.extend(missing_hosts::warnings(&state, &plan));
                 (plan, warnings)
             }
         };

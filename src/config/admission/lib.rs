@@ -39,6 +39,7 @@ pub mod versions;
 mod contacts;
 mod diff;
 mod evaluate;
+mod missing_hosts;
 mod newer_promql;
 mod preexisting_errors;
 mod prepare;

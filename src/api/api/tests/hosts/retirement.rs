@@ -49,3 +49,19 @@ async fn deleting_a_host_deletes_nothing_else() {
     site.call(&site.cookie("olga").await, "DELETE", "/api/v1/hosts/app", Value::Null).await;
     assert_eq!(names(&site), ["backup", "report"]);
 }
+
+#[tokio::test]
+async fn a_retirement_warns_of_what_still_names_the_host() {
+    let site = shop().await;
+    for parent in ["app", "unrelated"] {
+        site.put(Kind::Dependency, parent, json!({"parent": parent, "monitors": ["web:80"]})).await;
+    }
+    let olga = site.cookie("olga").await;
+    let plan = site.call(&olga, "GET", PLAN, Value::Null).await;
+    let applied = site.call(&olga, "POST", "/api/v1/apply", plan.json()["documents"].clone()).await;
+    let warnings = applied.json()["warnings"].to_string();
+    assert!(
+        warnings.contains("dependency/app still names") && !warnings.contains("unrelated"),
+        "{warnings}"
+    );
+}
