@@ -48,6 +48,8 @@ struct RetirementItem {
     name: String,
     /// The titles of the monitors that end.
     monitors: Vec<String>,
+    /// The projects of these monitors.
+    projects: Vec<String>,
     /// It also serves other machines, so it is changed and not deleted.
     shared: bool,
     /// It is named in `keep`, or such an item needs it.
@@ -85,6 +87,7 @@ async fn plan_retirement(
         shared: it.rest.is_some(),
         kept: chosen.iter().all(|other| other.object.key() != it.object.key()),
         monitors: it.monitors,
+        projects: it.projects.into_iter().collect(),
     };
     let mut documents = vec![document(host, None)];
     documents.extend(chosen.iter().map(|it| document(it.object, it.rest.as_ref())));

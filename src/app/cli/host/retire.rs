@@ -70,14 +70,21 @@ fn key(item: &Value) -> String {
     format!("{}/{}", text(item, "kind"), text(item, "name"))
 }
 
+fn list(item: &Value, field: &str) -> String {
+    let all: Vec<&str> =
+        item[field].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
+    all.join(", ").replace(char::is_control, " ")
+}
+
 fn line(item: &Value) -> String {
+    let projects = list(item, "projects");
+    let name =
+        if projects.is_empty() { key(item) } else { format!("{} (project {projects})", key(item)) };
     if item["kept"] == true {
-        return format!("keep   {}", key(item));
+        return format!("keep   {name}");
     }
     let action = if item["shared"] == true { "change" } else { "delete" };
-    let monitors: Vec<&str> =
-        item["monitors"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
-    let monitors = monitors.join(", ").replace(char::is_control, " ");
+    let monitors = list(item, "monitors");
     let separator = if monitors.is_empty() { "" } else { ": stops monitoring " };
-    format!("{action} {}{separator}{monitors}", key(item))
+    format!("{action} {name}{separator}{monitors}")
 }

@@ -15,6 +15,8 @@ use std::{
 };
 
 const MONITOR_KINDS: [Kind; 3] = [Kind::Target, Kind::Exporter, Kind::Job];
+/// The last words of the flags and variables that say what an exporter reads.
+const ADDRESS_WORDS: [&str; 5] = ["addr", "address", "server", "uri", "url"];
 
 /// The change to one object.
 #[derive(Debug)]
@@ -24,6 +26,8 @@ pub struct Removal<'s> {
     pub rest: Option<Value>,
     /// The titles of the monitors that end.
     pub monitors: Vec<String>,
+    /// The projects of these monitors.
+    pub projects: BTreeSet<String>,
 }
 
 /// The changes that go with the deletion of `host`. What a kept object needs is kept, too.
@@ -40,7 +44,8 @@ pub fn removals<'s>(
         by_source.entry(&monitor.source).or_default().push(monitor);
     }
     let of_source = |(key, monitors): (&Key, Vec<&Monitor>)| {
-        place.removal(state.get(key.kind, key.name.as_str())?, &monitors).filter(|_| !is_kept(key))
+        let object = state.get(key.kind, key.name.as_str())?;
+        place.seen_by(&monitors, state).removal(object, &monitors).filter(|_| !is_kept(key))
     };
     let mut removals: Vec<Removal<'s>> = by_source.into_iter().filter_map(of_source).collect();
     // A secret may be unused only once a service's scrape job is gone.
@@ -54,6 +59,7 @@ pub fn removals<'s>(
             object,
             rest: None,
             monitors: Vec::new(),
+            projects: BTreeSet::new(),
         }));
     }
 }
@@ -93,11 +99,28 @@ fn service(object: &Resource) -> Option<(&String, &String)> {
     object.labels.get("pack").zip(object.labels.get("service"))
 }
 
+/// The addresses that it reads. Without a port or a scheme, a value may be any name.
+fn sources(exporter: &Exporter) -> Vec<&str> {
+    let is_source = |name: &str| {
+        let name = name.to_ascii_lowercase();
+        let mut words = name.rsplit(['.', '-', '_']);
+        words.next().is_some_and(|it| ADDRESS_WORDS.contains(&it))
+            && !words.any(|it| ["proxy", "listen"].contains(&it))
+    };
+    let settings = exporter.parameters.iter().chain(&exporter.environment);
+    settings
+        .filter(|(name, value)| is_source(name) && value.contains(':'))
+        .flat_map(|(_, value)| value.split(','))
+        .collect()
+}
+
 /// How objects refer to a host.
 struct Place<'h> {
     name: &'h str,
     /// `None` if it may lead to another machine, as behind NAT.
     address: Option<&'h str>,
+    /// In the network of another outbound host, the same name or address may be another machine's.
+    is_in_same_network: bool,
 }
 
 impl<'h> Place<'h> {
@@ -107,12 +130,27 @@ impl<'h> Place<'h> {
                 && !address.parse::<IpAddr>().is_ok_and(|it| it.is_loopback())
                 && state.of(Kind::Host).filter(|it| it.spec["address"] == *address).count() == 1
         };
-        Self { name: host.name.as_str(), address: host.spec["address"].as_str().filter(is_own) }
+        Self {
+            name: host.name.as_str(),
+            address: host.spec["address"].as_str().filter(is_own),
+            is_in_same_network: true,
+        }
+    }
+
+    fn seen_by(&self, monitors: &[&Monitor], state: &DeclaredState) -> Self {
+        let is_elsewhere = monitors
+            .iter()
+            .flat_map(|it| it.machine.as_deref().into_iter().chain([it.label("host")]))
+            .filter(|name| *name != self.name)
+            .filter_map(|name| state.get(Kind::Host, name))
+            .any(super::is_outbound);
+        Self { is_in_same_network: !is_elsewhere, ..*self }
     }
 
     fn has_address(&self, address: &str) -> bool {
         let host = host_of(address);
-        host.eq_ignore_ascii_case(self.name) || Some(host) == self.address
+        self.is_in_same_network
+            && (host.eq_ignore_ascii_case(self.name) || Some(host) == self.address)
     }
 
     /// A machine at another port of its address is another machine.
@@ -145,7 +183,13 @@ impl<'h> Place<'h> {
             _ => return None,
         };
         let ended = if rest.is_some() { &own[..] } else { monitors };
-        Some(Removal { object, rest, monitors: ended.iter().map(|it| it.title.clone()).collect() })
+        let projects = ended.iter().map(|it| it.project().to_owned()).filter(|it| !it.is_empty());
+        Some(Removal {
+            object,
+            rest,
+            monitors: ended.iter().map(|it| it.title.clone()).collect(),
+            projects: projects.collect(),
+        })
     }
 
     /// `None` if it has nowhere to run, or nothing to read.
@@ -156,9 +200,8 @@ impl<'h> Place<'h> {
             remote.targets.retain(|it| !self.has_address(it));
             !remote.targets.is_empty()
         } else {
-            // Without a port or a scheme, a value may be a user's or a database's name.
-            let mut values = exporter.parameters.values().chain(exporter.environment.values());
-            !values.any(|it| it.contains(':') && self.has_address(it))
+            let sources = sources(exporter);
+            sources.is_empty() || !sources.iter().all(|it| self.has_address(it))
         };
         let has_place = rest.central || !rest.hosts.is_empty() || !rest.matchers.is_empty();
         (has_work && has_place).then_some(rest)
@@ -175,8 +218,7 @@ mod tests {
         let target =
             |addresses: &[&str]| json!({"job": "web", "project": "shop", "targets": addresses});
         let exporter = |hosts: &[&str], secret: &str| json!({"program": "x", "hosts": hosts, "secrets": [{"secret": secret}]});
-        let central =
-            |value: &str| json!({"program": "x", "central": true, "parameters": {"a": value}});
+        let central = |value: &str| json!({"program": "x", "central": true, "parameters": {"db.address": value}});
         let mut state = empty();
         for (kind, name, spec) in [
             (Kind::Host, "app", host("10.0.0.7")),
@@ -220,6 +262,35 @@ mod tests {
             json!({"agent": "2".repeat(32), "address": "10.0.0.7"}),
         );
         assert_eq!(deleted(&state, ""), "backup cache db own remote");
+    }
+
+    #[test]
+    fn an_exporter_is_deleted_only_if_it_reads_nothing_but_the_host() {
+        for (name, value, is_deleted) in [
+            ("HTTP_PROXY", "http://app:3128", false),
+            ("PROXY_URL", "http://app:3128", false),
+            ("MONGODB_URI", "mongodb://app:27017,other:27017", false),
+            ("HAPROXY_URL", "http://app:8404", true),
+        ] {
+            let mut state = site();
+            let spec = json!({"program": "x", "hosts": ["other"], "environment": {name: value}});
+            put(&mut state, Kind::Exporter, "reader", spec);
+            assert_eq!(deleted(&state, "").contains("reader"), is_deleted, "{name}");
+        }
+    }
+
+    #[test]
+    fn the_same_address_behind_an_outbound_host_is_another_machine() {
+        for outbound in [false, true] {
+            let mut state = site();
+            let host =
+                json!({"agent": "2".repeat(32), "address": "192.0.2.1", "outbound": outbound});
+            put(&mut state, Kind::Host, "branch", host);
+            let remote = json!({"path": "/snmp", "targets": ["10.0.0.7"]});
+            let spec = json!({"program": "x", "hosts": ["branch"], "asks": remote});
+            put(&mut state, Kind::Exporter, "switch", spec);
+            assert_eq!(deleted(&state, "").contains("switch"), !outbound);
+        }
     }
 
     #[test]

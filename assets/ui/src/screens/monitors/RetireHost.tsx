@@ -59,7 +59,7 @@ export function RetireHost({ host, name, onConfirm, close, done }: RetireHostPro
           return (
             <Checkbox
               key={key}
-              label={called(item.kind, item.name)}
+              label={[called(item.kind, item.name), ...item.projects].join(" · ")}
               description={item.shared ? t("monitors.retire_shared", { monitors }) : monitors}
               checked={isChosen && !item.kept}
               disabled={isChosen && item.kept && !isPlaceholderData}

@@ -36,6 +36,7 @@ async fn a_retirement_removes_what_it_has_shown_and_is_not_kept() {
     };
     assert!(plan("job/typo").await.status.is_client_error());
     let outdated = plan("").await;
+    assert_eq!(outdated.json()["items"][0]["projects"], json!(["shop"]));
     site.put(Kind::Job, "backup", json!({"project": "shop", "schedule": "2d", "host": "app"}))
         .await;
     assert!(apply(outdated).await.is_client_error());
