@@ -28,6 +28,8 @@ const MAX_READ_BYTES: u64 = 256 << 20;
 /// So many bytes before a position identify it.
 const MARK_BYTES: usize = 64;
 const SHOWN_LINES: usize = 3;
+/// How long a rotated log may wait for its next line to create it again.
+const MAX_ABSENT_SECONDS: i64 = 24 * 60 * 60;
 
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -35,6 +37,8 @@ pub(super) struct Tail {
     /// The latest change of any file at the last read; `None` before the first.
     newest: Option<(i64, i64)>,
     cursors: Vec<Cursor>,
+    /// The Unix second since which there are only rotated copies; 0 if the log was never seen.
+    absent_since: Option<i64>,
     /// Of a container's log: the lines before this Unix second have been read.
     read_until: Option<u64>,
     #[serde(flatten)]
@@ -82,6 +86,7 @@ impl Tail {
         let mut files = files::list(source)?;
         // After a rotation with `nocreate` there is no log until its next line, but a copy that is as new.
         let is_missing = files.iter().all(|it| it.copy_of.is_some() && it.modified < newest);
+        let is_overdue = self.track_absence(&files, is_first) > MAX_ABSENT_SECONDS;
         if let Some(moved) = self.take_moved(&files, is_old) {
             files.insert(0, moved);
         }
@@ -108,10 +113,21 @@ impl Tail {
             .map(|it| it.file)
             // A deleted file keeps its space while it is open.
             .filter(|file| file.metadata().is_ok_and(|it| it.nlink() > 0));
-        if is_missing {
+        if is_missing || is_overdue {
             return Err(io::Error::new(ErrorKind::NotFound, "there is no such file"));
         }
         Ok(())
+    }
+
+    /// Returns for how many seconds there has been neither a log nor a new line in a copy.
+    fn track_absence(&mut self, files: &[LogFile], is_first: bool) -> i64 {
+        if files.iter().any(|it| it.copy_of.is_none()) {
+            self.absent_since = None;
+            return 0;
+        }
+        let now = (now_unix_ms() / 1000).cast_signed();
+        let since = *self.absent_since.get_or_insert(if is_first { 0 } else { now });
+        now - files.iter().map(|it| it.modified.0).fold(since, i64::max)
     }
 
     /// The log of the last read, if neither it nor a new copy of it is among `files`.

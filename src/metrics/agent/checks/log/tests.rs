@@ -144,6 +144,24 @@ fn a_deleted_log_is_reported_after_its_last_match_until_it_is_back() {
 }
 
 #[test]
+fn a_log_that_stays_missing_after_its_rotation_is_reported() {
+    let dir = tempfile::tempdir().unwrap();
+    let source = LogFiles { path: dir.path().join("app.log"), olddir: None };
+    let is_ok = |tail: &mut Tail| tail.read(&source, &fatal_lines()).is_ok();
+    File::create(&source.path).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
+    let (mut tail, mut added_later) = (Tail::default(), Tail::default());
+    assert!(is_ok(&mut tail));
+    fs::rename(&source.path, dir.path().join("app.log.1")).unwrap();
+    assert!(is_ok(&mut tail));
+    *tail.absent_since.as_mut().unwrap() -= MAX_ABSENT_SECONDS + 1;
+    for _ in 0..2 {
+        assert_eq!([is_ok(&mut tail), is_ok(&mut added_later)], [false, false]);
+    }
+    append(&source.path, "fine\n");
+    assert!(is_ok(&mut tail) && is_ok(&mut added_later));
+}
+
+#[test]
 fn the_log_of_another_instance_is_no_rotated_copy() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("app.log");
