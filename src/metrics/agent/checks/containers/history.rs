@@ -23,7 +23,7 @@ pub(in crate::checks) struct History {
     stopped: BTreeSet<String>,
     /// The ids of those that have not run since the first read.
     dormant: BTreeSet<String>,
-    /// The ids of those that ran at the last read.
+    /// The ids of those that ran at the last read, or until the machine began to shut down.
     running: BTreeSet<String>,
     /// The ids of those that ran before the engine restarted, and not since.
     interrupted: BTreeSet<String>,
@@ -76,6 +76,8 @@ pub(super) struct Reading<'a> {
     pub(super) socket_created: Option<i64>,
     /// Shows a restart of an engine whose socket systemd keeps open.
     pub(super) has_stream_ended: bool,
+    /// A stop by the machine's shutdown looks like one on purpose.
+    pub(super) is_shutting_down: bool,
     pub(super) containers: Vec<&'a Inspection>,
     /// Ids and names of those that could not be inspected. They keep their state.
     pub(super) unreadable: Vec<(&'a str, &'a str)>,
@@ -84,6 +86,11 @@ pub(super) struct Reading<'a> {
 }
 
 impl History {
+    /// Whether one of them has ended since the last read.
+    pub(super) fn has_new_exit(&self, containers: &[&Inspection]) -> bool {
+        containers.iter().any(|it| !it.is_running() && self.running.contains(&it.id))
+    }
+
     /// A record with a `unit` has failed if systemd says so, which the caller has to find out.
     pub(super) fn update(&mut self, reading: &Reading<'_>, must_run: &[String]) {
         let Reading { now, containers, unreadable, .. } = reading;
@@ -94,6 +101,9 @@ impl History {
         }
         self.socket_created = reading.socket_created;
         self.running.extend(unreadable.iter().filter_map(|(id, _)| ran.get(*id).cloned()));
+        if reading.is_shutting_down {
+            self.running.extend(ran);
+        }
         for container in containers {
             if container.is_running() {
                 self.running.insert(container.id.clone());
@@ -359,6 +369,22 @@ mod tests {
             read(&mut history, &ended, "stop");
             history.update(&restart, &[]);
             assert!(!history.names["db"].has_failed, "it was stopped before");
+        }
+    }
+
+    #[test]
+    fn a_read_during_the_shutdown_hides_no_service_that_is_not_back() {
+        let ended = container("1", "exited", 0, &json!({}));
+        let reading = || Reading { containers: vec![&ended], ..Reading::default() };
+        for is_shutting_down in [false, true] {
+            let mut history = after_running(&json!({}));
+            for _ in 0..2 {
+                history.update(&Reading { is_shutting_down, ..reading() }, &[]);
+                assert_eq!(history.has_new_exit(&[&ended]), is_shutting_down);
+                assert!(!history.names["db"].has_failed);
+            }
+            history.update(&Reading { socket_created: Some(1), ..reading() }, &[]);
+            assert_eq!(history.names["db"].has_failed, is_shutting_down);
         }
     }
 

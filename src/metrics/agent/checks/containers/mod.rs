@@ -69,13 +69,17 @@ pub(super) async fn read(
     let socket_created = tokio::fs::metadata(&check.socket).await.ok().map(|it| it.mtime());
     let has_stream_ended = event_stream.take_if(|it| it.has_ended()).is_some();
     let events = events::read(&engine, event_stream, history.cursor.unwrap_or(now), now).await;
+    let inspected: Vec<_> = containers.iter().filter_map(|it| it.inspection.as_ref()).collect();
+    let is_shutting_down = history.has_new_exit(&inspected)
+        && systemctl(&["is-system-running"], limit / 4).await.as_deref() == Some("stopping");
     let unreadable = containers.iter().filter(|it| it.is_unreadable && it.inspection.is_none());
     let reading = Reading {
         now,
         is_podman: engine.is_podman,
         socket_created,
         has_stream_ended,
-        containers: containers.iter().filter_map(|it| it.inspection.as_ref()).collect(),
+        is_shutting_down,
+        containers: inspected,
         unreadable: unreadable.map(|it| (it.listing.id.as_str(), it.listing.name())).collect(),
         events,
     };
@@ -116,10 +120,14 @@ async fn read_one(
 
 /// The unit's name is a label, which whoever starts a container chooses.
 pub(crate) async fn unit_state(unit: &str, limit: Duration) -> Option<String> {
+    systemctl(&["is-active", "--", unit], limit).await
+}
+
+async fn systemctl(args: &[&str], limit: Duration) -> Option<String> {
     let path = env::var("PATH").ok()?;
     let run = RunOnce {
         exe: env::split_paths(&path).map(|it| it.join("systemctl")).find(|it| it.is_file())?,
-        args: ["is-active", "--", unit].map(str::to_owned).into(),
+        args: args.iter().copied().map(str::to_owned).collect(),
         env: [("PATH".to_owned(), path)].into(),
         cwd: "/".into(),
         binds: Vec::new(),
