@@ -1,6 +1,6 @@
 //! A Podman service that systemd runs from a Quadlet file. Each start is a new container, and none outlasts its end.
 
-use super::{Inbox, Network, prints, query_returns};
+use super::{Inbox, Network, apply, prints, query_returns};
 use crate::harness::{node::TIMEOUT, wait::eventually};
 use serde_json::Value;
 
@@ -24,15 +24,18 @@ done
 systemctl daemon-reload; systemctl start db cache
 "#;
 
-/// Name, status and summary of each message about a container.
-fn messages(inbox: &Inbox) -> Vec<String> {
+fn alerts(inbox: &Inbox) -> Vec<Value> {
     let bodies: Vec<Value> =
         inbox.all().lines().map(|it| serde_json::from_str(it).unwrap()).collect();
-    let alerts = bodies.iter().filter_map(|it| it["data"]["alerts"].as_array()).flatten();
+    bodies.iter().filter_map(|it| it["data"]["alerts"].as_array()).flatten().cloned().collect()
+}
+
+/// Name, status and summary of each message about a container.
+fn messages(inbox: &Inbox) -> Vec<String> {
     let line = |it: &Value| {
         [&it["status"], &it["annotations"]["summary"]].map(|it| it.as_str().unwrap()).join(": ")
     };
-    alerts.filter(|it| it["labels"]["job"] == "agent_containers").map(line).collect()
+    alerts(inbox).iter().filter(|it| it["labels"]["job"] == "agent_containers").map(line).collect()
 }
 
 async fn receives(inbox: &Inbox, expected: &[String]) {
@@ -100,6 +103,7 @@ systemctl daemon-reload; systemctl stop db cache; systemctl start web nginx
 async fn services_keep_their_series_through_a_deployment_and_a_reboot_and_go_with_their_unit() {
     let network = Network::new();
     let node = &network.cluster(1).await[0];
+    let inbox = Inbox::of(&network, node);
     let mut host = network.machine("app", "10.0.0.4").await;
     host.succeeds(SET_UP);
     host.succeeds(SERVICES);
@@ -120,6 +124,15 @@ async fn services_keep_their_series_through_a_deployment_and_a_reboot_and_go_wit
     host.reboot().await;
     are_read().await;
 
+    node.succeeds(
+        "watchkeep settings set alertmanager.group_wait=1s alertmanager.group_interval=7s",
+    );
+    apply(
+        node,
+        "{kind: rule-group, name: orders, spec: {rules: [{alert: OpenOrders, expr: orders > 0, labels: {severity: critical}}]}}",
+    );
+    inbox.receives("OpenOrders").await;
+
     // The crash comes first, so that its monitor would be the first to go.
     host.succeeds("kill -9 $(podman inspect -f '{{.State.Pid}}' nginx)");
     prints(&host, "systemctl is-active nginx", "failed").await;
@@ -127,4 +140,11 @@ async fn services_keep_their_series_through_a_deployment_and_a_reboot_and_go_wit
     prints(node, "watchkeep get exporter application-app-web || echo no-monitor", "no-monitor")
         .await;
     node.succeeds("watchkeep get exporter nginx-app-nginx");
+    let end = eventually("the alert's end", 2 * TIMEOUT, || async {
+        let is_end =
+            |it: &Value| it["labels"]["alertname"] == "OpenOrders" && it["status"] == "resolved";
+        alerts(&inbox).into_iter().find(is_end).ok_or_else(|| inbox.all())
+    })
+    .await;
+    assert_eq!(end["end_reason"], "removed", "{end}");
 }
