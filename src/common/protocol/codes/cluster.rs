@@ -414,12 +414,12 @@ pub(super) const PAGES: &[Page] = &[
         "WK-3090",
         "A region is missing from a query",
         "The region is lost, too slow, sends too much, or refuses its token. A query over all regions also leaves it out if it lacks Thanos or runs a release before 0.5. Sums are then too low.",
-        "The message says why, and `watchkeep region list` has the details. If the region is slow or sends too much, choose a shorter time or fewer series, or query it alone.",
+        "`watchkeep region list` shows the region's state. If it is slow or sends too much, choose a shorter time or fewer series.",
     )
     .zh(
         "查询结果缺少某个区域",
         "该区域失联、响应太慢、数据过多，或拒绝了令牌。如果它没有 Thanos 或版本低于 0.5，查询全部区域时也不会包含它。此时求和结果会偏低。",
-        "提示中写明了原因，`watchkeep region list` 会显示详情。如果区域响应慢或数据过多，请缩短时间范围、减少序列，或单独查询该区域。",
+        "`watchkeep region list` 会显示区域的状态。如果区域响应慢或数据过多，请缩短时间范围或减少序列。",
     ),
     p(
         "WK-3091",
