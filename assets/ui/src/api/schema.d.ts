@@ -974,6 +974,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/hosts/{name}/retirement": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The monitors, jobs, exporters and secrets of a host, and the batch that removes them with it. Changes nothing. */
+        get: operations["plan_retirement"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/import": {
         parameters: {
             query?: never;
@@ -6182,7 +6199,12 @@ export interface components {
             name: string;
             /** @description Who gets those alerts; empty = nobody. */
             notifies: components["schemas"]["MonitorReceiver"][];
-            /** @description While no alert is set up: the pack whose alerts would report it down, for `POST /api/v1/packs/{pack}/alerts`. */
+            /** @description Critical alerts of its pack that the cluster lacks, such as those of a newer release. */
+            offered_alerts?: string[];
+            /**
+             * @description The pack whose alerts would report it down while none does, or that has `offered_alerts`; for
+             *     `POST /api/v1/packs/{pack}/alerts`.
+             */
             offered_pack?: string | null;
             /** @description The pack for this kind of monitor. */
             pack?: string | null;
@@ -6958,7 +6980,12 @@ export interface components {
                 name: string;
                 /** @description Who gets those alerts; empty = nobody. */
                 notifies: components["schemas"]["MonitorReceiver"][];
-                /** @description While no alert is set up: the pack whose alerts would report it down, for `POST /api/v1/packs/{pack}/alerts`. */
+                /** @description Critical alerts of its pack that the cluster lacks, such as those of a newer release. */
+                offered_alerts?: string[];
+                /**
+                 * @description The pack whose alerts would report it down while none does, or that has `offered_alerts`; for
+                 *     `POST /api/v1/packs/{pack}/alerts`.
+                 */
                 offered_pack?: string | null;
                 /** @description The pack for this kind of monitor. */
                 pack?: string | null;
@@ -7801,6 +7828,24 @@ export interface components {
         ReportDraft: {
             /** @description As an item of `reports` in the settings. */
             report: Record<string, never>;
+        };
+        /** @description What leaves with a host. */
+        Retirement: {
+            /** @description The batch for `POST /api/v1/apply` that removes the host, and the items that are not kept. */
+            documents: Record<string, never>[];
+            /** @description Its objects that the client may change. */
+            items: components["schemas"]["RetirementItem"][];
+        };
+        /** @description An object that belongs to a host. */
+        RetirementItem: {
+            /** @description It is named in `keep`, or such an item needs it. */
+            kept: boolean;
+            kind: string;
+            /** @description The titles of the monitors that end. */
+            monitors: string[];
+            name: string;
+            /** @description It also serves other machines, so it is changed and not deleted. */
+            shared: boolean;
         };
         /** @description The result of a revert, or of its dry run. */
         Reverted: components["schemas"]["Applied"] & {
@@ -10261,6 +10306,8 @@ export interface components {
             title?: string;
             /** @description Name of the project that it belongs to. */
             project: string;
+            /** @description Name of the host that runs it. That host's maintenances and dependencies cover it. */
+            host?: string | null;
             /** @description When it runs: a period such as `1d`, or a cron line such as `30 2 * * *`. */
             schedule: string;
             /** @description Time zone of the cron line, such as `Europe/Berlin`. None = UTC. */
@@ -12648,6 +12695,8 @@ export interface components {
             };
             /** @description Services that run there and could be monitored, but are not. */
             found: components["schemas"]["FoundService"][];
+            /** @description It runs Docker or Podman, which its agent reads only after `watchkeep agent allow-containers`. */
+            containers_need_permission: boolean;
             /** @description Problems that need attention, the worst first. */
             wrong: components["schemas"]["Wrong"][];
         };
@@ -12704,6 +12753,8 @@ export interface components {
             product?: string | null;
             /** @description Which version of it runs. */
             version?: string | null;
+            /** @description The container or Compose service that it runs in. */
+            container?: string | null;
             /**
              * Format: uint16
              * @description Where it listens.
@@ -16609,6 +16660,50 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    plan_retirement: {
+        parameters: {
+            query?: {
+                /** @description Items that stay, with commas between them: `target/shop,job/backup`. */
+                keep?: string;
+            };
+            header?: never;
+            path: {
+                /** @description Name of the host */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description What would be removed */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Retirement"];
+                };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
             503: {

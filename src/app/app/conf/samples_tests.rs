@@ -33,6 +33,10 @@ fn the_samples_in_the_manual_are_accepted() {
     for page in pages {
         for rest in fs::read_to_string(&page).unwrap().split("\n```toml\n").skip(1) {
             let (sample, _) = rest.split_once("\n```").unwrap();
+            // The lines for `Cargo.toml`, which the tests of embedding check.
+            if sample.starts_with("[dependencies]") {
+                continue;
+            }
             let parsed = ConfFile::parse(sample);
             assert!(parsed.is_ok(), "{}: {parsed:?}", page.display());
             n_samples += 1;

@@ -198,7 +198,7 @@ fn an_invalid_form_is_refused_with_all_fields_but_no_values() {
     let secrets = BTreeMap::from([("user".to_owned(), Secret::new("hidden".to_owned()))]);
     let errors = pack.form_values(serde_json::from_value(values).unwrap(), secrets).unwrap_err();
     let fields: Vec<&str> = errors.iter().map(|it| it.field.as_str()).collect();
-    assert_eq!(fields, ["hosts", "user", "password", "colour", "user"]);
+    assert_eq!(fields, ["user", "password", "hosts", "colour", "user"]);
     let text = format!("{errors:?}");
     assert!(!text.contains("open") && !text.contains("hidden") && !text.contains("red"), "{text}");
 }
