@@ -165,7 +165,8 @@ manual:
     `interval` is `1m` for commands, and otherwise `15s`. A log's file name may be a pattern, such as `app-*.log`; links
     are not followed. Each line counts once through restarts of the agent and rotations, also with `copytruncate`,
     `dateext`, `extension`, gzip, xz or zstd; other compressors need `delaycompress`. A log that is deleted warns after
-    three minutes. Lines from before the check's first run do not count. At most 400 files are read.
+    three minutes, and one that has only rotated copies (`nocreate`) after 24 hours.
+    Lines from before the check's first run do not count. At most 400 files are read.
 
     ```toml
     log = "/var/log/app/server.log"
@@ -204,7 +205,7 @@ manual:
     | `log`、`pattern` | 统计与正则表达式匹配的新行。匹配即为严重，最近三行会出现在告警中 | `encoding`（`utf-8`、`gbk` 等）、`hold`（`5m`：保持严重状态的时长，须大于一分钟）、`olddir`（同 logrotate，默认为 `old` 和 `archive`） |
     | `container_log`、`pattern` | 同上，读取容器的输出；填写容器名或 Compose 的 `PROJECT-SERVICE`。删除容器时，尚未读取的行会丢失 | `encoding`、`hold` |
 
-    `interval` 对命令默认为 `1m`，其他为 `15s`。日志的文件名可以是通配模式，例如 `app-*.log`；不会跟随链接。代理重启或日志轮转时，每行只计一次，包括 `copytruncate`、`dateext`、`extension`、gzip、xz 和 zstd；其他压缩程序需要 `delaycompress`。日志被删除三分钟后会发出警告。检查首次运行之前的行不计入。最多读取 400 个文件。
+    `interval` 对命令默认为 `1m`，其他为 `15s`。日志的文件名可以是通配模式，例如 `app-*.log`；不会跟随链接。代理重启或日志轮转时，每行只计一次，包括 `copytruncate`、`dateext`、`extension`、gzip、xz 和 zstd；其他压缩程序需要 `delaycompress`。日志被删除三分钟后会发出警告；只剩轮转副本（`nocreate`）时，24 小时后警告。检查首次运行之前的行不计入。最多读取 400 个文件。
 
     ```toml
     log = "/var/log/app/server.log"
