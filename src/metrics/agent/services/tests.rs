@@ -229,7 +229,7 @@ async fn neither_the_labels_of_an_image_nor_an_equal_name_take_over_a_service() 
 async fn the_file_of_an_earlier_check_allows_no_connections_until_root_agrees() {
     let dir = tempfile::tempdir().unwrap();
     let (file, text) = (dir.path().join("containers.toml"), "containers = '/own.sock'");
-    tokio::fs::write(&file, text).await.unwrap();
+    watchkeep_base::atomic_file::write(&file, text.as_bytes(), 0o644).unwrap();
     assert!(!permission::is_granted(dir.path()));
     permission::grant_in(dir.path(), None).await.unwrap();
     assert!(permission::is_granted(dir.path()));

@@ -35,7 +35,7 @@ impl Tail {
                 matches = add_matches(&engine, &id, &seconds, log, &matches).await?;
             }
             (self.matches, self.read_until) = (matches, Some(until));
-            Ok(())
+            Ok::<_, String>(())
         };
         let result = read.await.map_err(|reason| format!("the log of {name}: {reason}"));
         self.matches.outcome(log, result)
