@@ -7844,6 +7844,8 @@ export interface components {
             /** @description The titles of the monitors that end. */
             monitors: string[];
             name: string;
+            /** @description The projects of these monitors. */
+            projects: string[];
             /** @description It also serves other machines, so it is changed and not deleted. */
             shared: boolean;
         };
