@@ -1,5 +1,5 @@
 /** Removes a machine, and those of its monitors, jobs, exporters and secrets that stay checked. */
-import { Button, Checkbox, Group, Stack } from "@mantine/core";
+import { Button, Checkbox, Group, Stack, Text } from "@mantine/core";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -7,9 +7,12 @@ import type { Change } from "../../api/changes";
 import { get } from "../../api/http";
 import type { Schemas } from "../../api/types";
 import { ApplyDialog } from "../../parts/ApplyDialog";
+import { CopyButton } from "../../parts/Copy";
 import { Dialog } from "../../parts/Dialog";
 import { useKindWords } from "../../parts/kindWords";
 import { ProblemBox } from "../../parts/Problem";
+
+const UNINSTALL = "watchkeep agent uninstall";
 
 interface Retirement {
   items: Schemas["RetirementItem"][];
@@ -50,23 +53,29 @@ export function RetireHost({ host, name, onConfirm, close, done }: RetireHostPro
   return (
     <Dialog opened title={title} close={close}>
       <Stack gap="sm" style={{ overflowWrap: "anywhere" }}>
-        <p>{t("monitors.remove_words.host", { source: name })}</p>
-        {data?.items.length ? <p>{t("monitors.retire_items")}</p> : null}
+        <Text size="sm">{t("monitors.remove_words.host", { source: name })}</Text>
+        {data?.items.length ? <Text size="sm">{t("monitors.retire_items")}</Text> : null}
         {data?.items.map((item) => {
           const key = `${item.kind}/${item.name}`;
           const isChosen = !keep.includes(key);
           const monitors = item.monitors.join(", ");
+          const label = monitors ? (item.shared ? item.name : monitors) : called(item.kind, item.name);
           return (
             <Checkbox
               key={key}
-              label={[called(item.kind, item.name), ...item.projects].join(" · ")}
-              description={item.shared ? t("monitors.retire_shared", { monitors }) : monitors}
+              label={[label, ...item.projects].join(" · ")}
+              description={item.shared ? t("monitors.retire_shared", { monitors }) : undefined}
               checked={isChosen && !item.kept}
               disabled={isChosen && item.kept && !isPlaceholderData}
               onChange={() => setKeep(isChosen ? [...keep, key] : keep.filter((it) => it !== key))}
             />
           );
         })}
+        <Text size="sm">{t("monitors.retire_agent")}</Text>
+        <Group gap="xs">
+          <code>{UNINSTALL}</code>
+          <CopyButton value={UNINSTALL} />
+        </Group>
         {error ? <ProblemBox error={error} title={t("review.failed")} /> : null}
         <Group justify="flex-end">
           <Button variant="default" onClick={close}>
