@@ -46,6 +46,11 @@ export function DiscoveredServices({ host, project, found, needsPermission }: Fo
             <CopyButton value={ALLOW} />
           </li>
         ) : null}
+        {offers.length > 0 ? (
+          <li>
+            <strong>{t("hosts.found", { host })}</strong>
+          </li>
+        ) : null}
         {offers.map((offer) => (
           <OfferLine key={keyOf(offer)} host={host} offer={offer} />
         ))}
@@ -79,7 +84,7 @@ function OfferLine({ host, offer }: { host: string; offer: Offer }) {
   const hasPort = port !== 0 && !container;
   return (
     <li>
-      <span>{hasPort ? t("hosts.found", { ...words, port }) : t("hosts.found_without_port", words)}</span>
+      <span>{hasPort ? t("hosts.service_port", { ...words, port }) : words.service}</span>
       {may ? (
         <ButtonLink
           to="/packs/$name"
