@@ -36,6 +36,8 @@ describe("what is drawn of an address", () => {
       "shop_http_duration_seconds_sum",
       "shop_stock_items",
       "up",
+      "watchkeep_check_state",
+      "watchkeep_check_up",
     ];
     expect(titles(shop)).toEqual([
       "shop_http_requests_total",
