@@ -24,7 +24,7 @@ it("a weekly maintenance takes two clicks, in the browser's zone and the project
   renderAt("/", () => <MaintenanceDialog monitors={monitors} onClose={onClose} />);
   fireEvent.click(await screen.findByLabelText("Weekly"));
   await screen.findByText(/Jan 5/);
-  screen.getByText("It also covers 1 exporter or check of these machines.");
+  screen.getByText("It also covers 1 monitor on these machines.");
   screen.getByText("It also covers 4 monitors that depend on them.");
   fireEvent.click(screen.getByRole("button", { name: "Schedule" }));
   await waitFor(() => expect(onClose).toHaveBeenCalled());
