@@ -38,7 +38,9 @@ export function MonitorAll({ host, project, offers, close }: MonitorAllProps) {
   const [busy, setBusy] = useState(false);
   const [entries, setEntries] = useState(() =>
     offers.map((offer): Entry => {
-      const fill = fillOf({ ...offer.values, ...(project ? { project } : {}) });
+      // An exporter without a project of its own follows its host. A target needs one.
+      const followsHost = offer.pack.fields.some(({ type, optional }) => type === "project" && optional);
+      const fill = fillOf({ ...offer.values, ...(project && !followsHost ? { project } : {}) });
       return { offer, draft: draftOf(offer.pack, { host, fill }), isChosen: true };
     }),
   );
