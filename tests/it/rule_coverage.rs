@@ -42,6 +42,18 @@ async fn monitors_bring_their_alerts_no_project_can_break_them_and_a_failing_rul
     assert_eq!(down_alerts().await, json!([]), "deleted rules stay deleted");
     site.cli(&["monitor", "endpoint", "--add-alerts"]).unwrap();
     assert_eq!(down_alerts().await, json!(["EndpointDown"]));
+    endpoint_is_added_and_removed(&site);
+}
+
+fn endpoint_is_added_and_removed(site: &Site) {
+    let bare = site.nodes[0].config.run(&["monitor", "endpoint"]);
+    assert!(String::from_utf8_lossy(&bare.stderr).contains("needs an address"), "{bare:?}");
+    let listener = std::net::TcpListener::bind((SERVER, 0)).unwrap();
+    let address = listener.local_addr().unwrap().to_string();
+    site.cli(&["monitor", "endpoint", &address, "--name", "till"]).unwrap();
+    site.cli(&["monitor", "endpoint", "--remove", "till", "--dry-run"]).unwrap();
+    site.cli(&["monitor", "endpoint", "--remove", "till"]).unwrap();
+    assert!(site.cli(&["monitor", "endpoint", "--remove", "till"]).is_err());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -55,7 +55,7 @@ pub(super) struct MonitorArgs {
     host: Vec<String>,
     #[command(flatten)]
     nodes: central::CentralArgs,
-    /// Project that it belongs to [default: the only one, or `default`]
+    /// Its project [default: that of the host it runs on, the only one, or `default`]
     #[arg(long, requires = "pack")]
     project: Option<String>,
     /// Another field of its form, except passwords
@@ -113,6 +113,11 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     let pack = find(&packs, name)?;
     let services = format!("{PACKS}/{}/services", encode_segment(name));
     if let Some(service) = &args.remove {
+        if name == "endpoint"
+            && let Some(target) = endpoint::find(&client, service)?
+        {
+            return endpoint::remove(common, args, &client, &target);
+        }
         return remove_service(
             common,
             args,
@@ -140,7 +145,7 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
             false => edit::change(common, args, &client, pack, &path),
         };
     }
-    if name == "endpoint" && !args.addresses.is_empty() {
+    if name == "endpoint" {
         return endpoint::add(common, args, &client);
     }
     if name == "windows" && is_bare {
@@ -149,7 +154,11 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     if pack["needs_name"] == true && args.name.is_none() {
         return Err(Stop::Usage(format!("give the {name} a name with --name")));
     }
-    let values = values(pack, args)?;
+    let mut values = values(pack, args)?;
+    if name == "job" {
+        // The server decides about a host that is unknown, or hidden from this account.
+        inherit_project(&mut values, |path| client::run(client.get(path, &[])).unwrap_or_default());
+    }
     require(pack, &values)?;
     central::require_place(pack, &values)?;
     let secrets = secrets(pack, args)?;
@@ -188,6 +197,15 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
         }
     }
     Ok(Exit::Done)
+}
+
+/// A job that names no project gets its host's.
+fn inherit_project(values: &mut Map<String, Value>, get: impl FnOnce(&str) -> Value) {
+    let Some(host) = values.get("host").and_then(Value::as_str) else { return };
+    let host = get(&format!("/api/v1/hosts/{}", encode_segment(host)));
+    if let Some(project) = host["labels"]["project"].as_str() {
+        values.entry("project").or_insert_with(|| project.into());
+    }
 }
 
 fn warn_of_missing_program(pack: &Value) {
@@ -487,6 +505,20 @@ mod tests {
         assert_eq!(refused(values(http, &args)), "http does not take --host");
         assert_eq!(refused(find(&packs, "x")), "`x` is not one of mysqld, http");
         assert!(list(&packs).contains("a, b"));
+    }
+
+    #[test]
+    fn a_job_defaults_to_the_project_of_its_host() {
+        let hosts = json!({"/api/v1/hosts/app": {"labels": {"project": "shop"}}});
+        for (mut form, expected) in [
+            (json!({"host": "app"}), Some("shop")),
+            (json!({"host": "app", "project": "bank"}), Some("bank")),
+            (json!({"host": "hidden"}), None),
+            (json!({}), None),
+        ] {
+            inherit_project(form.as_object_mut().unwrap(), |path| hosts[path].clone());
+            assert_eq!(form["project"].as_str(), expected);
+        }
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! `watchkeep monitor endpoint ADDRESS`: declares a target, and its scrape job and project where they are missing.
 
-use super::MonitorArgs;
+use super::{MonitorArgs, service_id};
 use crate::{
     Common, apply,
     client::{self, Client},
@@ -38,14 +38,47 @@ pub(super) fn add(common: &Common, args: &MonitorArgs, client: &Client) -> Outco
     }
     target["spec"]["project"] = json!(project);
     documents.push(target);
+    let done =
+        format!("now monitoring {name}; `watchkeep monitor endpoint --remove {name}` ends that");
+    submit(common, args, client, &documents, &done)
+}
+
+/// The id of the endpoint with this id or title. Endpoints are plain targets, which the pack does not list.
+pub(super) fn find(client: &Client, name: &str) -> Result<Option<String>, Stop> {
+    find_in(&client::run(client.all("/api/v1/targets", &[]))?, name)
+}
+
+fn find_in(targets: &Value, name: &str) -> Result<Option<String>, Stop> {
+    let all = targets["items"].as_array().into_iter().flatten();
+    let endpoints: Vec<Value> = all
+        .filter(|it| it["spec"]["job"] == JOB)
+        .map(|it| json!({"name": it["name"], "title": it["spec"]["title"]}))
+        .collect();
+    let pack = json!({ "services": endpoints });
+    let id = service_id(&pack, name)?;
+    Ok(endpoints.iter().any(|it| it["name"] == id).then(|| id.to_owned()))
+}
+
+pub(super) fn remove(common: &Common, args: &MonitorArgs, client: &Client, id: &str) -> Outcome {
+    let document = json!({"kind": "target", "name": id, "delete": true});
+    submit(common, args, client, &[document], "it is no longer monitored")
+}
+
+fn submit(
+    common: &Common,
+    args: &MonitorArgs,
+    client: &Client,
+    documents: &[Value],
+    done: &str,
+) -> Outcome {
     let fill =
-        |request: RequestBuilder| request.query(&[("dry_run", args.dry_run)]).json(&documents);
+        |request: RequestBuilder| request.query(&[("dry_run", args.dry_run)]).json(documents);
     let response: Value = client::run(async {
         Ok(client.send(Method::POST, "/api/v1/apply", fill).await?.json().await?)
     })?;
     apply::print(common, &response, args.dry_run)?;
     if !args.dry_run {
-        output::note(&format!("now monitoring {name}; `watchkeep delete target {name}` ends that"));
+        output::note(done);
     }
     Ok(if response["errors"][0].is_null() { Exit::Done } else { Exit::Problems })
 }
@@ -60,7 +93,9 @@ fn names(client: &Client, plural: &str) -> Result<Vec<String>, Stop> {
 fn target(addresses: &[String], name: Option<&str>) -> Result<Value, String> {
     let parsed: Vec<(String, Value)> =
         addresses.iter().map(|it| parse(it)).collect::<Result<_, _>>()?;
-    let (first, labels) = parsed.first().ok_or("an address is missing")?;
+    let (first, labels) = parsed
+        .first()
+        .ok_or("endpoint needs an address, such as app:8080; --add-alerts adds only its alerts")?;
     if parsed.iter().any(|(_, other)| other != labels) {
         return Err("the addresses must have the same scheme and path".to_owned());
     }
@@ -106,6 +141,16 @@ fn parse(address: &str) -> Result<(String, Value), String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_an_endpoint_is_found_by_its_id_or_title() {
+        let endpoint = target(&["a:80".into()], Some("My shop")).unwrap();
+        let targets = json!({"items": [endpoint, {"name": "web", "spec": {"job": "java"}}]});
+        for name in ["endpoint-a-80", "My shop"] {
+            assert!(matches!(find_in(&targets, name), Ok(Some(id)) if id == "endpoint-a-80"));
+        }
+        assert!(matches!(find_in(&targets, "web"), Ok(None)));
+    }
 
     #[test]
     fn an_address_or_url_becomes_a_target() {
