@@ -13,7 +13,7 @@ use super::{
     programs::{self, Instances, Programs},
     reporter::{Addresses, Reporter, Sources},
     requests,
-    services::{Relays, Services},
+    services::{Relays, Services, reconnect_exporters},
 };
 use anyhow::{Context as _, anyhow, bail};
 use poll::PlanResponse;
@@ -197,6 +197,8 @@ impl Agent {
             // The next plan fetches a program that is missing.
             tracing::warn!(error = format!("{error:#}"), "the stored plan is not followed");
         }
+        let ports = self.own_ports();
+        reconnect_exporters(&self.stored.plan, &ports).await;
         let mut session = self.begin(shutdown).await?;
         loop {
             let done = self.sync(&mut session).await;

@@ -11,7 +11,7 @@ mod relay;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use relay::Relays;
+pub(crate) use relay::{Relays, reconnect_exporters};
 
 use crate::{
     checks::{

@@ -2,8 +2,10 @@
 //! Exporters put their server's address into labels, so a changing one would start new series.
 
 use super::Services;
-use crate::{exporter, plan::Plan};
+use crate::{exporter, plan::Plan, programs};
 use anyhow::Context as _;
+use futures_util::future::join_all;
+use reqwest::redirect::Policy;
 use std::{collections::BTreeMap, io, time::Duration};
 use tokio::{
     io::copy_bidirectional,
@@ -11,9 +13,12 @@ use tokio::{
     task::{AbortHandle, JoinSet},
     time::{sleep, timeout},
 };
+use watchkeep_base::http_client;
 use watchkeep_model::host::ContainerAddress;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
+/// The scrape port waits for it.
+const RECONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 const MAX_CONNECTIONS: usize = 64;
 
 /// By the container's address, which is also the name of its port among the exporters'.
@@ -80,6 +85,24 @@ impl Relays {
         }
         Ok(plan)
     }
+}
+
+/// Scrapes each relayed exporter and discards the result. Its connection ended with the previous agent, which
+/// `postgres_exporter` notices only by reporting its server as down once.
+pub(crate) async fn reconnect_exporters(plan: &Plan, ports: &BTreeMap<String, u16>) {
+    let builder = http_client::local_builder().no_proxy().redirect(Policy::none());
+    let Ok(client) = builder.timeout(RECONNECT_TIMEOUT).build() else { return };
+    let targets = programs::table(plan, ports).exporters;
+    let mut scrapes = Vec::new();
+    for (name, assignment) in plan.declared.iter().flatten() {
+        if assignment.container_address().is_some()
+            && let Some(target) = targets.get(name)
+            && (target.prefix.is_empty() || target.prefix.starts_with('/'))
+        {
+            scrapes.push(client.get(target.to_string()).send());
+        }
+    }
+    join_all(scrapes).await;
 }
 
 /// Exporters outlive the agent. While it is away, any user could listen at a higher port and receive their passwords.

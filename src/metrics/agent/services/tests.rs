@@ -169,6 +169,25 @@ async fn an_exporter_keeps_its_address_through_a_deployment_and_never_reaches_a_
 }
 
 #[tokio::test]
+async fn only_relayed_exporters_are_scraped_to_reconnect() {
+    let plan = plan(&[("relayed", "shop-db.container:5432"), ("direct", "127.0.0.1:5432")]);
+    let (scraped, mut ports) = (watch::Sender::new(Vec::<&str>::new()), BTreeMap::new());
+    for name in ["relayed", "direct"] {
+        let scraped = scraped.clone();
+        let record = move || {
+            scraped.send_modify(|it| it.push(name));
+            std::future::ready("pg_up 0")
+        };
+        let routes = Router::new().route("/metrics", get(record));
+        let listener = TcpListener::bind(exporter::address(0)).await.unwrap();
+        ports.insert(name.to_owned(), listener.local_addr().unwrap().port());
+        tokio::spawn(async move { axum::serve(listener, routes).await });
+    }
+    reconnect_exporters(&plan, &ports).await;
+    assert_eq!(*scraped.borrow(), ["relayed"]);
+}
+
+#[tokio::test]
 async fn only_a_container_that_was_there_and_stays_removed_orphans_its_exporter() {
     let (host, start) = (Host::new(), Instant::now());
     host.services.follow(&plan(&[("web", "shop-web.container:80"), ("typo", "wbe.container:80")]));
