@@ -146,5 +146,5 @@ async fn services_keep_their_series_through_a_deployment_and_a_reboot_and_go_wit
         alerts(&inbox).into_iter().find(is_end).ok_or_else(|| inbox.all())
     })
     .await;
-    assert_eq!(end["end_reason"], "removed", "{end}");
+    assert_eq!(end["endReason"], "removed", "{end}");
 }
