@@ -47,6 +47,7 @@ async fn monitors_bring_their_alerts_no_project_can_break_them_and_a_failing_rul
 
 fn endpoint_is_added_and_removed(site: &Site) {
     let bare = site.nodes[0].config.run(&["monitor", "endpoint"]);
+    assert!(bare.status.success(), "{bare:?}");
     assert!(String::from_utf8_lossy(&bare.stderr).contains("needs an address"), "{bare:?}");
     let listener = std::net::TcpListener::bind((SERVER, 0)).unwrap();
     let address = listener.local_addr().unwrap().to_string();

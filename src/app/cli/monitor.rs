@@ -145,7 +145,7 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
             false => edit::change(common, args, &client, pack, &path),
         };
     }
-    if name == "endpoint" {
+    if name == "endpoint" && !args.addresses.is_empty() {
         return endpoint::add(common, args, &client);
     }
     if name == "windows" && is_bare {
@@ -183,7 +183,10 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     }
     let service = response["service"].as_str().unwrap_or_default();
     default_address(pack, &values).iter().for_each(|line| output::note(line));
-    output::note(&format!("now monitoring {}", args.name.as_deref().unwrap_or(service)));
+    output::note(&match name == "endpoint" {
+        true => "only the alerts were added: a monitor needs an address, such as app:8080".into(),
+        false => format!("now monitoring {}", args.name.as_deref().unwrap_or(service)),
+    });
     if name == "job" {
         output::note(&format!("`watchkeep job {service}` shows the address that it has to call"));
     } else if name == "push" {

@@ -93,9 +93,7 @@ fn names(client: &Client, plural: &str) -> Result<Vec<String>, Stop> {
 fn target(addresses: &[String], name: Option<&str>) -> Result<Value, String> {
     let parsed: Vec<(String, Value)> =
         addresses.iter().map(|it| parse(it)).collect::<Result<_, _>>()?;
-    let (first, labels) = parsed
-        .first()
-        .ok_or("endpoint needs an address, such as app:8080; --add-alerts adds only its alerts")?;
+    let (first, labels) = parsed.first().ok_or("an address is missing")?;
     if parsed.iter().any(|(_, other)| other != labels) {
         return Err("the addresses must have the same scheme and path".to_owned());
     }
