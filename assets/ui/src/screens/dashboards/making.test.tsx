@@ -81,6 +81,7 @@ function respond(method: string, url: URL, init: RequestInit): [number, unknown]
     if (url.searchParams.get("dry_run") === null) stored.set("sites", { revision: "1", spec });
     return [200, { plan: "p", index: "1", warnings: [], files: [{ ...file, objects: [object] }] }];
   }
+  if (url.pathname.endsWith("/query-regions")) return [200, { own: "centre", regions: [] }];
   if (url.pathname.endsWith("/query"))
     return [200, { data: { resultType: "vector", result: [{ metric: {}, value: [1, "7"] }] } }];
   return [200, { items: [], total: 0, facets: {}, data: [] }];
