@@ -16,7 +16,7 @@ test("from the menu to a topic, by a link to a heading, and by search", async ({
   await expect(page.getByRole("heading", { name: "Install", level: 1 })).toBeFocused();
   await expect(page.getByText("watchkeep bundle keygen --out release.key")).toBeVisible();
 
-  await page.getByRole("article").getByRole("link", { name: "Ports" }).click();
+  await page.getByRole("article").getByRole("link", { name: "Ports", exact: true }).click();
   await expect(page).toHaveURL(/\/help\?page=cluster#ports$/);
   await expect(page.getByRole("heading", { name: "Ports", level: 2 })).toBeInViewport();
 
