@@ -37,7 +37,12 @@ async fn a_copy_is_refused_and_a_node_that_moves_or_is_rolled_back_is_not() {
         "systemctl stop watchkeep; ip route add unreachable 10.0.0.3; rm /var/lib/watchkeep/copy.json; systemctl start watchkeep",
     );
     prints(&copy, "watchkeep status", "a copy of a node that is alive").await;
-    assert_eq!(programs_of(&copy), BTreeSet::new());
+    // The node gives its reason first, and then stops its programs.
+    eventually("the copy's programs to stop", TIMEOUT, || async {
+        let left = programs_of(&copy);
+        if left == BTreeSet::new() { Ok(()) } else { Err(format!("{left:?}")) }
+    })
+    .await;
     nodes[2].succeeds("systemctl stop watchkeep");
     fails_with(&copy, "systemctl restart watchkeep", "journalctl");
     copy.succeeds("systemctl stop watchkeep");
