@@ -26,6 +26,12 @@ use std::{
 const TARGET: &str = "127.0.10.9:9";
 const DAY_S: u64 = 24 * 60 * 60;
 const STEP_S: u64 = 600;
+/// Machines of the job `web` that are not scraped any more. There is no project `closed`.
+const RETIRED: [&str; 3] = [
+    r#"instance="of-bank",project="bank""#,
+    r#"instance="staging",project="shop",environment="staging""#,
+    r#"instance="of-closed",project="closed""#,
+];
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
@@ -54,7 +60,8 @@ async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
 
     let (code, plan) = import(node, &old, &["--dry-run"]);
     assert_eq!((code, count(&plan, "too-old")), (3, 1), "{plan}");
-    assert_eq!(plan["series"], json!({"": 1, "bank": 1, "shop": 2}), "{plan}");
+    assert_eq!(plan["series"], json!({"": 1, "bank": 2, "closed": 1, "shop": 3}), "{plan}");
+    assert!(plan["notes"].to_string().contains("closed"), "{plan}");
     assert!(plan["notes"][0].as_str().unwrap().contains("prometheus.retention_time=91d"), "{plan}");
     let n_blocks = count(&plan, "import");
     assert!(n_blocks > 2, "{plan}");
@@ -77,7 +84,9 @@ async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
             let series = query_replica(&site, n, r#"orders_total{project="shop"}[8d]"#).await?;
             let labels = json!({"__name__": "orders_total", "job": "web", "instance": TARGET,
                 "project": "shop", "environment": "live"});
-            let up = query_replica(&site, n, r#"up{job="web"}[8d]"#).await?;
+            let up =
+                query_replica(&site, n, &format!(r#"up{{job="web",instance="{TARGET}"}}[8d]"#))
+                    .await?;
             let is_continued = up.as_array().is_some_and(|all| all.len() == 1)
                 && up[0]["values"].as_array().is_some_and(|values| values.len() > expected.len());
             let is_same = series == json!([{"metric": labels, "values": expected}]);
@@ -90,20 +99,30 @@ async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
         .await;
     }
 
-    let bank = site.with_token(&site.project_token("bank", "viewer").await);
-    let path = format!("/prometheus/api/v1/query?query=orders_total&time={start}");
-    let response = eventually("the bank's query", TIMEOUT, || bank.get(&path)).await;
-    let jobs: Vec<&Value> = response["data"]["result"]
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|it| &it["metric"]["job"])
-        .collect();
-    assert_eq!(jobs, ["db"], "{response}");
+    let bank = [format!("db {TARGET} live"), "web of-bank live".to_owned()];
+    assert_eq!(visible_targets(&site, "bank", start).await, bank);
+    let shop = [format!("web {TARGET} live"), "web staging staging".to_owned()];
+    assert_eq!(visible_targets(&site, "shop", start).await, shop);
 
     let storage = site.get("/api/v1/storage").await.unwrap();
     let local = storage["local_only"].as_array().unwrap();
     assert!(local.len() == 2 && local.iter().all(|it| it["size"].as_u64() > Some(0)), "{storage}");
+}
+
+/// Job, instance and environment of the series that a project's viewer sees at a time.
+async fn visible_targets(site: &Site, project: &str, time: u64) -> Vec<String> {
+    let viewer = site.with_token(&site.project_token(project, "viewer").await);
+    let path = format!("/prometheus/api/v1/query?query=orders_total%20or%20up&time={time}");
+    let response = eventually("the viewer's query", TIMEOUT, || viewer.get(&path)).await;
+    let text = |it: &Value| {
+        ["job", "instance", "environment"]
+            .map(|name| it["metric"][name].as_str().unwrap())
+            .join(" ")
+    };
+    let mut targets: Vec<_> =
+        response["data"]["result"].as_array().unwrap().iter().map(text).collect();
+    targets.sort();
+    targets
 }
 
 /// Runs `storage import` on a node; returns the exit code and the plan.
@@ -126,6 +145,9 @@ fn backfill(data: &Path, times: impl Iterator<Item = u64>) {
     let mut text = String::new();
     for at in times {
         writeln!(text, "up{{job=\"web\",instance=\"{TARGET}\"}} 1 {at}").unwrap();
+        for labels in RETIRED {
+            writeln!(text, "up{{job=\"web\",{labels}}} 1 {at}").unwrap();
+        }
         for job in ["web", "db", "retired"] {
             writeln!(
                 text,
