@@ -157,6 +157,11 @@ pub const LATER: &[Later] = &[
     Later { since: 7, kind: Kind::Receiver, path: "contacts" },
     Later { since: 7, kind: Kind::Receiver, path: "teams" },
     Later { since: 7, kind: Kind::Channel, path: "(type=wechat)/contacts" },
+    Later { since: 7, kind: Kind::Channel, path: "(type=slack)/channel" },
+    Later { since: 7, kind: Kind::Channel, path: "(type=telegram)/silent" },
+    Later { since: 7, kind: Kind::Channel, path: "(type=pagerduty)/severity" },
+    Later { since: 7, kind: Kind::Channel, path: "(type=pagerduty)/severity_label" },
+    Later { since: 7, kind: Kind::Source, path: "imported" },
 ];
 
 impl fmt::Display for Later {

@@ -59,7 +59,7 @@ pub use settings::{
     OutgoingSettings, PrometheusSettings, SafetySettings, Settings, VirtualIp,
 };
 pub use sign_in::{GroupGrant, LdapSettings, OidcSettings, SignInSettings};
-pub use source::{RecordType, Source, SourceType};
+pub use source::{ImportedDiscovery, RecordType, Source, SourceType};
 pub use storage::{
     DirectoryPlace, S3Encryption, S3Place, SitePlace, StoragePlace, StorageRetention,
     StorageSettings,

@@ -3,6 +3,7 @@
 use super::{BasicLogin, is_yes, yes};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// Spec of a `source`: an external system that is polled for targets, which become `target` objects.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -64,6 +65,25 @@ pub struct Source {
     /// a user confirms it.
     #[serde(default = "max_removed_default", skip_serializing_if = "is_max_removed_default")]
     pub max_removed: u8,
+    /// Set by the import of a `prometheus.yml`: targets get the addresses and labels that they had in that Prometheus.
+    /// Needs `project` and `job`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub imported: Option<ImportedDiscovery>,
+}
+
+/// Part of [`Source`].
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ImportedDiscovery {
+    /// The machine that `localhost` means in the list.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub old_host: Option<String>,
+    /// An address without a port gets that of its scheme, as in Prometheus 2.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub default_ports: bool,
+    /// New names for labels of the list that the project sets too: `project: target_project`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub renamed: BTreeMap<String, String>,
 }
 
 /// Part of [`Source`].

@@ -8,6 +8,9 @@ settings! {
         /// Name of the secret that holds the webhook's address, whole as Slack shows it. Empty for a bot.
         #[serde(default, skip_serializing_if = "String::is_empty")]
         pub address_secret: String,
+        /// Where the webhook posts instead of its own channel: `#db` or `@ann`. Webhooks of Slack apps ignore it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub channel: Option<String>,
         /// Name of the secret that holds the token of a bot (`xoxb-…`), instead of an address. A bot's messages are
         /// updated to show who has acknowledged the alert.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -61,6 +64,9 @@ impl Slack {
             }
             (Some(_), _) if !is_id(&self.chat) => {
                 faults.push(("chat".to_owned(), "must be the ID of a channel, such as C012AB3CD"));
+            }
+            (Some(_), _) if self.channel.is_some() => {
+                faults.push(("channel".to_owned(), "is for a webhook; a bot posts to `chat`"));
             }
             _ => {}
         }

@@ -13,6 +13,9 @@ settings! {
         /// Number of a topic, in groups that have them.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub thread: Option<u32>,
+        /// Messages arrive without a sound.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        pub silent: bool,
         /// Who is mentioned when something fires: user names without `@`.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub mention: Vec<String>,
