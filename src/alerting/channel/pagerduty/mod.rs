@@ -86,6 +86,7 @@ impl Dialect for Pagerduty {
                 title = format!("{title}: {text}");
             }
             body["payload"] = payload(alert, &title, &cluster, options.short);
+            body["payload"]["severity"] = severity(self, alert).into();
             let links = links::of(alert, Language::En);
             if let Some(page) = links.iter().find(|link| link.target == LinkTarget::Page) {
                 body["client_url"] = page.url.as_str().into();
@@ -152,18 +153,23 @@ impl Dialect for Pagerduty {
     }
 }
 
-fn payload(alert: &AlertView, title: &str, cluster: &str, short: bool) -> Value {
-    let severity = match Severity::of(&alert.labels) {
+fn severity<'a>(service: &'a Pagerduty, alert: &AlertView) -> &'a str {
+    let label = service.severity_label.as_ref().and_then(|name| alert.labels.get(name));
+    let of_label = label.and_then(|value| {
+        Pagerduty::SEVERITIES.into_iter().find(|it| it.eq_ignore_ascii_case(value))
+    });
+    of_label.or(service.severity.as_deref()).unwrap_or_else(|| match Severity::of(&alert.labels) {
         Severity::Critical => "critical",
         Severity::Warning => "warning",
         Severity::Info => "info",
-    };
+    })
+}
 
+fn payload(alert: &AlertView, title: &str, cluster: &str, short: bool) -> Value {
     let source = alert.labels.get("instance").map_or(cluster, String::as_str);
     let mut payload = json!({
         "summary": FORMAT.cut(title, MAX_SUMMARY),
         "source": FORMAT.cut(source, 255),
-        "severity": severity,
         "timestamp": alert.starts_at,
     });
     if !short {

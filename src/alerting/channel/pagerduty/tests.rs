@@ -79,3 +79,23 @@ async fn a_test_and_a_notice_leave_no_open_incident_but_a_critical_message_does(
     let actions: Vec<_> = service.shown().iter().map(|it| it["event_action"].clone()).collect();
     assert_eq!(actions, ["trigger", "resolve", "trigger", "resolve", "trigger"]);
 }
+
+#[tokio::test]
+async fn the_severity_is_that_of_the_label_then_the_channel_then_the_alert() {
+    let service = pagerduty::start().await;
+    for (severity, label, of_alert, expected) in [
+        (Some("critical"), None, "warning", "critical"),
+        (Some("critical"), Some("severity"), "Error", "error"),
+        (Some("info"), Some("urgency"), "critical", "info"),
+        (None, Some("severity"), "page", "critical"),
+    ] {
+        let spec = json!({"type": "pagerduty", "url": service.url(""), "token_secret": "key",
+            "severity": severity, "severity_label": label});
+        let open = open_channel(spec, service.addr, &[("key", KEY)]);
+        assert_eq!(
+            open.send(&message(vec![alert("DiskFull", of_alert)])).await.class,
+            Class::Accepted
+        );
+        assert_eq!(service.shown().pop().unwrap()["payload"]["severity"], expected);
+    }
+}

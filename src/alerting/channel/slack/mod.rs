@@ -77,7 +77,10 @@ impl Dialect for Slack {
             return bot_call(self, "chat.postMessage", message, options, secrets);
         }
         let url = secrets.address(&self.address_secret)?;
-        let body = render(self, message, options, is_slack(&url));
+        let mut body = render(self, message, options, is_slack(&url));
+        if let Some(channel) = &self.channel {
+            body["channel"] = channel.as_str().into();
+        }
         Ok(Call::new(url, body))
     }
 

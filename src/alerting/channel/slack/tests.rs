@@ -117,3 +117,14 @@ async fn a_picture_goes_into_the_thread_of_a_bots_message() {
     assert_eq!((shown.len(), service.n_calls()), (2, 4), "{shown:?}");
     assert!(shown[0]["text"].is_string() && shown[1]["thread_ts"].is_string(), "{shown:?}");
 }
+
+#[tokio::test]
+async fn a_webhook_names_a_channel_only_if_one_is_set() {
+    let webhook = slack::start().await;
+    for room in [Some(json!("#db")), None] {
+        let spec = json!({"type": "slack", "address_secret": "address", "channel": room});
+        let open = open_channel(spec, webhook.addr, &[("address", &slack::address(&webhook))]);
+        assert_eq!(open.send(&long(1)).await.class, Class::Delivered);
+        assert_eq!(webhook.shown().pop().unwrap().get("channel"), room.as_ref());
+    }
+}

@@ -161,6 +161,9 @@ impl Dialect for Telegram {
         if let Some(thread) = self.thread {
             body["message_thread_id"] = thread.into();
         }
+        if self.silent {
+            body["disable_notification"] = true.into();
+        }
         let picture = photo.map(|png| ("photo", png.clone()));
         Ok(Call { picture, ..Call::new(method_url(self, method, secrets)?, body) })
     }

@@ -128,3 +128,13 @@ async fn messages_and_captions_are_edited_in_place() {
     }
     assert_eq!(bot.n_calls(), 4);
 }
+
+#[tokio::test]
+async fn only_a_silent_channel_disables_the_sound() {
+    let bot = telegram::start().await;
+    for (silent, expected) in [(true, json!(true)), (false, Value::Null)] {
+        let open = channel(&bot, json!({"silent": silent}));
+        assert_eq!(open.send(&long(1)).await.class, Class::Delivered);
+        assert_eq!(bot.shown().pop().unwrap()["disable_notification"], expected);
+    }
+}

@@ -35,7 +35,7 @@ const JOB_FIELDS: [&str; 8] = [
 ];
 
 /// Fields of a channel that do not affect its destination. Each secret is bound separately.
-const CHANNEL_FIELDS: [&str; 36] = [
+const CHANNEL_FIELDS: [&str; 39] = [
     "title",
     "project",
     "send_resolved",
@@ -45,6 +45,9 @@ const CHANNEL_FIELDS: [&str; 36] = [
     "location",
     "keyword",
     "mention",
+    "silent",
+    "severity",
+    "severity_label",
     "from",
     "to",
     "contacts",

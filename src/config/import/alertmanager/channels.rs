@@ -82,12 +82,6 @@ const MAIL: [&str; 18] = [
 pub(super) struct Global {
     /// All of its fields, unparsed.
     pub(super) fields: Map<String, Value>,
-    smarthost: Option<String>,
-    from: Option<String>,
-    username: Option<String>,
-    password: Option<Secret<String>>,
-    require_tls: bool,
-    implicit_tls: bool,
 }
 
 pub(super) fn global(reader: &mut Reader, value: Option<&Value>) -> Global {
@@ -100,23 +94,21 @@ pub(super) fn global(reader: &mut Reader, value: Option<&Value>) -> Global {
             "HTTP settings belong to the channel; proxy and TLS settings are not imported";
         reader.left_out("global/http_config", message);
     }
-    let path = |field: &str| format!("global/{field}");
-    let mut text = |field: &str| {
-        let text = reader.text(&path(field), fields.get(field));
-        text.filter(|text| !text.is_empty())
-    };
-    let smarthost = text("smtp_smarthost");
-    let (from, username) = (text("smtp_from"), text("smtp_auth_username"));
-    let password = text("smtp_auth_password").map(Secret::new);
-    if let Some(address) = smarthost.as_ref().filter(|address| !address.contains(':')) {
+    let smarthost = reader.text("global/smtp_smarthost", fields.get("smtp_smarthost"));
+    if let Some(address) = smarthost.filter(|it| !it.is_empty() && !it.contains(':')) {
         reader.bad("global/smtp_smarthost", format!("address {address}: missing port in address"));
     }
-    let mut boolean =
-        |field: &str, default| reader.boolean(&path(field), fields.get(field), default);
-    let require_tls = boolean("smtp_require_tls", true);
-    let implicit_tls = boolean("smtp_force_implicit_tls", false);
-    let fields = fields.clone();
-    Global { fields, smarthost, from, username, password, require_tls, implicit_tls }
+    reader.boolean("global/smtp_require_tls", fields.get("smtp_require_tls"), true);
+    Global { fields: fields.clone() }
+}
+
+/// Whether a field has any effect. Alertmanager's status page also prints those that are empty or off.
+pub(super) fn is_set(value: &Value) -> bool {
+    match value {
+        Value::Object(fields) => fields.values().any(is_set),
+        Value::Null | Value::Bool(false) => false,
+        other => other != "",
+    }
 }
 
 /// The spec of a mail channel; `None` if the entry is invalid or unsupported.
@@ -128,17 +120,19 @@ pub(super) fn mail(
     receivers: &mut Receivers,
 ) -> Option<Value> {
     reader.known_fields(path, fields, &MAIL);
-    let mut text = |field: &str| {
-        let text = reader.text(&child_path(path, field), fields.get(field));
-        text.filter(|text| !text.is_empty())
-    };
-    let to = text("to");
-    let from = text("from").or_else(|| global.from.clone());
-    let smarthost = text("smarthost").or_else(|| global.smarthost.clone());
-    let username = text("auth_username").or_else(|| global.username.clone());
+    let common =
+        global.fields.iter().filter_map(|(name, it)| Some((name.strip_prefix("smtp_")?, it)));
     // The entry's own password overrides the global one, even if it is in a separate file.
-    let common = global.password.clone().filter(|_| text("auth_password_file").is_none());
-    let password = text("auth_password").map(Secret::new).or(common);
+    let common =
+        common.filter(|(name, _)| !fields.get(&format!("{name}_file")).is_some_and(is_set));
+    let all = common.chain(fields.iter().map(|(name, it)| (name.as_str(), it)));
+    let all = all.filter(|(_, it)| !it.is_null() && it.as_str() != Some(""));
+    let fields: &Map<String, Value> =
+        &all.map(|(name, it)| (name.to_owned(), it.clone())).collect();
+    let mut text = |field: &str| reader.text(&child_path(path, field), fields.get(field));
+    let [to, from, smarthost, username] =
+        ["to", "from", "smarthost", "auth_username"].map(&mut text);
+    let password = text("auth_password").or_else(|| text("auth_secret")).map(Secret::new);
     for (missing, message) in [
         (to.is_none(), "missing to address in email config"),
         (smarthost.is_none(), "no global SMTP smarthost set"),
@@ -154,15 +148,18 @@ pub(super) fn mail(
         reader.left_out(path, "recipients from a template are not supported: name them");
         return None;
     }
-    let is_set = |field: &&str| fields.get(*field).is_some_and(|it| !it.is_null());
+    let has = |field: &&str| fields.get(*field).is_some_and(is_set);
     // The recipients are those of `to`, whatever the headers say.
-    for field in ["hello", "headers", "html", "text", "threading"].into_iter().filter(is_set) {
+    for field in
+        ["hello", "auth_identity", "headers", "html", "text", "threading"].into_iter().filter(has)
+    {
         reader.note(&child_path(path, field), "not imported: Watchkeep writes its own emails");
     }
-    for field in ["tls_config", "auth_secret"].into_iter().filter(is_set) {
-        reader.left_out(&child_path(path, field), "not imported: check how the channel connects");
+    let tls = tls(reader, path, fields, port);
+    if tls != "none" && has(&"tls_config") {
+        let why = "the certificate is always verified: remove this, also from `global`, and set `ca` of the channel";
+        reader.left_out(&child_path(path, "tls_config"), why);
     }
-    let tls = tls(reader, path, fields, global, port);
     let send_resolved = "send_resolved";
     let mut spec = json!({
         "type": "mail", "host": host, "port": port, "from": from, "tls": tls,
@@ -187,17 +184,11 @@ pub(super) fn mail(
 }
 
 /// How the connection is protected; port 465 is TLS from the first byte.
-fn tls(
-    reader: &mut Reader,
-    path: &str,
-    fields: &Map<String, Value>,
-    global: &Global,
-    port: u16,
-) -> &'static str {
+fn tls(reader: &mut Reader, path: &str, fields: &Map<String, Value>, port: u16) -> &'static str {
     let mut boolean =
         |field: &str, default| reader.boolean(&child_path(path, field), fields.get(field), default);
-    let starttls = boolean("require_tls", global.require_tls);
-    match (boolean("force_implicit_tls", global.implicit_tls) || port == 465, starttls) {
+    let starttls = boolean("require_tls", true);
+    match (boolean("force_implicit_tls", port == 465), starttls) {
         (true, _) => "tls",
         (false, true) => "starttls",
         (false, false) => "none",
@@ -234,11 +225,10 @@ pub(super) fn webhook(
         reader.bad(path, "exactly one of url and url_file must be configured");
         return None;
     }
-    if file.is_some() {
-        reader.left_out(path, "a URL in a file is not read: set the URL of the channel");
+    let Some(url) = url.filter(|it| !it.contains("{{")) else {
+        reader.left_out(path, "a URL from a file or a template: write the URL itself");
         return None;
-    }
-    let url = url?;
+    };
     match notification::check_url(&url) {
         Ok(()) => {}
         Err(error) if url.contains('@') => {

@@ -36,8 +36,6 @@ pub(super) struct Receivers {
     by_name: BTreeMap<String, Option<Name>>,
     /// The channels that the file has for each receiver.
     in_file: BTreeMap<String, Vec<FileChannel>>,
-    /// For each service with a webhook in `global`, the first chat channel that is named with it.
-    first_rooms: BTreeMap<&'static str, String>,
     names: Names,
     channels: Names,
     secrets: BTreeMap<String, Name>,
@@ -105,11 +103,6 @@ impl Receivers {
     /// The channels of each receiver, by the receiver's name in the file.
     pub(super) const fn in_file(&self) -> &BTreeMap<String, Vec<FileChannel>> {
         &self.in_file
-    }
-
-    /// Whether `room` is the first chat channel that is named with the service's common webhook.
-    pub(super) fn is_first_room(&mut self, list: &'static str, room: &str) -> bool {
-        self.first_rooms.entry(list).or_insert_with(|| room.to_owned()) == room
     }
 
     pub(super) fn into_puts(self) -> Vec<Put> {

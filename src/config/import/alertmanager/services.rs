@@ -3,13 +3,14 @@
 
 use super::{
     super::passwords::is_hidden,
-    channels::Global,
+    channels::{Global, is_set},
     login,
     reader::{Reader, child_path},
     receivers::{ChannelSecret, Receivers},
 };
 use serde_json::{Map, Value, json};
 use watchkeep_base::redact::Secret;
+use watchkeep_model::label::is_label_name;
 
 /// A service, with its field names in Alertmanager and in Watchkeep.
 pub(super) struct Service {
@@ -86,6 +87,12 @@ pub(super) static SERVICES: [Service; 7] = [
     },
 ];
 
+/// The fields of these services that decide neither who is notified nor how urgently. Any other is imported or a problem.
+const WORDING: &str = "actions app_url attachments author_icon author_link author_name avatar_url callback_id class \
+    client client_url color component content description details fallback fields footer footer_icon group icon_emoji \
+    icon_url image_url images link_names links message message_text message_type mrkdwn_in parse_mode pretext props \
+    short_fields source text thumb_url timeout title title_link type username";
+
 const BY_APP: &str = "Watchkeep does not write with the token of an app: make an incoming webhook, and a \
                       channel of the type `slack`";
 const OLD_EVENTS: &str = "`service_key` belongs to the Events API v1: add an integration of v2 in \
@@ -126,12 +133,7 @@ pub(super) fn channel(
         let why = "proxy, login and TLS settings are not imported";
         entry.reader.left_out(&child_path(path, "http_config"), why);
     }
-    if service.kind == "slack"
-        && let Some(room) = entry.text("channel", "")
-    {
-        entry.slack_channel(&room, is_common && !receivers.is_first_room(service.list, &room));
-    }
-    entry.note_unused_fields();
+    entry.report_other_fields(service.kind);
     let reader = entry.reader;
     let resolved = fields.get("send_resolved");
     let resolved =
@@ -183,6 +185,11 @@ impl Entry<'_> {
                 if secret.map_or(by_app, |url| url.contains("/api/chat.")) {
                     return Err(BY_APP);
                 }
+                match self.text("channel", "") {
+                    Some(room) if room.contains("{{") => self.refuse_template("channel"),
+                    Some(room) => spec["channel"] = room.into(),
+                    None => {}
+                }
             }
             "telegram" => {
                 spec["chat"] = self.text("chat_id", "").ok_or("it names no `chat_id`")?.into();
@@ -191,11 +198,23 @@ impl Entry<'_> {
                 if let Some(thread) = thread.filter(|thread| *thread > 0) {
                     spec["thread"] = thread.into();
                 }
+                if matches!(
+                    self.text("disable_notifications", "").as_deref(),
+                    Some("true" | "yes" | "on")
+                ) {
+                    spec["silent"] = true.into();
+                }
                 self.server(spec, ["api_url", "telegram_api_url"], "");
             }
             "pagerduty" => {
-                if secret.is_none() && self.own("service_key").is_some() {
+                if self.own("service_key").or_else(|| self.own("service_key_file")).is_some() {
                     return Err(OLD_EVENTS);
+                }
+                // Alertmanager's default does not depend on the alert.
+                if add_severity(self.text("severity", "").as_deref().unwrap_or("error"), spec)
+                    .is_none()
+                {
+                    self.refuse_template("severity");
                 }
                 self.server(spec, ["url", "pagerduty_url"], "/v2/enqueue");
             }
@@ -205,16 +224,10 @@ impl Entry<'_> {
         Ok(())
     }
 
-    /// A webhook of Slack posts to one channel, so a second channel for the same webhook is lost.
-    fn slack_channel(&mut self, room: &str, shares_webhook: bool) {
-        let path = child_path(self.path, "channel");
-        let fact = "a webhook posts to the channel that it was made for";
-        if shares_webhook {
-            let advice = "make one for this channel, and put its address into a secret of its own";
-            self.reader.left_out(&path, format!("{fact}: {advice}"));
-        } else {
-            self.reader.note(&path, format!("{fact}: check that this is {room}"));
-        }
+    /// Reports a field whose template decides who is notified, or how urgently.
+    fn refuse_template(&mut self, field: &str) {
+        let why = "its value is computed: write a route and a receiver for each value";
+        self.reader.left_out(&child_path(self.path, field), why);
     }
 
     /// Adds the IDs and recipients of a WeCom application.
@@ -255,17 +268,62 @@ impl Entry<'_> {
         }
     }
 
-    /// Notes the fields that were not imported.
-    fn note_unused_fields(&mut self) {
-        let unused = self.fields.iter().filter(|(_, value)| !value.is_null());
-        let unused = unused.map(|(field, _)| field.as_str());
-        let unused: Vec<&str> = unused
-            .filter(|field| !self.imported.iter().any(|imported| imported == field))
-            .collect();
-        if !unused.is_empty() {
-            let message =
-                format!("not imported: {}; Watchkeep writes its own text", unused.join(", "));
-            self.reader.note(self.path, message);
+    /// Reports the fields that were not imported.
+    fn report_other_fields(&mut self, kind: &str) {
+        let (mut wording, is_pager) = (Vec::new(), kind == "pagerduty");
+        for (field, value) in
+            self.fields.iter().filter(|it| is_set(it.1) && !self.imported.contains(it.0))
+        {
+            let why = if !WORDING.split(' ').any(|it| it == field) {
+                "it may decide who is notified, or how urgently: remove it to import the channel without it"
+            } else if !is_pager && kind != "wecom-app" && has_mention(&value.to_string()) {
+                "a mention in a text: remove it here, and set `mention` of the channel after the import"
+            } else {
+                wording.push(field.as_str());
+                continue;
+            };
+            self.reader.left_out(&child_path(self.path, field), why);
+        }
+        if !wording.is_empty() {
+            let advice = if is_pager { ": check PagerDuty's rules that read these" } else { "" };
+            let fields = wording.join(", ");
+            self.reader.note(
+                self.path,
+                format!("not imported: {fields}; Watchkeep writes its own text{advice}"),
+            );
         }
     }
+}
+
+/// Whether a field, written as JSON, mentions a person or a group in the markup of any chat.
+fn has_mention(json: &str) -> bool {
+    let is_name = |rest: &str| rest.starts_with(|c: char| c.is_alphabetic() || c == '{');
+    ["<@", "<at>", "tg://user"].iter().any(|it| json.contains(it))
+        || ["<!", " @", "\"@", "\\n@"].iter().any(|it| json.split(it).skip(1).any(is_name))
+        || ["@here", "@channel", "@everyone"].iter().any(|it| json.contains(it))
+}
+
+/// Adds PagerDuty's severity if it is a constant, a label, or a label with a default.
+fn add_severity(text: &str, spec: &mut Value) -> Option<()> {
+    let words = text.split(|c: char| c.is_whitespace() || "{}()|\"-".contains(c));
+    let words: Vec<&str> = words.filter(|it| !["", "toLower"].contains(it)).collect();
+    let (label, constant) = match words[..] {
+        [constant] if !text.contains("{{") => (None, Some(constant)),
+        [label] | ["index", ".Alerts", "0", label] => (Some(label), None),
+        ["or", label, constant] | ["with", label, ".", "else", constant, "end"] => {
+            (Some(label), Some(constant))
+        }
+        ["if", test, label, "else", constant, "end"] if test == label => {
+            (Some(label), Some(constant))
+        }
+        _ => return None,
+    };
+    if let Some(label) = label {
+        spec["severity_label"] =
+            label.split_once("Labels.").filter(|it| is_label_name(it.1))?.1.into();
+    }
+    if let Some(constant) = constant {
+        spec["severity"] = is_label_name(constant).then(|| constant.to_lowercase())?.into();
+    }
+    Some(())
 }

@@ -169,10 +169,8 @@ receivers:
   slack_configs: [{channel: "#ops", title: x, text: y}, {channel: "#ops"}, {channel: "#db"}]
 "##,
     );
-    // One webhook cannot post to a second channel.
-    let left_out: Vec<&str> = imported.left_out.iter().map(|it| it.path.as_str()).collect();
-    assert_eq!(left_out, ["receivers/0/slack_configs/2/channel"]);
-    for end in ["templates", "/headers", "/html", "slack_configs/0", "slack_configs/0/channel"] {
+    assert_eq!(imported.left_out, []);
+    for end in ["templates", "/headers", "/html", "slack_configs/0"] {
         assert!(imported.to_do.iter().any(|it| it.path.ends_with(end)), "{end}");
     }
 }
@@ -206,13 +204,13 @@ fn supported_services_become_channels_without_exposing_tokens() {
         [
             json!({"type": "webhook", "url": "http://bot.example/", "format": "alertmanager",
                    "send_resolved": true, "secret_headers": {"Authorization": "webhook-ops"}}),
-            json!({"type": "slack", "address_secret": "slack", "send_resolved": false}),
-            json!({"type": "slack", "address_secret": "slack-ops", "send_resolved": true}),
+            json!({"type": "slack", "address_secret": "slack", "channel": "#ops", "send_resolved": false}),
+            json!({"type": "slack", "address_secret": "slack-ops", "channel": "#ops", "send_resolved": true}),
             json!({"type": "teams", "address_secret": "teams-ops", "send_resolved": true}),
             json!({"type": "discord", "address_secret": "discord-ops", "send_resolved": true}),
             json!({"type": "telegram", "token_secret": "telegram-ops", "chat": "-1001", "thread": 7,
                    "send_resolved": true}),
-            json!({"type": "pagerduty", "token_secret": "pagerduty-ops",
+            json!({"type": "pagerduty", "token_secret": "pagerduty-ops", "severity": "error",
                    "url": "https://events.eu.pagerduty.com", "send_resolved": true}),
             json!({"type": "wecom-app", "corp_id": "ww01", "agent_id": 1_000_002,
                    "app_secret": "wecom-app-ops", "users": ["li", "all"], "departments": [3],
