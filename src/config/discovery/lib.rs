@@ -13,6 +13,7 @@ mod dns;
 mod fetch;
 mod found;
 mod gone;
+mod imported;
 mod list;
 mod orphans;
 mod pull;

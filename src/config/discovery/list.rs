@@ -1,7 +1,7 @@
 //! Parses a source's response into targets. Pure. It uses the import parser, so every encoding, separator and
 //! format that import accepts works here.
 
-use super::fetch::FetchResponse;
+use super::{fetch::FetchResponse, imported};
 use serde::de::IgnoredAny;
 use serde_json::{Value, json};
 use std::{
@@ -37,6 +37,8 @@ pub(super) struct List {
     pub(super) blocked: Vec<String>,
     /// Addresses that would receive the password of a job that the source does not name, with that job.
     pub(super) untrusted: Vec<(String, String)>,
+    /// Labels of an imported source's list that no target can have, and for which it has no other name.
+    pub(super) reserved: BTreeSet<String>,
     /// Missing jobs and projects that the targets need.
     pub(super) dependencies: Vec<Put>,
     /// Errors in parts of the list. With any, the list counts as incomplete and nothing is pruned.
@@ -77,6 +79,9 @@ pub(super) fn read(
     let own = known.iter().filter(|(_, it)| it.made).map(|(name, _)| name.clone());
     let own: Vec<Key> = own.map(|name| Key { kind: Kind::Target, name }).collect();
     let others = state.without(&own);
+    if let Some(options) = &source.imported {
+        return imported::read(name, (source, options), &response.bytes, guard, &others);
+    }
     let file = read_file(name, source, response, &others)?;
     let errors = file.problems.iter().map(describe).collect();
     let notes = file.notes.iter().filter(|note| note.is_reading).map(describe).collect();
@@ -272,7 +277,7 @@ pub(super) fn is_blocked(address: &str, guard: &Guard) -> bool {
 }
 
 /// Creates a missing object, with the spec from the parser if there is one.
-fn missing((kind, name): (Kind, String), parsed: &[Put]) -> Option<Put> {
+pub(super) fn missing((kind, name): (Kind, String), parsed: &[Put]) -> Option<Put> {
     let parsed =
         parsed.iter().find(|it| it.declared.kind == kind && it.declared.name.as_str() == name);
     let spec = parsed.map_or_else(|| json!({}), |it| it.declared.spec.clone());

@@ -218,7 +218,14 @@ impl Puller {
                  the source, or in `services` of a Consul"
             )
         });
-        let errors = list.errors.iter().cloned().chain(blocked).chain(untrusted).collect();
+        let reserved = list.reserved.iter().map(|label| {
+            format!(
+                "Watchkeep sets the label {label}, so that of the list is target_{label}: change the rules and routes that \
+                 read it, then add `{label}: target_{label}` to `imported.renamed` of the source"
+            )
+        });
+        let errors =
+            list.errors.iter().cloned().chain(blocked).chain(untrusted).chain(reserved).collect();
         let notes = list.notes.clone();
         let pull = Pull { found, held, is_read: true, errors, notes, ..before };
         if found == 0 && count == 0 {

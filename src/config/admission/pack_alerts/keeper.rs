@@ -39,7 +39,8 @@ impl Task for Keeper {
     }
 
     async fn round(&mut self, compared: &mut Option<Arc<DeclaredState>>) -> RoundResult {
-        let kinds = [&MONITOR_KINDS[..], &[Kind::RuleGroup, Kind::PackDefinition]].concat();
+        let kinds =
+            [&MONITOR_KINDS[..], &[Kind::RuleGroup, Kind::PackDefinition, Kind::Source]].concat();
         let state = self.0.store.state();
         if !compared.as_ref().is_some_and(|it| it.shares(&state, &kinds)) {
             // The delivery of the built-in rules records which monitors were there before an upgrade.
@@ -133,6 +134,7 @@ fn step(
     let next = match record {
         _ if has_rules => Some(Record::Added),
         Some(Record::Deleted) => record,
+        Some(Record::Offered) if has_source(state, pack) => record,
         _ if !has_monitors => None,
         Some(Record::Added) => Some(Record::Deleted),
         Some(Record::Offered) => record,
@@ -141,6 +143,12 @@ fn step(
     };
     (next != record)
         .then(|| Step::Write(next.map_or_else(|| Record::remove(pack), |it| it.put(pack))))
+}
+
+/// Whether a source declares monitors of the pack, although its list may be empty now.
+fn has_source(state: &DeclaredState, pack: &Pack) -> bool {
+    let targets = state.of(Kind::Source).map(|it| (Kind::Target, &*it.spec));
+    Packs::of(state).in_use(targets).contains_key(pack.name.as_str())
 }
 
 /// Whether a user's rule reports any monitor of the pack down. The pack's would notify each outage a second time.

@@ -24,7 +24,8 @@ use watchkeep_store::{
 pub enum Record {
     /// They exist.
     Added,
-    /// Its monitors existed earlier, or came with their own rules. This state ends with the last of those monitors.
+    /// Its monitors existed earlier, or came with their own rules. This state ends with the last of those monitors
+    /// and of their sources.
     Offered,
     /// They were deleted while they had monitors. This ends only when a user adds them again.
     Deleted,
@@ -101,7 +102,10 @@ pub fn offer_for_import(store: &Store, puts: &[Put]) -> Result<Vec<Change>, Stor
     let mut rules = groups.filter_map(|(_, spec)| spec["rules"].as_array()).flatten();
     let mut rows = Vec::new();
     if rules.any(|rule| rule["alert"].is_string()) {
-        for pack in Packs::of(&store.state()).in_use(objects()).into_values() {
+        // A source has no targets yet, but names their job as they will.
+        let monitors = objects()
+            .map(|(kind, spec)| (if kind == Kind::Source { Kind::Target } else { kind }, spec));
+        for pack in Packs::of(&store.state()).in_use(monitors).into_values() {
             rows.extend(Record::read(store, pack)?.is_none().then(|| Record::Offered.put(pack)));
         }
     }

@@ -178,3 +178,24 @@ async fn an_upgrade_adds_no_alerts_for_the_monitors_that_were_there() {
     assert_eq!(site.groups().await, ["endpoint", "node"]);
     site.store.close().await.unwrap();
 }
+
+#[tokio::test]
+async fn targets_of_a_source_that_was_imported_with_rules_get_no_others() {
+    let site = Site::open().await;
+    let source =
+        json!({"type": "http-sd", "url": "http://cmdb.example/", "job": "node", "project": "shop"});
+    let puts = vec![put(Kind::Source, "cmdb", source), group("node_load1 > 20")];
+    let rows = offer_for_import(&site.store, &puts).unwrap();
+    site.submit(Request { puts, rows, ..Request::default() }).await;
+    for moment in ["before its first list", "after an empty list"] {
+        site.groups().await;
+        site.apply(target("a", "node")).await;
+        assert_eq!(site.groups().await, NONE, "the leader compared {moment}");
+        site.delete(&[(Kind::Target, "a")]).await;
+    }
+    site.delete(&[(Kind::Source, "cmdb")]).await;
+    site.groups().await;
+    site.apply(target("a", "node")).await;
+    assert_eq!(site.groups().await, ["node"]);
+    site.store.close().await.unwrap();
+}

@@ -27,6 +27,7 @@ pub(super) fn check(it: &Source, findings: &mut Findings) {
         ("token_secret", it.token_secret.is_some(), !dns),
         ("basic_auth", it.basic_auth.is_some(), !dns),
         ("ca", it.ca.is_some(), !dns),
+        ("imported", it.imported.is_some(), !is(&[SourceType::Json, SourceType::Csv])),
     ] {
         if is_set && !has_effect {
             findings.spec(field, Code::BadValue, "has no effect with this `type`; leave it out");
@@ -39,6 +40,9 @@ pub(super) fn check(it: &Source, findings: &mut Findings) {
     }
     if dns {
         names(it, findings);
+    }
+    if it.imported.is_some() && (it.project.is_none() || it.job.is_none()) {
+        findings.spec("imported", Code::BadValue, "needs `project` and `job`");
     }
     if it.port == Some(0) {
         findings.spec("port", Code::BadValue, "must be 1 to 65535");
@@ -98,6 +102,7 @@ mod tests {
             (json!({"type": "dns", "names": ["_http._tcp.example.com"]}), &none),
             (json!({"type": "dns", "names": ["db"], "record": "A"}), &["port"]),
             (json!({"type": "dns", "url": "http://x"}), &["url", "names"]),
+            (json!({"type": "http-sd", "url": "http://x", "imported": {}}), &["imported"]),
             (json!({"type": "csv", "services": ["a"]}), &["services", "url"]),
             (json!({"type": "json", "url": "ftp://x", "interval": "1s"}), &["url", "interval"]),
             (

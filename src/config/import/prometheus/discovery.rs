@@ -1,6 +1,8 @@
 //! Service discovery by Consul, DNS and HTTP → sources, which the cluster polls itself.
 
-use super::{MetaLabels, Reader, items, job::Job, logins::Holder, old_host, plain, rules, text};
+use super::{
+    MetaLabels, Reader, constant, items, job::Job, logins::Holder, old_host, plain, rules, text,
+};
 use crate::names;
 use serde_json::{Map, Value, json};
 use watchkeep_admission::{
@@ -9,10 +11,18 @@ use watchkeep_admission::{
         Positions,
         raw::{Raw, RawValue},
     },
-    request::{Expect, Put},
+    request::Put,
 };
-use watchkeep_model::{Kind, Name, label::Labels, resource::Declared, spec::Source};
+use watchkeep_model::{
+    Kind, Name,
+    label::Labels,
+    resource::Declared,
+    spec::{ImportedDiscovery, Source},
+};
+use watchkeep_render::PROBER;
 
+/// Holds the label `job` of a discovered target, which no target can declare.
+pub const LISTED_JOB: &str = "__meta_listed_job";
 /// The supported mechanisms: Prometheus' name, and `spec.type` of the source.
 const SYSTEMS: [(&str, &str); 3] = [("consul", "consul"), ("dns", "dns"), ("http", "http-sd")];
 /// Fields that do not affect which targets are discovered.
@@ -22,6 +32,41 @@ const USE_LABELS: &str = "is done by the host's agent, so remove this job. Add t
     /metrics, `prometheus.io/path`. Rules then select `container=\"NAME\"` instead of this job: see `watchkeep manual application`";
 
 impl Reader<'_> {
+    /// Whether the job discovers targets that are treated like static ones. Sources of earlier releases keep their series.
+    pub(super) fn converts_discovered(&self, job: &Job) -> bool {
+        let mut stored =
+            self.state.of(Kind::Source).filter(|it| it.spec["job"] == job.name.as_str());
+        !job.discovery.is_empty() && stored.all(|it| it.spec["imported"].is_object())
+    }
+
+    /// A list may have the label `job`, and addresses without a port, which need a job with a scheme.
+    pub(super) fn prepare_for_lists(&self, job: &mut Job) {
+        if self.converts_discovered(job) && job.discovery.iter().any(|it| it.0 == "http_sd_configs")
+        {
+            let first =
+                json!({"source_labels": [LISTED_JOB], "regex": "(.+)", "target_label": "job"});
+            let steps = [first].into_iter().chain(rules(&job.spec).iter().cloned()).collect();
+            job.spec.insert("relabel_configs".to_owned(), steps);
+            job.spec.entry("scheme").or_insert(json!("http"));
+        }
+    }
+
+    fn conversion(&self, job: &Job) -> ImportedDiscovery {
+        let exporter = rules(&job.spec)
+            .iter()
+            .rfind(|it| it["target_label"] == "__address__")
+            .and_then(constant);
+        // For an exporter on another machine, `localhost` is that machine.
+        let is_meant = |old: &String| {
+            exporter.is_none_or(|it| it == PROBER || old_host::host(it) == old.as_str())
+        };
+        ImportedDiscovery {
+            old_host: self.options.old_host.clone().filter(is_meant),
+            default_ports: self.adds_default_ports(job),
+            renamed: self.options.upload.set_up.renamed.clone(),
+        }
+    }
+
     /// Declares a source for each system that a job has its targets from. Returns one of them, and labels that a
     /// target of it could have.
     pub(super) fn sources(&mut self, job: &Job, meta: &MetaLabels) -> Option<(Name, Labels)> {
@@ -33,18 +78,9 @@ impl Reader<'_> {
             if let Some((_, system)) = SYSTEMS.iter().find(|(known, _)| *known == kind) {
                 for config in items(value) {
                     let name = self.source_name(&job.name, &sources);
-                    sources.extend(self.source(
-                        name,
-                        system,
-                        (&job.name, job_name),
-                        config.clone(),
-                    ));
+                    sources.extend(self.source(name, system, job, config.clone()));
                 }
                 not_compared.push_str(", except for a sample");
-                if kind == "consul" && meta.is_empty() {
-                    let note = format!("job {job_name}: the metadata of services become labels");
-                    self.file.note(value.place.0, note);
-                }
             } else {
                 let why = match kind {
                     "docker" => USE_LABELS.to_owned(),
@@ -91,14 +127,8 @@ impl Reader<'_> {
         relocated
     }
 
-    fn source(
-        &mut self,
-        name: Name,
-        system: &str,
-        (job, job_name): (&Name, &str),
-        config: Raw,
-    ) -> Option<Name> {
-        let place = config.place;
+    fn source(&mut self, name: Name, system: &str, job: &Job, config: Raw) -> Option<Name> {
+        let (place, job_name) = (config.place, job.job_name.as_str());
         let RawValue::Map(pairs) = config.value else { return None };
         let (mut spec, mut places) = (Map::new(), Positions::default());
         places.set("", place);
@@ -144,15 +174,18 @@ impl Reader<'_> {
             *url = self.reachable(url, &format!("job {job_name}"), place.0)?;
         }
         let project = self.project(None, place.0)?;
-        spec.extend([
-            ("type".to_owned(), json!(system)),
-            ("job".to_owned(), json!(job)),
-            ("project".to_owned(), json!(project)),
-        ]);
-        let spec = Value::Object(spec);
+        let mut spec = Value::Object(spec);
+        (spec["type"], spec["job"], spec["project"]) =
+            (json!(system), json!(job.name), json!(project));
+        if self.converts_discovered(job) {
+            spec["imported"] = json!(self.conversion(job));
+        } else {
+            let differences = "it drops the labels `project` and `job`, and ignores `--old-host` and default ports";
+            self.file.note(place.0, format!("source/{name} keeps its series: {differences}"));
+        }
         let declared =
             Declared { kind: Kind::Source, name: name.clone(), labels: Labels::new(), spec };
-        let put = Put { declared, expect: Expect::Any, places };
+        let put = Put { places, ..Put::new(declared) };
         self.state.suppose(&put.declared);
         self.file.puts.push(put);
         Some(name)
@@ -233,7 +266,14 @@ scrape_configs:
         let planned = plan(&state, &Request { puts: file.puts, ..Request::default() });
         assert_eq!(planned.errors, []);
         let after = planned.candidate;
-        let spec = |kind, name| Value::clone(&after.get(kind, name).unwrap().spec);
+        let spec = |kind, name| {
+            let mut spec = Value::clone(&after.get(kind, name).unwrap().spec);
+            assert_eq!(
+                spec.as_object_mut().unwrap().remove("imported").is_some(),
+                kind == Kind::Source
+            );
+            spec
+        };
         assert_eq!(
             spec(Kind::Source, "web"),
             json!({"type": "consul", "url": "http://consul.example:8500", "tags": ["web"], "interval": "30s",
