@@ -39,7 +39,7 @@ const READ_BYTES: usize = 256 << 10;
       what would be imported, and what the retention would delete
   watchkeep storage import /var/lib/prometheus --project shop --yes
 
-Import prometheus.yml first: old series get the project that their target has today.
+Import prometheus.yml first: old series keep their target's label project, or get the one it has today.
 The folder is only read. Run the command again to continue after an interruption.
 Exit code 3 when blocks are left out.")]
 pub(super) struct ImportArgs {
@@ -113,7 +113,7 @@ fn read_blocks(dir: &Path, report: &mut Report) -> Result<Vec<Block>, Stop> {
 
 fn rewrite(block: &Block, owners: &Owners) -> anyhow::Result<RewrittenIndex> {
     let old = fs::read(block.dir.join(INDEX)).context(INDEX)?;
-    Ok(index::rewrite(&old, &block.chunk_file_sizes(), |series| owners.of(series))?)
+    Ok(index::rewrite(&old, &block.chunk_file_sizes(), owners)?)
 }
 
 /// Rewrites each index once as a dry run. Labels cannot be corrected later, so the plan has to show them.
@@ -128,6 +128,7 @@ fn check_indices(report: &mut Report) {
         output::note(&format!("checking block {done} of {total}"));
         match rewrite(&step.block, &report.destination.owners) {
             Ok(index) => {
+                report.displaced.extend(index.displaced);
                 for (project, count) in index.projects {
                     let most = report.series.entry(project).or_default();
                     *most = count.max(*most);

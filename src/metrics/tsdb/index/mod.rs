@@ -5,8 +5,9 @@ mod read;
 mod tests;
 mod write;
 
+use crate::owners::{NewLabel, OldTargets, Owners};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
-use watchkeep_model::label::{Labels, normalised_bound};
+use watchkeep_model::label::normalised_bound;
 
 const HEADER: [u8; 5] = [0xBA, 0xAA, 0xD7, 0x00, 2];
 /// The id of a series is its offset divided by this.
@@ -56,20 +57,21 @@ pub struct RewrittenIndex {
     pub bytes: Vec<u8>,
     /// How many series each project has; `""` for those of none.
     pub projects: BTreeMap<String, u64>,
+    /// For each new label that displaces a series' own, one example of what that becomes. Both are `name="value"`.
+    pub displaced: BTreeMap<String, String>,
 }
 
 /// The labels of a series, by name.
 pub type SeriesLabels<'a> = BTreeMap<&'a str, &'a str>;
 
-/// Gives each series the labels that `additions` returns for it. A label that it has with another value is kept as
-/// `exported_NAME`, and `le` and `quantile` are spelled as Prometheus 3 does, both as in a scrape.
+/// Gives each series the labels of its project, and spells `le` and `quantile` as Prometheus 3 does.
 ///
 /// # Errors
 /// [`IndexError`].
-pub fn rewrite<'l>(
+pub fn rewrite(
     index: &[u8],
     chunk_file_sizes: &[u64],
-    additions: impl Fn(&SeriesLabels<'_>) -> Option<&'l Labels>,
+    owners: &Owners,
 ) -> Result<RewrittenIndex, IndexError> {
     let (old_symbols, mut series) = read::index(index)?;
     let texts = |one: &Series| -> SeriesLabels<'_> {
@@ -77,19 +79,26 @@ pub fn rewrite<'l>(
         one.labels.iter().map(|(name, value)| (text(*name), text(*value))).collect()
     };
 
+    let targets = OldTargets::among(series.iter().map(texts));
+    let mut displaced = BTreeMap::new();
     // All symbols must be known before the first series can refer to one.
     let mut added = BTreeSet::<String>::new();
     for one in &series {
         check_chunks(one, chunk_file_sizes)?;
         let labels = texts(one);
         added.extend(bounds(&labels).map(|(_, value)| value));
-        for (name, value) in additions(&labels).into_iter().flatten() {
+        for NewLabel { name, value, displaced_to } in owners.labels_for(&labels, &targets) {
             for text in [name, value] {
                 if !added.contains(text) {
-                    added.insert(text.clone());
+                    added.insert(text.to_owned());
                 }
             }
-            added.extend(displaced_name(&labels, name, value));
+            if let (Some(new_name), Some(own)) = (displaced_to, labels.get(name)) {
+                displaced
+                    .entry(format!("{name}={value:?}"))
+                    .or_insert_with(|| format!("{new_name}={own:?}"));
+                added.insert(new_name);
+            }
         }
     }
     let mut symbols: Vec<&str> =
@@ -105,10 +114,10 @@ pub fn rewrite<'l>(
             old.iter().map(|(name, value)| (positions[name], positions[value])).collect();
         labels
             .extend(bounds(&old).map(|(name, value)| (positions[name], positions[value.as_str()])));
-        for (name, value) in additions(&old).into_iter().flatten() {
-            let before = labels.insert(positions[name.as_str()], positions[value.as_str()]);
-            if let (Some(exported), Some(before)) = (displaced_name(&old, name, value), before) {
-                labels.insert(positions[exported.as_str()], before);
+        for NewLabel { name, value, displaced_to } in owners.labels_for(&old, &targets) {
+            let before = labels.insert(positions[name], positions[value]);
+            if let (Some(new_name), Some(before)) = (displaced_to, before) {
+                labels.insert(positions[new_name.as_str()], before);
             }
         }
         one.labels = labels.into_iter().collect();
@@ -117,6 +126,7 @@ pub fn rewrite<'l>(
     let series = merge_equal(series, &symbols)?;
     Ok(RewrittenIndex {
         projects: count_projects(&series, &symbols),
+        displaced,
         bytes: write::index(&symbols, &series)?,
     })
 }
@@ -124,16 +134,6 @@ pub fn rewrite<'l>(
 /// The labels whose spelling changes, with their new values.
 fn bounds<'a>(labels: &SeriesLabels<'a>) -> impl Iterator<Item = (&'a str, String)> {
     labels.iter().filter_map(|(name, value)| Some((*name, normalised_bound(name, value)?)))
-}
-
-/// The name under which a series keeps its own value of `name`, if that is not `value`.
-fn displaced_name(labels: &SeriesLabels<'_>, name: &str, value: &str) -> Option<String> {
-    labels.get(name).filter(|own| **own != value)?;
-    let mut exported = format!("exported_{name}");
-    while labels.contains_key(exported.as_str()) {
-        exported.insert_str(0, "exported_");
-    }
-    Some(exported)
 }
 
 fn check_chunks(series: &Series, file_sizes: &[u64]) -> Result<(), IndexError> {

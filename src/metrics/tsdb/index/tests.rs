@@ -1,4 +1,5 @@
 use super::*;
+use watchkeep_model::label::Labels;
 
 type Content = BTreeMap<Labels, Vec<Chunk>>;
 
@@ -36,8 +37,9 @@ fn decode(index: &[u8]) -> Content {
 }
 
 fn for_shop(content: &Content) -> Result<RewrittenIndex, IndexError> {
-    let shop = labels(&[("project", "shop")]);
-    rewrite(&encode(content), &FILES, |series| (series.get("job") == Some(&"web")).then_some(&shop))
+    let mut owners = Owners::default();
+    owners.add_target("web", "a", &labels(&[("project", "shop")]));
+    rewrite(&encode(content), &FILES, &owners)
 }
 
 #[test]
@@ -108,9 +110,9 @@ fn a_damaged_index_is_refused_or_read_as_before() {
         let content = random_content(&mut next);
         let mut index = encode(&content);
         let at = next(u32::try_from(index.len()).unwrap()) as usize;
-        assert!(rewrite(&index[..at], &FILES, |_| None).is_err(), "seed {seed}");
+        assert!(rewrite(&index[..at], &FILES, &Owners::default()).is_err(), "seed {seed}");
         index[at] ^= 1 << next(8);
-        if let Ok(rewritten) = rewrite(&index, &FILES, |_| None) {
+        if let Ok(rewritten) = rewrite(&index, &FILES, &Owners::default()) {
             assert_eq!(decode(&rewritten.bytes), content, "seed {seed}");
         }
     }
@@ -124,6 +126,10 @@ fn a_label_of_the_same_name_is_kept_as_exported() {
     assert_eq!(
         decode(&for_shop(&content).unwrap().bytes).into_keys().collect::<Vec<_>>(),
         [expected]
+    );
+    assert_eq!(
+        for_shop(&content).unwrap().displaced[r#"project="shop""#],
+        r#"exported_project="x""#
     );
 }
 

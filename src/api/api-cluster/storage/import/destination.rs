@@ -3,18 +3,22 @@
 use super::sink::Sink;
 use crate::program;
 use serde::Deserialize;
+use std::collections::BTreeMap;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{
-    NodeId,
+    Kind, NodeId,
+    cluster::DeclaredState,
     duration::duration_ms,
-    label::Labels,
+    label::{Labels, of_target},
     shard::Shard,
-    spec::{RuleGroup, StorageRetention},
+    spec::{RuleGroup, ScrapeJob, StorageRetention, Target},
 };
 use watchkeep_observe::exposition::sample;
 use watchkeep_replica as replica;
-use watchkeep_scope::access::DIMENSIONS;
-use watchkeep_tsdb::{owners::Owners, plan::Destination};
+use watchkeep_tsdb::{
+    owners::{Owners, ProjectLabels},
+    plan::Destination,
+};
 use watchkeep_web::deps::Deps;
 
 pub(super) async fn read(deps: &Deps, sink: &Sink) -> Result<Destination, String> {
@@ -103,11 +107,14 @@ async fn owners(deps: &Deps) -> Result<Owners, String> {
     let targets: QueryResponse = serde_json::from_slice(response.body())
         .map_err(|_| format!("Prometheus responds with {} to a query", response.status()))?;
     let mut owners = Owners::default();
+    owners.projects = projects(&state);
     for Sample { metric: mut labels } in targets.data.result {
-        let [job, instance] =
-            ["job", "instance"].map(|name| labels.remove(name).unwrap_or_default());
-        labels.retain(|name, _| DIMENSIONS.contains(&name.as_str()));
-        owners.add_target(&job, &instance, &labels);
+        let [job, instance, project] =
+            ["job", "instance", "project"].map(|name| labels.remove(name).unwrap_or_default());
+        owners.add_target(&job, &instance, &state.project_labels(&project));
+        if let Some(project) = owners.projects.get_mut(&project) {
+            project.target_projects.extend(labels.remove(&of_target("project")));
+        }
     }
     // The results of a group that reads all projects keep the labels of their targets.
     let groups = state.specs::<RuleGroup>();
@@ -122,6 +129,26 @@ async fn owners(deps: &Deps) -> Result<Owners, String> {
         }
     }
     Ok(owners)
+}
+
+fn projects(state: &DeclaredState) -> BTreeMap<String, ProjectLabels> {
+    let mut projects = BTreeMap::new();
+    for project in state.of(Kind::Project) {
+        let dimensions = state.project_labels(project.name.as_str());
+        projects.insert(
+            project.name.to_string(),
+            ProjectLabels { dimensions, ..ProjectLabels::default() },
+        );
+    }
+    for target in state.specs::<Target>() {
+        if let Some(project) = projects.get_mut(&target.project)
+            && let Some(job) = state.get(Kind::ScrapeJob, &target.job)
+        {
+            let label = ScrapeJob::label(&job.spec).unwrap_or_else(|| target.job.clone());
+            project.jobs.entry(label).or_insert_with(|| ScrapeJob::sets_target_project(&job.spec));
+        }
+    }
+    projects
 }
 
 #[cfg(test)]

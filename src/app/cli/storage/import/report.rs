@@ -17,6 +17,8 @@ pub(super) struct Report {
     pub(super) unreadable: Vec<(String, String)>,
     /// The most series that each project has in one block; `""` for those of none.
     pub(super) series: BTreeMap<String, u64>,
+    /// Labels that displace those of old series, each with an example.
+    pub(super) displaced: BTreeMap<String, String>,
     /// The source has a write-ahead log, which is not imported.
     pub(super) has_wal: bool,
 }
@@ -99,6 +101,23 @@ impl Report {
         parts.join("\n")
     }
 
+    fn label_notes(&self) -> Vec<String> {
+        let declared = &self.destination.owners.projects;
+        // An older server does not list its projects.
+        let is_missing = |name: &&String| {
+            !name.is_empty() && !declared.is_empty() && !declared.contains_key(*name)
+        };
+        let missing = self.series.keys().filter(is_missing).map(|name| {
+            format!("there is no project {name:?}: until you create it, only those who see all projects see its series")
+        });
+        let displaced = self.displaced.iter().map(|(label, example)| {
+            format!(
+                "{label} replaces a label of some series, which keep their value, as in {example}"
+            )
+        });
+        missing.chain(displaced).collect()
+    }
+
     fn notes(&self) -> Vec<String> {
         let mut notes = Vec::new();
         let oldest = |action| self.with(action).map(|step| step.block.meta.min_time).min();
@@ -132,6 +151,7 @@ impl Report {
                 time(since)
             ));
         }
+        notes.extend(self.label_notes());
         if self.series.contains_key("") {
             notes.push(
                 "series without a project are shown only to those who see all projects, and that cannot be changed \
