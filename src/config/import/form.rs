@@ -1,6 +1,7 @@
-//! Detects the type of a YAML or JSON document by its keys.
+//! Detects the type of a YAML or JSON document by its keys, and reads its values.
 
 use super::{FileKind, dashboards};
+use serde_json::json;
 use watchkeep_admission::document::raw::{Raw, RawValue};
 use watchkeep_dashboard as dashboard;
 
@@ -95,24 +96,53 @@ pub(super) fn guess_kind(text: &str) -> FileKind {
     }
 }
 
-pub(super) fn find<'r>(value: &'r Raw, key: &str) -> Option<&'r Raw> {
+pub(super) fn items(value: &Raw) -> &[Raw] {
     match &value.value {
-        RawValue::Map(pairs) => pairs.iter().find(|(name, _)| name == key).map(|(_, value)| value),
-        _ => None,
-    }
-}
-
-/// The list at `key`; empty if there is none.
-pub(super) fn items<'r>(value: &'r Raw, key: &str) -> &'r [Raw] {
-    match find(value, key).map(|it| &it.value) {
-        Some(RawValue::List(items)) => items,
+        RawValue::List(items) => items,
         _ => &[],
     }
 }
 
-pub(super) fn get(value: &Raw, key: &str) -> Option<String> {
-    match &find(value, key)?.value {
+pub(super) fn pairs(value: &Raw) -> &[(String, Raw)] {
+    match &value.value {
+        RawValue::Map(pairs) => pairs,
+        _ => &[],
+    }
+}
+
+pub(super) fn list<'r>(value: &'r Raw, key: &str) -> &'r [Raw] {
+    find(value, key).map_or(&[], items)
+}
+
+pub(super) fn text(value: &Raw) -> Option<String> {
+    match &value.value {
         RawValue::Text(text) | RawValue::Bare(text) => Some(text.clone()),
         _ => None,
     }
+}
+
+pub(super) fn find<'r>(value: &'r Raw, key: &str) -> Option<&'r Raw> {
+    pairs(value).iter().find(|(name, _)| name == key).map(|(_, value)| value)
+}
+
+pub(super) fn get(value: &Raw, key: &str) -> Option<String> {
+    text(find(value, key)?)
+}
+
+/// A value as YAML in one line, without the fields that `omits`. Numbers keep their spelling.
+pub(super) fn flow(value: &Raw, omits: fn(&str) -> bool) -> String {
+    match &value.value {
+        RawValue::Null => "null".to_owned(),
+        RawValue::Bare(text) => text.clone(),
+        RawValue::Text(text) => json!(text).to_string(),
+        RawValue::List(items) => format!("[{}]", joined(items.iter().map(|it| flow(it, omits)))),
+        RawValue::Map(pairs) => {
+            let pair = |(key, it): &(String, Raw)| format!("{}: {}", json!(key), flow(it, omits));
+            format!("{{{}}}", joined(pairs.iter().filter(|it| !omits(&it.0)).map(pair)))
+        }
+    }
+}
+
+pub(super) fn joined(parts: impl Iterator<Item = String>) -> String {
+    parts.collect::<Vec<_>>().join(", ")
 }

@@ -53,9 +53,10 @@ mod tests;
 
 pub use alertmanager::RouteProbe;
 pub use passwords::SecretValue;
-pub use prometheus::{MetaLabels, old_host::parse_old_host};
+pub use prometheus::{MetaLabels, OldSystem, old_host::parse_old_host};
 pub use recognise::begins_with_ipv6;
 pub use report::{FileKind, FileRead, Finding};
+pub use rule_meaning::{differing_labels, is_same_expression};
 pub use upload::Upload;
 
 use alertmanager::alertmanager;
@@ -147,7 +148,7 @@ fn read_files(sources: &[Source], options: &ImportOptions, state: &DeclaredState
         texts.iter().map(|it| it.as_ref().ok().map(|it| it.text.as_str())).collect();
     let upload = Upload::new(&names, &plain);
     let order = upload.reading_order(&plain);
-    let configuration = upload.files().iter().find(|file| file.is_prometheus());
+    let configuration = order.iter().map(|at| &upload.files()[*at]).find(|it| it.is_prometheus());
     let mut options = ImportOptions {
         project: options.project.clone().map(composed),
         job: options.job.clone().map(composed),
@@ -185,6 +186,8 @@ fn read_files(sources: &[Source], options: &ImportOptions, state: &DeclaredState
         if let (Ok(text), true) = (&texts[at], file.encoding.is_empty()) {
             file.encoding.clone_from(&text.encoding);
         }
+        options.upload.old_targets.removed.append(&mut file.old_targets.removed);
+        options.upload.old_targets.other_jobs.append(&mut file.old_targets.other_jobs);
         for (named, usage) in std::mem::take(&mut file.uses) {
             uses[named].push(usage);
         }

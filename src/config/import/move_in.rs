@@ -1,6 +1,7 @@
 //! Whole set-ups, imported and then checked by the real promtool: the cases in `WATCHKEEP_TEST_CASES`.
 
 mod generated;
+mod meaning;
 mod set_ups;
 mod teams;
 
@@ -262,7 +263,7 @@ async fn only_files_that_the_configuration_names_are_imported() {
 
     let rules = ("alerts/a.yml", "groups: [{name: a, rules: [{alert: A, expr: up == 0}]}]");
     let elsewhere = Import::of(&[("prometheus.yml", "rule_files: [/mounted/*.yml]"), rules]);
-    assert!(elsewhere.problems()[0].contains("alerts/a.yml is not named"));
+    assert!(elsewhere.has_note("matches /mounted/*.yml") && elsewhere.has_note("not in use"));
 }
 
 #[tokio::test]
@@ -286,6 +287,7 @@ async fn jobs_in_other_files_and_tests_of_rules_come_along() {
     ]);
     import.assert_same("1 of 1 targets and 1 of 1 rules are the same").await;
     let job = json!({"honor_labels": true, "scrape_interval": "7s", "sample_limit": 9,
+        "metric_name_validation_scheme": "legacy", "metric_name_escaping_scheme": "underscores",
         "metric_relabel_configs": [watchkeep_render::keep_dimensions()]});
     assert_eq!(import.targets(), ["db db:80"]);
     assert_eq!(*import.spec(Kind::ScrapeJob, "db"), job);

@@ -5,15 +5,25 @@ use watchkeep_model::Name;
 
 /// Keeps the characters that a name may have, and replaces runs of others with a hyphen. May be empty.
 pub(super) fn slug(text: &str) -> String {
+    slug_with(text, ".")
+}
+
+/// As [`slug`], with the signs that are kept inside it.
+pub(super) fn slug_with(text: &str, signs: &str) -> String {
     let mut slug = String::new();
     for c in text.to_lowercase().chars().take(200) {
-        if c.is_ascii_alphanumeric() || (c == '.' && !slug.is_empty()) {
+        if c.is_ascii_alphanumeric() || (signs.contains(c) && !slug.is_empty()) {
             slug.push(c);
         } else if !slug.is_empty() && !slug.ends_with('-') {
             slug.push('-');
         }
     }
-    slug.trim_end_matches(['.', '-']).to_owned()
+    slug.trim_end_matches(['.', '_', '-']).to_owned()
+}
+
+/// The name of a file without its folder and endings.
+pub(super) fn stem(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or_default().split('.').next().unwrap_or_default()
 }
 
 /// Longest prefix of a name that gets a numeric suffix.

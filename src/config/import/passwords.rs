@@ -2,11 +2,11 @@
 //! They are kept apart from the objects, and never appear in an object, note or message.
 
 use super::{
-    form::find,
+    form::{find, items, pairs, text},
     report::{FileKind, FileRead},
 };
 use std::sync::Arc;
-use watchkeep_admission::document::raw::{Raw, RawValue};
+use watchkeep_admission::document::raw::Raw;
 use watchkeep_base::redact::Secret;
 use watchkeep_model::Name;
 
@@ -95,17 +95,10 @@ fn is_same_file(path: &str, file: &str) -> bool {
 
 /// Collects the values of all `*_file` keys.
 fn collect_paths(value: &Raw, named: &mut Vec<String>) {
-    match &value.value {
-        RawValue::List(items) => items.iter().for_each(|item| collect_paths(item, named)),
-        RawValue::Map(pairs) => {
-            for (key, value) in pairs {
-                match &value.value {
-                    RawValue::Text(path) if key.ends_with(FILE_SUFFIX) => named.push(path.clone()),
-                    _ => collect_paths(value, named),
-                }
-            }
-        }
-        _ => {}
+    items(value).iter().for_each(|item| collect_paths(item, named));
+    for (key, value) in pairs(value) {
+        named.extend(text(value).filter(|_| key.ends_with(FILE_SUFFIX)));
+        collect_paths(value, named);
     }
 }
 
@@ -122,5 +115,5 @@ pub(super) fn is_pem(text: &str) -> bool {
 /// Whether a document is a configuration, which may name files.
 pub(super) fn is_configuration(document: &Raw) -> bool {
     ["scrape_configs", "receivers", "job_name"].iter().any(|key| find(document, key).is_some())
-        || matches!(&document.value, RawValue::List(jobs) if jobs.iter().any(is_configuration))
+        || items(document).iter().any(is_configuration)
 }

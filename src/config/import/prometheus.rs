@@ -10,21 +10,24 @@ mod logins;
 mod meta_labels;
 mod modules;
 pub(super) mod old_host;
+mod old_system;
 mod prober;
 mod remote;
+mod same_series;
 mod targets;
 
-pub(super) use globals::{Globals, OldSelf};
+pub(super) use globals::Globals;
 pub(super) use groups::TargetGroup;
 pub(super) use logins::is_secret_param;
 pub use meta_labels::MetaLabels;
+pub use old_system::OldSystem;
 
 use super::{
     ImportOptions,
-    form::{Form, find, get},
+    form::{Form, find, get, items, list, pairs, text},
     gone::Coverage,
     report::FileRead,
-    upload::{FileUse, UploadedFile},
+    upload::FileUse,
 };
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -72,7 +75,9 @@ pub(super) fn read(
     let globals = options.upload.globals.clone().unwrap_or_else(|| {
         // Other defaults than the cluster's are settings of a job, which only operators may declare.
         let has_defaults = jobs.is_none() && options.may_share;
-        Globals::read(find(document, "global"), has_defaults, state, file)
+        let mut globals = Globals::read(find(document, "global"), has_defaults, state, file);
+        globals.old_system = OldSystem::of(document, options.old_host.as_deref());
+        globals
     });
     let mut reader = Reader {
         options,
@@ -85,7 +90,6 @@ pub(super) fn read(
         projects: BTreeMap::new(),
         n_addresses: 0,
         missing: Vec::new(),
-        unmatched_lists: Vec::new(),
     };
     match jobs {
         Some(jobs) => reader.jobs(jobs),
@@ -111,8 +115,6 @@ struct Reader<'a> {
     n_addresses: usize,
     /// The kinds of objects in files that this one names, and the import lacks.
     missing: Vec<Kind>,
-    /// Line, job and pattern of each `file_sd_configs` for which the import has no file.
-    unmatched_lists: Vec<(u32, String, String)>,
 }
 
 impl Reader<'_> {
@@ -155,49 +157,32 @@ impl Reader<'_> {
 
     /// Marks the files that `key` names as in use.
     fn include(&mut self, key: &str, patterns: &Raw, form: Form) {
-        let upload = &self.options.upload;
-        let (mut used, mut unmatched) = (BTreeSet::new(), Vec::new());
+        let mut used = BTreeSet::new();
         for entry in items(patterns) {
             let pattern = text(entry).unwrap_or_default();
-            let named = upload.named_by(&pattern, form);
+            let named = self.options.upload.named_by(&pattern, form);
             if named.is_empty() {
-                unmatched.push((entry.place.0, pattern));
+                self.note_unmatched(entry.place.0, key, &pattern);
             }
             used.extend(named);
         }
-        if used.is_empty() && !unmatched.is_empty() {
-            let of_jobs = [Kind::ScrapeJob, Kind::Target, Kind::Source];
-            self.missing.extend(if form == Form::Rules {
-                &[Kind::RuleGroup][..]
-            } else {
-                &of_jobs
-            });
-        }
-        let is_candidate = |(at, file): &(usize, &UploadedFile)| {
-            file.form() == form
-                && *at != upload.current
-                && !used.contains(at)
-                && !file.is_rule_test()
-                && !upload.is_copy(&file.name)
-        };
-        let candidate = upload.files().iter().enumerate().find(is_candidate);
-        for (line, pattern) in unmatched {
-            if let Some((_, file)) = candidate {
-                let message = format!(
-                    "{key}: no file matches {pattern}, and {} is not named: correct the pattern \
-                     if it means that file, or remove it",
-                    file.name
-                );
-                self.file.problem(line, Code::MissingReference, message);
-            } else {
-                let message = format!("{key}: no file of this import matches {pattern}");
-                self.file.note(line, &message);
-                self.file.baseline.not_compared.push(message);
+        if used.is_empty() && !items(patterns).is_empty() {
+            match form {
+                Form::Rules => self.missing.push(Kind::RuleGroup),
+                _ => self.missing.extend([Kind::ScrapeJob, Kind::Target, Kind::Source]),
             }
         }
         let included =
             used.into_iter().map(|at| (at, FileUse::Included(Box::new(self.globals.clone()))));
         self.file.uses.extend(included);
+    }
+
+    /// Prometheus accepts a pattern that matches nothing.
+    fn note_unmatched(&mut self, line: u32, subject: &str, pattern: &str) {
+        let message = format!("{subject}: no file of this import matches {pattern}");
+        let advice = "if the old server has such files, include them, or correct the pattern";
+        self.file.note(line, format!("{message}; {advice}"));
+        self.file.baseline.not_compared.push(message);
     }
 }
 
@@ -226,31 +211,6 @@ fn field(key: &str, value: &Raw) -> Value {
         Some("true" | "yes" | "y" | "on") => true.into(),
         Some("false" | "no" | "n" | "off") => false.into(),
         _ => plain(value),
-    }
-}
-
-pub(super) fn items(value: &Raw) -> &[Raw] {
-    match &value.value {
-        RawValue::List(items) => items,
-        _ => &[],
-    }
-}
-
-pub(super) fn pairs(value: &Raw) -> &[(String, Raw)] {
-    match &value.value {
-        RawValue::Map(pairs) => pairs,
-        _ => &[],
-    }
-}
-
-pub(super) fn list<'r>(value: &'r Raw, key: &str) -> &'r [Raw] {
-    find(value, key).map_or(&[], items)
-}
-
-pub(super) fn text(value: &Raw) -> Option<String> {
-    match &value.value {
-        RawValue::Text(text) | RawValue::Bare(text) => Some(text.clone()),
-        _ => None,
     }
 }
 

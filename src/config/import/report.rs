@@ -1,6 +1,9 @@
 //! The result of importing one file: its objects, problems and notes.
 
-use super::{RouteProbe, SecretValue, gone::Coverage, upload::FileUse, verify::Baseline};
+use super::{
+    RouteProbe, SecretValue, gone::Coverage, rule_meaning::OldTargets, upload::FileUse,
+    verify::Baseline,
+};
 use serde::Serialize;
 use watchkeep_admission::{code::Code, field_error::FieldError, request::Put};
 use watchkeep_model::{
@@ -10,7 +13,7 @@ use watchkeep_model::{
 };
 
 /// What a file is.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum FileKind {
     /// Hosts, in whatever form.
@@ -26,6 +29,7 @@ pub enum FileKind {
     /// Watchkeep's own objects.
     Resources,
     /// A file of another program, which has nothing to import.
+    #[default]
     Other,
 }
 
@@ -44,7 +48,7 @@ pub struct Finding {
 }
 
 /// A file that was read.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub struct FileRead {
     /// Its name, as it was sent.
     pub file: String,
@@ -68,6 +72,7 @@ pub struct FileRead {
     pub(crate) uses: Vec<(usize, FileUse)>,
     pub(crate) baseline: Baseline,
     pub(crate) coverage: Vec<Coverage>,
+    pub(crate) old_targets: OldTargets,
 }
 
 impl Finding {
@@ -89,20 +94,7 @@ impl From<FieldError> for Finding {
 
 impl FileRead {
     pub(super) fn new(file: &str, kind: FileKind, encoding: &str) -> Self {
-        Self {
-            file: file.to_owned(),
-            kind,
-            encoding: encoding.to_owned(),
-            puts: Vec::new(),
-            deletes: Vec::new(),
-            values: Vec::new(),
-            problems: Vec::new(),
-            notes: Vec::new(),
-            routing: None,
-            uses: Vec::new(),
-            baseline: Baseline::default(),
-            coverage: Vec::new(),
-        }
+        Self { file: file.to_owned(), kind, encoding: encoding.to_owned(), ..Self::default() }
     }
 
     /// A file that has no objects.

@@ -6,21 +6,21 @@ use super::{
     form::find,
     names,
     report::FileRead,
-    rule_meaning::{Changes, RuleContext},
+    rule_meaning::{Change, RuleContext},
     values::take,
     verify::RuleBaseline,
 };
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_admission::{
     code::Code,
     document::raw::{Raw, RawValue},
-    request::{Expect, Put},
+    request::Put,
     rules::{
         self, Group,
         home::{self, belongs, is_alike, is_same},
     },
 };
-use watchkeep_model::{Kind, Name, cluster::DeclaredState, resource::Declared};
+use watchkeep_model::{Kind, Name, cluster::DeclaredState};
 
 /// Declares the groups of a rule file.
 pub(super) fn read(
@@ -34,7 +34,8 @@ pub(super) fn read(
     file.problems.extend(errors.into_iter().map(Into::into));
     let (globals, context) = (options.upload.globals.as_ref(), context(options, state, file));
     let is_of_set_up = !context.set_up.projects.is_empty();
-    let (mut used_names, mut changes, mut names) = (BTreeSet::new(), Changes::new(), Vec::new());
+    let (mut used_names, mut names) = (BTreeSet::new(), Vec::new());
+    let mut changes: BTreeMap<Change, BTreeSet<String>> = BTreeMap::new();
     for mut group in groups {
         if let Some(globals) = globals {
             globals.apply_to_rule_group(&mut group.spec);
@@ -56,7 +57,11 @@ pub(super) fn read(
         }
         // An exported file, or one that an earlier release imported, stays as it is.
         if is_of_set_up || !of_home(&home).any(|it| is_same(it, &group)) {
-            context.apply(&mut group.spec, &home, &mut changes);
+            for (rule, of_rule) in context.apply(&mut group.spec, &home) {
+                for change in of_rule {
+                    changes.entry(change).or_default().insert(rule.clone());
+                }
+            }
         }
         let put = declare(group, &home, options, state, &used_names, file);
         names.push((place, put.declared.name.clone()));
@@ -88,7 +93,7 @@ fn context(options: &ImportOptions, state: &DeclaredState, file: &mut FileRead) 
         set_up,
         is_prometheus_2: !options.is_prometheus_3,
         external_labels: globals.map(|it| it.external_labels.clone()),
-        old_self: globals.map(|it| it.old_self.clone()).unwrap_or_default(),
+        old_targets: options.upload.old_targets.clone(),
     }
 }
 
@@ -117,17 +122,9 @@ fn declare(
     };
     if let Some(same) = of_home().find(|it| is_same(it, &group)) {
         file.note(line, format!("`{}` already exists as rule-group/{}", group.name, same.name));
-        let declared = Declared {
-            kind: Kind::RuleGroup,
-            name: same.name.clone(),
-            labels: same.labels.clone(),
-            spec: (*same.spec).clone(),
-        };
-        return Put {
-            declared,
-            expect: Expect::Any,
-            places: group.into_put(same.name.clone(), home, state).places,
-        };
+        let mut put = group.into_put(same.name.clone(), home, state);
+        put.declared.spec = (*same.spec).clone();
+        return put;
     }
     // A group of another file of this import is not an earlier version of this one.
     let mut earlier = of_home().filter(|it| !options.upload.rule_groups.contains(&it.name));
@@ -140,9 +137,7 @@ fn declare(
         Err(_) => names::slug(&group.name),
     };
     let slug = if slug.is_empty() { "group".to_owned() } else { slug };
-    let stem = names::slug(
-        file.file.rsplit('/').next().unwrap_or_default().split('.').next().unwrap_or_default(),
-    );
+    let stem = names::slug(names::stem(&file.file));
     let longer = if stem.is_empty() || stem == slug {
         format!("{slug}-2")
     } else {
@@ -169,8 +164,7 @@ pub(super) fn as_rule_file(document: Raw, name: &str) -> Raw {
     let map = |key: &str, value: Raw| at(RawValue::Map(vec![(key.to_owned(), value)]));
     let is_rule = |it: &Raw| find(it, "alert").is_some() || find(it, "record").is_some();
     let unnamed = |rules: Raw| {
-        let stem =
-            name.rsplit('/').next().unwrap_or_default().split('.').next().unwrap_or_default();
+        let stem = names::stem(name);
         let stem = if stem.is_empty() || stem == "-" { "imported" } else { stem };
         let name = at(RawValue::Text(stem.to_owned()));
         at(RawValue::Map(vec![("name".to_owned(), name), ("rules".to_owned(), rules)]))

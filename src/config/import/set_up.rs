@@ -4,11 +4,11 @@
 
 use super::{
     FileRead, ImportOptions,
-    form::{Form, find, get},
-    prometheus::{items, list, pairs},
+    form::{Form, find, get, items, list, pairs},
     targets,
     upload::UploadedFile,
 };
+use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_admission::{code::Code, document::raw::Raw};
 use watchkeep_model::{
@@ -16,6 +16,7 @@ use watchkeep_model::{
     cluster::DeclaredState,
     label::{IMPORTED_FOR, Labels, exported, of_target},
     matcher::Matcher,
+    spec::ScrapeJob,
 };
 
 /// The value of [`IMPORTED_FOR`] for a set-up without a project. No project can have this name.
@@ -30,6 +31,8 @@ pub(crate) struct SetUp {
     pub(crate) projects: BTreeSet<String>,
     /// Labels that Watchkeep sets on its series, with the new name of what the files mean by them.
     pub(crate) renamed: BTreeMap<String, String>,
+    /// Its targets and its metrics keep their own `project` under different names, as after an import by 0.4.0.
+    pub(crate) has_two_project_labels: bool,
 }
 
 impl SetUp {
@@ -48,7 +51,25 @@ impl SetUp {
             let new = new_name(options.upload.files(), &name, &value)?;
             Some((name, new))
         });
-        Self { home, projects: BTreeSet::new(), renamed: renamed.collect() }
+        let mut set_up = Self { home, renamed: renamed.collect(), ..Self::default() };
+        // A list from HTTP may give its targets a `project`. Once series exist, they decide on the name.
+        let documents = options.upload.files().iter().flat_map(|it| &it.document);
+        let mut jobs = documents.flat_map(|it| list(it, "scrape_configs"));
+        let discovers = jobs.any(|it| !list(it, "http_sd_configs").is_empty());
+        let stored = set_up.sets_target_project(state);
+        if (stored.contains(&true) || (stored.is_empty() && discovers))
+            && let Some(name) = set_up.renamed.get_mut(PROJECT)
+        {
+            *name = of_target(PROJECT);
+        }
+        set_up
+    }
+
+    /// For each of its targets and sources, whether the job moves a metric's `project` to `target_project`.
+    fn sets_target_project(&self, state: &DeclaredState) -> BTreeSet<bool> {
+        let users = state.of(Kind::Target).chain(state.of(Kind::Source)).filter(|it| self.owns(it));
+        let jobs = users.filter_map(|it| state.get(Kind::ScrapeJob, it.spec["job"].as_str()?));
+        jobs.map(|it| ScrapeJob::sets_target_project(&it.spec)).collect()
     }
 
     /// Completes it from the targets that are declared by now. A project that is missing is added to `file`.
@@ -68,7 +89,11 @@ impl SetUp {
             targets.filter_map(|it| it.spec[PROJECT].as_str()).collect();
         let projects =
             of_targets.into_iter().chain(self.home.as_deref()).map(str::to_owned).collect();
-        Self { projects, ..self.clone() }
+        let discovers =
+            state.of(Kind::Source).any(|it| self.owns(it) && it.spec["type"] == "http-sd");
+        let has_two_project_labels = (discovers || self.renamed_in_targets().next().is_some())
+            && self.sets_target_project(state).contains(&false);
+        Self { projects, has_two_project_labels, ..self.clone() }
     }
 
     fn origin(&self) -> &str {
@@ -112,6 +137,16 @@ impl SetUp {
         if let Some(new) = self.renamed.get(label) {
             label.clone_from(new);
         }
+    }
+
+    /// Returns whether a label was renamed.
+    pub(crate) fn rename_keys(&self, labels: &mut Map<String, Value>) -> bool {
+        let is_renamed = self.renamed.keys().any(|name| labels.contains_key(name));
+        for (mut name, value) in std::mem::take(labels) {
+            self.rename(&mut name);
+            labels.insert(name, value);
+        }
+        is_renamed
     }
 
     /// The labels of its targets that get another name.

@@ -2,20 +2,26 @@
 
 use super::{
     dashboards,
-    form::{Form, find, form_of},
+    form::{Form, find, form_of, list, pairs, text},
     passwords::{self, CredentialFiles},
     prometheus::Globals,
     report::{FileKind, FileRead},
+    rule_meaning::OldTargets,
     set_up::SetUp,
 };
 use glob::Pattern;
 use std::{collections::BTreeSet, fmt, sync::Arc};
-use watchkeep_admission::document::raw::{self, Raw, RawValue};
+use watchkeep_admission::{
+    code::Code,
+    document::raw::{self, Raw, RawValue},
+};
 use watchkeep_model::Name;
 
-/// Without one of these words, no file names another, and none is parsed twice.
-const NAMING_WORDS: [&str; 5] =
-    ["_file", "file_sd_configs", "job_name", "scrape_configs", "prober"];
+/// Without one of these words, no file names or displaces another, and none is parsed twice.
+const NAMING_WORDS: [&str; 6] =
+    ["_file", "file_sd_configs", "job_name", "scrape_configs", "prober", "receivers:"];
+/// Keys that a file with only jobs or receivers lacks.
+const WHOLE_KEYS: [&str; 5] = ["alerting", "global", "route", "rule_files", "scrape_config_files"];
 /// Endings of the copies that people and package managers leave beside a configuration.
 const COPY_ENDINGS: [&str; 12] = [
     ".bak",
@@ -43,6 +49,8 @@ pub struct Upload {
     pub(super) globals: Option<Globals>,
     /// The rule groups that the files before the current one declare.
     pub(super) rule_groups: BTreeSet<Name>,
+    /// The old monitoring system in the jobs of those files.
+    pub(super) old_targets: OldTargets,
 }
 
 /// How a configuration uses a file that it refers to.
@@ -54,10 +62,13 @@ pub(crate) enum FileUse {
     Included(Box<Globals>),
 }
 
+#[derive(Clone)]
 pub(super) struct UploadedFile {
     pub(super) name: String,
     /// Its first YAML document, null if it has none; or why it cannot be read.
     pub(super) document: Result<Raw, String>,
+    /// The report of a configuration that is not read, because there is another.
+    displaced: Option<FileRead>,
 }
 
 impl fmt::Debug for UploadedFile {
@@ -78,7 +89,7 @@ impl UploadedFile {
         };
         let text = text.filter(|text| !dashboards::looks_like_dashboard(text));
         let document = text.map_or_else(|| Err("it is not YAML or JSON".to_owned()), parse);
-        Self { name: name.to_owned(), document }
+        Self { name: name.to_owned(), document, displaced: None }
     }
 
     fn has(&self, key: &str) -> bool {
@@ -103,8 +114,7 @@ impl UploadedFile {
     /// The modules, if it is a configuration of `blackbox_exporter`.
     pub(super) fn prober_modules(&self) -> Option<&Raw> {
         let modules = find(self.document.as_ref().ok()?, "modules")?;
-        let RawValue::Map(pairs) = &modules.value else { return None };
-        pairs.iter().any(|(_, module)| find(module, "prober").is_some()).then_some(modules)
+        pairs(modules).iter().any(|(_, module)| find(module, "prober").is_some()).then_some(modules)
     }
 }
 
@@ -120,7 +130,51 @@ impl Upload {
         let documents = files.iter().filter_map(|file| file.document.as_ref().ok());
         let configurations = documents.filter(|it| passwords::is_configuration(it));
         let credentials = CredentialFiles::of(names, texts, configurations);
-        Self { files: Arc::new(files), credentials, ..Self::default() }
+        let mut upload = Self { files: Arc::new(files), credentials, ..Self::default() };
+        upload.choose_configuration(Form::Prometheus, FileKind::Prometheus, "prometheus");
+        upload.choose_configuration(Form::Alertmanager, FileKind::Alertmanager, "alertmanager");
+        upload
+    }
+
+    /// A program runs with one configuration: the topmost file that has its name, or else the only whole one.
+    fn choose_configuration(&mut self, form: Form, kind: FileKind, program: &str) {
+        let has_form = |file: &UploadedFile| file.form() == form && !file.is_rule_test();
+        let rank = |file: &UploadedFile| {
+            let path = steps(&file.name);
+            let is_named = matches!(path.last()?.strip_prefix(program), Some(".yml" | ".yaml"));
+            let is_whole = WHOLE_KEYS.iter().any(|key| file.has(key));
+            let counts = (is_named || is_whole) && (has_form(file) || file.document.is_err());
+            (counts && !self.is_copy(&file.name)).then_some(if is_named {
+                path.len()
+            } else {
+                usize::MAX
+            })
+        };
+        let ranks: Vec<_> = self.files.iter().map(rank).collect();
+        let Some(best) = ranks.iter().flatten().min() else { return };
+        let mut used: Vec<usize> =
+            (0..ranks.len()).filter(|at| ranks[*at] == Some(*best)).collect();
+        let (first, is_unique) = (self.files[used[0]].clone(), used.len() == 1);
+        self.current = used[0];
+        let patterns = first.document.iter().flat_map(|it| list(it, "scrape_config_files"));
+        used.extend(patterns.filter_map(text).flat_map(|it| self.named_by(&it, form)));
+        let files = Arc::make_mut(&mut self.files).iter_mut().enumerate();
+        for (at, file) in files.filter(|(_, it)| has_form(it)) {
+            if !is_unique {
+                let message = format!(
+                    "there are several configurations: name the one in use {program}.yml, or leave out the others"
+                );
+                file.displaced.insert(FileRead::new("", kind, "")).problem(
+                    0,
+                    Code::NotSupported,
+                    message,
+                );
+            } else if !used.contains(&at) {
+                let note = format!("not in use: the configuration is {}", first.name);
+                file.displaced = Some(FileRead::with_note("", FileKind::Other, &note));
+                file.document = Err(note);
+            }
+        }
     }
 
     pub(super) fn files(&self) -> &[UploadedFile] {
@@ -167,7 +221,7 @@ impl Upload {
                 Form::Unknown => is_certain,
                 _ => false,
             };
-            (common > 0 && fits).then_some((common, is_beside))
+            (common > 0 && fits && file.displaced.is_none()).then_some((common, is_beside))
         };
         let others = self.files.iter().enumerate().filter(|(at, _)| *at != self.current);
         let ranked: Vec<_> = others.filter_map(|(at, file)| Some((rank(file)?, at))).collect();
@@ -176,7 +230,7 @@ impl Upload {
     }
 
     /// Whether the file is a copy of another one, such as `prometheus.yml.bak` or `prometheus.yml.20250301`, or its template.
-    pub(super) fn is_copy(&self, name: &str) -> bool {
+    fn is_copy(&self, name: &str) -> bool {
         let is_mark = |ending: &str| {
             let original = name.strip_suffix(ending).unwrap_or_default();
             let is_of_yaml = [".yml", ".yaml"].iter().any(|it| original.ends_with(it))
@@ -204,8 +258,15 @@ impl Upload {
             FileUse::Included(_) => None,
         });
         let jobs = jobs.collect::<Vec<_>>().join(", ");
-        let (kind, note) = if !jobs.is_empty() {
-            (FileKind::Targets, format!("its targets are imported with the job {jobs}"))
+        let (kind, note) = if file.displaced.is_some() {
+            return file.displaced.clone();
+        } else if !jobs.is_empty() {
+            let note = format!(
+                "its targets are imported with the job {jobs}, once: later changes of this file have no effect. To keep \
+                 them current, repeat this import with `--yes --prune` after each change, or serve the list to a source: \
+                 see `watchkeep manual discovery`"
+            );
+            (FileKind::Targets, note)
         } else if uses.is_empty() && self.is_copy(&file.name) {
             (FileKind::Other, "not in use: it is a copy of another of these files".to_owned())
         } else if file.prober_modules().is_some() {

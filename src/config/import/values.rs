@@ -52,13 +52,8 @@ fn read_document(
     match form {
         Form::Rules => {
             file.kind = FileKind::Rules;
-            rule_files::read(
-                text,
-                vec![rule_files::as_rule_file(document, &file.file)],
-                options,
-                state,
-                file,
-            );
+            let whole = rule_files::as_rule_file(document, &file.file);
+            rule_files::read(text, vec![whole], options, state, file);
         }
         Form::RuleResource => {
             file.kind = FileKind::Rules;
@@ -144,12 +139,10 @@ fn routing(text: &str, options: &ImportOptions, state: &DeclaredState, file: &mu
         file.problem(0, Code::Url, message);
     }
     file.problems.extend(imported.errors.into_iter().map(Finding::from));
-    file.problems.extend(imported.left_out.into_iter().map(|it| Finding {
-        line: it.line,
-        code: Code::NotSupported,
-        message: format!("{}: not supported yet: {}", it.path, it.message),
-        is_reading: false,
-    }));
+    for it in imported.left_out {
+        let message = format!("{}: not supported yet: {}", it.path, it.message);
+        file.problem(it.line.unwrap_or(0), Code::NotSupported, message);
+    }
     for it in imported.to_do {
         file.note(it.line.unwrap_or(0), format!("{}: {}", it.path, it.message));
     }
@@ -169,10 +162,6 @@ fn routing(text: &str, options: &ImportOptions, state: &DeclaredState, file: &mu
 }
 
 pub(super) fn take(value: Raw, key: &str) -> Option<Raw> {
-    match value.value {
-        RawValue::Map(pairs) => {
-            pairs.into_iter().find(|(name, _)| name == key).map(|(_, value)| value)
-        }
-        _ => None,
-    }
+    let RawValue::Map(pairs) = value.value else { return None };
+    pairs.into_iter().find(|(name, _)| name == key).map(|(_, value)| value)
 }

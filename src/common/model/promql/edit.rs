@@ -21,7 +21,8 @@ pub const fn selector_mut(node: &mut Expr) -> Option<&mut VectorSelector> {
     }
 }
 
-fn visit(node: &mut Expr, change: &mut dyn FnMut(&mut Expr)) {
+/// Calls `change` for each node, after its operands.
+pub fn visit(node: &mut Expr, change: &mut dyn FnMut(&mut Expr)) {
     let operands = match node {
         Expr::Aggregate(it) => it.param.iter_mut().chain([&mut it.expr]).collect(),
         Expr::Binary(it) => vec![&mut it.lhs, &mut it.rhs],

@@ -15,7 +15,7 @@ mod spelling;
 #[cfg(test)]
 mod tests;
 
-pub use edit::{edited, selector_mut};
+pub use edit::{edited, selector_mut, visit};
 pub use presence::{Presence, ignoring_in_joins, presence};
 pub use print::{Unprintable, print, print_matcher, print_with};
 pub use reach::{memory, reach};

@@ -54,6 +54,16 @@ impl ScrapeJob {
         let is_constant = first["target_label"] == "job" && first["source_labels"].is_null();
         first["replacement"].as_str().filter(|_| is_constant).map(|it| it.replace("$$", "$"))
     }
+
+    /// Whether it keeps a metric's own `project` as `target_project`, as some imported jobs do.
+    #[must_use]
+    pub fn sets_target_project(spec: &Value) -> bool {
+        let mut steps = spec["metric_relabel_configs"].as_array().into_iter().flatten();
+        steps.any(|it| it["source_labels"][0] == Self::OWN_PROJECT)
+    }
+
+    /// The temporary label through which such a job moves it.
+    pub const OWN_PROJECT: &str = "__tmp_own_project";
 }
 
 /// The exporter that every host with an agent runs.

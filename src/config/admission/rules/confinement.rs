@@ -171,7 +171,8 @@ fn templates_with_queries(group: &RuleGroup) -> Vec<String> {
 
 /// Lets `{{ $labels.query }}` and the word in plain text pass. Authors with a scope might hide a
 /// call, and get the stricter check of `authorize`.
-fn calls_query(template: &str) -> bool {
+#[must_use]
+pub fn calls_query(template: &str) -> bool {
     let mut actions = template.split("{{").skip(1).filter_map(|rest| rest.split("}}").next());
     let is_separator = |c: char| c.is_whitespace() || matches!(c, '(' | ')' | '|' | '=');
     actions.any(|action| action.split(is_separator).any(|word| word == "query"))

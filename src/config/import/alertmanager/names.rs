@@ -1,5 +1,6 @@
 //! Derives object names from arbitrary text.
 
+use crate::names;
 use std::collections::BTreeSet;
 use watchkeep_model::Name;
 
@@ -10,28 +11,12 @@ pub(super) struct Names(pub(super) BTreeSet<Name>);
 impl Names {
     /// An unused name derived from `text`, or from `fallback` if `text` has no usable characters.
     pub(super) fn allocate(&mut self, text: &str, fallback: &str) -> Name {
-        let slug = slug(text);
+        let slug = names::slug_with(text, "._");
         let slug = if slug.is_empty() { fallback.to_owned() } else { slug };
-        let candidates = (1..).map(|n| if n == 1 { slug.clone() } else { format!("{slug}-{n}") });
-        let free = candidates.filter_map(|text| text.parse::<Name>().ok());
-        #[expect(clippy::expect_used, reason = "a slug is a name, and there are numbers enough")]
-        let name = free.into_iter().find(|name| !self.0.contains(name)).expect("a free number");
+        let name = names::free(&[slug], |it| !self.0.contains(it));
         self.0.insert(name.clone());
         name
     }
-}
-
-/// Keeps the characters that a name may have, and replaces runs of others with a hyphen.
-fn slug(text: &str) -> String {
-    let mut slug = String::new();
-    for c in text.to_lowercase().chars().take(200) {
-        if c.is_ascii_alphanumeric() || matches!(c, '.' | '_') && !slug.is_empty() {
-            slug.push(c);
-        } else if !slug.is_empty() && !slug.ends_with('-') {
-            slug.push('-');
-        }
-    }
-    slug.trim_end_matches(['.', '_', '-']).to_owned()
 }
 
 #[cfg(test)]

@@ -7,7 +7,10 @@ use super::{
     samples::{self, SampleRoute},
     tree::Tree,
 };
-use crate::{form::find, set_up::SetUp};
+use crate::{
+    form::{find, flow, joined},
+    set_up::SetUp,
+};
 use serde_json::{Value, json};
 use watchkeep_admission::document::raw::{self, Raw, RawValue};
 use watchkeep_model::Name;
@@ -65,28 +68,10 @@ fn route(value: &Raw, receivers: &[&str]) -> String {
             }
             // Alertmanager reads YAML 1.1, in which these are truth values.
             ("continue", RawValue::Text(word)) => matches!(word.as_str(), "yes" | "on").to_string(),
-            ("continue" | "match" | "match_re" | "matchers", _) => as_written(value),
+            ("continue" | "match" | "match_re" | "matchers", _) => flow(value, |_| false),
             _ => return None,
         };
         Some(format!("{key}: {text}"))
     };
     format!("{{{}}}", joined(fields.iter().filter_map(field)))
-}
-
-fn as_written(value: &Raw) -> String {
-    match &value.value {
-        RawValue::Null => "null".to_owned(),
-        RawValue::Bare(text) => text.clone(),
-        RawValue::Text(text) => json!(text).to_string(),
-        RawValue::List(items) => format!("[{}]", joined(items.iter().map(as_written))),
-        RawValue::Map(pairs) => {
-            let pair =
-                |(key, value): &(String, Raw)| format!("{}: {}", json!(key), as_written(value));
-            format!("{{{}}}", joined(pairs.iter().map(pair)))
-        }
-    }
-}
-
-fn joined(parts: impl Iterator<Item = String>) -> String {
-    parts.collect::<Vec<_>>().join(", ")
 }

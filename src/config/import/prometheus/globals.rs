@@ -1,9 +1,8 @@
 //! The `global` section: what jobs and rule groups inherit from it, with Prometheus' defaults.
 
-use super::{field, pairs, text};
+use super::{OldSystem, field, pairs, text};
 use crate::report::FileRead;
 use serde_json::{Map, Value, json};
-use std::collections::BTreeSet;
 use watchkeep_admission::{
     code::Code,
     document::raw::{Raw, RawValue},
@@ -40,16 +39,7 @@ pub(crate) struct Globals {
     of_jobs: Map<String, Value>,
     of_rule_groups: Map<String, Value>,
     pub(crate) external_labels: Labels,
-    pub(crate) old_self: OldSelf,
-}
-
-/// The old Prometheus and Alertmanager, which are no longer scraped.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct OldSelf {
-    pub(crate) addresses: BTreeSet<String>,
-    /// The jobs that had no other targets.
-    pub(crate) jobs: BTreeSet<String>,
-    pub(crate) other_jobs: BTreeSet<String>,
+    pub(super) old_system: OldSystem,
 }
 
 impl Globals {

@@ -51,10 +51,7 @@ impl Reader<'_> {
             let (line, pattern) = (entry.place.0, text(entry).unwrap_or_default());
             let named = self.options.upload.named_by(&pattern, Form::Targets);
             if named.is_empty() {
-                self.unmatched_lists.push((line, job_name.to_owned(), pattern.clone()));
-                self.missing.push(Kind::Target);
-                let left_out = format!("job {job_name}: the targets in {pattern}");
-                self.file.baseline.not_compared.push(left_out);
+                self.report_unmatched_list(line, job_name, &pattern);
             }
             for at in named.into_iter().filter(|at| used.insert(*at)) {
                 self.file.uses.push((at, FileUse::Targets(job_name.to_owned())));
@@ -77,27 +74,20 @@ impl Reader<'_> {
         groups
     }
 
-    /// Prometheus accepts a wildcard that matches nothing. But a list that no job uses may be what it means.
-    pub(super) fn report_unmatched_lists(&mut self) {
-        let mut files = self.options.upload.files().iter().enumerate();
-        let is_used = |at: usize| self.file.uses.iter().any(|it| it.0 == at);
-        let has_unused = files.any(|(at, it)| {
-            it.form() == Form::Targets && !is_used(at) && !self.options.upload.is_copy(&it.name)
-        });
-        for (line, job, pattern) in std::mem::take(&mut self.unmatched_lists) {
-            if pattern.contains('*') && !has_unused {
-                let message = format!(
-                    "job {job}: no file of this import matches {pattern}; if the old server has such files, \
-                     import them together with this one"
-                );
-                self.file.note(line, message);
-            } else {
-                let message = format!(
-                    "job {job}: its targets are in {pattern}, which was not included: import it together with this file"
-                );
-                self.file.problem(line, Code::NotSupported, message);
-            }
+    /// A list that is named in full has most likely been forgotten, unless the file is there and is no list.
+    fn report_unmatched_list(&mut self, line: u32, job: &str, pattern: &str) {
+        self.missing.push(Kind::Target);
+        let mut files = self.options.upload.files().iter();
+        if pattern.contains(['*', '?', '['])
+            || files.any(|it| it.name.rsplit('/').next() == pattern.rsplit('/').next())
+        {
+            return self.note_unmatched(line, &format!("job {job}"), pattern);
         }
+        self.file.baseline.not_compared.push(format!("job {job}: the targets in {pattern}"));
+        let message = format!(
+            "job {job}: its targets are in {pattern}, which was not included: import it together with this file"
+        );
+        self.file.problem(line, Code::NotSupported, message);
     }
 }
 

@@ -1,8 +1,6 @@
 //! One `scrape_config` → a scrape job, and one more for each `job` label that its targets have.
 
-use super::{
-    MetaLabels, Reader, TargetGroup, constant, field, logins::Holder, old_host, pairs, rules,
-};
+use super::{MetaLabels, Reader, TargetGroup, field, logins::Holder, old_host, pairs, rules};
 use crate::{form::get, names, verify::JobBaseline};
 use serde_json::{Map, Value, json};
 use sha2::{Digest as _, Sha256};
@@ -45,7 +43,6 @@ impl Reader<'_> {
             };
             self.file.problem(job.place.0, Code::Malformed, message);
         }
-        self.report_unmatched_lists();
     }
 
     fn job(&mut self, raw: &Raw, job_name: String) {
@@ -66,7 +63,7 @@ impl Reader<'_> {
         let is_discovery = |key: &str| key.ends_with("_sd_configs") && key != "file_sd_configs";
         let discovery = pairs(raw).iter().filter(|(key, _)| is_discovery(key)).cloned().collect();
         let mut job = Job { job_name, name, line: raw.place.0, spec, groups, discovery };
-        self.without_old_self(&mut job);
+        self.remove_old_system(&mut job);
         if self.options.upload.has_prometheus() && !self.options.is_prometheus_3 {
             self.add_default_ports(&mut job);
         }
@@ -91,6 +88,7 @@ impl Reader<'_> {
             let mut spec =
                 settings_of(job).map(|(key, value)| (key.clone(), field(key, value))).collect();
             self.globals.apply_to_job(&mut spec);
+            self.adapt(name, &mut spec);
             *stored.spec != Value::Object(spec)
         })
     }
@@ -156,8 +154,13 @@ impl Reader<'_> {
             // A target may leave out its port only in a job with a scheme.
             job.spec.entry("scheme").or_insert(json!("http"));
         }
-        for (old, new) in self.options.upload.set_up.renamed_in_targets() {
-            rename_label(&mut job.spec, old, new);
+        if !self.adapt(job.name.as_str(), &mut job.spec) {
+            let note = format!(
+                "job {}: it has series already, so it is not adapted: check metric names with dots, and relabelling of \
+                 `le`, `quantile` or `project`",
+                job.job_name
+            );
+            self.file.note(job.line, note);
         }
         if self.options.may_share
             && may_claim(&job.spec)
@@ -249,52 +252,6 @@ impl Reader<'_> {
         let name = names::free(&[preferred.to_owned()], is_free);
         self.declared_jobs.insert(name.clone());
         name
-    }
-
-    fn without_old_self(&mut self, job: &mut Job) {
-        let mut addresses =
-            rules(&job.spec).iter().filter(|it| it["target_label"] == "__address__");
-        let is_application = job.spec.get("metrics_path").is_some_and(|path| path != "/metrics");
-        let may_have_it = !is_application && !addresses.any(|rule| constant(rule).is_some());
-        let old_self = &mut self.globals.old_self;
-        for group in &mut job.groups {
-            let removed: Vec<_> = group
-                .targets
-                .extract_if(.., |it| may_have_it && old_host::is_old_self(it))
-                .collect();
-            let jobs = if group.targets.is_empty() && !removed.is_empty() {
-                &mut old_self.jobs
-            } else {
-                &mut old_self.other_jobs
-            };
-            jobs.insert(group.labels.get("job").unwrap_or(&job.job_name).clone());
-            if !removed.is_empty() {
-                let message = format!(
-                    "{} was the old monitoring system itself: Watchkeep monitors its own programs",
-                    removed.join(", ")
-                );
-                self.file.note(group.line, message);
-                old_self.addresses.extend(group.labels.get("instance").cloned());
-                old_self.addresses.extend(removed);
-            }
-        }
-        if !job.discovery.is_empty() {
-            old_self.other_jobs.insert(job.job_name.clone());
-        }
-    }
-}
-
-fn rename_label(job: &mut Map<String, Value>, old: &str, new: &str) {
-    let lists = job.iter_mut().filter(|(field, _)| field.ends_with("relabel_configs"));
-    let steps =
-        lists.filter_map(|(_, it)| it.as_array_mut()).flatten().filter_map(Value::as_object_mut);
-    for (field, value) in steps.flatten() {
-        let names = match (field.as_str(), value) {
-            ("source_labels", Value::Array(names)) => &mut names[..],
-            ("target_label", name) => std::slice::from_mut(name),
-            _ => continue,
-        };
-        names.iter_mut().filter(|it| **it == old).for_each(|it| *it = new.into());
     }
 }
 

@@ -12,10 +12,9 @@ use watchkeep_admission::{
         Positions,
         raw::{Raw, RawValue},
     },
-    request::{Expect, Put},
     validate,
 };
-use watchkeep_model::{Kind, Name, label::Labels, reference::references, resource::Declared};
+use watchkeep_model::{Kind, Name, reference::references};
 
 /// Names of URL parameters that hold a secret.
 const SECRET_PARAMS: [&str; 7] =
@@ -168,17 +167,8 @@ impl Reader<'_> {
             )
         });
         if is_new {
-            let declared = Declared {
-                kind: Kind::Secret,
-                name: name.clone(),
-                labels: Labels::new(),
-                spec: json!({ "title": title }),
-            };
-            let mut places = Positions::default();
-            places.set("", place);
-            let put = Put { declared, expect: Expect::Any, places };
-            self.state.suppose(&put.declared);
-            self.file.puts.push(put);
+            self.file.declare(Kind::Secret, name.clone(), json!({ "title": title }), place);
+            self.file.puts.last().into_iter().for_each(|it| self.state.suppose(&it.declared));
         }
         match credential {
             Credential::Value(value) => {

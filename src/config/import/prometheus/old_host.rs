@@ -25,11 +25,6 @@ pub(crate) fn is_local(address: &str) -> bool {
             && address.strip_prefix(':').is_some_and(|it| it.parse::<u16>().is_ok()))
 }
 
-/// The old Prometheus and Alertmanager, as every example has them.
-pub(super) fn is_old_self(address: &str) -> bool {
-    is_local(address) && [":9090", ":9093"].iter().any(|port| address.ends_with(port))
-}
-
 /// The address as the nodes reach it; `None` if it is local and `old_host` is not known. A local `old_host`
 /// says that the nodes run on the old machine, so nothing changes.
 pub(crate) fn relocated(address: &str, old_host: Option<&str>) -> Option<String> {

@@ -1,7 +1,7 @@
 //! Ansible inventories, in which a host is listed once for each of its groups.
 
 use super::{Notes, lines::Line};
-use crate::form::{find, get};
+use crate::form::{find, get, pairs, text};
 use std::{collections::HashMap, net::Ipv6Addr, ops::RangeInclusive};
 use watchkeep_admission::document::raw::{Raw, RawValue};
 
@@ -122,11 +122,9 @@ fn group(name: &str, value: &Raw, has_lists: bool, lines: &mut Vec<Line>) {
             lines.extend(hosts.iter().map(|(host, vars)| of_host(host, vars, own_group(name))));
         }
         Some(RawValue::List(hosts)) if has_lists => {
-            let names = hosts.iter().filter_map(|host| match &host.value {
-                RawValue::Text(text) | RawValue::Bare(text) => Some((text, host)),
-                _ => None,
-            });
-            lines.extend(names.map(|(text, host)| of_host(text, host, own_group(name))));
+            lines.extend(
+                hosts.iter().filter_map(|it| Some(of_host(&text(it)?, it, own_group(name)))),
+            );
         }
         _ => {}
     }
@@ -141,11 +139,4 @@ fn of_host(name: &str, vars: &Raw, group: Option<String>) -> Line {
     let address = address.map(|address| format!("ansible_host={address}"));
     let words = [name.to_owned()].into_iter().chain(address).collect();
     Line { number: vars.place.0, words, is_list: false, group, is_setting: false }
-}
-
-fn pairs(value: &Raw) -> &[(String, Raw)] {
-    match &value.value {
-        RawValue::Map(pairs) => pairs,
-        _ => &[],
-    }
 }

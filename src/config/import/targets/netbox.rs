@@ -1,7 +1,7 @@
 //! Devices and virtual machines as NetBox's API lists them.
 
 use super::{List, entry::Entry};
-use crate::form::{find, get, items};
+use crate::form::{find, get, list};
 use watchkeep_admission::document::raw::{Raw, RawValue};
 
 const ADDRESSES: [&str; 3] = ["primary_ip", "primary_ip4", "primary_ip6"];
@@ -20,7 +20,7 @@ const LABELS: [(&str, &str); 7] = [
 pub(super) fn devices(document: &Raw, by_name: bool) -> Option<List> {
     let devices = match &document.value {
         RawValue::List(devices) => &devices[..],
-        _ => items(document, "results"),
+        _ => list(document, "results"),
     };
     let is_device = |device: &Raw| {
         let mut addresses = ADDRESSES.iter().filter_map(|key| find(device, key));

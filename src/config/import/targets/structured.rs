@@ -9,7 +9,7 @@ use super::{
     table::{self, Record},
     zabbix,
 };
-use crate::form::{find, items};
+use crate::form::{find, list, pairs};
 use watchkeep_admission::document::raw::{Raw, RawValue};
 use watchkeep_model::label::Labels;
 
@@ -65,8 +65,8 @@ fn wrapped(value: &Raw, by_name: bool) -> Option<List> {
         .iter()
         .filter(|(_, it)| matches!(&it.value, RawValue::List(items) if !items.is_empty()));
     let ((key, only), None) = (lists.next()?, lists.next()) else { return None };
+    let fields = list(value, key).first().map_or(&[][..], pairs);
     let list = read(only, by_name)?;
-    let fields = items(value, key).first().map_or(&[][..], pairs);
     let has_host_field =
         fields.iter().any(|(name, _)| matches!(column(name), Column::Ip | Column::Host));
     let n_addresses =
@@ -143,13 +143,6 @@ fn record(item: &Raw) -> Record {
     let field =
         |(name, value): &(String, Raw)| (name.clone(), text(&value.value).unwrap_or_default());
     Record { line: item.place.0, fields: pairs(item).iter().map(field).collect() }
-}
-
-fn pairs(item: &Raw) -> &[(String, Raw)] {
-    match &item.value {
-        RawValue::Map(pairs) => pairs,
-        _ => &[],
-    }
 }
 
 /// A value in one cell.

@@ -5,7 +5,7 @@ mod form;
 use super::declare::Declarer;
 use crate::{
     SecretValue,
-    form::{find, get, items},
+    form::{find, get, list},
     names::{self, Numbers},
 };
 use form::{PackForm, is_true};
@@ -20,11 +20,11 @@ const MONITORS: &str = "monitorList";
 const MAX_MONITORS: usize = 2_000;
 
 pub(super) fn is_backup(document: &Raw) -> bool {
-    items(document, MONITORS).first().is_some_and(|monitor| find(monitor, "type").is_some())
+    list(document, MONITORS).first().is_some_and(|monitor| find(monitor, "type").is_some())
 }
 
 pub(super) fn read(backup: &Raw, declarer: &mut Declarer<'_>) {
-    let monitors = items(backup, MONITORS);
+    let monitors = list(backup, MONITORS);
     if monitors.len() > MAX_MONITORS {
         let message = format!("one import takes at most {MAX_MONITORS} monitors of Uptime Kuma");
         declarer.file.problem(0, Code::NotSupported, message);
@@ -51,7 +51,7 @@ pub(super) fn read(backup: &Raw, declarer: &mut Declarer<'_>) {
         "groups, tags and time-outs of Uptime Kuma are not imported; only websites keep their \
          interval and retries, the other monitors get those of their pack",
     );
-    if !items(backup, "notificationList").is_empty() {
+    if !list(backup, "notificationList").is_empty() {
         file.note(
             0,
             "its notifications are not imported: add channels (`watchkeep manual channels`)",

@@ -1,14 +1,14 @@
 //! The hosts of a Zabbix export. Its ports are those of Zabbix's agent, which has no metrics for us.
 
 use super::{List, entry::Entry};
-use crate::form::{get, items};
+use crate::form::{get, list};
 use std::net::IpAddr;
 use watchkeep_admission::document::raw::Raw;
 
 /// Reads what is below `zabbix_export`. Exports since version 4.4 have words for numbers, and omit
 /// default values.
 pub(super) fn hosts(export: &Raw, by_name: bool) -> List {
-    let hosts = items(export, "hosts");
+    let hosts = list(export, "hosts");
     let Some(first) = hosts.first() else {
         let message = "this Zabbix export has no hosts; its templates are not imported";
         return (Vec::new(), vec![(0, message.to_owned())]);
@@ -17,7 +17,7 @@ pub(super) fn hosts(export: &Raw, by_name: bool) -> List {
     let (mut entries, mut notes) = (Vec::new(), vec![(first.place.0, message.to_owned())]);
     for host in hosts {
         let (line, name) = (host.place.0, get(host, "host").unwrap_or_default());
-        let interface = items(host, "interfaces").iter().min_by_key(|interface| {
+        let interface = list(host, "interfaces").iter().min_by_key(|interface| {
             (!is_agent(interface), is_one_of(interface, "default", ["0", "NO"]))
         });
         let address = if is_one_of(host, "status", ["1", "DISABLED"]) {
@@ -34,7 +34,7 @@ pub(super) fn hosts(export: &Raw, by_name: bool) -> List {
                     notes.push((line, format!("{name} has no agent in Zabbix: {advice}")));
                 }
                 let mut entry = Entry::of_host(line, Some(name), address, by_name);
-                let group = items(host, "groups").first().and_then(|group| get(group, "name"));
+                let group = list(host, "groups").first().and_then(|group| get(group, "name"));
                 entry.labels.extend(group.map(|group| ("group".to_owned(), group)));
                 entries.push(entry);
             }

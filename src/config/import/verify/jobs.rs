@@ -7,17 +7,16 @@ use super::{
 };
 use crate::{
     FileRead,
-    form::get,
+    form::{flow, get, pairs},
     prometheus::{
         Globals, TargetGroup, is_secret_param,
         old_host::{is_local, relocated},
-        pairs,
     },
 };
 use futures_util::{StreamExt as _, stream};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
-use watchkeep_admission::document::raw::{Raw, RawValue};
+use watchkeep_admission::document::raw::Raw;
 use watchkeep_model::{
     Kind, Name,
     cluster::DeclaredState,
@@ -74,7 +73,9 @@ impl JobBaseline {
             name: get(job, "job_name").unwrap_or_default(),
             line: job.place.0,
             global: json!(globals.timing).to_string(),
-            fields: flow_fields(fields),
+            fields: fields
+                .map(|(key, it)| format!("{key}: {}", flow(it, is_secret_param)))
+                .collect(),
             groups,
             ..Self::default()
         }
@@ -329,22 +330,4 @@ fn rendered(
     let global = json!({"scrape_interval": settings.scrape_interval, "scrape_timeout": settings.scrape_timeout});
     let pools = scrape_pools(&state, *node, facts).map_err(|error| error.to_string())?;
     Ok((pools, global.to_string()))
-}
-
-/// The entries of a YAML map. Numbers keep their spelling, and parameters that are secrets are left out.
-fn flow_fields<'r>(fields: impl Iterator<Item = &'r (String, Raw)>) -> Vec<String> {
-    let fields = fields.filter(|(key, _)| !is_secret_param(key));
-    fields.map(|(key, value)| format!("{}: {}", json!(key), flow(value))).collect()
-}
-
-fn flow(value: &Raw) -> String {
-    match &value.value {
-        RawValue::Null => "null".to_owned(),
-        RawValue::Text(text) => json!(text).to_string(),
-        RawValue::Bare(text) => text.clone(),
-        RawValue::List(items) => {
-            format!("[{}]", items.iter().map(flow).collect::<Vec<_>>().join(", "))
-        }
-        RawValue::Map(fields) => format!("{{{}}}", flow_fields(fields.iter()).join(", ")),
-    }
 }

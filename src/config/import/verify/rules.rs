@@ -4,9 +4,8 @@
 use super::{Program, Section, ToolError, Tools, tools::CONCURRENCY};
 use crate::{
     FileRead,
-    form::get,
-    prometheus::{list, pairs, text},
-    rule_meaning::{Changes, RuleContext},
+    form::{get, list, pairs, text},
+    rule_meaning::RuleContext,
 };
 use futures_util::{StreamExt as _, stream};
 use serde_json::{Map, Value, json};
@@ -76,6 +75,7 @@ fn compare_file(
     intended: &mut BTreeSet<String>,
 ) -> Section {
     let mut section = Section { total, ..Section::default() };
+    let mut n_changed = 0;
     let documents = raw::parse(text).unwrap_or_default();
     for group in documents.first().map_or(&[][..], |it| list(it, "groups")) {
         let name = names.iter().find(|(place, _)| *place == group.place);
@@ -92,7 +92,7 @@ fn compare_file(
             ("project".to_owned(), json!(project)),
             ("rules".to_owned(), rules.iter().map(texts).collect()),
         ]);
-        context.apply(&mut expected, project, &mut Changes::new());
+        let changes = context.apply(&mut expected, project);
         let mut expected = Value::Object(expected);
         confine_expressions(&mut expected);
         let matcher = context
@@ -102,16 +102,15 @@ fn compare_file(
         intended.insert(format!(
             "rules read only series with {matcher}, and alerts get the labels project and cluster"
         ));
-        for (at, rule) in rules.iter().enumerate() {
+        for (at, (rule, (name, changes))) in rules.iter().zip(changes).enumerate() {
             let (old, new) = (&expected["rules"][at], &stored.spec["rules"][at]);
             let fields = [old, new].into_iter().filter_map(Value::as_object).flat_map(Map::keys);
             match fields.into_iter().find(|key| !is_same(key, &old[*key], &new[*key])) {
-                // A note names it.
+                // Notes name the rules of these two kinds.
                 None if new["disabled"] == true => section.total = section.total.saturating_sub(1),
+                None if changes.iter().any(|it| !it.keeps_meaning()) => n_changed += 1,
                 None => section.same += 1,
                 Some(key) => {
-                    let name =
-                        get(rule, "alert").or_else(|| get(rule, "record")).unwrap_or_default();
                     let message = format!(
                         "rule {name}: `{key}` will be {} instead of {}",
                         new[key], old[key]
@@ -122,7 +121,7 @@ fn compare_file(
         }
     }
     let total = section.total;
-    if section.same != total && section.differences.is_empty() {
+    if section.same + n_changed != total && section.differences.is_empty() {
         section
             .differs(0, format!("promtool finds {total} rules, and {} are imported", section.same));
     }

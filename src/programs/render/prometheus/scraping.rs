@@ -76,6 +76,15 @@ pub(crate) fn declared(
         if needs_fallback {
             declared.entry("fallback_scrape_protocol").or_insert(json!("PrometheusText0.0.4"));
         }
+        // Imported jobs have these fields. A Prometheus that lacks one already behaves as it says.
+        for (field, value, since) in [
+            ("metric_name_validation_scheme", "legacy", (3, 0)),
+            ("metric_name_escaping_scheme", "underscores", (3, 4)),
+        ] {
+            if build.is_some_and(|it| it.minor_version() < since) {
+                declared.retain(|key, it| key != field || *it != value);
+            }
+        }
         secrets::use_secret_files(&mut declared, &context.facts.secrets_dir);
         web_config::point_at_prober(&mut declared, &prober);
         let Value::Object(declared) = yaml::sorted(&Value::Object(declared)) else { continue };

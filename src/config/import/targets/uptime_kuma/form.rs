@@ -1,7 +1,7 @@
 //! One monitor of Uptime Kuma as the filled-in form of a pack.
 
 use super::super::secrets::{has_secret, is_secret};
-use crate::form::{get, items};
+use crate::form::{get, list};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use watchkeep_admission::{
@@ -53,7 +53,7 @@ impl PackForm {
             }
             _ => return Err(format!("monitors of the type `{kind}` are not supported")),
         };
-        if !items(monitor, "conditions").is_empty() {
+        if !list(monitor, "conditions").is_empty() {
             return Err("conditions are not supported".to_owned());
         }
         let host = form.address.split_once("://").map_or(form.address.as_str(), |(_, rest)| rest);
@@ -128,11 +128,10 @@ impl PackForm {
     }
 
     fn response(&mut self, monitor: &Raw, kind: &str) -> Result<(), String> {
-        let codes =
-            items(monitor, "accepted_statuscodes").iter().filter_map(|it| match &it.value {
-                RawValue::Text(code) | RawValue::Bare(code) => Some(code.as_str()),
-                _ => None,
-            });
+        let codes = list(monitor, "accepted_statuscodes").iter().filter_map(|it| match &it.value {
+            RawValue::Text(code) | RawValue::Bare(code) => Some(code.as_str()),
+            _ => None,
+        });
         let codes = codes.collect::<Vec<_>>().join(",");
         self.set("status", Some(codes).filter(|codes| !["", "200-299"].contains(&codes.as_str())));
         if kind == "keyword" {
