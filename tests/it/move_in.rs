@@ -1,6 +1,8 @@
 //! `watchkeep import` of a Prometheus' folder on a real node: promtool finds the targets the same, and the real
 //! Prometheus then scrapes an exporter that demands a client certificate.
 
+mod verdict;
+
 use crate::harness::{
     bundle, home,
     network::SERVER,
