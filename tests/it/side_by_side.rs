@@ -88,10 +88,7 @@ struct Pair {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn after_moving_in_the_same_alerts_fire() {
     let (wire, dir) = (Wire::lay(), home());
-    let [node, old] =
-        [("mon1", "10.0.0.1"), ("old", OLD)].map(|(name, at)| wire.machine(dir.path(), name, at));
-    let pair =
-        Pair { node, old, programs: machine::programs(dir.path()), dir: dir.path().to_owned() };
+    let pair = Pair::new(&wire, dir.path());
     let mut running = pair.start_servers();
     running.push(pair.start_node().await);
 
@@ -121,7 +118,64 @@ async fn after_moving_in_the_same_alerts_fire() {
     pair.compare(&format!("http://{OLD}:19095"), 3, "rule BigShare: is missing").await;
 }
 
+/// From the folder `more`, like [`CASES`].
+const MORE: [(&str, &str); 6] = [
+    ("04", r#"count(up{project="team-more-04"}) == 1"#),
+    ("07", r#"ALERTS{alertname="CopyOld"}"#),
+    ("09", r#"ALERTS{alertname="BillingQueue"}"#),
+    ("10", r#"up{instance="192.0.2.43:80"} == 1"#),
+    ("11", r#"ALERTS{alertname="Steady"}"#),
+    ("17", r#"count_over_time(up{instance="192.0.2.44:9100"}[5m]) > 12"#),
+];
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn discovered_targets_and_rewritten_rules_do_the_same() {
+    let (wire, dir) = (Wire::lay(), home());
+    let pair = Pair::new(&wire, dir.path());
+    let mut running = pair.start_servers();
+    running.push(pair.start_node().await);
+    let (dir, more) = (dir.path().display(), pair.folder("more").display().to_string());
+    pair.run(&format!("sort -u {more}/*/www/metrics > {dir}/www/metrics"));
+    for (machine, port) in [(&pair.node, 80), (&pair.node, 8060), (&pair.old, 80)] {
+        running.push(
+            machine.start(&pair.programs, &format!("python3 {dir}/server.py {dir}/www {port}")),
+        );
+    }
+    // As with containers, only the old machine knows these names.
+    pair.old.succeeds(&pair.programs, &format!("echo {OLD} prometheus alertmanager >> /etc/hosts"));
+    let cases: Vec<_> = MORE.into_iter().zip((9090..).step_by(1000)).collect();
+    for ((number, _), port) in &cases {
+        let case = format!("more-{number}");
+        pair.run(&format!(
+            "cp -r {more}/{number}-* {dir}/{case}; ln -s {dir}/{case}/www {dir}/www/{case}
+             sed -i s,/list.json,/{case}/list.json, {dir}/{case}/in/prometheus.yml
+             sed -i s,192.0.2.11,192.0.2.1{number}, {dir}/{case}/in/prometheus.yml"
+        ));
+        running.push(pair.start_old(&case, *port));
+        pair.import(&case, "in", "--yes");
+    }
+    mirror::prepare_for_alertmanager(&pair.old, &pair.programs);
+    let line = format!(
+        "{} --config.file={dir}/more-04/in/alertmanager.yml --storage.path=state --cluster.listen-address=",
+        unpacked::component(&bundle(), "alertmanager").programs["alertmanager"].display()
+    );
+    running.push(pair.old.start(&pair.programs, &line));
+    for ((_, query), port) in &cases {
+        pair.returns(query).await;
+        pair.compare(&format!("http://{OLD}:{port}"), 0, SAFE).await;
+    }
+    pair.compare(&format!("http://{OLD}:9090"), 0, "old monitoring system: Down").await;
+    pair.posted(&pair.node, "77 bytes").await;
+    assert!(!pair.node.run(&pair.programs, "watchkeep get rule-group node").status.success());
+}
+
 impl Pair {
+    fn new(wire: &Wire, dir: &Path) -> Self {
+        let [node, old] =
+            [("mon1", "10.0.0.1"), ("old", OLD)].map(|(name, at)| wire.machine(dir, name, at));
+        Self { node, old, programs: machine::programs(dir), dir: dir.to_owned() }
+    }
+
     fn run(&self, script: &str) -> String {
         self.node.succeeds(&self.programs, script)
     }

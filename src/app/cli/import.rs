@@ -24,7 +24,7 @@ use std::path::PathBuf;
   watchkeep import /etc/prometheus --project shop
   pbpaste | watchkeep import - --project shop --job mysql
   watchkeep import --compare http://old:9090
-      afterwards: whether the same targets are up, and the same alerts fire
+      afterwards: whether the same alerts fire, and reach the same people
 
 Takes lists of hosts in any form, rule files, prometheus.yml, alertmanager.yml,
 dashboards of Grafana and Watchkeep's own objects, and says what each file is
@@ -32,7 +32,8 @@ and becomes. A file with problems changes nothing without --partial; exit code 3
 says that there is one.
 
 One import takes at most 16 MiB, 1000 files and 20000 objects or hosts.")]
-#[command(group = ArgGroup::new("import").multiple(true).conflicts_with_all(["compare", "compare_login_file", "compare_ca"])
+#[command(group = ArgGroup::new("import").multiple(true)
+    .conflicts_with_all(["compare", "compare_login_file", "compare_ca", "compare_alertmanager", "compare_alertmanager_login_file", "bring_silences"])
     .args(["files", "project", "job", "port", "by_name", "old_host", "old_version", "prune", "encoding", "dry_run", "partial", "yes"]))]
 pub(super) struct ImportArgs {
     /// Files, folders, or - for standard input
@@ -71,25 +72,13 @@ pub(super) struct ImportArgs {
     /// Change existing objects without asking
     #[arg(long)]
     yes: bool,
-    /// Import nothing, and compare the cluster with the Prometheus at this address
-    #[arg(long, value_name = "URL")]
-    compare: Option<String>,
-    /// File with USER:PASSWORD or a bearer token for that Prometheus
-    #[arg(long, value_name = "FILE", requires = "compare")]
-    compare_login_file: Option<PathBuf>,
-    /// CA certificate of that Prometheus (PEM)
-    #[arg(long, value_name = "FILE", requires = "compare")]
-    compare_ca: Option<PathBuf>,
+    #[command(flatten)]
+    comparison: compare::CompareArgs,
 }
 
 pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
-    if let Some(url) = &args.compare {
-        let old = compare::Server::old(
-            url,
-            args.compare_login_file.as_deref(),
-            args.compare_ca.as_deref(),
-        )?;
-        return client::run(compare::run(common, &old));
+    if args.comparison.compare.is_some() {
+        return client::run(compare::run(common, &args.comparison));
     }
     let body = json!({ "files": files::read_all(&args.files)? });
     let client = Client::new(common)?;

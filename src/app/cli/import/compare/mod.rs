@@ -1,137 +1,132 @@
-//! `watchkeep import --compare`: the old Prometheus judges whether the cluster does what it does.
+//! `watchkeep import --compare`: whether the cluster does what the old Prometheus and its Alertmanager do.
 //!
-//! This command makes all requests, one at a time on each side, so no node dials an address for it. What differs is
-//! compared once more, since the two sides scrape at different moments.
+//! This command makes all requests, one at a time on each side, so no node dials an address for it. Targets and rules that
+//! differ are compared in further rounds, since the two sides scrape at different moments.
 
+mod args;
+mod notifications;
+mod old_system;
+mod placement;
+mod recipients;
+mod report;
 mod rules;
 mod series;
 mod server;
+mod suppression;
 mod targets;
 
-pub(super) use server::Server;
+pub(super) use args::CompareArgs;
 
 use crate::{
     Common,
+    check::empty_state,
     client::Client,
     exit::{Exit, Outcome, Stop},
-    output::{self, Format},
+    output,
 };
 use anyhow::anyhow;
-use rules::Finding;
-use serde::Serialize;
-use serde_json::json;
-use server::{Rule, Target};
+use old_system::{Old, Reliance};
+use placement::{PROJECT, Placement};
+use report::{Difference, Report, TOO_EARLY};
+use rules::PossibleAlerts;
+use server::{Rule, Server};
 use std::{
     collections::BTreeSet,
-    fmt,
     time::{Duration, Instant},
 };
-use watchkeep_model::label::Labels;
+use targets::Scraped;
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    duration::duration_ms,
+    label::{IMPORTED_FOR, Labels, of_target},
+    spec::ScrapeJob,
+};
 
 /// Of a larger result, only the number of series is compared.
 const MAX_SERIES: f64 = 10_000.0;
-/// Until what differs is compared again.
-const PAUSE: Duration = Duration::from_secs(15);
-const TOO_EARLY: &str = "its interval has not passed since the import: compare again later";
+/// Between rounds, unless series differ: those need a new scrape and evaluation.
+const SHORT_PAUSE: Duration = Duration::from_secs(15);
+const MAX_PAUSE_MS: u64 = 60_000;
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(3);
-
-#[derive(Debug, Serialize)]
-struct Difference {
-    /// The target or rule.
-    subject: String,
-    what: String,
-    cause: Option<String>,
-}
-
-impl fmt::Display for Difference {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.subject, self.what)?;
-        self.cause.iter().try_for_each(|cause| write!(f, "\n  likely cause: {cause}"))
-    }
-}
-
-#[derive(Default)]
-struct Report {
-    n_targets: usize,
-    n_rules: usize,
-    differences: Vec<Difference>,
-    /// The addresses of the old monitoring system itself, and the rules that report its absence.
-    left_out: Vec<String>,
-}
+const NEVER_COMPARED: &str =
+    "values of series; texts, grouping and timing of messages; maintenances and dependencies";
 
 struct Sides<'a> {
-    old: &'a Server,
-    new: &'a Server,
-    /// The targets of the old monitoring system itself.
-    old_self: Vec<Target>,
+    old: Old<'a>,
+    new: Server,
+    /// The cluster's projects, scrape jobs and rule groups.
+    state: DeclaredState,
 }
 
-pub(super) async fn run(common: &Common, old: &Server) -> Outcome {
-    let new = Server::Cluster(Client::new(common)?);
-    let mut report = compare(old, &new, None).await?;
+/// The result of comparing targets and rules once.
+#[derive(Default)]
+struct Round {
+    report: Report,
+    placement: Placement,
+    alerts: Vec<PossibleAlerts>,
+    /// The rules that read the old system's own series.
+    readers: BTreeSet<String>,
+    /// The longest interval of scrapes and evaluations.
+    interval: Duration,
+}
+
+pub(super) async fn run(common: &Common, args: &CompareArgs) -> Outcome {
+    let (url, server) = args.prometheus()?;
+    let (client, mut state) = (Client::new(common)?, empty_state());
+    let old = Old::read(&server, &url).await?;
+    server::load(&client, &[Kind::Project, Kind::ScrapeJob, Kind::RuleGroup], &mut state).await?;
+    let sides = Sides { old, new: Server::Cluster(Client::new(common)?), state };
+    let mut first = Box::pin(sides.round(None)).await?;
+    let mut report = std::mem::take(&mut first.report);
     if report.n_targets + report.n_rules == 0 {
         return Err(anyhow!(
             "the old server has no targets and no rules, so there is nothing to compare"
         )
         .into());
     }
-    if !report.differences.is_empty() {
-        output::note(&format!("comparing again in {} s what differs", PAUSE.as_secs()));
-        tokio::time::sleep(PAUSE).await;
-        let subjects = report.differences.drain(..).map(|it| it.subject).collect();
-        report = compare(old, &new, Some(&subjects)).await?;
+    let mut n_rounds = 1;
+    while report.differences.iter().any(|it| it.rounds() > n_rounds) {
+        let has_series = report.differences.iter().any(|it| !it.series.is_empty());
+        let pause = if has_series { first.interval } else { first.interval.min(SHORT_PAUSE) };
+        output::note(&format!("comparing again in {} s what differs", pause.as_secs()));
+        tokio::time::sleep(pause).await;
+        let subjects = report.differences.iter().map(|it| it.subject.clone()).collect();
+        let next = Box::pin(sides.round(Some(&subjects))).await?;
+        report.differences = report::confirmed(&report.differences, next.report.differences);
+        first.alerts.retain(|old| !next.alerts.iter().any(|it| it.name == old.name));
+        first.alerts.extend(next.alerts);
+        first.placement = next.placement;
+        n_rounds += 1;
     }
-    print(common, &report)?;
+    if !first.readers.is_empty() {
+        let names = first.readers.iter().cloned().collect::<Vec<_>>().join(", ");
+        report
+            .notes
+            .push(format!("these rules lose the series of the old monitoring system: {names}"));
+    }
+    report.not_compared.push(NEVER_COMPARED.into());
+    if !first.alerts.is_empty() || args.bring_silences {
+        let compared =
+            notifications::compare(args, &sides.old, &client, sides.state, &first, &mut report);
+        let result = Box::pin(compared).await;
+        if let Err(error) = result {
+            report.differences.push(Difference::new(
+                "notifications",
+                "cannot be compared",
+                Some(server::reason(error)),
+            ));
+            report.not_compared.push("receivers, silences and deliveries".into());
+        }
+    }
+    report.print(common)?;
     Ok(if report.differences.is_empty() { Exit::Done } else { Exit::Problems })
 }
 
-/// `subjects` limits it to these targets and rules.
-async fn compare(
-    old: &Server,
-    new: &Server,
-    subjects: Option<&BTreeSet<String>>,
-) -> Result<Report, Stop> {
-    let is_wanted = |subject: &String| subjects.is_none_or(|all| all.contains(subject));
-    let (old_targets, mut new_targets) = tokio::try_join!(scraped(old), scraped(new))?;
-    targets::sort_by_likeness(&old_targets, &mut new_targets);
-    let (old_self, old_targets): (Vec<_>, Vec<_>) =
-        old_targets.into_iter().partition(|it| targets::is_old_self(&it.0));
-    let mut differences = targets::differences(&old_targets, &new_targets);
-    differences.retain(|it| is_wanted(&it.subject));
-
-    let sides = Sides { old, new, old_self: old_self.into_iter().map(|it| it.0).collect() };
-    let (old_rules, mut new_rules) = tokio::try_join!(old.rules(), new.rules())?;
-    let projects = targets::projects(&old_targets, &new_targets);
-    new_rules.retain(|rule| !rules::is_of_others(rule, &projects));
-    let mut left_out: Vec<String> = sides.old_self.iter().map(|it| it.scrape_url.clone()).collect();
-    let mut last_line = Instant::now();
-    for (position, (old, new)) in
-        old_rules.iter().zip(rules::pair(&old_rules, &new_rules)).enumerate()
-    {
-        let subject = format!("rule {}", old.name);
-        if new.is_none() && sides.expects_old_self(old).await {
-            left_out.push(subject);
-            continue;
-        }
-        if !is_wanted(&subject) {
-            continue;
-        }
-        if last_line.elapsed() >= PROGRESS_INTERVAL {
-            output::note(&format!("comparing rule {} of {}", position + 1, old_rules.len()));
-            last_line = Instant::now();
-        }
-        let finding = match new {
-            Some(new) => sides.compare_rule(old, new).await,
-            None => Some(("is missing".into(), Some("its file was not imported".into()))),
-        };
-        differences.extend(finding.map(|(what, cause)| Difference { subject, what, cause }));
-    }
-    Ok(Report { n_targets: old_targets.len(), n_rules: old_rules.len(), differences, left_out })
-}
-
-async fn scraped(server: &Server) -> Result<Vec<targets::Scraped>, Stop> {
-    let (targets, counts) =
-        (server.targets().await?, server.query("scrape_samples_post_metric_relabeling").await?);
+async fn scraped(server: &Server) -> Result<Vec<Scraped>, Stop> {
+    // How many samples a failing probe has depends on the step at which it fails.
+    let query = "probe_success == 0 or scrape_samples_post_metric_relabeling";
+    let (targets, counts) = (server.targets().await?, server.query(query).await?);
     let labels: Vec<&Labels> = targets.iter().map(|it| &it.labels).collect();
     let pairs = series::pair(&labels, &counts.iter().map(|it| &it.metric).collect::<Vec<_>>());
     Ok(targets
@@ -142,117 +137,154 @@ async fn scraped(server: &Server) -> Result<Vec<targets::Scraped>, Stop> {
 }
 
 impl Sides<'_> {
-    fn is_compared(&self, labels: &Labels) -> bool {
-        let is_its = |target: &Target| {
-            ["job", "instance"].iter().all(|it| labels.get(*it) == target.labels.get(*it))
-        };
-        !self.old_self.iter().any(is_its)
-    }
+    /// `subjects` limits it to these targets and rules.
+    async fn round(&self, subjects: Option<&BTreeSet<String>>) -> Result<Round, Stop> {
+        let is_wanted = |subject: &String| subjects.is_none_or(|all| all.contains(subject));
+        let (old, mut round) = (&self.old, Round::default());
+        let (mut old_targets, mut new_targets) =
+            tokio::try_join!(scraped(old.server), scraped(&self.new))?;
+        targets::sort_by_likeness(&old_targets, &mut new_targets);
+        old_targets.retain(|it| !old.owns(&it.0.labels));
+        let (old_rules, mut new_rules) = tokio::try_join!(old.server.rules(), self.new.rules())?;
+        let projects = targets::projects(&old_targets, &new_targets);
+        new_rules.retain(|rule| !rules::is_of_others(rule, self.project(rule), &projects));
+        let pairs = rules::pair(&old_rules, &new_rules, &projects);
+        let home = pairs.iter().flatten().find_map(|it| self.project(it));
+        round.placement = self.placement(home, projects, &old_targets, &new_targets);
 
-    fn without_old_self(&self, query: &str) -> String {
-        let instances = self.old_self.iter().filter_map(|it| it.labels.get("instance"));
-        rules::without_instances(query, &instances.map(String::as_str).collect::<Vec<_>>())
-    }
+        let mut differences =
+            targets::of_old_system(&old.own_targets, &mut new_targets, &round.placement.projects);
+        differences.extend(targets::differences(&old_targets, &new_targets));
+        differences.retain(|it| is_wanted(&it.subject));
+        let left_out = old.own_targets.iter().map(|it| it.scrape_url.clone()).collect();
+        let (n_targets, n_rules) = (old_targets.len(), old_rules.len());
+        round.report = Report { n_targets, n_rules, differences, left_out, ..Report::default() };
+        let evaluation = old.config["global"]["evaluation_interval"].as_str().unwrap_or_default();
+        let intervals =
+            old_targets.iter().map(|it| it.0.scrape_interval.as_str()).chain([evaluation]);
+        let longest = intervals.filter_map(duration_ms).max().unwrap_or(MAX_PAUSE_MS);
+        round.interval = Duration::from_millis(longest.min(MAX_PAUSE_MS));
 
-    /// Whether a rule would begin to fire without the old monitoring system. The import disables these.
-    async fn expects_old_self(&self, rule: &Rule) -> bool {
-        let fires = async || self.old.query(&self.without_old_self(&rule.query)).await;
-        !self.old_self.is_empty()
-            && rule.query.contains("absent")
-            && rule.alerts.is_empty()
-            && fires().await.is_ok_and(|series| !series.is_empty())
-    }
-
-    /// The first difference of a rule.
-    async fn compare_rule(&self, old: &Rule, new: &Rule) -> Option<Finding> {
-        let finding = rules::of_state(old, new, |it| self.is_compared(it));
-        if finding.is_some() || old.health == "err" {
-            return finding;
-        }
-        // The cluster's own expression counts. One that it has rewritten has other operands, so the old ones are used.
-        let (old_queries, mut new_queries) =
-            (rules::queries(&old.query), rules::queries(&new.query));
-        if new_queries.len() != old_queries.len() {
-            new_queries = [new.query.clone()]
-                .into_iter()
-                .chain(old_queries.iter().skip(1).cloned())
-                .collect();
-        }
-        for (old, new) in old_queries.iter().zip(&new_queries) {
-            let finding = self.compare_query(old, new).await.unwrap_or_else(|error| {
-                let error = match error {
-                    Stop::Usage(text) => text,
-                    Stop::Failed(error) => format!("{error:#}"),
-                };
-                Some((
-                    format!("`{old}` cannot be compared: {error}"),
-                    rules::cause(old, &error, true),
-                ))
-            });
-            if finding.is_some() {
-                return finding;
+        let mut last_line = Instant::now();
+        for (position, (old, new)) in old_rules.iter().zip(pairs).enumerate() {
+            if last_line.elapsed() >= PROGRESS_INTERVAL {
+                output::note(&format!("comparing rule {} of {n_rules}", position + 1));
+                last_line = Instant::now();
+            }
+            if is_wanted(&old.subject()) {
+                let found = self.compare_rule(old, new, &mut round).await.unwrap_or_else(|error| {
+                    vec![Difference::new(
+                        old.subject(),
+                        "cannot be compared",
+                        Some(server::reason(error)),
+                    )]
+                });
+                round.report.differences.extend(found);
             }
         }
-        None
+        Ok(round)
     }
 
-    async fn compare_query(&self, old: &str, new: &str) -> Result<Option<Finding>, Stop> {
-        // The line break ends a comment.
-        let count = async |server: &Server, query: &str| {
-            Ok::<_, Stop>(
-                server
-                    .query(&format!("count({query}\n)"))
-                    .await?
-                    .first()
-                    .map_or(0.0, server::Sample::value),
-            )
+    /// The project of a rule of the cluster.
+    fn project(&self, rule: &Rule) -> Option<&str> {
+        self.state.get(Kind::RuleGroup, &rule.group)?.spec[PROJECT]
+            .as_str()
+            .filter(|it| !it.is_empty())
+    }
+
+    fn placement(
+        &self,
+        home: Option<&str>,
+        mut projects: BTreeSet<String>,
+        old: &[Scraped],
+        new: &[Scraped],
+    ) -> Placement {
+        let home = home.map(str::to_owned).or_else(|| projects.first().cloned());
+        projects.extend(home.clone());
+        let mut jobs = self
+            .state
+            .of(Kind::ScrapeJob)
+            .filter(|it| it.labels.get(IMPORTED_FOR) == home.as_ref());
+        let mut targets =
+            new.iter().map(|it| &it.0.labels).filter(|it| it.get(PROJECT) == home.as_ref());
+        let has_target_project = jobs.any(|it| ScrapeJob::sets_target_project(&it.spec))
+            || targets.any(|it| it.contains_key(&of_target(PROJECT)));
+        let mut placement =
+            Placement { home: home.clone().unwrap_or_default(), projects, renamed: Labels::new() };
+        let old: Vec<&Labels> = old.iter().map(|it| &it.0.labels).collect();
+        placement.find_renamed(&old, has_target_project, &self.state);
+        placement
+    }
+
+    async fn compare_rule(
+        &self,
+        old: &Rule,
+        new: Option<&Rule>,
+        round: &mut Round,
+    ) -> Result<Vec<Difference>, Stop> {
+        let differs = |what: &str, cause: &str| {
+            vec![Difference::new(old.subject(), what, Some(cause.into()))]
         };
-        let of_old = self.without_old_self(old);
-        let (before, now) = tokio::try_join!(count(self.old, &of_old), count(self.new, new))?;
+        let (reliance, projects) = (self.old.reliance(old).await?, &round.placement.projects);
+        round.readers.extend((reliance != Reliance::None).then(|| old.name.clone()));
+        let new = match (new, reliance) {
+            (Some(new), Reliance::FiresWithout)
+                if watchkeep_import::is_same_expression(&old.query, &new.query, projects)
+                    || !new.alerts.is_empty() =>
+            {
+                let cause = "it counts or expects those series: adapt or disable it";
+                return Ok(differs("fires without the old monitoring system", cause));
+            }
+            (_, Reliance::FiresWithout) | (None, Reliance::Alone) => {
+                round.report.left_out.push(old.subject());
+                return Ok(Vec::new());
+            }
+            (None, _) => {
+                return Ok(differs("is missing", "it is disabled, or its file was not imported"));
+            }
+            (Some(new), _) => new,
+        };
+        let mut found = rules::of_definition(old, new, projects, &self.old.external_labels);
+        found.extend(rules::of_health(old, new).filter(|_| found.is_empty()));
+        let mut series = Vec::new();
+        if found.is_empty() && old.health != "err" {
+            found = rules::of_alerts(old, new, |it| !self.old.owns(it));
+            for queries in rules::queries(&old.query).iter().zip(&rules::queries(&new.query)) {
+                found.extend(self.compare_query(old, queries, &mut series).await?);
+            }
+        }
+        round.alerts.extend(old.is_alert().then(|| PossibleAlerts::new(old, series)));
+        Ok(found)
+    }
+
+    /// Adds the old result to `series`, or a part of it if it is large.
+    async fn compare_query(
+        &self,
+        rule: &Rule,
+        (old, new): (&String, &String),
+        series: &mut Vec<Labels>,
+    ) -> Result<Vec<Difference>, Stop> {
+        let (server, of_old) = (self.old.server, self.old.excluded_from(old));
+        let (before, now) = tokio::try_join!(server.count(&of_old), self.new.count(new))?;
         if before.max(now) > MAX_SERIES {
-            let differs = (now - before).abs() > before / 100.0;
-            return Ok(differs.then(|| {
-                (
-                    format!("`{old}` returns {now} series instead of {before}"),
-                    rules::cause(old, "", now < before),
-                )
-            }));
+            let part = server.query(&format!("topk by (job, instance) (1, {of_old}\n)")).await?;
+            series.extend(part.into_iter().map(|it| it.metric));
+            let what = format!("`{old}` returns {now} series instead of {before}");
+            let difference =
+                Difference::new(rule.subject(), what, rules::cause(old, "", now < before));
+            return Ok(Vec::from_iter(
+                ((now - before).abs() > before / 100.0).then_some(difference),
+            ));
         }
         if before + now < 1.0 {
-            return Ok(None);
+            return Ok(Vec::new());
         }
-        let (before, now) = tokio::try_join!(self.old.query(&of_old), self.new.query(new))?;
+        let (before, now) = tokio::try_join!(server.query(&of_old), self.new.query(new))?;
         let [before, now] = [&before, &now].map(|all| {
-            all.iter().map(|it| &it.metric).filter(|it| self.is_compared(it)).collect::<Vec<_>>()
+            all.iter().map(|it| &it.metric).filter(|it| !self.old.owns(it)).collect::<Vec<_>>()
         });
-        Ok(rules::of_series(old, &before, &now))
+        series.extend(before.iter().copied().cloned());
+        let (lacks, adds) = (format!("`{old}` lacks"), format!("`{old}` also returns"));
+        Ok(rules::of_unpaired(rule, series::unpaired(&before, &now), [&lacks, &adds]))
     }
-}
-
-fn print(common: &Common, report: &Report) -> Result<(), Stop> {
-    let Report { n_targets, n_rules, differences, left_out } = report;
-    if common.output == Format::Json {
-        let document = json!({"targets": n_targets, "rules": n_rules, "differences": differences, "left_out": left_out});
-        return Ok(output::json(&document)?);
-    }
-    let (early, real): (Vec<_>, Vec<_>) =
-        differences.iter().partition(|it| it.cause.as_deref() == Some(TOO_EARLY));
-    for difference in real.iter().chain(early.first()) {
-        output::line(&difference.to_string())?;
-    }
-    if early.len() > 1 {
-        output::line(&format!("  and so for {} more targets or rules", early.len() - 1))?;
-    }
-    if !left_out.is_empty() {
-        output::line(&format!(
-            "not compared: {}, the old monitoring system itself",
-            left_out.join(", ")
-        ))?;
-    }
-    let count = |n: usize, noun: &str| format!("{n} {noun}{}", if n == 1 { "" } else { "s" });
-    let compared = format!("{} and {}", count(*n_targets, "target"), count(*n_rules, "rule"));
-    Ok(output::line(&match differences.len() {
-        0 => format!("No difference in {compared}: safe to switch the old one off."),
-        n => format!("{} in {compared}: keep the old one running.", count(n, "difference")),
-    })?)
 }

@@ -1,29 +1,68 @@
-//! Compares the rules of both sides: their health, their alerts, and the series that they read. Pure.
+//! Compares the rules of both sides: their definitions, health and alerts, and the series that they read. Pure.
 
 use super::{
+    Difference,
     series::{self, examples},
     server::Rule,
 };
 use promql_parser::{
     label::Matcher,
-    parser::{Expr, token, value::ValueType},
+    parser::{Expr, value::ValueType},
 };
 use std::collections::{BTreeSet, HashMap, HashSet};
-use watchkeep_model::{label::Labels, promql, re2};
+use watchkeep_import::{differing_labels, is_same_expression};
+use watchkeep_model::{label::Labels, promql};
 
-/// What differs, and its likely cause.
-pub(super) type Finding = (String, Option<String>);
+/// Aggregations whose series depend on the values of the moment, and on the order of equal ones.
+const BY_VALUE: [&str; 3] = ["topk", "bottomk", "count_values"];
+
+/// The alerts that a rule of the old server has, or would have if it fired.
+pub(super) struct PossibleAlerts {
+    pub(super) name: String,
+    /// The rule's labels, without templates.
+    labels: Labels,
+    series: BTreeSet<Labels>,
+}
+
+impl PossibleAlerts {
+    pub(super) fn new(rule: &Rule, mut series: Vec<Labels>) -> Self {
+        let mut labels = rule.labels.clone();
+        labels.retain(|_, value| !value.contains("{{"));
+        labels.insert("alertname".to_owned(), rule.name.clone());
+        series.extend(rule.alerts.iter().map(|it| it.labels.clone()));
+        Self { name: rule.name.clone(), labels, series: series.into_iter().collect() }
+    }
+
+    pub(super) fn has_label(&self, name: &str) -> bool {
+        self.series.iter().chain([&self.labels]).any(|it| it.contains_key(name))
+    }
+
+    /// Their labels, and whether they are from `samples`, which stand for series that appear only with a fault.
+    pub(super) fn with_samples(&self, samples: &[&Labels]) -> Vec<(Labels, bool)> {
+        let all = self.series.iter().map(|it| (it.clone(), false));
+        let samples = samples.iter().copied().cloned().chain([Labels::new()]).map(|it| (it, true));
+        let mut all: Vec<_> = all.chain(samples).collect();
+        all.iter_mut().for_each(|it| it.0.extend(self.labels.clone()));
+        all
+    }
+}
 
 /// For each old rule, the one that it has become: with its name, and as much else in common as any has.
-pub(super) fn pair<'a>(old: &[Rule], new: &'a [Rule]) -> Vec<Option<&'a Rule>> {
+pub(super) fn pair<'a>(
+    old: &[Rule],
+    new: &'a [Rule],
+    projects: &BTreeSet<String>,
+) -> Vec<Option<&'a Rule>> {
     let mut by_name: HashMap<&str, Vec<&Rule>> = HashMap::new();
     new.iter().for_each(|rule| by_name.entry(&rule.name).or_default().push(rule));
     let counterpart = |old: &Rule| {
         let candidates = by_name.get_mut(old.name.as_str())?;
         let unlikeness = |new: &&Rule| {
             let lacks_labels = old.labels.iter().any(|(name, it)| new.labels.get(name) != Some(it));
+            let differs = !is_same_expression(&old.query, &new.query, projects);
+            let has_other_for = old.duration != new.duration;
             let (old, new) = (words(&old.query), words(&new.query));
-            (old.difference(&new).count(), lacks_labels, new.len())
+            (differs, old.difference(&new).count(), lacks_labels, has_other_for, new.len())
         };
         let best = candidates.iter().enumerate().min_by_key(|(_, it)| unlikeness(it))?.0;
         Some(candidates.remove(best))
@@ -36,86 +75,102 @@ fn words(expression: &str) -> HashSet<&str> {
 }
 
 /// Whether a rule of the cluster reads none of these projects: another team may have a rule of the same name.
-pub(super) fn is_of_others(rule: &Rule, projects: &BTreeSet<String>) -> bool {
+pub(super) fn is_of_others(
+    rule: &Rule,
+    project: Option<&str>,
+    projects: &BTreeSet<String>,
+) -> bool {
     let selectors = promql::read(&rule.query).map(|it| promql::selectors(&it)).unwrap_or_default();
     let excludes =
         |it: &Matcher| it.name == "project" && !projects.iter().any(|project| it.is_match(project));
     !projects.is_empty()
-        && !selectors.is_empty()
+        && (!selectors.is_empty() || project.is_some_and(|it| !projects.contains(it)))
         && selectors.iter().all(|it| it.matchers.matchers.iter().any(excludes))
-}
-
-/// The query without the series of these instances.
-pub(super) fn without_instances(query: &str, instances: &[&str]) -> String {
-    let pattern = instances.iter().map(|it| re2::quote(it)).collect::<Vec<_>>().join("|");
-    let matcher = Matcher::new_matcher(token::T_NEQ_REGEX, "instance".to_owned(), pattern).ok();
-    let matcher = matcher.filter(|_| !instances.is_empty());
-    let mut add = |node: &mut Expr| {
-        promql::selector_mut(node)
-            .into_iter()
-            .for_each(|it| it.matchers.matchers.extend(matcher.clone()));
-    };
-    promql::edited(query, &mut add).unwrap_or_else(|| query.to_owned())
 }
 
 /// The expression, and then the operands of its comparisons that are not numbers. An alert's expression returns nothing
 /// while all is well, so only its operands show whether it could fire.
 pub(super) fn queries(expression: &str) -> Vec<String> {
-    fn collect(expr: &Expr, found: &mut Vec<String>) {
+    fn collect(expr: &Expr, is_wanted: bool, found: &mut Vec<String>) {
+        let text = promql::print(expr)
+            .ok()
+            .filter(|_| is_wanted && expr.value_type() == ValueType::Vector);
+        // In place of a result that is chosen by value, what it is chosen from is compared.
+        let is_passed_on = text.as_deref().is_some_and(is_by_value);
+        found.extend(text.filter(|_| !is_passed_on));
         match expr {
-            Expr::Paren(inner) => collect(&inner.expr, found),
-            // The cluster wraps rules that read several projects in these.
-            Expr::Aggregate(topk) if topk.op.id() == token::T_TOPK => collect(&topk.expr, found),
-            Expr::Call(call) if call.func.name == "label_replace" => {
-                call.args.args.first().into_iter().for_each(|it| collect(it, found));
+            Expr::Paren(it) => collect(&it.expr, is_passed_on, found),
+            Expr::Aggregate(it) => collect(&it.expr, is_passed_on, found),
+            Expr::Call(call) => {
+                call.args.args.iter().for_each(|it| collect(it, is_passed_on, found))
             }
-            Expr::Binary(binary) if binary.op.is_comparison_operator() => {
-                let operands = [&binary.lhs, &binary.rhs].into_iter();
-                found.extend(
-                    operands
-                        .filter(|it| it.value_type() == ValueType::Vector)
-                        .map(ToString::to_string),
-                );
-            }
-            Expr::Binary(binary) if binary.op.is_set_operator() => {
-                collect(&binary.lhs, found);
-                collect(&binary.rhs, found);
+            Expr::Binary(it) => {
+                for operand in [&it.lhs, &it.rhs] {
+                    collect(operand, is_passed_on || it.op.is_comparison_operator(), found);
+                }
             }
             _ => {}
         }
     }
-    let mut found = vec![expression.to_owned()];
-    match promql::read(expression) {
-        Ok(expr) if expr.value_type() == ValueType::Scalar => found.clear(),
-        Ok(expr) => collect(&expr, &mut found),
-        Err(_) => {}
-    }
+    let Ok(expr) = promql::read(expression) else { return vec![expression.to_owned()] };
+    let mut found = Vec::new();
+    collect(&expr, true, &mut found);
     found
 }
 
-/// From what the servers say of the rule. `is_compared` is false for the old monitoring system's own series.
-pub(super) fn of_state(
+fn is_by_value(expression: &str) -> bool {
+    words(expression).iter().any(|it| BY_VALUE.contains(it))
+}
+
+/// The differences in what was written, beside those that the import makes.
+pub(super) fn of_definition(
+    old: &Rule,
+    new: &Rule,
+    projects: &BTreeSet<String>,
+    external_labels: &Labels,
+) -> Vec<Difference> {
+    let mut found = Vec::new();
+    if !is_same_expression(&old.query, &new.query, projects) {
+        found.push(format!("its expression is `{}` instead of `{}`", new.query, old.query));
+    }
+    for (field, values) in [
+        ("for", [old.duration, new.duration]),
+        ("keep_firing_for", [old.keep_firing_for, new.keep_firing_for]),
+    ] {
+        let [old, new] = values.map(Option::unwrap_or_default);
+        found.extend((old != new).then(|| format!("`{field}` is {new} s instead of {old} s")));
+    }
+    let labels = differing_labels(&old.labels, &new.labels, external_labels);
+    found.extend((!labels.is_empty()).then(|| format!("has other labels: {}", labels.join(", "))));
+    let cause = "the old server runs other files than were imported, or the rule was changed since";
+    found.into_iter().map(|what| Difference::new(old.subject(), what, Some(cause.into()))).collect()
+}
+
+pub(super) fn of_health(old: &Rule, new: &Rule) -> Option<Difference> {
+    let (what, cause) = match (old.health.as_str(), new.health.as_str()) {
+        ("unknown", _) | (_, "unknown") => {
+            ("has not been evaluated yet".to_owned(), Some(super::TOO_EARLY.to_owned()))
+        }
+        ("ok", "err") => {
+            (format!("fails: {}", new.last_error), cause(&old.query, &new.last_error, true))
+        }
+        ("err", "ok") => (
+            "works, and failed before".to_owned(),
+            Some(format!("the old server says: {}", old.last_error)),
+        ),
+        _ => return None,
+    };
+    Some(Difference::new(old.subject(), what, cause))
+}
+
+/// `is_compared` is false for the old monitoring system's own series.
+pub(super) fn of_alerts(
     old: &Rule,
     new: &Rule,
     is_compared: impl Fn(&Labels) -> bool,
-) -> Option<Finding> {
-    match (old.health.as_str(), new.health.as_str()) {
-        ("unknown", _) | (_, "unknown") => {
-            return Some(("has not been evaluated yet".into(), Some(super::TOO_EARLY.into())));
-        }
-        ("ok", "err") => {
-            return Some((
-                format!("fails: {}", new.last_error),
-                cause(&old.query, &new.last_error, true),
-            ));
-        }
-        ("err", "ok") => {
-            return Some((
-                "works, and failed before".into(),
-                Some(format!("the old server says: {}", old.last_error)),
-            ));
-        }
-        _ => {}
+) -> Vec<Difference> {
+    if is_by_value(&old.query) && old.alerts.len() == new.alerts.len() {
+        return Vec::new();
     }
     // The cluster has seen an alert for less long, so one that is still pending there is the same.
     let has_value = |name: &String| {
@@ -136,35 +191,23 @@ pub(super) fn of_state(
         unpaired
             .retain(|labels| alerts.iter().any(|it| it.labels == **labels && it.state == "firing"));
     }
-    if !missing.is_empty() {
-        return Some((
-            format!("no longer fires for {}", examples(&missing)),
-            cause(&old.query, "", true),
-        ));
-    }
-    let shown = examples(&extra);
-    (!extra.is_empty()).then(|| {
-        (format!("fires only in Watchkeep, for {shown}"), cause(&old.query, &shown, false))
-    })
+    of_unpaired(old, (missing, extra), ["no longer fires for", "fires only in Watchkeep, for"])
 }
 
-/// From the series that one of [`queries`] returns on both sides.
-pub(super) fn of_series(query: &str, old: &[&Labels], new: &[&Labels]) -> Option<Finding> {
-    let (missing, extra) = series::unpaired(old, new);
-    if !missing.is_empty() {
-        let (count, total) = (missing.len(), old.len());
-        return Some((
-            format!("`{query}` lacks {count} of {total} series: {}", examples(&missing)),
-            cause(query, "", true),
-        ));
-    }
-    let shown = examples(&extra);
-    (!extra.is_empty()).then(|| {
-        (
-            format!("`{query}` returns {} series more: {shown}", extra.len()),
-            cause(query, &shown, false),
-        )
-    })
+/// A difference for the series that are missing, and one for those that are new.
+pub(super) fn of_unpaired(
+    rule: &Rule,
+    (missing, extra): (Vec<&Labels>, Vec<&Labels>),
+    [lacks, adds]: [&str; 2],
+) -> Vec<Difference> {
+    let causes = (cause(&rule.query, "", true), cause(&rule.query, &examples(&extra), false));
+    let both = [(missing, lacks, causes.0), (extra, adds, causes.1)].into_iter();
+    let found = both.filter(|it| !it.0.is_empty()).map(|(series, what, cause)| {
+        let mut difference = Difference::new(rule.subject(), what, cause);
+        difference.series.extend(series.into_iter().cloned());
+        difference
+    });
+    found.collect()
 }
 
 /// `evidence` is an error or the series that are new. `has_lost`: the rule returns less than before.
@@ -210,10 +253,9 @@ mod tests {
 
     #[test]
     fn the_operands_of_comparisons_are_queried_too() {
-        assert_eq!(
-            queries("(a / b > 0.8) and c != d"),
-            ["(a / b > 0.8) and c != d", "a / b", "c", "d"]
-        );
+        assert_eq!(queries("(a / b > 0.8) and c != d")[1..], ["a / b", "c", "d"]);
+        assert_eq!(queries("sum(topk(3, a)) > 1"), ["a"]);
+        assert_eq!(queries("topk without (alertname) (1, a > 1)"), queries("a > 1"));
         assert_eq!(queries("absent(up)"), ["absent(up)"]);
         assert_eq!(queries("1 + 1"), [""; 0]);
     }
@@ -222,21 +264,20 @@ mod tests {
     fn rules_of_one_name_are_paired_by_their_expression() {
         let old = [rule("Down", "a", &[]), rule("Down", "b", &[]), rule("Gone", "c", &[])];
         let new = [rule("Down", "x", &[]), rule("Down", "b", &[]), rule("Down", "a", &[])];
-        let queries: Vec<_> =
-            pair(&old, &new).into_iter().map(|it| it.map(|it| &*it.query)).collect();
+        let queries: Vec<_> = pair(&old, &new, &BTreeSet::new())
+            .into_iter()
+            .map(|it| it.map(|it| &*it.query))
+            .collect();
         assert_eq!(queries, [Some("a"), Some("b"), None]);
     }
 
     #[test]
     fn an_alert_that_is_still_pending_is_the_same_and_one_that_is_missing_is_not() {
         let what = |old: &[_], new: &[_]| {
-            of_state(&rule("A", "a", old), &rule("A", "a", new), |_| true).map(|it| it.0)
+            of_alerts(&rule("A", "a", old), &rule("A", "a", new), |_| true).pop().map(|it| it.what)
         };
         assert_eq!(what(&[("job=a", "firing")], &[("job=a project=x", "pending")]), None);
-        assert_eq!(what(&[("job=a", "firing")], &[]).unwrap(), r#"no longer fires for {job="a"}"#);
-        assert_eq!(
-            what(&[], &[("job=a", "firing")]).unwrap(),
-            r#"fires only in Watchkeep, for {job="a"}"#
-        );
+        assert_eq!(what(&[("job=a", "firing")], &[]).unwrap(), "no longer fires for");
+        assert_eq!(what(&[], &[("job=a", "firing")]).unwrap(), "fires only in Watchkeep, for");
     }
 }

@@ -1,20 +1,22 @@
-//! Reads one side of the comparison through Prometheus' HTTP API.
+//! Reads one side of the comparison through the HTTP APIs.
 
-use crate::{client::Client, exit::Stop};
+use crate::{client::Client, exit::Stop, import::items};
 use anyhow::{Context as _, anyhow};
 use reqwest::{Method, RequestBuilder, Response, StatusCode, Url, header};
 use serde::{Deserialize, de::DeserializeOwned};
+use serde_json::Value;
 use std::{path::Path, time::Duration};
 use watchkeep_base::{basic_auth, http_client, redact::Secret, text_file};
-use watchkeep_model::label::Labels;
+use watchkeep_model::{Kind, cluster::DeclaredState, label::Labels, resource::Declared};
 
 /// Each server is told to give up a query after this time.
 const QUERY_TIMEOUT: &str = "20s";
 const TIMEOUT: Duration = Duration::from_secs(60);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The list of 20,000 targets has about 30 MB.
 const MAX_RESPONSE_BYTES: usize = 256 << 20;
 
-pub(in crate::import) enum Server {
+pub(super) enum Server {
     Old { http: reqwest::Client, base: String, login: Option<header::HeaderValue> },
     Cluster(Client),
 }
@@ -24,6 +26,7 @@ pub(in crate::import) enum Server {
 pub(super) struct Target {
     pub(super) labels: Labels,
     pub(super) scrape_url: String,
+    pub(super) scrape_interval: String,
     /// `up`, `down` or `unknown`
     pub(super) health: String,
     pub(super) last_error: String,
@@ -39,6 +42,21 @@ pub(super) struct Rule {
     pub(super) health: String,
     pub(super) last_error: String,
     pub(super) alerts: Vec<Alert>,
+    /// `for`, in seconds. Recording rules have none.
+    pub(super) duration: Option<f64>,
+    pub(super) keep_firing_for: Option<f64>,
+    #[serde(skip)]
+    pub(super) group: String,
+}
+
+impl Rule {
+    pub(super) fn subject(&self) -> String {
+        format!("rule {}", self.name)
+    }
+
+    pub(super) const fn is_alert(&self) -> bool {
+        self.duration.is_some()
+    }
 }
 
 #[derive(Debug, Clone, Deserialize)]
@@ -66,17 +84,12 @@ struct Envelope<T> {
 }
 
 impl Server {
-    pub(in crate::import) fn old(
-        url: &str,
+    pub(super) fn old(
+        url: &Url,
         login_file: Option<&Path>,
         ca: Option<&Path>,
     ) -> Result<Self, Stop> {
         let usage = |text: &str| Stop::Usage(format!("--compare: {text}"));
-        let url = Url::parse(url).ok().filter(|it| matches!(it.scheme(), "http" | "https"));
-        let url = url.ok_or_else(|| usage("write the address like http://old:9090"))?;
-        if !url.username().is_empty() || url.password().is_some() {
-            return Err(usage("put the login into a file, and name it with --compare-login-file"));
-        }
         let read = |path: &Path| {
             text_file::read(path).with_context(|| format!("cannot read {}", path.display()))
         };
@@ -87,7 +100,9 @@ impl Server {
         let login = login_file.map(read).transpose()?.map(login);
         let login =
             login.map(|it| it.ok_or_else(|| usage("the login must be one line"))).transpose()?;
-        let configure = |builder: reqwest::ClientBuilder| builder.no_proxy().timeout(TIMEOUT);
+        let configure = |builder: reqwest::ClientBuilder| {
+            builder.no_proxy().timeout(TIMEOUT).connect_timeout(CONNECT_TIMEOUT)
+        };
         let http = match ca.map(read).transpose()? {
             Some(pem) => configure(http_client::with_tls(
                 http_client::config_for(&pem).context("--compare-ca")?,
@@ -112,6 +127,7 @@ impl Server {
     pub(super) async fn rules(&self) -> Result<Vec<Rule>, Stop> {
         #[derive(Deserialize)]
         struct Group {
+            name: String,
             rules: Vec<Rule>,
         }
         #[derive(Deserialize)]
@@ -119,7 +135,10 @@ impl Server {
             groups: Vec<Group>,
         }
         let all: Groups = self.read(Method::GET, "rules", |it| it).await?;
-        Ok(all.groups.into_iter().flat_map(|group| group.rules).collect())
+        let of_group = |Group { name, rules }| {
+            rules.into_iter().map(move |rule| Rule { group: name.clone(), ..rule })
+        };
+        Ok(all.groups.into_iter().flat_map(of_group).collect())
     }
 
     pub(super) async fn query(&self, query: &str) -> Result<Vec<Sample>, Stop> {
@@ -132,21 +151,49 @@ impl Server {
         Ok(vector.result)
     }
 
+    /// The number of series that a query returns.
+    pub(super) async fn count(&self, query: &str) -> Result<f64, Stop> {
+        // The line break ends a comment.
+        Ok(self.query(&format!("count({query}\n)")).await?.first().map_or(0.0, Sample::value))
+    }
+
+    pub(super) async fn get(&self, path: &str) -> Result<Value, Stop> {
+        self.read(Method::GET, path, |it| it).await
+    }
+
+    pub(super) async fn alertmanager<T: DeserializeOwned>(&self, path: &str) -> Result<T, Stop> {
+        let program = ("an Alertmanager", "--compare-alertmanager");
+        self.request(Method::GET, &format!("v2/{path}"), program, |it| it).await
+    }
+
     async fn read<T: DeserializeOwned>(
         &self,
         method: Method,
         path: &str,
         fill: impl Fn(RequestBuilder) -> RequestBuilder,
     ) -> Result<T, Stop> {
+        let program = ("a Prometheus", "--compare");
+        let envelope: Envelope<T> =
+            self.request(method, &format!("v1/{path}"), program, fill).await?;
+        Ok(envelope.data)
+    }
+
+    async fn request<T: DeserializeOwned>(
+        &self,
+        method: Method,
+        path: &str,
+        (program, flag): (&str, &str),
+        fill: impl Fn(RequestBuilder) -> RequestBuilder,
+    ) -> Result<T, Stop> {
         let (name, response) = match self {
             Self::Cluster(client) => (
                 "the cluster",
-                client.send(method, &format!("/prometheus/api/v1/{path}"), fill).await?,
+                client.send(method, &format!("/prometheus/api/{path}"), fill).await?,
             ),
             Self::Old { http, base, login } => {
                 let headers = login.iter().map(|it| (header::AUTHORIZATION, it.clone())).collect();
                 let request =
-                    fill(http.request(method, format!("{base}/api/v1/{path}")).headers(headers));
+                    fill(http.request(method, format!("{base}/api/{path}")).headers(headers));
                 let no_response = |error: reqwest::Error| {
                     anyhow!("{base} does not respond: {}", anyhow!(error).root_cause())
                 };
@@ -156,22 +203,44 @@ impl Server {
         let status = response.status();
         if matches!(status, StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN) {
             return Err(anyhow!(
-                "{name} responds with {status}: give a login with --compare-login-file"
+                "{name} responds with {status}: give a login with {flag}-login-file"
             )
             .into());
         }
         let body = bounded(response)
             .await
             .with_context(|| format!("the response of {name} cannot be read"))?;
-        if let Ok(Envelope { data }) = serde_json::from_slice(&body) {
+        if let Ok(data) = serde_json::from_slice(&body) {
             return Ok(data);
         }
-        let error = serde_json::from_slice::<serde_json::Value>(&body).ok();
+        let error = serde_json::from_slice::<Value>(&body).ok();
         Err(match error.as_ref().and_then(|it| it["error"].as_str()) {
             Some(error) => anyhow!("{error}"),
-            None => anyhow!("{name} responds with {status}, and not as a Prometheus: is the address right, with its path?"),
+            None => anyhow!("{name} responds with {status}, and not as {program}: is the address right, with its path?"),
         }
         .into())
+    }
+}
+
+/// Adds the cluster's objects of these kinds to `state`.
+pub(super) async fn load(
+    client: &Client,
+    kinds: &[Kind],
+    state: &mut DeclaredState,
+) -> Result<(), Stop> {
+    for kind in kinds {
+        let list = client.all(&format!("/api/v1/{}", kind.plural()), &[]).await?;
+        for object in items(&list, "items") {
+            state.suppose(&Declared::deserialize(object)?);
+        }
+    }
+    Ok(())
+}
+
+pub(super) fn reason(error: Stop) -> String {
+    match error {
+        Stop::Usage(text) => text,
+        Stop::Failed(error) => format!("{error:#}"),
     }
 }
 

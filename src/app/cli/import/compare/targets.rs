@@ -17,14 +17,23 @@ const NEWER_SAMPLES: f64 = 3.0;
 /// A target, with the number of samples that its last scrape has stored.
 pub(super) type Scraped = (Target, Option<f64>);
 
-/// Whether it is the old Prometheus or its Alertmanager, which the import leaves out.
-pub(super) fn is_old_self(target: &Target) -> bool {
-    Url::parse(&target.scrape_url).is_ok_and(|url| {
-        is_local(&url) && matches!(url.port(), Some(9090 | 9093)) && url.path() == "/metrics"
-    })
+/// Takes the targets that are the old system out of `new`. Each is a difference, since it ends with the switch.
+pub(super) fn of_old_system(
+    own: &[Target],
+    new: &mut Vec<Scraped>,
+    projects: &BTreeSet<String>,
+) -> Vec<Difference> {
+    let own: Vec<&Labels> = own.iter().map(|it| &it.labels).collect();
+    let scraped = new.extract_if(.., |(target, _)| {
+        target.labels.get("project").is_some_and(|it| projects.contains(it))
+            && series::pair(&own, &[&target.labels]).iter().any(Option::is_some)
+    });
+    let what = "is the old monitoring system, and will be down after the switch";
+    let cause = "the files do not show what it is: remove it from them and import with `--prune`";
+    scraped.map(|it| Difference::new(name(&it.0.labels), what, Some(cause.into()))).collect()
 }
 
-fn is_local(url: &Url) -> bool {
+pub(super) fn is_local(url: &Url) -> bool {
     url.host_str().is_some_and(|host| {
         ["localhost", "[::1]", "0.0.0.0"].contains(&host) || host.starts_with("127.")
     })
@@ -67,7 +76,7 @@ pub(super) fn differences(old: &[Scraped], new: &[Scraped]) -> Vec<Difference> {
             Some(position) => of_same(old, &new[*position])?,
             None => ("is not scraped under these labels".to_owned(), why_missing(&old.0, new)),
         };
-        Some(Difference { subject: name(&old.0.labels), what, cause })
+        Some(Difference::new(name(&old.0.labels), what, cause))
     };
     let mut found: Vec<Difference> = old.iter().zip(&pairs).filter_map(of_pair).collect();
     let projects = projects(old, new);
@@ -76,13 +85,12 @@ pub(super) fn differences(old: &[Scraped], new: &[Scraped]) -> Vec<Difference> {
     let extra = series::unpaired(&old_labels, &new_labels).1.into_iter().filter(|it| {
         jobs.contains(&it.get("job")) && it.get("project").is_some_and(|it| projects.contains(it))
     });
-    found.extend(extra.map(|labels| Difference {
-        subject: name(labels),
-        what: "is scraped only by Watchkeep".into(),
-        cause: Some(
-            "it is left from an earlier import, was added since, or has other labels now".into(),
-        ),
-    }));
+    let cause = "it is left from an earlier import, was added since, or has other labels now";
+    found.extend(
+        extra.map(|it| {
+            Difference::new(name(it), "is scraped only by Watchkeep", Some(cause.into()))
+        }),
+    );
     found
 }
 
@@ -101,7 +109,7 @@ fn of_same(
         )),
         ("up", "up") => {
             let (before, now) = old_samples.zip(*new_samples)?;
-            let cause = "the nodes get another response, as from another prober, or other relabelling applies";
+            let cause = "the nodes get another response, other relabelling applies, or a probe fails, which counts as 0";
             (before - now > before * SAMPLES_TOLERANCE
                 || now - before > (before * SAMPLES_TOLERANCE).max(NEWER_SAMPLES))
             .then(|| (format!("has {now} samples instead of {before}"), Some(cause.into())))
@@ -145,7 +153,13 @@ mod tests {
         let labels = labels(&format!("job=a instance={instance} {more}"));
         let scrape_url = format!("http://{instance}/metrics");
         (
-            Target { labels, scrape_url, health: health.into(), last_error: "refused".into() },
+            Target {
+                labels,
+                scrape_url,
+                health: health.into(),
+                last_error: "refused".into(),
+                ..Target::default()
+            },
             Some(samples),
         )
     }
@@ -190,9 +204,11 @@ mod tests {
     }
 
     #[test]
-    fn an_application_on_the_port_of_prometheus_is_compared() {
-        let at = |url: &str| is_old_self(&Target { scrape_url: url.into(), ..Target::default() });
-        assert!(at("http://localhost:9090/metrics") && at("http://127.0.0.1:9093/metrics"));
-        assert!(!at("http://localhost:9090/actuator/prometheus") && !at("http://db:9090/metrics"));
+    fn the_old_system_is_a_difference_where_its_own_project_still_scrapes_it() {
+        let up = |instance, more| target(instance, more, "up", 1.0);
+        let mut new = vec![up("old", "project=a"), up("old", "project=b"), up("db", "project=b")];
+        let found = of_old_system(&[up("old", "").0], &mut new, &["b".to_owned()].into());
+        assert_eq!((found.len(), new.len()), (1, 2));
+        assert_eq!(found[0].subject, "target old of job a");
     }
 }

@@ -1,0 +1,243 @@
+//! Compares the way from a rule to a person: routes, silences, inhibitions, and whether the channels deliver.
+
+use super::{
+    CompareArgs, Difference, Report, Round,
+    old_system::Old,
+    placement::PROJECT,
+    recipients, server,
+    suppression::{OldSilence, Unmatched},
+};
+use crate::{
+    check::empty_state,
+    client::{Client, encode_segment},
+    exit::Stop,
+    import::items,
+};
+use anyhow::{Context as _, anyhow};
+use reqwest::Method;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use watchkeep_base::clock;
+use watchkeep_import::RunningRouting;
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    label::Labels,
+    matcher::{Test, all_hold},
+};
+use watchkeep_render::routing::{self, Branch, Matching};
+
+const KINDS: [Kind; 11] = [
+    Kind::Settings,
+    Kind::Team,
+    Kind::Contact,
+    Kind::Rotation,
+    Kind::Route,
+    Kind::Policy,
+    Kind::Receiver,
+    Kind::Channel,
+    Kind::TimeInterval,
+    Kind::Inhibition,
+    Kind::Silence,
+];
+/// How many rules a line names.
+const MAX_NAMED: usize = 5;
+
+/// For each result of [`recipients::change`], the rules that have it for one of their series, and for a sample.
+type Changes<'a> = BTreeMap<(String, bool), [BTreeSet<&'a str>; 2]>;
+
+pub(super) async fn compare(
+    args: &CompareArgs,
+    old: &Old<'_>,
+    client: &Client,
+    mut state: DeclaredState,
+    round: &Round,
+    report: &mut Report,
+) -> Result<(), Stop> {
+    let alertmanager = old_alertmanager(args, old, report).await?;
+    // The first is refused to a confined user, whose lists would lack the shared routes.
+    for path in ["/api/v1/routes/tree", "/alertmanager/api/v2/status"] {
+        client.get(path, &[]).await?;
+    }
+    server::load(client, &KINDS, &mut state).await?;
+    let status = client.get("/api/v1/status", &[]).await?;
+    state.meta.name = status["cluster"]["name"].as_str().unwrap_or_default().to_owned();
+
+    let (placement, mut unmatched) = (&round.placement, Unmatched::default());
+    if let Some((routing, silences)) = &alertmanager {
+        // An alert's own label wins over an external one.
+        let mut external = old.external_labels.clone();
+        external.retain(|name, _| !round.alerts.iter().any(|it| it.has_label(name)));
+        unmatched.compare_silences(silences, &external, placement, &state, clock::now());
+        unmatched.compare_inhibitions(&routing.objects, placement, &state);
+    }
+    report.differences.append(&mut unmatched.inhibitions);
+    for (mut missing, id, spec) in unmatched.silences {
+        if args.bring_silences && !placement.projects.is_empty() {
+            let path =
+                format!("/api/v1/silences/{}", encode_segment(&format!("{}-{id}", placement.home)));
+            let Err(error) = client.change(Method::PUT, &path, &json!({"spec": spec})).await else {
+                report.notes.push(format!("{} was brought along", missing.subject));
+                continue;
+            };
+            missing.cause = Some(server::reason(error));
+        }
+        report.differences.push(missing);
+    }
+    let routing = alertmanager.as_ref().map(|it| &it.0);
+    let channels =
+        route_alerts(routing, &old.external_labels, &state, round, unmatched.added, report)?;
+    for (channel, receiver) in channels {
+        let receipts = client.get("/api/v1/receipts", &[("channel", channel.as_str())]).await?;
+        let spec = state.get(Kind::Channel, &channel).map(|it| &*it.spec);
+        let test = format!("test it with `watchkeep notify {receiver} Test`");
+        match last_delivery(items(&receipts, "items"), spec.unwrap_or(&Value::Null)) {
+            Some(Ok(())) => {}
+            Some(Err(cause)) => report.differences.push(Difference::new(
+                format!("channel {channel}"),
+                format!("fails to deliver: correct it, and {test}"),
+                Some(cause),
+            )),
+            None => report.notes.push(format!("channel {channel} has never delivered: {test}")),
+        }
+    }
+    Ok(())
+}
+
+/// The routing and silences of the first one that responds; `None` if the old Prometheus has none.
+async fn old_alertmanager(
+    args: &CompareArgs,
+    old: &Old<'_>,
+    report: &mut Report,
+) -> Result<Option<(RunningRouting, Vec<OldSilence>)>, Stop> {
+    let (alerting, mut errors) = (&old.config["alerting"], Vec::new());
+    for server in args.alertmanagers(&old.alertmanagers)? {
+        let status: Value = match server.alertmanager("status").await {
+            Ok(status) => status,
+            Err(error) => {
+                errors.push(server::reason(error));
+                continue;
+            }
+        };
+        let routing = status["config"]["original"]
+            .as_str()
+            .and_then(|it| RunningRouting::read(it, empty_state()));
+        let routing =
+            routing.context("the old Alertmanager's status has no readable configuration")?;
+        let rest = [
+            (true, "secret addresses and keys of channels"),
+            (old.alertmanagers.len() > 1, "all Alertmanagers but one"),
+            (!alerting["alert_relabel_configs"].is_null(), "alert_relabel_configs"),
+        ];
+        report.not_compared.extend(rest.iter().filter(|it| it.0).map(|it| it.1.to_owned()));
+        return Ok(Some((routing, server.alertmanager("silences").await?)));
+    }
+    if errors.is_empty() && !old.config.is_null() {
+        report
+            .not_compared
+            .push("receivers and silences, since the old Prometheus has no Alertmanager".into());
+        return Ok(None);
+    }
+    errors.push("give the old Alertmanager's address with --compare-alertmanager".into());
+    Err(anyhow!(errors.join("; ")).into())
+}
+
+fn ends<'a>(tree: &Matching<'a>, alert: &Labels) -> Vec<&'a Branch> {
+    tree.paths(alert).iter().filter_map(|path| path.last().copied()).collect()
+}
+
+/// Routes the alerts that each rule can have through both trees. Returns the channels that they reach, each with a
+/// receiver. `added` are the silences and inhibitions that only the cluster has.
+fn route_alerts(
+    old: Option<&RunningRouting>,
+    external: &Labels,
+    state: &DeclaredState,
+    round: &Round,
+    mut added: Vec<(String, Vec<Test>)>,
+    report: &mut Report,
+) -> Result<BTreeMap<String, String>, Stop> {
+    let (tree, placement) = (routing::tree(state)?, &round.placement);
+    let (new_tree, old_tree) =
+        (Matching::of(&tree)?, old.map(|it| Matching::of(&it.tree)).transpose()?);
+    // A route for another value of a label that the project sets takes no alert of this set-up.
+    let is_possible = |sample: &&Labels| {
+        let new = placement.alert(sample, state);
+        sample.iter().all(|(name, value)| new.get(&placement.name(name)) == Some(value))
+    };
+    let samples: Vec<&Labels> = old.iter().flat_map(|it| &it.samples).filter(is_possible).collect();
+    let (mut changes, mut channels) = (Changes::new(), BTreeMap::new());
+    for rule in &round.alerts {
+        let mut seen = HashSet::new();
+        for (own, is_sample) in rule.with_samples(&samples) {
+            let (after, mut before) = (placement.alert(&own, state), external.clone());
+            // A sample lacks what the old targets had in common with their project.
+            let of_project = is_sample
+                .then(|| state.project_labels(after.get(PROJECT).map_or("", String::as_str)));
+            before.extend(
+                of_project
+                    .into_iter()
+                    .flatten()
+                    .filter(|it| !placement.renamed.contains_key(&it.0)),
+            );
+            before.extend(own);
+            for (subject, _) in added.extract_if(.., |it| all_hold(&it.1, &after)) {
+                let what = format!("exists only in Watchkeep, and can suppress {}", rule.name);
+                report.differences.push(Difference::new(subject, what, None));
+            }
+            let before = old_tree.as_ref().map(|it| ends(it, &before)).unwrap_or_default();
+            let after = ends(&new_tree, &after);
+            if !seen.insert(
+                before.iter().chain(&after).copied().map(std::ptr::from_ref).collect::<Vec<_>>(),
+            ) {
+                continue;
+            }
+            let now = recipients::reached(&after, state);
+            let reached = now.iter().filter(|it| it.kind == Kind::Channel);
+            channels.extend(reached.map(|it| (it.name.to_owned(), it.receiver.to_owned())));
+            if let Some(change) = old.and_then(|old| recipients::change(old, &before, &now)) {
+                changes.entry(change).or_default()[usize::from(is_sample)]
+                    .insert(rule.name.as_str());
+            }
+        }
+    }
+    report_changes(changes, report);
+    Ok(channels)
+}
+
+fn report_changes(changes: Changes<'_>, report: &mut Report) {
+    for ((what, is_difference), [by_series, by_sample]) in changes {
+        let rules = if by_series.is_empty() { by_sample } else { by_series };
+        let named = rules.iter().copied().take(MAX_NAMED).collect::<Vec<_>>().join(", ");
+        let subject = match rules.len().saturating_sub(MAX_NAMED) {
+            0 => format!("rule {named}"),
+            more => format!("rule {named} and {more} more"),
+        };
+        if is_difference {
+            let cause = "alertmanager.yml was not imported, or has changed: `watchkeep alert who LABELS` shows the route";
+            report.differences.push(Difference::new(subject, what, Some(cause.into())));
+        } else {
+            report.notes.push(format!("{subject}: {what}"));
+        }
+    }
+}
+
+/// Whether the last attempt for each of a channel's recipients has succeeded; `None` if there was none.
+fn last_delivery(newest_first: &[Value], channel: &Value) -> Option<Result<(), String>> {
+    let (mut reached, recipients) = (BTreeSet::new(), channel["to"].to_string());
+    for receipt in newest_first {
+        let to = receipt["to"].as_str().unwrap_or_default();
+        let is_failure =
+            |it: &&Value| matches!(it["outcome"].as_str(), Some("retry" | "rejected" | "unknown"));
+        let failure = items(receipt, "attempts").iter().rfind(is_failure);
+        let is_outdated = reached.contains(to) || !reached.is_empty() && !recipients.contains(to);
+        if matches!(receipt["state"].as_str(), Some("delivered" | "accepted")) {
+            reached.insert(to);
+        } else if !is_outdated
+            && (receipt["state"] == "failed" || receipt["state"] == "pending" && failure.is_some())
+        {
+            let cause = failure.map_or(&receipt["reason"], |it| &it["answer"]);
+            return Some(Err(cause.as_str().unwrap_or_default().to_owned()));
+        }
+    }
+    (!reached.is_empty()).then_some(Ok(()))
+}
