@@ -51,9 +51,13 @@ mod random_lists;
 #[cfg(test)]
 mod tests;
 
-pub use alertmanager::RouteProbe;
+pub use alertmanager::{RouteProbe, RunningChannel, RunningRouting};
+pub use names::slug;
 pub use passwords::SecretValue;
-pub use prometheus::{MetaLabels, OldSystem, old_host::parse_old_host};
+pub use prometheus::{
+    LISTED_JOB, MetaLabels, OldSystem, WRITTEN_HOST,
+    old_host::{host, parse_old_host, relocated},
+};
 pub use recognise::begins_with_ipv6;
 pub use report::{FileKind, FileRead, Finding};
 pub use rule_meaning::{differing_labels, is_same_expression};

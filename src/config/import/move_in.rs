@@ -1,5 +1,6 @@
 //! Whole set-ups, imported and then checked by the real promtool: the cases in `WATCHKEEP_TEST_CASES`.
 
+mod channels;
 mod generated;
 mod meaning;
 mod set_ups;

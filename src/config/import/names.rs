@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use watchkeep_model::Name;
 
 /// Keeps the characters that a name may have, and replaces runs of others with a hyphen. May be empty.
-pub(super) fn slug(text: &str) -> String {
+pub fn slug(text: &str) -> String {
     slug_with(text, ".")
 }
 

@@ -16,11 +16,13 @@ mod remote;
 mod same_series;
 mod targets;
 
+pub use discovery::LISTED_JOB;
 pub(super) use globals::Globals;
 pub(super) use groups::TargetGroup;
 pub(super) use logins::is_secret_param;
 pub use meta_labels::MetaLabels;
 pub use old_system::OldSystem;
+pub use prober::WRITTEN_HOST;
 
 use super::{
     ImportOptions,

@@ -17,6 +17,7 @@ mod probe;
 mod reader;
 mod receivers;
 mod routes;
+mod running;
 mod samples;
 mod services;
 mod tree;
@@ -32,6 +33,7 @@ use super::{
 pub use probe::RouteProbe;
 use reader::Reader;
 pub(crate) use receivers::FileChannel;
+pub use running::{RunningChannel, RunningRouting};
 pub(crate) use samples::SampleRoute;
 use serde_json::{Map, Value};
 use tree::Tree;

@@ -64,7 +64,7 @@ impl Reader<'_> {
         let discovery = pairs(raw).iter().filter(|(key, _)| is_discovery(key)).cloned().collect();
         let mut job = Job { job_name, name, line: raw.place.0, spec, groups, discovery };
         self.remove_old_system(&mut job);
-        if self.options.upload.has_prometheus() && !self.options.is_prometheus_3 {
+        if self.adds_default_ports(&job) {
             self.add_default_ports(&mut job);
         }
         let mut baseline = JobBaseline::new(raw, &self.globals, job.groups.clone());
@@ -72,6 +72,7 @@ impl Reader<'_> {
         if let Err(why) = self.relocate(&mut job, &mut baseline.prober_modules) {
             self.file.problem(job.line, Code::NotSupported, format!("job {}: {why}", job.job_name));
         } else {
+            self.prepare_for_lists(&mut job);
             self.declare_job(job, &meta, &positions, &mut baseline);
         }
         self.file.baseline.jobs.push(baseline);
@@ -104,15 +105,17 @@ impl Reader<'_> {
     }
 
     /// Prometheus 2 added the port of the scheme after relabelling, and so to `instance`. Prometheus 3 does not.
-    fn add_default_ports(&mut self, job: &mut Job) {
+    pub(super) fn adds_default_ports(&self, job: &Job) -> bool {
         let address = json!("__address__");
         let uses_address = |rule: &Value| {
             rule["target_label"] == address
                 || rule["source_labels"].as_array().is_some_and(|it| it.contains(&address))
         };
-        if rules(&job.spec).iter().any(uses_address) {
-            return;
-        }
+        let is_prometheus_2 = self.options.upload.has_prometheus() && !self.options.is_prometheus_3;
+        is_prometheus_2 && !rules(&job.spec).iter().any(uses_address)
+    }
+
+    fn add_default_ports(&mut self, job: &mut Job) {
         // An address that is scraped already keeps its series.
         let stored = self.state.of(Kind::Target).filter(|it| it.spec["job"] == job.name.as_str());
         let stored = stored.filter_map(|it| it.spec["targets"].as_array()).flatten();

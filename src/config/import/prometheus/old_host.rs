@@ -12,7 +12,8 @@ fn host_range(address: &str) -> Range<usize> {
     scheme + login..scheme + login + end.unwrap_or(host.len())
 }
 
-pub(crate) fn host(address: &str) -> &str {
+/// The host of an address or URL.
+pub fn host(address: &str) -> &str {
     &address[host_range(address)]
 }
 
@@ -27,7 +28,7 @@ pub(crate) fn is_local(address: &str) -> bool {
 
 /// The address as the nodes reach it; `None` if it is local and `old_host` is not known. A local `old_host`
 /// says that the nodes run on the old machine, so nothing changes.
-pub(crate) fn relocated(address: &str, old_host: Option<&str>) -> Option<String> {
+pub fn relocated(address: &str, old_host: Option<&str>) -> Option<String> {
     let mut address = address.to_owned();
     if is_local(&address) && !is_local(old_host?) {
         address.replace_range(host_range(&address), old_host?);

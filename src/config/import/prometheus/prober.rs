@@ -19,7 +19,7 @@ use watchkeep_render::{
 };
 
 /// The label of a moved target with its host as it was written, such as `localhost`.
-const WRITTEN_HOST: &str = "__meta_written_host";
+pub const WRITTEN_HOST: &str = "__meta_written_host";
 /// What `blackbox_exporter` uses when a request names no module.
 const DEFAULT_MODULE: &str = "http_2xx";
 
@@ -77,7 +77,8 @@ impl Reader<'_> {
                     )
                 });
             }
-            keep_labels(job, old_host);
+            let discovers = self.converts_discovered(job);
+            keep_labels(job, old_host, discovers);
         }
         for group in &mut job.groups {
             let mut local = None;
@@ -185,7 +186,7 @@ impl Reader<'_> {
 
 /// Rules and stored series name a local target by the labels that it had, so it keeps them at its new address: its
 /// `instance`, and what relabelling derives from the address.
-fn keep_labels(job: &mut Job, old_host: &str) {
+fn keep_labels(job: &mut Job, old_host: &str, discovers: bool) {
     let has_own_instance = sets_instance(job)
         || rules(&job.spec).iter().any(|rule| rule["target_label"] == "__address__");
     let steps = rules(&job.spec).iter().filter(|rule| constant(rule).is_none());
@@ -211,7 +212,7 @@ fn keep_labels(job: &mut Job, old_host: &str) {
             });
         }
     }
-    for label in derived.iter().filter(|_| !local.is_empty()) {
+    for label in derived.iter().filter(|_| discovers || !local.is_empty()) {
         let regex = format!("([^;]+);(.*){}(.*)", re2::quote(old_host));
         add_rule(
             job,
