@@ -6,7 +6,7 @@ use super::{
 };
 use futures_util::{StreamExt as _, TryStreamExt as _, future::BoxFuture};
 use std::{path::PathBuf, sync::Arc, time::Duration};
-use watchkeep_base::{error_chain::ErrorChain, redact::Secret};
+use watchkeep_base::{dns, error_chain::ErrorChain, redact::Secret};
 use watchkeep_channel::alert::Fingerprint;
 use watchkeep_egress::{
     outgoing::{Lookup, LookupError, Outside},
@@ -31,7 +31,6 @@ use watchkeep_peer::{
     data_key::DataKey,
     formation::FormedNode,
     local_port::{Incoming, NotifyHandler},
-    resolve::{self, ResolveError},
 };
 use watchkeep_store::{
     StoreError,
@@ -48,8 +47,8 @@ const GRACE: Duration = Duration::from_secs(5);
 pub fn lookup() -> Lookup {
     Arc::new(|name| {
         Box::pin(async move {
-            resolve::lookup(&name).await.map_err(|error| match error {
-                ResolveError::Unknown { .. } => LookupError::NoSuchName,
+            dns::lookup(&name).await.map_err(|error| match error {
+                dns::LookupError::Unknown { .. } => LookupError::NoSuchName,
                 error => LookupError::Failed(Arc::new(error)),
             })
         })

@@ -15,7 +15,7 @@ use std::{
     net::{IpAddr, SocketAddr},
     path::{Path, PathBuf},
 };
-use watchkeep_base::atomic_file;
+use watchkeep_base::{atomic_file, dns};
 use watchkeep_model::cluster::Member;
 
 /// Where others reach this node.
@@ -164,14 +164,14 @@ async fn configured(
     let (name, address) = match options.advertise {
         Some(host) => {
             let host = Endpoint::parse(host, options.peer_port)?.host;
-            match (resolve::lookup(&host).await, &before.kept) {
+            match (dns::lookup(&host).await, &before.kept) {
                 (Ok(found), _) => (host, found[0]),
                 // The name server may be down.
                 (Err(error), Some(kept)) if before.formed && kept.name == host => {
                     tracing::warn!(%error, address = %kept.address, "the address of before is kept");
                     return Ok(Some(kept.clone()));
                 }
-                (Err(error), _) => return Err(error),
+                (Err(error), _) => return Err(error.into()),
             }
         }
         None if options.listen.is_unspecified() => return Ok(None),
@@ -194,7 +194,7 @@ async fn stored_or_guessed(options: &PlaceOptions<'_>, before: Before) -> Place 
     }
     let named = kept.as_ref().filter(|kept| kept.name != kept.address.to_string());
     if let Some(kept) = named
-        && let Ok(found) = resolve::lookup(&kept.name).await
+        && let Ok(found) = dns::lookup(&kept.name).await
         && let Some(address) = found
             .into_iter()
             .find(|it| resolve::is_own(*it) && it.is_loopback() == kept.address.is_loopback())

@@ -4,7 +4,7 @@
 //!
 //! The caller decides about allowed addresses, redirects and proxies.
 
-use super::own_certificate::DeclaredRoots;
+use super::{dns::HttpResolver, own_certificate::DeclaredRoots};
 use reqwest::{Certificate, Client, ClientBuilder};
 use rustls::{ClientConfig, RootCertStore, client::VerifierBuilderError, crypto::ring};
 use rustls_pki_types::{
@@ -36,7 +36,7 @@ pub fn build_trusting(
 ) -> Result<Client, reqwest::Error> {
     // Set once per process; the application has done it before.
     let _ = ring::default_provider().install_default();
-    let mut known = Client::builder();
+    let mut known = Client::builder().dns_resolver(HttpResolver);
     if !more.is_empty() {
         let more = more.iter().map(|der| Certificate::from_der(der));
         known = known.tls_certs_merge(more.collect::<Result<Vec<_>, _>>()?);
@@ -55,7 +55,7 @@ pub fn local_builder() -> ClientBuilder {
 
 /// A builder that uses this TLS configuration.
 pub fn with_tls(tls: ClientConfig) -> ClientBuilder {
-    Client::builder().tls_backend_preconfigured(tls)
+    Client::builder().dns_resolver(HttpResolver).tls_backend_preconfigured(tls)
 }
 
 /// TLS without a certificate of our own, for other protocols, too.

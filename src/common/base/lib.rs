@@ -8,6 +8,7 @@ pub mod commit;
 pub mod connection_quota;
 pub mod diff;
 pub mod disk;
+pub mod dns;
 pub mod error_chain;
 #[cfg(any(test, feature = "test-util"))]
 pub mod eventually;

@@ -3,8 +3,8 @@
 use super::fetch::FetchResponse;
 use serde_json::json;
 use std::{collections::BTreeMap, net::IpAddr};
+use watchkeep_base::dns;
 use watchkeep_model::spec::{RecordType, Source};
-use watchkeep_peer::resolve;
 
 /// Resolves all names of a source. Fails if any lookup fails, because the list would be incomplete.
 pub(super) async fn fetch(source: &Source) -> Result<FetchResponse, String> {
@@ -13,7 +13,7 @@ pub(super) async fn fetch(source: &Source) -> Result<FetchResponse, String> {
     for name in &source.names {
         match source.record.unwrap_or_default() {
             RecordType::Srv => {
-                let services = resolve::services(name).await.map_err(|error| error.to_string())?;
+                let services = dns::services(name).await.map_err(|error| error.to_string())?;
                 found.extend(services.into_iter().map(|(host, port)| {
                     let labels = json!({"__meta_dns_name": name,
                         "__meta_dns_srv_record_target": format!("{host}."),
@@ -22,7 +22,7 @@ pub(super) async fn fetch(source: &Source) -> Result<FetchResponse, String> {
                 }));
             }
             record => {
-                let addresses = resolve::lookup(name).await.map_err(|error| error.to_string())?;
+                let addresses = dns::lookup(name).await.map_err(|error| error.to_string())?;
                 let wanted = addresses.into_iter().filter(|it| match record {
                     RecordType::Aaaa => it.is_ipv6(),
                     RecordType::A | RecordType::Srv => it.is_ipv4(),

@@ -8,6 +8,7 @@ use crate::{
 use serde::de::DeserializeOwned;
 use std::path::Path;
 use tokio::sync::Mutex;
+use watchkeep_base::dns;
 use watchkeep_peer::resolve;
 
 pub(super) struct Machine {
@@ -29,8 +30,7 @@ impl Machine {
     pub(super) async fn at(target: &Target, logins: &Logins) -> Result<Self, String> {
         let route = Route::to(target).await.map_err(|error| format!("{target}: {error}"))?;
         let name = route.host.clone();
-        let is_own =
-            resolve::lookup(&name).await.is_ok_and(|all| all.into_iter().any(resolve::is_own));
+        let is_own = dns::lookup(&name).await.is_ok_and(|all| all.into_iter().any(resolve::is_own));
         if is_own && route.is_direct() && rustix::process::geteuid().is_root() {
             return Self::local(name);
         }

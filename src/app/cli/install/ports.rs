@@ -9,7 +9,8 @@ use super::{
 use crate::exit::Stop;
 use futures_util::future::join_all;
 use std::net::{IpAddr, SocketAddr};
-use watchkeep_peer::{reach, resolve};
+use watchkeep_base::dns;
+use watchkeep_peer::reach;
 use watchkeep_preflight::network::{cluster_ports, list, portal_ports};
 
 /// Has all machines listen, and connect to each other. Returns the problems, and shows the warnings.
@@ -81,7 +82,7 @@ pub(super) async fn check_running((machine, own): Node<'_>, state: &NodeState) -
 pub(super) async fn reaches(portal: &str) -> bool {
     let Ok(url) = reqwest::Url::parse(portal) else { return false };
     let Some((host, port)) = url.host_str().zip(url.port_or_known_default()) else { return false };
-    let addresses = resolve::lookup(host.trim_matches(['[', ']'])).await.unwrap_or_default();
+    let addresses = dns::lookup(host.trim_matches(['[', ']'])).await.unwrap_or_default();
     let sockets: Vec<_> = addresses.into_iter().map(|it| SocketAddr::new(it, port)).collect();
     reach::closed(&sockets).await.len() < sockets.len()
 }
