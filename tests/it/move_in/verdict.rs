@@ -96,15 +96,23 @@ async fn a_silence_is_named_and_brought_along(mut old: Old<'_>) {
     let hides_one = |it: &Value| it["active"] == 1 && it["items"][0]["hides"] == 1;
     old.site.get_until("/api/v1/observed/silences", hides_one).await;
 
+    let mut longer = silence("QueueLong");
+    longer["endsAt"] = json!("2099-06-01T00:00:00Z");
+    old.site.put("silences/longer", longer).await;
+    old.compare(&[], 3, &["silence longer: exists only in Watchkeep"]).unwrap();
+    old.site.delete("silences/longer").await;
+
     old.programs[1].kill().await.unwrap();
     old.compare(&[], 3, &["--compare-alertmanager"]).unwrap();
 }
 
 async fn each_change_of_routing_is_a_difference(old: &Old<'_>) {
     let (site, missed) = (old.site, "rule Twice: no longer notifies pager (webhook)");
+    site.put("time-intervals/sunday", json!({"time_intervals": [{"weekdays": ["sunday"]}]})).await;
     for (name, field, value, expected) in [
         ("routes/route-001-pager", "matchers", json!(["severity=\"page\""]), missed),
         ("routes/route-001-pager", "mute_time_intervals", json!(["always"]), "notifies nobody"),
+        ("routes/route-001-pager", "mute_time_intervals", json!(["sunday"]), "at other hours"),
         ("receivers/pager", "channels", json!(["chat-room"]), missed),
         ("inhibitions/worse", "equal", json!(["job"]), "inhibition worse: exists only in"),
     ] {
@@ -118,6 +126,15 @@ async fn each_change_of_routing_is_a_difference(old: &Old<'_>) {
     site.put("silences/new", silence("Twice")).await;
     old.compare(&[], 3, &["silence new: exists only in Watchkeep", "\n1 difference"]).unwrap();
     site.delete("silences/new").await;
+
+    // Only a maintenance that covers one of its own targets counts.
+    for (port, code, expected) in [(old.port, 3, "suppresses alerts until"), (19_001, 0, SAFE)] {
+        let (target, project) = (format!("127.0.10.11:{}", port + 200), format!("team-{port}"));
+        let args = ["maintenance", "start", &target, "--project", &project, "--for", "1h"];
+        let name = site.cli(&args).unwrap();
+        old.compare(&[], code, &[expected]).unwrap();
+        site.delete(&format!("maintenances/{}", name.trim())).await;
+    }
 }
 
 async fn a_failing_delivery_is_a_difference(old: &Old<'_>) {
@@ -142,6 +159,14 @@ async fn each_change_of_a_rule_is_a_difference(old: &Old<'_>) {
     old.import();
     let expected = changes.map(|it| it.2);
     eventually("the changed rules", TIMEOUT, || async { old.compare(&[], 3, &expected) }).await;
+
+    let mut group = old.site.get("/api/v1/rule-groups/planted").await.unwrap()["spec"].take();
+    group["rules"][2]["disabled"] = json!(true);
+    group["interval"] = json!("5m");
+    group["limit"] = json!(1);
+    old.site.put("rule-groups/planted", group).await;
+    let expected = ["rule Operator: is missing", "every 300 s instead of 2 s", "`limit` is 1"];
+    eventually("the changed group", TIMEOUT, || async { old.compare(&[], 3, &expected) }).await;
 }
 
 fn silence(alert: &str) -> Value {

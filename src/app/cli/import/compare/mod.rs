@@ -47,10 +47,9 @@ use watchkeep_model::{
 const MAX_SERIES: f64 = 10_000.0;
 /// Between rounds, unless series differ: those need a new scrape and evaluation.
 const SHORT_PAUSE: Duration = Duration::from_secs(15);
-const MAX_PAUSE_MS: u64 = 60_000;
+const MAX_PAUSE: Duration = Duration::from_secs(60);
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(3);
-const NEVER_COMPARED: &str =
-    "values of series; texts, grouping and timing of messages; maintenances and dependencies";
+const NEVER_COMPARED: &str = "values of series; texts, grouping and timing of messages; rules and dependencies that only Watchkeep has";
 
 struct Sides<'a> {
     old: Old<'a>,
@@ -77,50 +76,36 @@ pub(super) async fn run(common: &Common, args: &CompareArgs) -> Outcome {
     let old = Old::read(&server, &url).await?;
     server::load(&client, &[Kind::Project, Kind::ScrapeJob, Kind::RuleGroup], &mut state).await?;
     let sides = Sides { old, new: Server::Cluster(Client::new(common)?), state };
-    let mut first = Box::pin(sides.round(None)).await?;
-    let mut report = std::mem::take(&mut first.report);
-    if report.n_targets + report.n_rules == 0 {
-        return Err(anyhow!(
-            "the old server has no targets and no rules, so there is nothing to compare"
-        )
-        .into());
+    let mut round = Box::pin(sides.round(None)).await?;
+    if round.report.n_targets + round.report.n_rules == 0 {
+        let message = "the old server has no targets and no rules, so there is nothing to compare";
+        return Err(anyhow!(message).into());
     }
-    let mut n_rounds = 1;
-    while report.differences.iter().any(|it| it.rounds() > n_rounds) {
-        let has_series = report.differences.iter().any(|it| !it.series.is_empty());
-        let pause = if has_series { first.interval } else { first.interval.min(SHORT_PAUSE) };
-        output::note(&format!("comparing again in {} s what differs", pause.as_secs()));
-        tokio::time::sleep(pause).await;
-        let subjects = report.differences.iter().map(|it| it.subject.clone()).collect();
-        let next = Box::pin(sides.round(Some(&subjects))).await?;
-        report.differences = report::confirmed(&report.differences, next.report.differences);
-        first.alerts.retain(|old| !next.alerts.iter().any(|it| it.name == old.name));
-        first.alerts.extend(next.alerts);
-        first.placement = next.placement;
-        n_rounds += 1;
-    }
-    if !first.readers.is_empty() {
-        let names = first.readers.iter().cloned().collect::<Vec<_>>().join(", ");
-        report
-            .notes
-            .push(format!("these rules lose the series of the old monitoring system: {names}"));
+    Box::pin(sides.confirm(&mut round)).await?;
+    let mut report = std::mem::take(&mut round.report);
+    if !round.readers.is_empty() {
+        let names = Vec::from_iter(round.readers.clone()).join(", ");
+        let note = format!("these rules lose the series of the old monitoring system: {names}");
+        report.notes.push(note);
     }
     report.not_compared.push(NEVER_COMPARED.into());
-    if !first.alerts.is_empty() || args.bring_silences {
+    if round.alerts.is_empty() && !args.bring_silences {
+        report.not_compared.push("notifications, since no alerting rule has moved".into());
+    } else {
         let compared =
-            notifications::compare(args, &sides.old, &client, sides.state, &first, &mut report);
+            notifications::compare(args, &sides.old, &client, sides.state, &round, &mut report);
         let result = Box::pin(compared).await;
         if let Err(error) = result {
-            report.differences.push(Difference::new(
-                "notifications",
-                "cannot be compared",
-                Some(server::reason(error)),
-            ));
+            report.differences.push(not_comparable("notifications", error));
             report.not_compared.push("receivers, silences and deliveries".into());
         }
     }
     report.print(common)?;
     Ok(if report.differences.is_empty() { Exit::Done } else { Exit::Problems })
+}
+
+fn not_comparable(subject: &str, error: Stop) -> Difference {
+    Difference::new(subject, "cannot be compared", Some(server::reason(error)))
 }
 
 async fn scraped(server: &Server) -> Result<Vec<Scraped>, Stop> {
@@ -137,6 +122,25 @@ async fn scraped(server: &Server) -> Result<Vec<Scraped>, Stop> {
 }
 
 impl Sides<'_> {
+    /// Compares again what differs, until only the lasting differences are left.
+    async fn confirm(&self, round: &mut Round) -> Result<(), Stop> {
+        let (differences, mut n_rounds) = (&mut round.report.differences, 1);
+        while differences.iter().any(|it| it.rounds() > n_rounds) {
+            let has_series = differences.iter().any(|it| !it.series.is_empty());
+            let pause = if has_series { round.interval } else { round.interval.min(SHORT_PAUSE) };
+            output::note(&format!("comparing again in {} s what differs", pause.as_secs()));
+            tokio::time::sleep(pause).await;
+            let subjects = differences.iter().map(|it| it.subject.clone()).collect();
+            let next = Box::pin(self.round(Some(&subjects))).await?;
+            *differences = report::confirmed(differences, next.report.differences);
+            round.alerts.retain(|old| !next.alerts.iter().any(|it| it.name == old.name));
+            round.alerts.extend(next.alerts);
+            round.placement = next.placement;
+            n_rounds += 1;
+        }
+        Ok(())
+    }
+
     /// `subjects` limits it to these targets and rules.
     async fn round(&self, subjects: Option<&BTreeSet<String>>) -> Result<Round, Stop> {
         let is_wanted = |subject: &String| subjects.is_none_or(|all| all.contains(subject));
@@ -144,7 +148,7 @@ impl Sides<'_> {
         let (mut old_targets, mut new_targets) =
             tokio::try_join!(scraped(old.server), scraped(&self.new))?;
         targets::sort_by_likeness(&old_targets, &mut new_targets);
-        old_targets.retain(|it| !old.owns(&it.0.labels));
+        old_targets.retain(|it| old.own_targets.iter().all(|own| own.labels != it.0.labels));
         let (old_rules, mut new_rules) = tokio::try_join!(old.server.rules(), self.new.rules())?;
         let projects = targets::projects(&old_targets, &new_targets);
         new_rules.retain(|rule| !rules::is_of_others(rule, self.project(rule), &projects));
@@ -159,11 +163,11 @@ impl Sides<'_> {
         let left_out = old.own_targets.iter().map(|it| it.scrape_url.clone()).collect();
         let (n_targets, n_rules) = (old_targets.len(), old_rules.len());
         round.report = Report { n_targets, n_rules, differences, left_out, ..Report::default() };
-        let evaluation = old.config["global"]["evaluation_interval"].as_str().unwrap_or_default();
-        let intervals =
-            old_targets.iter().map(|it| it.0.scrape_interval.as_str()).chain([evaluation]);
-        let longest = intervals.filter_map(duration_ms).max().unwrap_or(MAX_PAUSE_MS);
-        round.interval = Duration::from_millis(longest.min(MAX_PAUSE_MS));
+        let scrapes = old_targets.iter().filter_map(|it| duration_ms(&it.0.scrape_interval));
+        let evaluations =
+            old_rules.iter().filter_map(|it| Duration::try_from_secs_f64(it.interval).ok());
+        let longest = scrapes.map(Duration::from_millis).chain(evaluations).max();
+        round.interval = longest.unwrap_or(MAX_PAUSE).min(MAX_PAUSE);
 
         let mut last_line = Instant::now();
         for (position, (old, new)) in old_rules.iter().zip(pairs).enumerate() {
@@ -172,13 +176,8 @@ impl Sides<'_> {
                 last_line = Instant::now();
             }
             if is_wanted(&old.subject()) {
-                let found = self.compare_rule(old, new, &mut round).await.unwrap_or_else(|error| {
-                    vec![Difference::new(
-                        old.subject(),
-                        "cannot be compared",
-                        Some(server::reason(error)),
-                    )]
-                });
+                let found = self.compare_rule(old, new, &mut round).await;
+                let found = found.unwrap_or_else(|it| vec![not_comparable(&old.subject(), it)]);
                 round.report.differences.extend(found);
             }
         }
@@ -236,6 +235,8 @@ impl Sides<'_> {
                 return Ok(differs("fires without the old monitoring system", cause));
             }
             (_, Reliance::FiresWithout) | (None, Reliance::Alone) => {
+                // A rule that was adapted still has to reach its recipients.
+                round.alerts.extend(new.map(|_| PossibleAlerts::new(old, Vec::new())));
                 round.report.left_out.push(old.subject());
                 return Ok(Vec::new());
             }
@@ -270,8 +271,7 @@ impl Sides<'_> {
             let part = server.query(&format!("topk by (job, instance) (1, {of_old}\n)")).await?;
             series.extend(part.into_iter().map(|it| it.metric));
             let what = format!("`{old}` returns {now} series instead of {before}");
-            let difference =
-                Difference::new(rule.subject(), what, rules::cause(old, "", now < before));
+            let difference = Difference::new(rule.subject(), what, rules::cause(old, now < before));
             return Ok(Vec::from_iter(
                 ((now - before).abs() > before / 100.0).then_some(difference),
             ));

@@ -3,7 +3,7 @@
 use super::{
     CompareArgs, Difference, Report, Round,
     old_system::Old,
-    placement::PROJECT,
+    placement::{PROJECT, Placement},
     recipients, server,
     suppression::{OldSilence, Unmatched},
 };
@@ -22,12 +22,14 @@ use watchkeep_import::RunningRouting;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
+    dependency::Graph,
     label::Labels,
+    maintenance::DeclaredMaintenance,
     matcher::{Test, all_hold},
 };
 use watchkeep_render::routing::{self, Branch, Matching};
 
-const KINDS: [Kind; 11] = [
+const KINDS: [Kind; 12] = [
     Kind::Settings,
     Kind::Team,
     Kind::Contact,
@@ -39,6 +41,7 @@ const KINDS: [Kind; 11] = [
     Kind::TimeInterval,
     Kind::Inhibition,
     Kind::Silence,
+    Kind::Maintenance,
 ];
 /// How many rules a line names.
 const MAX_NAMED: usize = 5;
@@ -72,6 +75,7 @@ pub(super) async fn compare(
         unmatched.compare_inhibitions(&routing.objects, placement, &state);
     }
     report.differences.append(&mut unmatched.inhibitions);
+    report.differences.extend(open_maintenances(client, &mut state, placement).await?);
     for (mut missing, id, spec) in unmatched.silences {
         if args.bring_silences && !placement.projects.is_empty() {
             let path =
@@ -104,13 +108,51 @@ pub(super) async fn compare(
     Ok(())
 }
 
+/// The maintenances that silence monitors of the set-up now.
+async fn open_maintenances(
+    client: &Client,
+    state: &mut DeclaredState,
+    placement: &Placement,
+) -> Result<Vec<Difference>, Stop> {
+    let (now, mut found) = (clock::now(), Vec::new());
+    if DeclaredMaintenance::all(state).any(|it| it.open(now).is_some()) {
+        server::load(client, &[Kind::Host, Kind::Target, Kind::Exporter, Kind::Dependency], state)
+            .await?;
+    }
+    let graph = Graph::of(state);
+    for maintenance in DeclaredMaintenance::all(state) {
+        if let Some(window) = maintenance.open(now)
+            && maintenance
+                .silenced(&graph)
+                .iter()
+                .any(|it| placement.projects.contains(it.project()))
+        {
+            let subject = format!("maintenance {}", maintenance.object.name);
+            let what = format!("suppresses alerts until {}: end it, or compare then", window.end);
+            found.push(Difference::new(subject, what, None));
+        }
+    }
+    Ok(found)
+}
+
+/// The cluster relabels no alerts. Only dropping the label of a replica makes no difference.
+fn alert_relabelling(config: &Value) -> Option<Difference> {
+    let drops_replica = |rule: &Value| {
+        rule["action"] == "labeldrop"
+            && rule["regex"].as_str().is_some_and(|it| it.contains("replica"))
+    };
+    let is_same = items(&config["alerting"], "alert_relabel_configs").iter().all(drops_replica);
+    let what = "apply only in the old Prometheus: replace them on both sides with labels of rules, or with routes";
+    (!is_same).then(|| Difference::new("alert_relabel_configs", what, None))
+}
+
 /// The routing and silences of the first one that responds; `None` if the old Prometheus has none.
 async fn old_alertmanager(
     args: &CompareArgs,
     old: &Old<'_>,
     report: &mut Report,
 ) -> Result<Option<(RunningRouting, Vec<OldSilence>)>, Stop> {
-    let (alerting, mut errors) = (&old.config["alerting"], Vec::new());
+    let mut errors = Vec::new();
     for server in args.alertmanagers(&old.alertmanagers)? {
         let status: Value = match server.alertmanager("status").await {
             Ok(status) => status,
@@ -124,12 +166,11 @@ async fn old_alertmanager(
             .and_then(|it| RunningRouting::read(it, empty_state()));
         let routing =
             routing.context("the old Alertmanager's status has no readable configuration")?;
-        let rest = [
-            (true, "secret addresses and keys of channels"),
-            (old.alertmanagers.len() > 1, "all Alertmanagers but one"),
-            (!alerting["alert_relabel_configs"].is_null(), "alert_relabel_configs"),
-        ];
-        report.not_compared.extend(rest.iter().filter(|it| it.0).map(|it| it.1.to_owned()));
+        report.differences.extend(alert_relabelling(&old.config));
+        report.not_compared.push("secret addresses and keys of channels".into());
+        if old.alertmanagers.len() > 1 {
+            report.not_compared.push("all Alertmanagers but one".into());
+        }
         return Ok(Some((routing, server.alertmanager("silences").await?)));
     }
     if errors.is_empty() && !old.config.is_null() {
@@ -171,14 +212,10 @@ fn route_alerts(
         for (own, is_sample) in rule.with_samples(&samples) {
             let (after, mut before) = (placement.alert(&own, state), external.clone());
             // A sample lacks what the old targets had in common with their project.
-            let of_project = is_sample
-                .then(|| state.project_labels(after.get(PROJECT).map_or("", String::as_str)));
-            before.extend(
-                of_project
-                    .into_iter()
-                    .flatten()
-                    .filter(|it| !placement.renamed.contains_key(&it.0)),
-            );
+            if is_sample && let Some(project) = after.get(PROJECT) {
+                let labels = state.project_labels(project).into_iter();
+                before.extend(labels.filter(|(name, _)| !placement.renamed.contains_key(name)));
+            }
             before.extend(own);
             for (subject, _) in added.extract_if(.., |it| all_hold(&it.1, &after)) {
                 let what = format!("exists only in Watchkeep, and can suppress {}", rule.name);
@@ -186,9 +223,8 @@ fn route_alerts(
             }
             let before = old_tree.as_ref().map(|it| ends(it, &before)).unwrap_or_default();
             let after = ends(&new_tree, &after);
-            if !seen.insert(
-                before.iter().chain(&after).copied().map(std::ptr::from_ref).collect::<Vec<_>>(),
-            ) {
+            let routes = before.iter().chain(&after).copied().map(std::ptr::from_ref);
+            if !seen.insert(routes.collect::<Vec<_>>()) {
                 continue;
             }
             let now = recipients::reached(&after, state);
@@ -240,4 +276,17 @@ fn last_delivery(newest_first: &[Value], channel: &Value) -> Option<Result<(), S
         }
     }
     (!reached.is_empty()).then_some(Ok(()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn relabelled_alerts_are_a_difference_unless_only_the_replica_is_dropped() {
+        let config = |rule: Value| json!({"alerting": {"alert_relabel_configs": [rule]}});
+        let differs = |rule| alert_relabelling(&config(rule)).is_some();
+        assert!(differs(json!({"action": "replace", "target_label": "severity"})));
+        assert!(!differs(json!({"action": "labeldrop", "regex": "replica"})));
+    }
 }

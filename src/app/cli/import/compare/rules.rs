@@ -1,15 +1,11 @@
 //! Compares the rules of both sides: their definitions, health and alerts, and the series that they read. Pure.
 
-use super::{
-    Difference,
-    series::{self, examples},
-    server::Rule,
-};
+use super::{Difference, series, server::Rule};
 use promql_parser::{
     label::Matcher,
     parser::{Expr, value::ValueType},
 };
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap};
 use watchkeep_import::{differing_labels, is_same_expression};
 use watchkeep_model::{label::Labels, promql};
 
@@ -60,18 +56,12 @@ pub(super) fn pair<'a>(
         let unlikeness = |new: &&Rule| {
             let lacks_labels = old.labels.iter().any(|(name, it)| new.labels.get(name) != Some(it));
             let differs = !is_same_expression(&old.query, &new.query, projects);
-            let has_other_for = old.duration != new.duration;
-            let (old, new) = (words(&old.query), words(&new.query));
-            (differs, old.difference(&new).count(), lacks_labels, has_other_for, new.len())
+            (differs, lacks_labels, old.duration != new.duration, old.interval != new.interval)
         };
         let best = candidates.iter().enumerate().min_by_key(|(_, it)| unlikeness(it))?.0;
         Some(candidates.remove(best))
     };
     old.iter().map(counterpart).collect()
-}
-
-fn words(expression: &str) -> HashSet<&str> {
-    promql::tokens(expression).into_iter().map(|(start, end)| &expression[start..end]).collect()
 }
 
 /// Whether a rule of the cluster reads none of these projects: another team may have a rule of the same name.
@@ -119,7 +109,9 @@ pub(super) fn queries(expression: &str) -> Vec<String> {
 }
 
 fn is_by_value(expression: &str) -> bool {
-    words(expression).iter().any(|it| BY_VALUE.contains(it))
+    promql::tokens(expression)
+        .into_iter()
+        .any(|(start, end)| BY_VALUE.contains(&&expression[start..end]))
 }
 
 /// The differences in what was written, beside those that the import makes.
@@ -140,6 +132,12 @@ pub(super) fn of_definition(
         let [old, new] = values.map(Option::unwrap_or_default);
         found.extend((old != new).then(|| format!("`{field}` is {new} s instead of {old} s")));
     }
+    if new.interval > old.interval {
+        found.push(format!("is evaluated every {} s instead of {} s", new.interval, old.interval));
+    }
+    if new.limit != old.limit {
+        found.push(format!("its group's `limit` is {} instead of {}", new.limit, old.limit));
+    }
     let labels = differing_labels(&old.labels, &new.labels, external_labels);
     found.extend((!labels.is_empty()).then(|| format!("has other labels: {}", labels.join(", "))));
     let cause = "the old server runs other files than were imported, or the rule was changed since";
@@ -151,9 +149,7 @@ pub(super) fn of_health(old: &Rule, new: &Rule) -> Option<Difference> {
         ("unknown", _) | (_, "unknown") => {
             ("has not been evaluated yet".to_owned(), Some(super::TOO_EARLY.to_owned()))
         }
-        ("ok", "err") => {
-            (format!("fails: {}", new.last_error), cause(&old.query, &new.last_error, true))
-        }
+        ("ok", "err") => (format!("fails: {}", new.last_error), None),
         ("err", "ok") => (
             "works, and failed before".to_owned(),
             Some(format!("the old server says: {}", old.last_error)),
@@ -172,7 +168,6 @@ pub(super) fn of_alerts(
     if is_by_value(&old.query) && old.alerts.len() == new.alerts.len() {
         return Vec::new();
     }
-    // The cluster has seen an alert for less long, so one that is still pending there is the same.
     let has_value = |name: &String| {
         old.labels.get(name).is_some_and(|it| it.contains("$value") || it.contains(".Value"))
     };
@@ -187,6 +182,7 @@ pub(super) fn of_alerts(
     let [old_labels, new_labels] =
         [&old_alerts, &new_alerts].map(|all| all.iter().map(|it| &it.labels).collect::<Vec<_>>());
     let (mut missing, mut extra) = series::unpaired(&old_labels, &new_labels);
+    // The cluster has seen an alert for less long, so one that is still pending there is the same.
     for (unpaired, alerts) in [(&mut missing, &old_alerts), (&mut extra, &new_alerts)] {
         unpaired
             .retain(|labels| alerts.iter().any(|it| it.labels == **labels && it.state == "firing"));
@@ -200,36 +196,28 @@ pub(super) fn of_unpaired(
     (missing, extra): (Vec<&Labels>, Vec<&Labels>),
     [lacks, adds]: [&str; 2],
 ) -> Vec<Difference> {
-    let causes = (cause(&rule.query, "", true), cause(&rule.query, &examples(&extra), false));
-    let both = [(missing, lacks, causes.0), (extra, adds, causes.1)].into_iter();
-    let found = both.filter(|it| !it.0.is_empty()).map(|(series, what, cause)| {
-        let mut difference = Difference::new(rule.subject(), what, cause);
-        difference.series.extend(series.into_iter().cloned());
-        difference
-    });
-    found.collect()
+    let mut found = Vec::new();
+    for (series, what, has_lost) in [(missing, lacks, true), (extra, adds, false)] {
+        if !series.is_empty() {
+            let mut difference =
+                Difference::new(rule.subject(), what, cause(&rule.query, has_lost));
+            difference.series.extend(series.into_iter().cloned());
+            found.push(difference);
+        }
+    }
+    found
 }
 
-/// `evidence` is an error or the series that are new. `has_lost`: the rule returns less than before.
-pub(super) fn cause(query: &str, evidence: &str, has_lost: bool) -> Option<String> {
-    let has = |parts: &[&str]| parts.iter().any(|it| query.contains(it));
-    let text = match () {
-        () if evidence.contains("job=\"watchkeep\"") || evidence.contains("node=\"") => {
-            "it also reads Watchkeep's own machines and programs: add a matcher for your jobs"
-        }
-        () if !has_lost && has(&["absent"]) => {
-            "what it expects is not scraped, as the old Prometheus itself no longer is: remove the rule, or import that job"
-        }
-        () if !has_lost => {
-            "it also reads the targets of other projects or jobs: add a matcher for yours"
-        }
-        () if has(&["project=", "environment="]) => {
-            "Watchkeep sets `project` and `environment`; a metric's own are renamed to `exported_…`"
-        }
-        () if has(&[" offset "]) => {
-            "it looks back further than the cluster has data: see `watchkeep storage import`"
-        }
-        () => return None,
+/// Why the same expression returns fewer series than before, or more.
+pub(super) fn cause(query: &str, has_lost: bool) -> Option<String> {
+    let text = if query.contains("project=") || query.contains("environment=") {
+        "Watchkeep sets `project` and `environment`; a metric's own are renamed to `exported_…`"
+    } else if has_lost && query.contains(" offset ") {
+        "it looks back further than the cluster has data: see `watchkeep storage import`"
+    } else if !has_lost && !query.contains("absent") {
+        "it also reads the targets of other projects or jobs: add a matcher for yours"
+    } else {
+        return None;
     };
     Some(text.to_owned())
 }

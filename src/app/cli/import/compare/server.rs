@@ -47,6 +47,12 @@ pub(super) struct Rule {
     pub(super) keep_firing_for: Option<f64>,
     #[serde(skip)]
     pub(super) group: String,
+    /// That of its group, in seconds.
+    #[serde(skip)]
+    pub(super) interval: f64,
+    /// That of its group; 0 is none.
+    #[serde(skip)]
+    pub(super) limit: i64,
 }
 
 impl Rule {
@@ -125,9 +131,12 @@ impl Server {
     }
 
     pub(super) async fn rules(&self) -> Result<Vec<Rule>, Stop> {
-        #[derive(Deserialize)]
+        #[derive(Default, Deserialize)]
+        #[serde(default)]
         struct Group {
             name: String,
+            interval: f64,
+            limit: i64,
             rules: Vec<Rule>,
         }
         #[derive(Deserialize)]
@@ -135,8 +144,8 @@ impl Server {
             groups: Vec<Group>,
         }
         let all: Groups = self.read(Method::GET, "rules", |it| it).await?;
-        let of_group = |Group { name, rules }| {
-            rules.into_iter().map(move |rule| Rule { group: name.clone(), ..rule })
+        let of_group = |Group { name, interval, limit, rules }| {
+            rules.into_iter().map(move |rule| Rule { group: name.clone(), interval, limit, ..rule })
         };
         Ok(all.groups.into_iter().flat_map(of_group).collect())
     }

@@ -107,9 +107,14 @@ impl Unmatched {
                 );
                 self.silences.push((difference, old.id.clone(), old.spec(&matchers, placement)));
             }
-            known.insert(matchers);
+            // An earlier copy is replaced. Any other silence that lasts longer hides more.
+            for (name, _, _, end) in new.iter().filter(|it| it.1 == matchers) {
+                if end.0 <= old.ends_at.0 + TOLERANCE_MS || name.as_str().ends_with(&old.id) {
+                    known.insert(*name);
+                }
+            }
         }
-        for (name, matchers, ..) in new.into_iter().filter(|it| !known.contains(&it.1)) {
+        for (name, matchers, ..) in new.into_iter().filter(|it| !known.contains(&it.0)) {
             self.add(format!("silence {name}"), matchers);
         }
     }

@@ -6,7 +6,7 @@ use std::{
     cmp::Reverse,
     collections::{BTreeMap, BTreeSet},
 };
-use watchkeep_model::label::Labels;
+use watchkeep_model::{duration::duration_ms, label::Labels};
 
 /// Two scrapes of a busy exporter differ by less than this share of their samples.
 const SAMPLES_TOLERANCE: f64 = 0.1;
@@ -29,7 +29,8 @@ pub(super) fn of_old_system(
             && series::pair(&own, &[&target.labels]).iter().any(Option::is_some)
     });
     let what = "is the old monitoring system, and will be down after the switch";
-    let cause = "the files do not show what it is: remove it from them and import with `--prune`";
+    let cause =
+        "the import did not recognise it: remove it from the files and import with `--prune`";
     scraped.map(|it| Difference::new(name(&it.0.labels), what, Some(cause.into()))).collect()
 }
 
@@ -98,6 +99,10 @@ fn of_same(
     (old, old_samples): &Scraped,
     (new, new_samples): &Scraped,
 ) -> Option<(String, Option<String>)> {
+    let (before, now) = (&old.scrape_interval, &new.scrape_interval);
+    if duration_ms(before).zip(duration_ms(now)).is_some_and(|(before, now)| now > before) {
+        return Some((format!("is scraped every {now} instead of {before}"), None));
+    }
     match (old.health.as_str(), new.health.as_str()) {
         ("unknown", _) | (_, "unknown") => {
             Some(("has not been scraped yet".into(), Some(super::TOO_EARLY.into())))
@@ -187,6 +192,18 @@ mod tests {
         assert!(found[1].starts_with("target thin of job a: has 80 samples instead of 100"));
         assert!(found[2].ends_with(r#"its label project was "own", and is "site""#));
         assert!(found[3].starts_with("target renamed of job a: is scraped only by Watchkeep"));
+    }
+
+    #[test]
+    fn only_a_longer_interval_is_a_difference() {
+        let every = |it: &str| (Target { scrape_interval: it.into(), ..Target::default() }, None);
+        assert_eq!(
+            of_same(&every("15s"), &every("1h")).unwrap().0,
+            "is scraped every 1h instead of 15s"
+        );
+        assert_eq!(of_same(&every("1m"), &every("15s")), None);
+        // Prometheus before 2.30 reports none.
+        assert_eq!(of_same(&every(""), &every("15s")), None);
     }
 
     #[test]
