@@ -5,7 +5,7 @@ use crate::harness::{
     bundle, needs,
     network::SERVER,
     node::TIMEOUT,
-    shared_http,
+    program, shared_http,
     site::{Site, program::ALERTING},
     unpacked,
     wait::eventually,
@@ -78,6 +78,7 @@ async fn safe_is_said_only_if_the_same_people_are_notified_of_the_same() {
 
     a_silence_is_named_and_brought_along(silenced).await;
     planted.verdict(0, &[SAFE, "`watchkeep notify pager Test`"]).await.unwrap();
+    a_confined_user_learns_what_cannot_be_compared(&planted).await;
     each_change_of_routing_is_a_difference(&planted).await;
     a_failing_delivery_is_a_difference(&planted).await;
     each_change_of_a_rule_is_a_difference(&planted).await;
@@ -106,6 +107,19 @@ async fn a_silence_is_named_and_brought_along(mut old: Old<'_>) {
     old.compare(&[], 3, &["--compare-alertmanager"]).unwrap();
 }
 
+async fn a_confined_user_learns_what_cannot_be_compared(old: &Old<'_>) {
+    for port in [old.port, 19_001] {
+        let token = old.site.project_token(&format!("team-{port}"), "developer").await;
+        let mut command = Command::new(program());
+        command.args(["import", "--compare", &format!("http://{SERVER}:{}", old.port)]);
+        command.env("WATCHKEEP_SERVER", old.site.nodes[0].config.url());
+        let output = command.env("WATCHKEEP_TOKEN", token).output().await.unwrap();
+        let text = String::from_utf8_lossy(&output.stdout);
+        assert!(text.starts_with("this account: cannot compare routes"), "{output:?}");
+        assert_eq!(text.contains("rule Twice"), port != old.port, "{text}");
+    }
+}
+
 async fn each_change_of_routing_is_a_difference(old: &Old<'_>) {
     let (site, missed) = (old.site, "rule Twice: no longer notifies pager (webhook)");
     site.put("time-intervals/sunday", json!({"time_intervals": [{"weekdays": ["sunday"]}]})).await;
@@ -114,6 +128,7 @@ async fn each_change_of_routing_is_a_difference(old: &Old<'_>) {
         ("routes/route-001-pager", "mute_time_intervals", json!(["always"]), "notifies nobody"),
         ("routes/route-001-pager", "mute_time_intervals", json!(["sunday"]), "at other hours"),
         ("receivers/pager", "channels", json!(["chat-room"]), missed),
+        ("channels/pager", "send_resolved", json!(false), "differs in `send_resolved`"),
         ("inhibitions/worse", "equal", json!(["job"]), "inhibition worse: exists only in"),
     ] {
         let spec = site.get(&format!("/api/v1/{name}")).await.unwrap()["spec"].take();
@@ -146,6 +161,10 @@ async fn a_failing_delivery_is_a_difference(old: &Old<'_>) {
 }
 
 async fn each_change_of_a_rule_is_a_difference(old: &Old<'_>) {
+    old.site.put("thresholds/higher", json!({"alert": "Label", "value": 7000})).await;
+    old.compare(&[], 3, &["rule Label: is changed by threshold/higher"]).unwrap();
+    old.site.delete("thresholds/higher").await;
+
     let changes = [
         ("up < 0", "up == 2", "rule Operator: its expression is"),
         ("sum(", "max(", "rule Aggregation: its expression is"),
@@ -158,7 +177,7 @@ async fn each_change_of_a_rule_is_a_difference(old: &Old<'_>) {
     fs::write(&file, rules).unwrap();
     old.import();
     let expected = changes.map(|it| it.2);
-    eventually("the changed rules", TIMEOUT, || async { old.compare(&[], 3, &expected) }).await;
+    old.compare(&[], 3, &expected).unwrap();
 
     let mut group = old.site.get("/api/v1/rule-groups/planted").await.unwrap()["spec"].take();
     group["rules"][2]["disabled"] = json!(true);
@@ -166,7 +185,7 @@ async fn each_change_of_a_rule_is_a_difference(old: &Old<'_>) {
     group["limit"] = json!(1);
     old.site.put("rule-groups/planted", group).await;
     let expected = ["rule Operator: is missing", "every 300 s instead of 2 s", "`limit` is 1"];
-    eventually("the changed group", TIMEOUT, || async { old.compare(&[], 3, &expected) }).await;
+    old.compare(&[], 3, &expected).unwrap();
 }
 
 fn silence(alert: &str) -> Value {

@@ -4,7 +4,9 @@
 //! differ are compared in further rounds, since the two sides scrape at different moments.
 
 mod args;
+mod live;
 mod notifications;
+mod old_machine;
 mod old_system;
 mod placement;
 mod recipients;
@@ -25,9 +27,10 @@ use crate::{
     output,
 };
 use anyhow::anyhow;
+use old_machine::OldMachine;
 use old_system::{Old, Reliance};
 use placement::{PROJECT, Placement};
-use report::{Difference, Report, TOO_EARLY};
+use report::{Difference, MISSING, NOT_SCRAPED, Report, TOO_EARLY};
 use rules::PossibleAlerts;
 use server::{Rule, Server};
 use std::{
@@ -35,13 +38,7 @@ use std::{
     time::{Duration, Instant},
 };
 use targets::Scraped;
-use watchkeep_model::{
-    Kind,
-    cluster::DeclaredState,
-    duration::duration_ms,
-    label::{IMPORTED_FOR, Labels, of_target},
-    spec::ScrapeJob,
-};
+use watchkeep_model::{Kind, cluster::DeclaredState, duration::duration_ms, label::Labels};
 
 /// Of a larger result, only the number of series is compared.
 const MAX_SERIES: f64 = 10_000.0;
@@ -54,7 +51,7 @@ const NEVER_COMPARED: &str = "values of series; texts, grouping and timing of me
 struct Sides<'a> {
     old: Old<'a>,
     new: Server,
-    /// The cluster's projects, scrape jobs and rule groups.
+    /// The cluster's projects, scrape jobs, rule groups, thresholds and sources.
     state: DeclaredState,
 }
 
@@ -63,6 +60,7 @@ struct Sides<'a> {
 struct Round {
     report: Report,
     placement: Placement,
+    machine: OldMachine,
     alerts: Vec<PossibleAlerts>,
     /// The rules that read the old system's own series.
     readers: BTreeSet<String>,
@@ -74,8 +72,12 @@ pub(super) async fn run(common: &Common, args: &CompareArgs) -> Outcome {
     let (url, server) = args.prometheus()?;
     let (client, mut state) = (Client::new(common)?, empty_state());
     let old = Old::read(&server, &url).await?;
-    server::load(&client, &[Kind::Project, Kind::ScrapeJob, Kind::RuleGroup], &mut state).await?;
-    let sides = Sides { old, new: Server::Cluster(Client::new(common)?), state };
+    let is_confined = client.get("/api/v1/session", &[]).await?["everywhere"].is_null();
+    let not_live = live::wait(&client).await?;
+    let mut kinds = vec![Kind::Project, Kind::ScrapeJob, Kind::RuleGroup, Kind::Threshold];
+    kinds.extend((!is_confined).then_some(Kind::Source));
+    server::load(&client, &kinds, &mut state).await?;
+    let mut sides = Sides { old, new: Server::Cluster(Client::new(common)?), state };
     let mut round = Box::pin(sides.round(None)).await?;
     if round.report.n_targets + round.report.n_rules == 0 {
         let message = "the old server has no targets and no rules, so there is nothing to compare";
@@ -83,23 +85,34 @@ pub(super) async fn run(common: &Common, args: &CompareArgs) -> Outcome {
     }
     Box::pin(sides.confirm(&mut round)).await?;
     let mut report = std::mem::take(&mut round.report);
+    report.differences.extend(not_live);
     if !round.readers.is_empty() {
         let names = Vec::from_iter(round.readers.clone()).join(", ");
         let note = format!("these rules lose the series of the old monitoring system: {names}");
         report.notes.push(note);
     }
     report.not_compared.push(NEVER_COMPARED.into());
-    if round.alerts.is_empty() && !args.bring_silences {
+    let has_notifications = !round.alerts.is_empty() || args.bring_silences;
+    if is_confined {
+        report.confine(has_notifications);
+    } else if !has_notifications {
         report.not_compared.push("notifications, since no alerting rule has moved".into());
     } else {
-        let compared =
-            notifications::compare(args, &sides.old, &client, sides.state, &round, &mut report);
+        let compared = notifications::compare(
+            args,
+            &sides.old,
+            &client,
+            &mut sides.state,
+            &round,
+            &mut report,
+        );
         let result = Box::pin(compared).await;
         if let Err(error) = result {
             report.differences.push(not_comparable("notifications", error));
             report.not_compared.push("receivers, silences and deliveries".into());
         }
     }
+    report.notes.extend(round.machine.note(&url, &sides.state));
     report.print(common)?;
     Ok(if report.differences.is_empty() { Exit::Done } else { Exit::Problems })
 }
@@ -154,10 +167,13 @@ impl Sides<'_> {
         new_rules.retain(|rule| !rules::is_of_others(rule, self.project(rule), &projects));
         let pairs = rules::pair(&old_rules, &new_rules, &projects);
         let home = pairs.iter().flatten().find_map(|it| self.project(it));
-        round.placement = self.placement(home, projects, &old_targets, &new_targets);
+        let moved = targets::pairs(&old_targets, &new_targets);
+        round.placement = Placement::new(home, projects, &old_targets, &moved, &self.state);
+        round.machine = OldMachine::of(&moved);
 
-        let mut differences =
-            targets::of_old_system(&old.own_targets, &mut new_targets, &round.placement.projects);
+        let (mut differences, projects) =
+            (round.placement.misplaced(&moved), &round.placement.projects);
+        differences.extend(targets::of_old_system(&old.own_targets, &mut new_targets, projects));
         differences.extend(targets::differences(&old_targets, &new_targets));
         differences.retain(|it| is_wanted(&it.subject));
         let left_out = old.own_targets.iter().map(|it| it.scrape_url.clone()).collect();
@@ -191,30 +207,6 @@ impl Sides<'_> {
             .filter(|it| !it.is_empty())
     }
 
-    fn placement(
-        &self,
-        home: Option<&str>,
-        mut projects: BTreeSet<String>,
-        old: &[Scraped],
-        new: &[Scraped],
-    ) -> Placement {
-        let home = home.map(str::to_owned).or_else(|| projects.first().cloned());
-        projects.extend(home.clone());
-        let mut jobs = self
-            .state
-            .of(Kind::ScrapeJob)
-            .filter(|it| it.labels.get(IMPORTED_FOR) == home.as_ref());
-        let mut targets =
-            new.iter().map(|it| &it.0.labels).filter(|it| it.get(PROJECT) == home.as_ref());
-        let has_target_project = jobs.any(|it| ScrapeJob::sets_target_project(&it.spec))
-            || targets.any(|it| it.contains_key(&of_target(PROJECT)));
-        let mut placement =
-            Placement { home: home.clone().unwrap_or_default(), projects, renamed: Labels::new() };
-        let old: Vec<&Labels> = old.iter().map(|it| &it.0.labels).collect();
-        placement.find_renamed(&old, has_target_project, &self.state);
-        placement
-    }
-
     async fn compare_rule(
         &self,
         old: &Rule,
@@ -241,11 +233,12 @@ impl Sides<'_> {
                 return Ok(Vec::new());
             }
             (None, _) => {
-                return Ok(differs("is missing", "it is disabled, or its file was not imported"));
+                return Ok(differs(MISSING, "it is disabled, or its file was not imported"));
             }
             (Some(new), _) => new,
         };
-        let mut found = rules::of_definition(old, new, projects, &self.old.external_labels);
+        let mut found =
+            rules::of_definition(old, new, projects, &self.old.external_labels, &self.state);
         found.extend(rules::of_health(old, new).filter(|_| found.is_empty()));
         let mut series = Vec::new();
         if found.is_empty() && old.health != "err" {

@@ -4,7 +4,9 @@ use super::{
     CompareArgs, Difference, Report, Round,
     old_system::Old,
     placement::{PROJECT, Placement},
-    recipients, server,
+    recipients,
+    report::some_of,
+    server,
     suppression::{OldSilence, Unmatched},
 };
 use crate::{
@@ -43,8 +45,8 @@ const KINDS: [Kind; 12] = [
     Kind::Silence,
     Kind::Maintenance,
 ];
-/// How many rules a line names.
-const MAX_NAMED: usize = 5;
+/// The title of the message that the user is advised to send.
+const TEST: &str = "Test";
 
 /// For each result of [`recipients::change`], the rules that have it for one of their series, and for a sample.
 type Changes<'a> = BTreeMap<(String, bool), [BTreeSet<&'a str>; 2]>;
@@ -53,16 +55,13 @@ pub(super) async fn compare(
     args: &CompareArgs,
     old: &Old<'_>,
     client: &Client,
-    mut state: DeclaredState,
+    state: &mut DeclaredState,
     round: &Round,
     report: &mut Report,
 ) -> Result<(), Stop> {
     let alertmanager = old_alertmanager(args, old, report).await?;
-    // The first is refused to a confined user, whose lists would lack the shared routes.
-    for path in ["/api/v1/routes/tree", "/alertmanager/api/v2/status"] {
-        client.get(path, &[]).await?;
-    }
-    server::load(client, &KINDS, &mut state).await?;
+    client.get("/alertmanager/api/v2/status", &[]).await?;
+    server::load(client, &KINDS, state).await?;
     let status = client.get("/api/v1/status", &[]).await?;
     state.meta.name = status["cluster"]["name"].as_str().unwrap_or_default().to_owned();
 
@@ -71,11 +70,11 @@ pub(super) async fn compare(
         // An alert's own label wins over an external one.
         let mut external = old.external_labels.clone();
         external.retain(|name, _| !round.alerts.iter().any(|it| it.has_label(name)));
-        unmatched.compare_silences(silences, &external, placement, &state, clock::now());
-        unmatched.compare_inhibitions(&routing.objects, placement, &state);
+        unmatched.compare_silences(silences, &external, placement, state, clock::now());
+        unmatched.compare_inhibitions(&routing.objects, placement, state);
     }
     report.differences.append(&mut unmatched.inhibitions);
-    report.differences.extend(open_maintenances(client, &mut state, placement).await?);
+    report.differences.extend(open_maintenances(client, state, placement).await?);
     for (mut missing, id, spec) in unmatched.silences {
         if args.bring_silences && !placement.projects.is_empty() {
             let path =
@@ -90,18 +89,23 @@ pub(super) async fn compare(
     }
     let routing = alertmanager.as_ref().map(|it| &it.0);
     let channels =
-        route_alerts(routing, &old.external_labels, &state, round, unmatched.added, report)?;
+        route_alerts(routing, &old.external_labels, state, round, unmatched.added, report)?;
     for (channel, receiver) in channels {
         let receipts = client.get("/api/v1/receipts", &[("channel", channel.as_str())]).await?;
         let spec = state.get(Kind::Channel, &channel).map(|it| &*it.spec);
-        let test = format!("test it with `watchkeep notify {receiver} Test`");
-        match last_delivery(items(&receipts, "items"), spec.unwrap_or(&Value::Null)) {
+        let outcome = format!("see `watchkeep receipts --receiver {receiver}`, then compare again");
+        let test = format!("test it with `watchkeep notify {receiver} {TEST}`, {outcome}");
+        let (receipts, subject) = (items(&receipts, "items"), format!("channel {channel}"));
+        match last_delivery(receipts, spec.unwrap_or(&Value::Null)) {
+            Some(Err(cause)) => {
+                let what = format!("fails to deliver: correct it, {test}");
+                report.differences.push(Difference::new(subject, what, Some(cause)));
+            }
+            _ if receipts.iter().any(is_pending_test) => {
+                let what = format!("has not delivered its test yet: {outcome}");
+                report.differences.push(Difference::new(subject, what, None));
+            }
             Some(Ok(())) => {}
-            Some(Err(cause)) => report.differences.push(Difference::new(
-                format!("channel {channel}"),
-                format!("fails to deliver: correct it, and {test}"),
-                Some(cause),
-            )),
             None => report.notes.push(format!("channel {channel} has never delivered: {test}")),
         }
     }
@@ -243,11 +247,7 @@ fn route_alerts(
 fn report_changes(changes: Changes<'_>, report: &mut Report) {
     for ((what, is_difference), [by_series, by_sample]) in changes {
         let rules = if by_series.is_empty() { by_sample } else { by_series };
-        let named = rules.iter().copied().take(MAX_NAMED).collect::<Vec<_>>().join(", ");
-        let subject = match rules.len().saturating_sub(MAX_NAMED) {
-            0 => format!("rule {named}"),
-            more => format!("rule {named} and {more} more"),
-        };
+        let subject = format!("rule {}", some_of(&Vec::from_iter(rules)));
         if is_difference {
             let cause = "alertmanager.yml was not imported, or has changed: `watchkeep alert who LABELS` shows the route";
             report.differences.push(Difference::new(subject, what, Some(cause.into())));
@@ -257,14 +257,23 @@ fn report_changes(changes: Changes<'_>, report: &mut Report) {
     }
 }
 
+/// Other messages may be pending at any time on a busy channel. One that is being retried is judged by its failure.
+fn is_pending_test(receipt: &Value) -> bool {
+    receipt["state"] == "pending"
+        && (receipt["test"] == true || receipt["alerts"][0]["name"] == TEST)
+        && !items(receipt, "attempts").iter().any(is_failure)
+}
+
+fn is_failure(attempt: &Value) -> bool {
+    matches!(attempt["outcome"].as_str(), Some("retry" | "rejected" | "unknown"))
+}
+
 /// Whether the last attempt for each of a channel's recipients has succeeded; `None` if there was none.
 fn last_delivery(newest_first: &[Value], channel: &Value) -> Option<Result<(), String>> {
     let (mut reached, recipients) = (BTreeSet::new(), channel["to"].to_string());
     for receipt in newest_first {
         let to = receipt["to"].as_str().unwrap_or_default();
-        let is_failure =
-            |it: &&Value| matches!(it["outcome"].as_str(), Some("retry" | "rejected" | "unknown"));
-        let failure = items(receipt, "attempts").iter().rfind(is_failure);
+        let failure = items(receipt, "attempts").iter().rfind(|it| is_failure(it));
         let is_outdated = reached.contains(to) || !reached.is_empty() && !recipients.contains(to);
         if matches!(receipt["state"].as_str(), Some("delivered" | "accepted")) {
             reached.insert(to);
@@ -288,5 +297,14 @@ mod tests {
         let differs = |rule| alert_relabelling(&config(rule)).is_some();
         assert!(differs(json!({"action": "replace", "target_label": "severity"})));
         assert!(!differs(json!({"action": "labeldrop", "regex": "replica"})));
+    }
+
+    #[test]
+    fn only_a_test_is_a_difference_while_it_is_pending() {
+        let is_pending = |state: &str, name: &str| {
+            is_pending_test(&json!({"state": state, "alerts": [{"name": name}]}))
+        };
+        assert!(is_pending("pending", TEST));
+        assert!(!is_pending("pending", "DiskFull") && !is_pending("delivered", TEST));
     }
 }

@@ -14,17 +14,8 @@ use watchkeep_model::{
 use watchkeep_render::routing::Branch;
 
 /// Fields of a channel that say how a message travels, and not to whom. A move often has to change them.
-const TRANSPORT: [&str; 9] = [
-    "host",
-    "port",
-    "tls",
-    "from",
-    "username",
-    "url",
-    "format",
-    "timeout_seconds",
-    "send_resolved",
-];
+const TRANSPORT: [&str; 8] =
+    ["host", "port", "tls", "from", "username", "url", "format", "timeout_seconds"];
 
 /// When a route is muted, and when it is active.
 type Hours = [Vec<Interval>; 2];
@@ -81,6 +72,7 @@ pub(super) fn change(
     now: &[Recipient<'_>],
 ) -> Option<(String, bool)> {
     let (mut lost, mut shifted, mut kept) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+    let mut settings = BTreeSet::<&str>::new();
     for route in routes {
         let receiver = route.receiver.as_deref().unwrap_or_default();
         let Some(hours) = hours(route, &old.objects) else { continue };
@@ -95,7 +87,15 @@ pub(super) fn change(
                     used.insert(new.name);
                     shifted.extend((new.hours != hours).then_some(channel.title.as_str()));
                 }
-                None => _ = lost.insert(channel.title.as_str()),
+                None => {
+                    lost.insert(channel.title.as_str());
+                    let alike = now.iter().filter(|it| {
+                        !used.contains(it.name) && it.spec["type"] == channel.spec["type"]
+                    });
+                    let fields =
+                        alike.map(|it| differing(&channel.spec, it.spec)).min_by_key(Vec::len);
+                    settings.extend(fields.into_iter().flatten());
+                }
             }
         }
         kept.append(&mut used);
@@ -106,8 +106,12 @@ pub(super) fn change(
     let what = match (lost.is_empty(), added.is_empty()) {
         (false, _) if now.is_empty() => format!("notifies nobody, and notified {lost}"),
         (false, true) => format!("no longer notifies {lost}"),
+        (false, false) if settings.is_empty() => {
+            format!("no longer notifies {lost}, but {added}, whose name, type or address differs")
+        }
         (false, false) => {
-            format!("no longer notifies {lost}, but {added}, whose name or settings differ")
+            let settings = Vec::from_iter(settings).join("`, `");
+            format!("no longer notifies {lost}, but {added}, which differs in `{settings}`")
         }
         _ if !shifted.is_empty() => format!("notifies {shifted} at other hours"),
         (true, true) => return None,
@@ -115,6 +119,17 @@ pub(super) fn change(
         _ => return Some((format!("also notifies {added}"), false)),
     };
     Some((what, true))
+}
+
+/// The settings of an old channel that decide who gets what, and have changed.
+fn differing<'a>(old: &'a Value, new: &Value) -> Vec<&'a str> {
+    let fields = old.as_object().into_iter().flatten().map(|(name, it)| (name.as_str(), it));
+    let changed = fields.filter(|&(name, value)| {
+        let defaults = [json!([]), Value::Bool(name == "send_resolved")];
+        let is_unset = new[name].is_null() && defaults.contains(value);
+        !TRANSPORT.contains(&name) && !name.contains("secret") && !is_unset && new[name] != *value
+    });
+    changed.map(|it| it.0).collect()
 }
 
 /// By the address if the old Alertmanager shows it, and otherwise by the name that the import gave the channel.
@@ -125,15 +140,10 @@ fn is_same(
     new: &Recipient<'_>,
 ) -> bool {
     // What could not be imported has to be replaced by something else.
-    let Some(fields) = old.spec.as_object() else { return new.receiver_title == receiver };
-    let differs = |(name, value): (&String, &Value)| {
-        let is_unset = new.spec[name].is_null() && [json!([]), json!(false)].contains(value);
-        !TRANSPORT.contains(&name.as_str())
-            && !name.contains("secret")
-            && !is_unset
-            && new.spec[name] != *value
-    };
-    if fields.iter().any(differs) {
+    if old.spec.is_null() {
+        return new.receiver_title == receiver;
+    }
+    if !differing(&old.spec, new.spec).is_empty() {
         return false;
     }
     let [old_url, new_url] = [&old.spec, new.spec].map(|it| Url::parse(it["url"].as_str()?).ok());
@@ -174,7 +184,10 @@ receivers:
             let channels = [
                 (masked, json!({"type": "webhook", "url": "http://any/"})),
                 ("hook", json!({"type": "webhook", "url": url})),
-                ("mail", json!({"type": "mail", "host": "relay", "to": [to]})),
+                (
+                    "mail",
+                    json!({"type": "mail", "host": "relay", "to": [to], "send_resolved": false}),
+                ),
             ];
             let now = channels.each_ref().map(|(name, spec)| Recipient {
                 kind: Kind::Channel,
@@ -189,6 +202,8 @@ receivers:
         assert_eq!(change("ops-2", "http://old:1/a", "a@example.org"), None);
         assert!(change("chat", "http://old:1/a", "a@example.org").unwrap().contains("but chat"));
         assert!(change("ops", "http://old:1/b", "a@example.org").unwrap().contains("but hook"));
-        assert!(change("ops", "http://old:1/a", "c@example.org").unwrap().contains("Ops (email)"));
+        let what = change("ops", "http://old:1/a", "c@example.org").unwrap();
+        assert_eq!(what, "no longer notifies Ops (email), but mail, which differs in `to`");
+        assert_eq!(differing(&json!({"send_resolved": false}), &json!({})), ["send_resolved"]);
     }
 }

@@ -12,6 +12,18 @@ use watchkeep_model::label::Labels;
 
 pub(super) const TOO_EARLY: &str =
     "its interval has not passed since the import: compare again later";
+pub(super) const MISSING: &str = "is missing";
+pub(super) const NOT_SCRAPED: &str = "is not scraped under these labels";
+/// How many targets or rules a line names.
+const MAX_NAMED: usize = 5;
+
+/// `a, b and 7 more`
+pub(super) fn some_of(names: &[&str]) -> String {
+    match names.len().saturating_sub(MAX_NAMED) {
+        0 => names.join(", "),
+        more => format!("{} and {more} more", names[..MAX_NAMED].join(", ")),
+    }
+}
 
 #[derive(Debug, Default)]
 pub(super) struct Difference {
@@ -86,6 +98,23 @@ pub(super) struct Report {
 }
 
 impl Report {
+    /// A confined user sees no shared routes, and cannot tell what is missing from what is outside their projects.
+    pub(super) fn confine(&mut self, has_notifications: bool) {
+        let unseen: Vec<_> = self
+            .differences
+            .extract_if(.., |it| it.what == MISSING || it.what == NOT_SCRAPED)
+            .collect();
+        let mut what = "cannot compare routes, nor targets and rules outside its projects: ask an operator for all projects".to_owned();
+        if !unseen.is_empty() {
+            let names: Vec<&str> = unseen.iter().map(|it| it.subject.as_str()).collect();
+            what = format!("{what}. Outside them, or missing: {}", some_of(&names));
+        }
+        if has_notifications || !unseen.is_empty() {
+            self.differences.push(Difference::new("this account", what, None));
+        }
+        self.not_compared.push("receivers, silences and deliveries".into());
+    }
+
     pub(super) fn print(&self, common: &Common) -> Result<(), Stop> {
         let Self { n_targets, n_rules, differences, left_out, notes, not_compared } = self;
         if common.output == Format::Json {

@@ -7,7 +7,7 @@ use promql_parser::{
 };
 use std::collections::{BTreeSet, HashMap};
 use watchkeep_import::{differing_labels, is_same_expression};
-use watchkeep_model::{label::Labels, promql};
+use watchkeep_model::{Kind, cluster::DeclaredState, label::Labels, promql};
 
 /// Aggregations whose series depend on the values of the moment, and on the order of equal ones.
 const BY_VALUE: [&str; 3] = ["topk", "bottomk", "count_values"];
@@ -120,10 +120,19 @@ pub(super) fn of_definition(
     new: &Rule,
     projects: &BTreeSet<String>,
     external_labels: &Labels,
+    state: &DeclaredState,
 ) -> Vec<Difference> {
     let mut found = Vec::new();
     if !is_same_expression(&old.query, &new.query, projects) {
-        found.push(format!("its expression is `{}` instead of `{}`", new.query, old.query));
+        let thresholds = state.of(Kind::Threshold).filter(|it| {
+            it.spec["alert"] == new.name.as_str()
+                && it.spec["project"].as_str().is_none_or(|it| projects.contains(it))
+        });
+        let names: Vec<String> = thresholds.map(|it| it.key().to_string()).collect();
+        found.push(match names.is_empty() {
+            true => format!("its expression is `{}` instead of `{}`", new.query, old.query),
+            false => format!("is changed by {}: delete that until the switch", names.join(", ")),
+        });
     }
     for (field, values) in [
         ("for", [old.duration, new.duration]),
@@ -197,10 +206,13 @@ pub(super) fn of_unpaired(
     [lacks, adds]: [&str; 2],
 ) -> Vec<Difference> {
     let mut found = Vec::new();
+    let is_relabelled = !missing.is_empty() && !extra.is_empty();
     for (series, what, has_lost) in [(missing, lacks, true), (extra, adds, false)] {
         if !series.is_empty() {
-            let mut difference =
-                Difference::new(rule.subject(), what, cause(&rule.query, has_lost));
+            let changed =
+                is_relabelled.then(|| "the labels of a target or metric have changed".to_owned());
+            let cause = changed.or_else(|| cause(&rule.query, has_lost));
+            let mut difference = Difference::new(rule.subject(), what, cause);
             difference.series.extend(series.into_iter().cloned());
             found.push(difference);
         }
@@ -267,5 +279,11 @@ mod tests {
         assert_eq!(what(&[("job=a", "firing")], &[("job=a project=x", "pending")]), None);
         assert_eq!(what(&[("job=a", "firing")], &[]).unwrap(), "no longer fires for");
         assert_eq!(what(&[], &[("job=a", "firing")]).unwrap(), "fires only in Watchkeep, for");
+    }
+
+    #[test]
+    fn a_changed_label_is_not_blamed_on_other_projects() {
+        let [old, new] = ["rack=1", "rack=2"].map(|it| rule("A", "a", &[(it, "firing")]));
+        assert!(of_alerts(&old, &new, |_| true)[1].to_string().ends_with("have changed"));
     }
 }

@@ -40,7 +40,7 @@ pub(super) fn is_local(url: &Url) -> bool {
     })
 }
 
-fn name(labels: &Labels) -> String {
+pub(super) fn name(labels: &Labels) -> String {
     let label = |name: &str| labels.get(name).map_or("", String::as_str);
     let probed = labels.get("target").map(|it| format!(" ({it})")).unwrap_or_default();
     format!("target {}{probed} of job {}", label("instance"), label("job"))
@@ -62,10 +62,16 @@ pub(super) fn sort_by_likeness(old: &[Scraped], new: &mut [Scraped]) {
     });
 }
 
+/// The old targets that have arrived, each with what it has become.
+pub(super) fn pairs<'a>(old: &'a [Scraped], new: &'a [Scraped]) -> Vec<[&'a Target; 2]> {
+    let labels = [old, new].map(|all| all.iter().map(|it| &it.0.labels).collect::<Vec<_>>());
+    let positions = series::pair(&labels[0], &labels[1]);
+    old.iter().zip(positions).filter_map(|(old, at)| Some([&old.0, &new[at?].0])).collect()
+}
+
 /// The projects that the old targets have arrived in.
 pub(super) fn projects(old: &[Scraped], new: &[Scraped]) -> BTreeSet<String> {
-    let [old, new] = [old, new].map(|all| all.iter().map(|it| &it.0.labels).collect::<Vec<_>>());
-    series::pair(&old, &new).into_iter().filter_map(|at| new[at?].get("project").cloned()).collect()
+    pairs(old, new).iter().filter_map(|it| it[1].labels.get("project").cloned()).collect()
 }
 
 pub(super) fn differences(old: &[Scraped], new: &[Scraped]) -> Vec<Difference> {
@@ -75,7 +81,7 @@ pub(super) fn differences(old: &[Scraped], new: &[Scraped]) -> Vec<Difference> {
     let of_pair = |(old, position): (&Scraped, &Option<usize>)| {
         let (what, cause) = match position {
             Some(position) => of_same(old, &new[*position])?,
-            None => ("is not scraped under these labels".to_owned(), why_missing(&old.0, new)),
+            None => (super::NOT_SCRAPED.to_owned(), why_missing(&old.0, new)),
         };
         Some(Difference::new(name(&old.0.labels), what, cause))
     };
