@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_admission::{steers_scrape, sync::SourceObject};
 use watchkeep_egress::outgoing::Guard;
-use watchkeep_import::{LISTED_JOB, MetaLabels, WRITTEN_HOST, host, relocated, slug};
+use watchkeep_import::{LISTED_JOB, MetaLabels, OldSystem, WRITTEN_HOST, host, relocated, slug};
 use watchkeep_model::{
     Kind, Name,
     cluster::DeclaredState,
@@ -51,7 +51,12 @@ pub(super) fn read(
         );
     }
     let mut numbers = BTreeMap::<String, u32>::new();
+    let old = OldSystem::new(options.old_host.as_deref(), vec![OldSystem::PROMETHEUS.to_owned()]);
     for (address, labels) in targets {
+        if converter.job.as_object().is_some_and(|it| old.is_target((job, it), &address, &labels)) {
+            list.notes.push(format!("{address} is left out: it was the old Prometheus itself"));
+            continue;
+        }
         if is_blocked(&address, guard) {
             list.blocked.push(address);
             continue;

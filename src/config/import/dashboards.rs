@@ -100,7 +100,7 @@ pub(super) fn name(
     if let Some(before) = state.of(Kind::Dashboard).find(|it| is_same(it, model)) {
         return before.name.clone();
     }
-    let stem = file.rsplit('/').next().unwrap_or_default().split('.').next();
+    let stem = Some(names::stem(file));
     let texts = [text(model, "title"), text(model, "uid"), stem, Some("dashboard")];
     let mut slugs = texts.into_iter().flatten().map(names::slug).filter(|slug| !slug.is_empty());
     let is_free = |text: &str| options.is_free(state, Kind::Dashboard, text);

@@ -317,6 +317,7 @@ fn text(text: &str, options: &ImportOptions, state: &DeclaredState, file: &mut F
         return;
     }
     if other_formats::note_text(text, file) {
+        other_formats::report_mention(text, &options.upload, file);
         return;
     }
     let content = recognise::content(text);

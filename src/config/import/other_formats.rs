@@ -1,7 +1,12 @@
 //! Files that lie beside a monitoring set-up and have nothing to import. They are named in a note, so
 //! that a whole folder can be imported; a file that is not known at all is refused.
 
-use super::{FileKind, report::FileRead, targets::is_secret};
+use super::{
+    FileKind, Upload,
+    alertmanager::{has_chat_templates, has_mention},
+    report::FileRead,
+    targets::is_secret,
+};
 use std::collections::BTreeSet;
 use watchkeep_admission::code::Code;
 
@@ -11,6 +16,7 @@ pub(super) const UNKNOWN: &str = "this format is not recognised: it is not a lis
 const DOCUMENTATION: &str = "documentation";
 const SCRIPT: &str = "a script";
 const GRAFANA: &str = "a configuration of Grafana";
+const TEMPLATE: &str = "a Go template (Watchkeep writes its own messages and pages)";
 const IMAGE: &str = "an image";
 
 /// By the name without `.md`, `.txt` or `.rst`, in lower case.
@@ -65,6 +71,18 @@ pub(super) fn note_text(text: &str, file: &mut FileRead) -> bool {
         .or_else(|| by_keys(text, &keys))
         .or_else(|| if may_import { None } else { by_lines(text) });
     format.map(|format| note(format, file)).is_some()
+}
+
+/// A mention in a template of Alertmanager decides who is woken.
+pub(super) fn report_mention(text: &str, upload: &Upload, file: &mut FileRead) {
+    if file.notes.iter().any(|it| it.message.contains(TEMPLATE))
+        && upload.files().iter().flat_map(|it| &it.document).any(has_chat_templates)
+        && let Some((_, line)) = text.lines().zip(1..).find(|it| has_mention(&format!(" {}", it.0)))
+    {
+        file.kind = FileKind::Alertmanager;
+        let message = "a mention in a template: leave this file out, and set `mention` of the channel after the import";
+        file.problem(line, Code::NotSupported, message);
+    }
 }
 
 /// The note for an image.
@@ -163,7 +181,7 @@ fn by_lines(text: &str) -> Option<&'static str> {
     } else if ["[Unit]", "[Service]", "[Timer]"].contains(&first) {
         Some("a systemd unit")
     } else if starts(&["{{ define ", "{{- define ", "{{define ", "{{ template \"head\""]) {
-        Some("a Go template (Watchkeep writes its own messages and pages)")
+        Some(TEMPLATE)
     } else if is("[auth.anonymous]") || has_grafana_keys {
         Some(GRAFANA)
     } else if first.starts_with("FROM ") || (first.starts_with("ARG ") && starts(&["FROM "])) {

@@ -221,6 +221,11 @@ fn rules(spec: &Map<String, Value>) -> &[Value] {
     spec.get("relabel_configs").and_then(Value::as_array).map_or(&[], Vec::as_slice)
 }
 
+/// The fixed address to which a job sends the requests for all its targets.
+fn exporter(spec: &Map<String, Value>) -> Option<&str> {
+    rules(spec).iter().rfind(|it| it["target_label"] == "__address__").and_then(constant)
+}
+
 fn is_replace(rule: &Value) -> bool {
     rule["action"].as_str().is_none_or(|action| action.eq_ignore_ascii_case("replace"))
         && rule["regex"].as_str().is_none_or(|regex| ["(.*)", ".*", "(.+)"].contains(&regex))

@@ -5,6 +5,7 @@ use super::{
     verify::Baseline,
 };
 use serde::Serialize;
+use serde_json::Value;
 use watchkeep_admission::{code::Code, field_error::FieldError, request::Put};
 use watchkeep_model::{
     Kind, Name,
@@ -105,14 +106,8 @@ impl FileRead {
     }
 
     /// Adds an object that is defined at `place` in the file.
-    pub(super) fn declare(
-        &mut self,
-        kind: Kind,
-        name: Name,
-        spec: serde_json::Value,
-        place: (u32, u32),
-    ) {
-        let mut put = Put::new(Declared { kind, name, labels: Labels::new(), spec });
+    pub(super) fn declare(&mut self, kind: Kind, name: Name, spec: Value, place: (u32, u32)) {
+        let mut put = put(kind, name, spec);
         put.places.set("", place);
         self.puts.push(put);
     }
@@ -144,4 +139,9 @@ impl FileRead {
         let note = Finding::new(line, Code::Choice, message);
         self.notes.push(Finding { is_reading: true, ..note });
     }
+}
+
+/// A new object without labels and source positions.
+pub(crate) fn put(kind: Kind, name: Name, spec: Value) -> Put {
+    Put::new(Declared { kind, name, labels: Labels::new(), spec })
 }

@@ -2,7 +2,7 @@
 
 use super::{
     FileKind, ImportOptions, alertmanager, dashboards, document, duplicates,
-    form::{Form, form_of, get},
+    form::{Form, form_of, get, list},
     gone::Coverage,
     local_channels, nested, prometheus,
     report::{FileRead, Finding},
@@ -64,12 +64,8 @@ fn read_document(
         }
         Form::ConfigMap => nested::config_map(document, options, state, file),
         Form::List => {
-            let Some(Raw { value: RawValue::List(items), .. }) = take(document, "items") else {
-                return;
-            };
-            for item in items {
-                let form = form_of(&item);
-                read_document(text, item, form, options, state, file);
+            for item in list(&document, "items") {
+                read_document(text, item.clone(), form_of(item), options, state, file);
             }
         }
         Form::Foreign => foreign(&document, file),

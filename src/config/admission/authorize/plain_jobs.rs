@@ -19,9 +19,11 @@ use watchkeep_model::{
 use watchkeep_pack::built_in;
 use watchkeep_protocol::problem::ProblemItem;
 
-/// Whether a scrape job has no settings: Prometheus' defaults hold.
+/// Whether a scrape job has no settings, apart from the spelling of metric names that an import gives to every job.
 fn is_plain(job: &Value) -> bool {
     job.as_object().is_some_and(Map::is_empty)
+        || *job
+            == json!({"metric_name_validation_scheme": "legacy", "metric_name_escaping_scheme": "underscores"})
 }
 
 /// Whether any project may put targets into this job. A pack's job may not exist yet.
@@ -96,6 +98,7 @@ pub(super) fn find(
         }
         if let Some(stored) = stored {
             put.declared.labels.clone_from(&stored.labels);
+            put.declared.spec = Value::clone(&stored.spec);
         }
         allowed.insert(key);
     }
@@ -149,6 +152,17 @@ mod tests {
         let refused = Err("target/of-vault/spec/job".to_owned());
         assert_eq!(allowed(&none, "vault", json!({}), &[of("vault")]), refused);
         assert_eq!(allowed(&state, "vault", json!({}), &[of("vault")]), Ok(0), "it would change");
+    }
+
+    #[test]
+    fn an_imported_job_is_open_and_keeps_its_metric_names() {
+        let spec = json!({"metric_name_validation_scheme": "legacy", "metric_name_escaping_scheme": "underscores"});
+        let mut state = fixture::empty();
+        fixture::put(&mut state, Kind::ScrapeJob, "node", spec.clone());
+        assert!(is_open(&state, "node"));
+        let mut puts = [put(Kind::ScrapeJob, "node", json!({})), of("node")];
+        assert!(find(&state, &fixture::empty(), &mut puts).is_ok_and(|it| it.len() == 1));
+        assert_eq!(puts[0].declared.spec, spec);
     }
 
     #[test]

@@ -134,3 +134,16 @@ fn labels_are_kept_or_reported_but_an_earlier_source_keeps_its_series() {
     fixture::put(&mut state, Kind::Source, "listed", earlier);
     assert_eq!(pull(&import_job(HTTP, &options(), &state), &groups).1, json!([["db:1", null]]));
 }
+
+#[test]
+fn the_old_prometheus_is_left_out_of_a_list() {
+    let options = ImportOptions { old_host: Some("old".into()), ..options() };
+    let application = json!({"__metrics_path__": "/app"});
+    let groups = json!([
+        {"targets": ["localhost:9090", "prometheus:9090", "far:9090"]},
+        {"targets": ["old:9090"], "labels": application},
+    ]);
+    let (list, targets) = pull(&import_job(HTTP, &options, &site()), &groups);
+    assert_eq!(targets, json!([["far:9090", null], ["old:9090", application]]));
+    assert_eq!(list.notes.len(), 2);
+}

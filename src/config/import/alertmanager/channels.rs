@@ -78,11 +78,7 @@ const MAIL: [&str; 18] = [
 ];
 
 /// The `global` section: defaults for all channels.
-#[derive(Default)]
-pub(super) struct Global {
-    /// All of its fields, unparsed.
-    pub(super) fields: Map<String, Value>,
-}
+pub(super) type Global = Map<String, Value>;
 
 pub(super) fn global(reader: &mut Reader, value: Option<&Value>) -> Global {
     let empty = Map::new();
@@ -99,7 +95,7 @@ pub(super) fn global(reader: &mut Reader, value: Option<&Value>) -> Global {
         reader.bad("global/smtp_smarthost", format!("address {address}: missing port in address"));
     }
     reader.boolean("global/smtp_require_tls", fields.get("smtp_require_tls"), true);
-    Global { fields: fields.clone() }
+    fields.clone()
 }
 
 /// Whether a field has any effect. Alertmanager's status page also prints those that are empty or off.
@@ -120,8 +116,7 @@ pub(super) fn mail(
     receivers: &mut Receivers,
 ) -> Option<Value> {
     reader.known_fields(path, fields, &MAIL);
-    let common =
-        global.fields.iter().filter_map(|(name, it)| Some((name.strip_prefix("smtp_")?, it)));
+    let common = global.iter().filter_map(|(name, it)| Some((name.strip_prefix("smtp_")?, it)));
     // The entry's own password overrides the global one, even if it is in a separate file.
     let common =
         common.filter(|(name, _)| !fields.get(&format!("{name}_file")).is_some_and(is_set));

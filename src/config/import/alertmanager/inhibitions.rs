@@ -2,8 +2,9 @@
 
 use super::{
     matchers,
-    reader::{Reader, child_path, put},
+    reader::{Reader, child_path},
 };
+use crate::report::put;
 use serde_json::{Map, Value, json};
 use watchkeep_admission::{code::Code, request::Put};
 use watchkeep_model::{

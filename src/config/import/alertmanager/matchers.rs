@@ -33,23 +33,14 @@ fn classic(text: &str) -> Result<Vec<Matcher>, String> {
 }
 
 /// Splits at commas outside of quotes.
-fn split(text: &str) -> Vec<String> {
-    let (mut parts, mut quoted, mut escaped) = (vec![String::new()], false, false);
-    for c in text.chars() {
-        match c {
-            ',' if !quoted => {
-                parts.push(String::new());
-                continue;
-            }
-            '"' if !escaped => quoted = !quoted,
-            _ => {}
-        }
+fn split(text: &str) -> Vec<&str> {
+    let (mut quoted, mut escaped) = (false, false);
+    let is_separator = |c: char| {
+        quoted ^= c == '"' && !escaped;
         escaped = c == '\\' && !escaped;
-        if let Some(part) = parts.last_mut() {
-            part.push(c);
-        }
-    }
-    parts
+        c == ',' && !quoted
+    };
+    text.split(is_separator).collect()
 }
 
 fn parse_classic_matcher(text: &str) -> Result<Matcher, String> {

@@ -36,6 +36,7 @@ pub(crate) use receivers::FileChannel;
 pub use running::{RunningChannel, RunningRouting};
 pub(crate) use samples::SampleRoute;
 use serde_json::{Map, Value};
+pub(crate) use services::{has_chat_templates, has_mention};
 use tree::Tree;
 use watchkeep_admission::document;
 use watchkeep_model::{Kind, cluster::DeclaredState};
@@ -66,22 +67,18 @@ pub(super) fn alertmanager(
     insert_files(&mut value, files);
     let mut reader = Reader::new(places, set_up, state);
     let empty = Map::new();
-    let fields = match &value {
-        Value::Object(fields) => fields,
-        _ => &empty,
-    };
+    let fields = value.as_object().unwrap_or(&empty);
     reader.known_fields("", fields, &FIELDS);
     note_ignored_settings(&mut reader, fields);
     let mut intervals = intervals::read(&mut reader, fields);
     let global = channels::global(&mut reader, fields.get("global"));
     let receivers = receivers::read(&mut reader, fields.get("receivers"), &global);
     let inhibitions = inhibitions::read(&mut reader, fields.get("inhibit_rules"));
-    let mut probe = None;
+    let (mut probe, mut puts) = (None, Vec::new());
     let tree = Tree::read(&mut reader, fields.get("route"), &receivers, &intervals);
     if let Some(mut tree) = tree
         && reader.errors.is_empty()
     {
-        let mut puts = Vec::new();
         probe = RouteProbe::new(text, &reader, &tree, &receivers, &intervals);
         tree.rename_labels(set_up);
         let routes = routes::convert(&mut reader, &tree, &receivers, &mut intervals, state);
@@ -91,9 +88,8 @@ pub(super) fn alertmanager(
         puts.extend(inhibitions);
         // Objects of one kind keep the order of the file.
         puts.sort_by_key(|put| kind_order(put.declared.kind));
-        reader.puts = puts;
     }
-    let Reader { puts, errors, left_out, to_do, values, .. } = reader;
+    let Reader { errors, left_out, to_do, values, .. } = reader;
     RoutingImport { puts, values, to_do, errors, left_out, probe }
 }
 
@@ -126,7 +122,10 @@ fn insert_files(value: &mut Value, files: &CredentialFiles) {
 /// Settings that have no counterpart, and do not change who is notified.
 fn note_ignored_settings(reader: &mut Reader, fields: &Map<String, Value>) {
     if !reader.texts("templates", fields.get("templates")).is_empty() {
-        reader.note("templates", "not imported: Watchkeep writes its own text");
+        reader.note(
+            "templates",
+            "not imported: Watchkeep writes its own text, without their mentions",
+        );
     }
     if let Some(tracing) = reader.map("tracing", fields.get("tracing")) {
         if tracing.get("endpoint").is_none_or(Value::is_null) {

@@ -3,20 +3,14 @@
 use super::names::Names;
 use crate::{Omission, SecretValue, set_up::SetUp};
 use serde_json::{Map, Value};
-use watchkeep_admission::{
-    code::Code,
-    document::Positions,
-    field_error::FieldError,
-    request::{Expect, Put},
-};
+use watchkeep_admission::{code::Code, document::Positions, field_error::FieldError};
 use watchkeep_model::duration::parse_duration;
-use watchkeep_model::{Kind, Name, cluster::DeclaredState, label::Labels, resource::Declared};
+use watchkeep_model::{Kind, cluster::DeclaredState};
 
 pub(super) struct Reader {
     places: Positions,
     pub(super) set_up: SetUp,
     state: DeclaredState,
-    pub(super) puts: Vec<Put>,
     pub(super) errors: Vec<FieldError>,
     pub(super) left_out: Vec<Omission>,
     pub(super) to_do: Vec<Omission>,
@@ -28,26 +22,11 @@ pub(super) fn child_path(path: &str, step: impl std::fmt::Display) -> String {
     if path.is_empty() { step.to_string() } else { format!("{path}/{step}") }
 }
 
-/// A new object without source positions.
-pub(super) fn put(kind: Kind, name: Name, spec: Value) -> Put {
-    let declared = Declared { kind, name, labels: Labels::new(), spec };
-    Put { declared, expect: Expect::Any, places: Positions::default() }
-}
-
 impl Reader {
     pub(super) fn new(places: Positions, set_up: &SetUp, state: &DeclaredState) -> Self {
         let (left_out, to_do, values) = (Vec::new(), Vec::new(), Vec::new());
         let (set_up, state) = (set_up.clone(), state.clone());
-        Self {
-            places,
-            set_up,
-            state,
-            puts: Vec::new(),
-            errors: Vec::new(),
-            left_out,
-            to_do,
-            values,
-        }
+        Self { places, set_up, state, errors: Vec::new(), left_out, to_do, values }
     }
 
     /// Names for objects of these kinds, without those of other set-ups.
@@ -137,10 +116,9 @@ impl Reader {
 
     pub(super) fn texts(&mut self, path: &str, value: Option<&Value>) -> Vec<String> {
         let items = self.list(path, value).iter().enumerate();
-        let texts: Vec<_> = items
+        items
             .map(|(n, item)| self.text(&child_path(path, n), Some(item)).unwrap_or_default())
-            .collect();
-        texts
+            .collect()
     }
 
     pub(super) fn boolean(&mut self, path: &str, value: Option<&Value>, default: bool) -> bool {

@@ -4,9 +4,10 @@ use super::{
     super::{SecretValue, passwords},
     channels::{self, Global},
     names::Names,
-    reader::{Reader, child_path, put},
+    reader::{Reader, child_path},
     services::{self, SERVICES},
 };
+use crate::report::put;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 use watchkeep_admission::request::Put;

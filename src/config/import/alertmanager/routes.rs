@@ -1,13 +1,8 @@
 //! Converts the route tree to settings, routes and policies. An unsupported branch is left out entirely
 //! and reported; its alerts then fall through to the following routes.
 
-use super::{
-    intervals::Intervals,
-    names::Names,
-    reader::{Reader, put},
-    receivers::Receivers,
-    tree::Tree,
-};
+use super::{intervals::Intervals, names::Names, reader::Reader, receivers::Receivers, tree::Tree};
+use crate::report::put;
 use serde_json::{Value, json};
 use watchkeep_admission::request::Put;
 use watchkeep_model::{
@@ -221,12 +216,7 @@ impl Converter<'_> {
 }
 
 fn negated(matcher: &Matcher) -> Matcher {
-    let op = match matcher.op {
-        Op::Equal => Op::NotEqual,
-        Op::NotEqual => Op::Equal,
-        Op::Regex => Op::NotRegex,
-        Op::NotRegex => Op::Regex,
-    };
+    let op = Op::of(!matcher.op.is_equal(), matcher.op.is_regex());
     Matcher::new(&matcher.name, op, &matcher.value)
 }
 

@@ -2,13 +2,14 @@
 //! The address or token becomes a secret. Message templates are not imported.
 
 use super::{
-    super::passwords::is_hidden,
+    super::{form::list, passwords::is_hidden},
     channels::{Global, is_set},
     login,
     reader::{Reader, child_path},
     receivers::{ChannelSecret, Receivers},
 };
 use serde_json::{Map, Value, json};
+use watchkeep_admission::document::raw::Raw;
 use watchkeep_base::redact::Secret;
 use watchkeep_model::label::is_label_name;
 
@@ -93,6 +94,9 @@ const WORDING: &str = "actions app_url attachments author_icon author_link autho
     icon_url image_url images link_names links message message_text message_type mrkdwn_in parse_mode pretext props \
     short_fields source text thumb_url timeout title title_link type username";
 
+const OWN_ROOM: &str = ". With `--partial`, messages go to the webhook's own channel";
+const OWN_SEVERITY: &str = ", or pass on a label: `{{ or .CommonLabels.severity \"warning\" }}`. With `--partial`, \
+    events get the severity of their alert";
 const BY_APP: &str = "Watchkeep does not write with the token of an app: make an incoming webhook, and a \
                       channel of the type `slack`";
 const OLD_EVENTS: &str = "`service_key` belongs to the Events API v1: add an integration of v2 in \
@@ -123,7 +127,7 @@ pub(super) fn channel(
     // The entry's own secret overrides the global one, even if it is in a separate file.
     let has_own = entry.own(own).is_some() || entry.own(&own_file).is_some();
     let secret = entry.text(own, if has_own { "" } else { common });
-    let is_common = !has_own && (secret.is_some() || global.fields.contains_key(&common_file));
+    let is_common = !has_own && (secret.is_some() || global.contains_key(&common_file));
     let mut spec = json!({"type": service.kind});
     if let Err(why) = entry.add_service_fields(service.kind, secret.as_deref(), &mut spec) {
         entry.reader.left_out(path, why);
@@ -166,8 +170,7 @@ impl Entry<'_> {
     fn text(&mut self, field: &str, common: &str) -> Option<String> {
         self.imported.push(field.to_owned());
         self.own(field).or_else(|| {
-            let text =
-                self.reader.text(&child_path("global", common), self.global.fields.get(common));
+            let text = self.reader.text(&child_path("global", common), self.global.get(common));
             text.filter(|text| !text.is_empty())
         })
     }
@@ -186,7 +189,7 @@ impl Entry<'_> {
                     return Err(BY_APP);
                 }
                 match self.text("channel", "") {
-                    Some(room) if room.contains("{{") => self.refuse_template("channel"),
+                    Some(room) if room.contains("{{") => self.refuse_template("channel", OWN_ROOM),
                     Some(room) => spec["channel"] = room.into(),
                     None => {}
                 }
@@ -214,7 +217,7 @@ impl Entry<'_> {
                 if add_severity(self.text("severity", "").as_deref().unwrap_or("error"), spec)
                     .is_none()
                 {
-                    self.refuse_template("severity");
+                    self.refuse_template("severity", OWN_SEVERITY);
                 }
                 self.server(spec, ["url", "pagerduty_url"], "/v2/enqueue");
             }
@@ -225,8 +228,10 @@ impl Entry<'_> {
     }
 
     /// Reports a field whose template decides who is notified, or how urgently.
-    fn refuse_template(&mut self, field: &str) {
-        let why = "its value is computed: write a route and a receiver for each value";
+    fn refuse_template(&mut self, field: &str, otherwise: &str) {
+        let why = format!(
+            "its value is computed: write a route and a receiver for each value{otherwise}"
+        );
         self.reader.left_out(&child_path(self.path, field), why);
     }
 
@@ -276,7 +281,7 @@ impl Entry<'_> {
         {
             let why = if !WORDING.split(' ').any(|it| it == field) {
                 "it may decide who is notified, or how urgently: remove it to import the channel without it"
-            } else if !is_pager && kind != "wecom-app" && has_mention(&value.to_string()) {
+            } else if is_chat(kind) && has_mention(&value.to_string()) {
                 "a mention in a text: remove it here, and set `mention` of the channel after the import"
             } else {
                 wording.push(field.as_str());
@@ -295,12 +300,28 @@ impl Entry<'_> {
     }
 }
 
-/// Whether a field, written as JSON, mentions a person or a group in the markup of any chat.
-fn has_mention(json: &str) -> bool {
-    let is_name = |rest: &str| rest.starts_with(|c: char| c.is_alphabetic() || c == '{');
-    ["<@", "<at>", "tg://user"].iter().any(|it| json.contains(it))
+/// Whether a line, or a value written as JSON, mentions a person or a group in the markup of any chat.
+pub(crate) fn has_mention(json: &str) -> bool {
+    let is_name = |rest: &str| {
+        let is_html = ["DOCTYPE", "doctype", "font-face", "import ", "media "]
+            .iter()
+            .any(|it| rest.starts_with(it));
+        !is_html && rest.starts_with(|c: char| c.is_alphabetic() || c == '{')
+    };
+    ["<@", "<at>", "tg://user", "@here", "@channel", "@everyone"].iter().any(|it| json.contains(it))
         || ["<!", " @", "\"@", "\\n@"].iter().any(|it| json.split(it).skip(1).any(is_name))
-        || ["@here", "@channel", "@everyone"].iter().any(|it| json.contains(it))
+}
+
+/// Whether a configuration loads template files, and has a chat in which their mentions would count.
+pub(crate) fn has_chat_templates(config: &Raw) -> bool {
+    let mut chats = SERVICES.iter().filter(|it| is_chat(it.kind));
+    !list(config, "templates").is_empty()
+        && chats
+            .any(|chat| list(config, "receivers").iter().any(|it| !list(it, chat.list).is_empty()))
+}
+
+fn is_chat(kind: &str) -> bool {
+    !["pagerduty", "wecom-app"].contains(&kind)
 }
 
 /// Adds PagerDuty's severity if it is a constant, a label, or a label with a default.

@@ -72,6 +72,7 @@ fn a_setting_that_is_not_just_wording_is_a_problem() {
             matches!(problems[..], [it] if it.contains(&format!("0/{field}"))),
             "{field}: {problems:?}"
         );
+        assert!(import.after.get(Kind::Channel, "a").is_some(), "`--partial` keeps the channel");
     }
 }
 
@@ -83,5 +84,16 @@ fn mail_with_tls_says_what_its_certificate_needs() {
         assert!(import.has_note("moves to old"));
         assert_eq!(import.has_note("its certificate"), has_tls);
         assert_eq!(import.problems().len(), usize::from(has_tls));
+    }
+}
+
+#[test]
+fn a_mention_in_a_template_file_is_a_problem() {
+    let config = "templates: ['*.tmpl']\nroute: {receiver: a}
+receivers: [{name: a, slack_configs: [{api_url: 'https://chat.example/'}]}]";
+    for (body, expected) in [("<!here>", 1), ("@ann", 1), ("<!DOCTYPE html> @media print", 0)] {
+        let template = ["{{ define \"a\" }}", body, "{{ end }}"].join("\n");
+        let import = Import::of(&[("alertmanager.yml", config), ("a.tmpl", &template)]);
+        assert_eq!(import.problems().len(), expected, "{body}");
     }
 }

@@ -38,6 +38,11 @@ fn the_configuration_says_which_targets_are_the_old_system() {
 alerting: {alertmanagers: [{static_configs: [{targets: ['old:81']}]}]}";
     let import = Import::new(&sources(&[("prometheus.yml", jobs)]), Some("old"), &site());
     assert_eq!(import.targets(), ["a far:9090", "a old:9093"]);
+    let probe =
+        config("relabel_configs: [{target_label: __address__, replacement: 'far:9115'}],", "");
+    let import =
+        Import::of(&[("prometheus.yml", &probe.replace("a:1", "http://prometheus:9090/"))]);
+    assert!(import.has_note("prometheus:9090 stays a target"));
 }
 
 #[test]

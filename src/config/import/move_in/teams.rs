@@ -117,3 +117,11 @@ inhibit_rules: [{source_matchers: [a=1], target_matchers: [b=1]}]";
     );
     assert_eq!(later.spec(Kind::RuleGroup, "more")["project"], "site");
 }
+
+#[test]
+fn a_job_keeps_the_name_that_it_got_beside_another_team() {
+    let mut state = team("site", "20s", "", &site(), false).after;
+    fixture::put(&mut state, Kind::Project, "other", json!({}));
+    let second = team("other", "30s", "", &state, false);
+    assert_eq!(team("other", "20s", "", &second.after, false).targets(), second.targets());
+}

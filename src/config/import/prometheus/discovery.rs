@@ -1,9 +1,9 @@
 //! Service discovery by Consul, DNS and HTTP → sources, which the cluster polls itself.
 
 use super::{
-    MetaLabels, Reader, constant, items, job::Job, logins::Holder, old_host, plain, rules, text,
+    MetaLabels, Reader, exporter, items, job::Job, logins::Holder, old_host, plain, rules, text,
 };
-use crate::names;
+use crate::{names, report::put};
 use serde_json::{Map, Value, json};
 use watchkeep_admission::{
     code::Code,
@@ -16,7 +16,6 @@ use watchkeep_admission::{
 use watchkeep_model::{
     Kind, Name,
     label::Labels,
-    resource::Declared,
     spec::{ImportedDiscovery, Source},
 };
 use watchkeep_render::PROBER;
@@ -52,13 +51,9 @@ impl Reader<'_> {
     }
 
     fn conversion(&self, job: &Job) -> ImportedDiscovery {
-        let exporter = rules(&job.spec)
-            .iter()
-            .rfind(|it| it["target_label"] == "__address__")
-            .and_then(constant);
         // For an exporter on another machine, `localhost` is that machine.
         let is_meant = |old: &String| {
-            exporter.is_none_or(|it| it == PROBER || old_host::host(it) == old.as_str())
+            exporter(&job.spec).is_none_or(|it| it == PROBER || old_host::host(it) == old.as_str())
         };
         ImportedDiscovery {
             old_host: self.options.old_host.clone().filter(is_meant),
@@ -183,9 +178,7 @@ impl Reader<'_> {
             let differences = "it drops the labels `project` and `job`, and ignores `--old-host` and default ports";
             self.file.note(place.0, format!("source/{name} keeps its series: {differences}"));
         }
-        let declared =
-            Declared { kind: Kind::Source, name: name.clone(), labels: Labels::new(), spec };
-        let put = Put { places, ..Put::new(declared) };
+        let put = Put { places, ..put(Kind::Source, name.clone(), spec) };
         self.state.suppose(&put.declared);
         self.file.puts.push(put);
         Some(name)
@@ -207,7 +200,7 @@ impl Reader<'_> {
             return None;
         }
         let key = if key == "token" { "bearer_token".to_owned() } else { key };
-        let (key, (mut login, _)) = self.login(holder, key, value);
+        let (key, mut login) = self.login(holder, key, value);
         Some(match key.as_str() {
             "basic_auth" => (key, login),
             _ => ("token_secret".to_owned(), login["credentials_secret"].take()),

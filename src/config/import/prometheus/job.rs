@@ -1,7 +1,7 @@
 //! One `scrape_config` → a scrape job, and one more for each `job` label that its targets have.
 
 use super::{MetaLabels, Reader, TargetGroup, field, logins::Holder, old_host, pairs, rules};
-use crate::{form::get, names, verify::JobBaseline};
+use crate::{form::get, names, report::put, verify::JobBaseline};
 use serde_json::{Map, Value, json};
 use sha2::{Digest as _, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,7 +13,7 @@ use watchkeep_admission::{
         raw::{Raw, RawValue},
     },
 };
-use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
+use watchkeep_model::{Kind, Name};
 use watchkeep_render::{OWN_JOB, keep_dimensions, may_claim};
 
 /// A job during its conversion.
@@ -46,13 +46,13 @@ impl Reader<'_> {
     }
 
     fn job(&mut self, raw: &Raw, job_name: String) {
-        let mut preferred = default_name(&job_name);
-        if self.is_taken(&preferred, raw) {
-            preferred = format!(
-                "{}-{preferred}",
-                self.options.upload.set_up.home.as_deref().unwrap_or("imported")
-            );
-        }
+        let (set_up, usual) = (&self.options.upload.set_up, default_name(&job_name));
+        let own = format!("{}-{usual}", set_up.home.as_deref().unwrap_or("imported"));
+        // Going back to the usual name would scrape its targets in both jobs.
+        let has_own = self.state.get(Kind::ScrapeJob, &own).is_some_and(|it| {
+            set_up.owns(it) && it.spec["relabel_configs"][0] == label_rule(&job_name)
+        });
+        let preferred = if has_own || self.is_taken(&usual, raw) { own } else { usual };
         let name = self.object_name(&preferred, &job_name);
         let (spec, positions) = self.settings(raw, &name, &job_name);
         let meta = MetaLabels::read_by(&Value::Object(spec.clone()));
@@ -194,10 +194,9 @@ impl Reader<'_> {
                 let note = format!("scrape-job/{name} keeps `{label}` as the label `job`");
                 self.file.note(job.line, note);
             }
-            let (kind, spec) = (Kind::ScrapeJob, Value::Object(spec));
-            let declared = Declared { kind, name: name.clone(), labels: Labels::new(), spec };
-            self.state.suppose(&declared);
-            self.file.puts.push(Put { places: positions.clone(), ..Put::new(declared) });
+            let put = put(Kind::ScrapeJob, name.clone(), spec.into());
+            self.state.suppose(&put.declared);
+            self.file.puts.push(Put { places: positions.clone(), ..put });
             baseline.targets.extend(self.declare_targets(&name, &job.spec, groups));
             baseline.jobs.push(name);
         }
@@ -220,8 +219,7 @@ impl Reader<'_> {
                     ("always_scrape_classic_histograms".to_owned(), field(key, value))
                 }
                 "basic_auth" | "authorization" | "bearer_token" | "bearer_token_file" => {
-                    let (key, (login, _)) = self.login(&holder, key.clone(), value.clone());
-                    (key, login)
+                    self.login(&holder, key.clone(), value.clone())
                 }
                 "tls_config" => (key.clone(), self.client_tls(&holder, value)),
                 _ => (key.clone(), field(key, value)),

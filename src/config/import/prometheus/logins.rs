@@ -64,13 +64,13 @@ impl Reader<'_> {
         holder: &Holder<'_>,
         key: String,
         value: Raw,
-    ) -> (String, (Value, (u32, u32))) {
+    ) -> (String, Value) {
         let place = value.place;
         let (field, pairs) = match (key.as_str(), value.value) {
             ("basic_auth", RawValue::Map(pairs)) => ("password", pairs),
             ("authorization", RawValue::Map(pairs)) => ("credentials", pairs),
             ("basic_auth" | "authorization", other) => {
-                return (key, (plain(&Raw { value: other, place }), place));
+                return (key, plain(&Raw { value: other, place }));
             }
             // `bearer_token` is the older form of `authorization`.
             (_, token) => {
@@ -90,7 +90,7 @@ impl Reader<'_> {
             }
         }
         let key = if field == "password" { "basic_auth" } else { "authorization" };
-        (key.to_owned(), (Value::Object(login), place))
+        (key.to_owned(), Value::Object(login))
     }
 
     /// A job's `tls_config`: uploaded certificates become texts, and the client's key a secret.

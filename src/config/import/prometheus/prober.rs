@@ -2,7 +2,7 @@
 //! by `--old-host`.
 
 use super::{
-    Reader, TargetGroup, constant, copied_label,
+    Reader, TargetGroup, constant, copied_label, exporter,
     job::Job,
     modules::{self, Module},
     old_host::{advice, host, is_local, relocated},
@@ -34,8 +34,7 @@ impl Reader<'_> {
         replaced: &mut Option<BTreeMap<String, String>>,
     ) -> Result<(), String> {
         let old_host = self.options.old_host.as_deref();
-        let exporter = address_rule(&mut job.spec).and_then(|it| constant(it).map(str::to_owned));
-        if let Some(exporter) = exporter {
+        if let Some(exporter) = exporter(&job.spec).map(str::to_owned) {
             let mut obstacle = String::new();
             if self.is_replaceable(job, &exporter) {
                 match self.use_own_prober(job) {

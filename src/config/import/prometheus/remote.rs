@@ -6,7 +6,7 @@ use super::{
     logins::Holder,
     plain, text,
 };
-use crate::form::get;
+use crate::{form::get, report::put};
 use percent_encoding::percent_decode_str;
 use serde_json::{Map, Value, json};
 use watchkeep_admission::{
@@ -15,10 +15,10 @@ use watchkeep_admission::{
         Positions,
         raw::{Raw, RawValue},
     },
-    request::{Expect, Put},
+    request::Put,
     validate,
 };
-use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
+use watchkeep_model::{Kind, Name};
 
 /// Fields that are the same here.
 const SAME: [&str; 3] = ["remote_timeout", "write_relabel_configs", "queue_config"];
@@ -52,7 +52,7 @@ impl Reader<'_> {
         };
         let (url, login) = without_login(&url);
         let url = self.reachable(&url, "remote_write", write.place.0)?;
-        let original_name = get(&write, "name").unwrap_or_else(|| host(&url).to_owned());
+        let original_name = get(&write, "name").unwrap_or_else(|| authority(&url).to_owned());
         let name = self.storage_name(&url, &original_name, before);
         let holder =
             Holder { kind: Kind::RemoteStorage, name: &name, original_name: &original_name };
@@ -65,7 +65,7 @@ impl Reader<'_> {
             let pairs =
                 vec![("username".to_owned(), part(user)), ("password".to_owned(), part(password))];
             let login = Raw { value: RawValue::Map(pairs), place: write.place };
-            let (key, (login, _)) = self.login(&holder, "basic_auth".to_owned(), login);
+            let (key, login) = self.login(&holder, "basic_auth".to_owned(), login);
             spec.insert(key, login);
         }
         for (key, value) in pairs {
@@ -76,8 +76,7 @@ impl Reader<'_> {
                     continue;
                 }
                 "basic_auth" | "authorization" | "bearer_token" | "bearer_token_file" => {
-                    let (key, (login, _)) = self.login(&holder, key, value);
-                    (key, login)
+                    self.login(&holder, key, value)
                 }
                 "headers" => (key, self.headers(&holder, value)),
                 "tls_config" => (key, self.tls(&holder, value)),
@@ -101,13 +100,7 @@ impl Reader<'_> {
                 spec.insert(key, value);
             }
         }
-        let declared = Declared {
-            kind: Kind::RemoteStorage,
-            name: name.clone(),
-            labels: Labels::new(),
-            spec: Value::Object(spec),
-        };
-        Some(Put { declared, expect: Expect::Any, places })
+        Some(Put { places, ..put(Kind::RemoteStorage, name, spec.into()) })
     }
 
     /// Reuses the name of a declared storage with the same URL.
@@ -177,7 +170,7 @@ impl Reader<'_> {
         let Some(url) = self.reachable(&url, "remote_read", line) else { return };
         let is_same = |put: &&mut Put| {
             let written = put.declared.spec["url"].as_str().unwrap_or_default();
-            !url.is_empty() && host(written) == host(&url)
+            !url.is_empty() && authority(written) == authority(&url)
         };
         let Some(Put { declared, .. }) = puts.iter_mut().find(is_same) else {
             let message = "remote_read: reading from a storage that nothing is written to is not \
@@ -201,15 +194,15 @@ impl Reader<'_> {
     }
 }
 
-/// The host of an address, with its port.
-fn host(url: &str) -> &str {
+/// The host of an address, with its port and login.
+pub(super) fn authority(url: &str) -> &str {
     let rest = url.split_once("://").map_or(url, |(_, rest)| rest);
     rest.split(['/', '?', '#']).next().unwrap_or_default()
 }
 
 /// Splits a URL into the URL without credentials, and the user and password.
 fn without_login(url: &str) -> (String, Option<(String, String)>) {
-    let Some((login, _)) = host(url).rsplit_once('@') else { return (url.to_owned(), None) };
+    let Some((login, _)) = authority(url).rsplit_once('@') else { return (url.to_owned(), None) };
     let decoded = |text: &str| percent_decode_str(text).decode_utf8_lossy().into_owned();
     let (user, password) = login.split_once(':').unwrap_or((login, ""));
     let password = if password == REDACTED { "<secret>".to_owned() } else { decoded(password) };

@@ -23,8 +23,13 @@ impl Reader<'_> {
                 .flatten()
                 .for_each(|it| rename(it, old, new));
         }
-        // Only operators for all projects may declare such settings.
-        if !self.options.may_share || !self.options.upload.has_prometheus() {
+        // Only operators for all projects may introduce such settings, but no import may remove them.
+        let has_old_names = self
+            .state
+            .get(Kind::ScrapeJob, name)
+            .is_some_and(|it| it.spec[NAME_SCHEME] == "legacy");
+        let may_adapt = self.options.may_share && self.options.upload.has_prometheus();
+        if !may_adapt && !has_old_names {
             return true;
         }
         let adapted = self.adapted(job.clone());
@@ -45,7 +50,8 @@ impl Reader<'_> {
         let mut users = state.of(Kind::Target).chain(state.of(Kind::Source));
         // Targets with a label `job` are in jobs named `NAME-LABEL`.
         let derived = format!("{name}-");
-        let is_own = |job: &str| job == name || job.starts_with(&derived);
+        let is_own =
+            |job: &str| job == name || (job.starts_with(&derived) && !self.job_names.contains(job));
         !is_adapted
             && users.any(|it| it.spec["job"].as_str().is_some_and(is_own) && !set_up.is_foreign(it))
     }

@@ -11,11 +11,7 @@ use super::{
 };
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
-use watchkeep_admission::{
-    code::Code,
-    document::Positions,
-    request::{Expect, Put},
-};
+use watchkeep_admission::{code::Code, request::Put};
 use watchkeep_model::{
     Kind, Name,
     cluster::DeclaredState,
@@ -96,9 +92,9 @@ impl<'a> Declarer<'a> {
     }
 
     pub(super) fn add(&mut self, declared: Declared, line: u32) {
-        let mut places = Positions::default();
-        places.set("", (line, 1));
-        self.puts.push(Put { declared, expect: Expect::Any, places });
+        let mut put = Put::new(declared);
+        put.places.set("", (line, 1));
+        self.puts.push(put);
     }
 
     fn exceeded_limit(&self) -> Option<usize> {

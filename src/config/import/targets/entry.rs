@@ -264,15 +264,10 @@ pub(super) fn unquoted(text: &str) -> &str {
 
 /// Splits where no double quote is open.
 pub(super) fn split_quoted<'t>(text: &'t str, separators: &[char]) -> Vec<&'t str> {
-    let (mut parts, mut from, mut is_open) = (Vec::new(), 0, false);
-    for (at, c) in text.char_indices() {
-        if c == '"' {
-            is_open = !is_open;
-        } else if !is_open && separators.contains(&c) {
-            parts.push(&text[from..at]);
-            from = at + c.len_utf8();
-        }
-    }
-    parts.push(&text[from..]);
-    parts
+    let mut is_open = false;
+    let is_separator = |c: char| {
+        is_open ^= c == '"';
+        !is_open && separators.contains(&c)
+    };
+    text.split(is_separator).collect()
 }
