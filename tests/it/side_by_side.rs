@@ -40,7 +40,8 @@ const CASES: [(&str, &str); 17] = [
     ("30", r#"ALERTS{alertname="FilesNearLimit"}"#),
 ];
 
-/// A Pushgateway whose series differ only in labels that Watchkeep has, too; and an address without a port.
+/// A Pushgateway whose series differ only in labels that Watchkeep has, too; an address without a port;
+/// and an exporter whose names and buckets Prometheus 3 would spell differently.
 const GATEWAY: [(&str, &str); 3] = [
     (
         "in/prometheus.yml",
@@ -48,6 +49,8 @@ const GATEWAY: [(&str, &str); 3] = [
 rule_files: [rules.yml]
 scrape_configs:
 - {job_name: gateway, honor_labels: true, metrics_path: /pushed.txt, static_configs: [{targets: ['192.0.2.3:9201']}]}
+- {job_name: dotted, metrics_path: /dotted, static_configs: [{targets: ['192.0.2.5:9201']}],
+   metric_relabel_configs: [{source_labels: [le], regex: '|1', action: keep}]}
 - {job_name: plain, static_configs: [{targets: [192.0.2.4]}]}",
     ),
     (
@@ -55,6 +58,7 @@ scrape_configs:
         "groups: [{name: pushed, rules: [
   {alert: Failed, expr: 'failed{project=\"a\",environment=\"live\"} == 1'},
   {alert: PlainDown, expr: 'up{instance=\"192.0.2.4:80\"} == 0'},
+  {alert: Deep, expr: 'queue_depth and on (job) wait_bucket{le=\"1\"}'},
   {record: 'job:failed', expr: 'sum by (job) (failed)'},
   {alert: Share, expr: 'failed / ignoring (instance, project, environment) group_left job:failed == 1'}]}]",
     ),
@@ -69,6 +73,10 @@ const SERVER: &str = r#"
 import functools, http.server, sys, time
 class Handler(http.server.SimpleHTTPRequestHandler):
     def do_GET(self):
+        if self.path == "/dotted":
+            name = b'{"queue.depth"}' if "allow-utf-8" in self.headers["Accept"] else b"queue_depth"
+            self.send_response(200); self.end_headers()
+            return self.wfile.write(name + b' 3\n# TYPE wait histogram\nwait_bucket{le="1"} 1\nwait_bucket{le="2"} 1\n')
         if self.path != "/slow": return super().do_GET()
         time.sleep(7); self.send_response(200); self.end_headers()
     def do_POST(self):
@@ -92,7 +100,7 @@ async fn after_moving_in_the_same_alerts_fire() {
     let mut running = pair.start_servers();
     running.push(pair.start_node().await);
 
-    let gateway = ("gateway", r#"count(ALERTS{alertname=~"Failed|PlainDown|Share"}) == 3"#);
+    let gateway = ("gateway", r#"count(ALERTS{alertname=~"Deep|Failed|PlainDown|Share"}) == 4"#);
     let cases: Vec<_> = CASES.into_iter().chain([gateway]).zip(19_090..).collect();
     let port = |port: u16| if port == 19_090 { 9090 } else { port };
     for ((case, _), at) in &cases {

@@ -1,5 +1,5 @@
 //! Reads the list of a source that was imported from a `prometheus.yml`. Pure. Nothing is guessed: its targets get the
-//! addresses and labels that the import gives to static ones, but always the source's project.
+//! addresses, labels and projects that the import gives to static ones, but no project that the source does not name.
 
 #[cfg(test)]
 mod tests;
@@ -40,21 +40,25 @@ pub(super) fn read(
     let [job, project] = [&source.job, &source.project].map(|it| it.as_deref().unwrap_or_default());
     let stored = others.get(Kind::ScrapeJob, job);
     let settings = stored.map(|it| Value::clone(&it.spec)).unwrap_or_default();
-    let (meta, dimensions) = (MetaLabels::read_by(&settings), others.project_labels(project));
-    let converter = Converter { source, options, job: settings, meta, dimensions };
+    let meta = MetaLabels::read_by(&settings);
+    let converter = Converter { source, options, job: settings, meta };
     let (mut list, mut targets) = (List::default(), BTreeSet::new());
     for group in groups {
         let listed = group.labels.into_iter().flatten().filter_map(|(name, it)| Some((name, it?)));
-        let labels = converter.labels(listed.collect(), &mut list.reserved);
-        targets.extend(
-            group.targets.into_iter().flatten().map(|it| converter.target(it, labels.clone())),
-        );
+        let listed: Labels = listed.collect();
+        let chosen = options.projects.iter().find(|it| listed.get("project") == Some(*it));
+        let chosen = chosen.filter(|it| others.get(Kind::Project, it).is_some());
+        let project = chosen.map_or(project, String::as_str);
+        let labels = converter.labels(listed, &others.project_labels(project), &mut list.reserved);
+        let addresses = group.targets.into_iter().flatten();
+        targets.extend(addresses.map(|it| (converter.target(it, labels.clone()), project)));
     }
     let mut numbers = BTreeMap::<String, u32>::new();
-    let old = OldSystem::new(options.old_host.as_deref(), vec![OldSystem::PROMETHEUS.to_owned()]);
-    for (address, labels) in targets {
+    let old = OldSystem::new(options.old_host.as_deref(), options.old_system.clone());
+    for ((address, labels), project) in targets {
         if converter.job.as_object().is_some_and(|it| old.is_target((job, it), &address, &labels)) {
-            list.notes.push(format!("{address} is left out: it was the old Prometheus itself"));
+            list.notes
+                .push(format!("{address} is left out: it was the old monitoring system itself"));
             continue;
         }
         if is_blocked(&address, guard) {
@@ -94,12 +98,16 @@ struct Converter<'a> {
     options: &'a ImportedDiscovery,
     job: Value,
     meta: MetaLabels,
-    dimensions: Labels,
 }
 
 impl Converter<'_> {
     /// Adds to `reserved` the labels that get a name which the imported rules do not know.
-    fn labels(&self, mut listed: Labels, reserved: &mut BTreeSet<String>) -> Labels {
+    fn labels(
+        &self,
+        mut listed: Labels,
+        dimensions: &Labels,
+        reserved: &mut BTreeSet<String>,
+    ) -> Labels {
         if self.source.system == SourceType::HttpSd {
             listed.extend(self.source.url.clone().map(|url| ("__meta_url".to_owned(), url)));
         } else {
@@ -110,8 +118,8 @@ impl Converter<'_> {
             let name = match self.options.renamed.get(&name) {
                 Some(new) => new.clone(),
                 None if name == "job" => LISTED_JOB.to_owned(),
-                None if self.dimensions.get(&name) == Some(&value) => continue,
-                None if self.dimensions.contains_key(&name) || name == "replica" => {
+                None if dimensions.get(&name) == Some(&value) => continue,
+                None if dimensions.contains_key(&name) || name == "replica" => {
                     reserved.insert(name.clone());
                     of_target(&name)
                 }

@@ -219,6 +219,11 @@ impl Puller {
             )
         });
         let reserved = list.reserved.iter().map(|label| {
+            if label == "project" {
+                return "a label `project` names none of `imported.projects`, so it is target_project, which rules and routes \
+                        do not read: move one target of that project to `static_configs`, and import again"
+                    .to_owned();
+            }
             format!(
                 "Watchkeep sets the label {label}, so that of the list is target_{label}: change the rules and routes that \
                  read it, then add `{label}: target_{label}` to `imported.renamed` of the source"

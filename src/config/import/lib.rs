@@ -206,6 +206,7 @@ fn read_files(sources: &[Source], options: &ImportOptions, state: &DeclaredState
         }
         files.insert(at, file);
     }
+    options.upload.set_up.add_projects_to_sources(files.values_mut(), &state);
     files.into_values().collect()
 }
 

@@ -96,6 +96,27 @@ impl SetUp {
         Self { projects, has_two_project_labels, ..self.clone() }
     }
 
+    /// Lets lists from HTTP choose among the projects of the static targets, which are known only after the last file.
+    pub(super) fn add_projects_to_sources<'a>(
+        &self,
+        files: impl Iterator<Item = &'a mut FileRead>,
+        state: &DeclaredState,
+    ) {
+        let targets = state.of(Kind::Target).filter(|it| self.owns(it));
+        let mut projects: BTreeSet<_> =
+            targets.filter_map(|it| it.spec[PROJECT].as_str()).collect();
+        projects.retain(|it| Some(*it) != self.home.as_deref());
+        if projects.is_empty() || self.renamed.contains_key(PROJECT) {
+            return;
+        }
+        for file in files.filter(|it| it.kind == super::FileKind::Prometheus) {
+            let specs = file.puts.iter_mut().map(|it| &mut it.declared.spec);
+            for spec in specs.filter(|it| it["type"] == "http-sd" && it["imported"].is_object()) {
+                spec["imported"]["projects"] = projects.iter().copied().collect();
+            }
+        }
+    }
+
     fn origin(&self) -> &str {
         self.home.as_deref().unwrap_or(NO_PROJECT)
     }

@@ -84,6 +84,12 @@ pub struct ImportedDiscovery {
     /// New names for labels of the list that the project sets too: `project: target_project`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub renamed: BTreeMap<String, String>,
+    /// Further projects in which the list's label `project` may place a target.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub projects: Vec<String>,
+    /// `host:port` of the old Prometheus and its Alertmanagers, which get no targets.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub old_system: Vec<String>,
 }
 
 /// Part of [`Source`].

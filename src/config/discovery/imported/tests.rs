@@ -31,7 +31,9 @@ fn applied(state: &DeclaredState, puts: Vec<Put>) -> DeclaredState {
 }
 
 fn import_job(fields: &str, options: &ImportOptions, state: &DeclaredState) -> DeclaredState {
-    let bytes = format!("scrape_configs: [{{job_name: listed, {fields}}}]").into_bytes();
+    let alerting = "alerting: {alertmanagers: [{static_configs: [{targets: ['pager:9093']}]}]}";
+    let bytes =
+        format!("scrape_configs: [{{job_name: listed, {fields}}}]\n{alerting}").into_bytes();
     let mut files =
         import::read(&[import::Source { name: "prometheus.yml".into(), bytes }], options, state);
     applied(state, files.remove(0).puts)
@@ -45,9 +47,7 @@ fn pull(state: &DeclaredState, groups: &Value) -> (List, Value) {
     let list =
         list::read(&stored.name, &source, &response, &known, &Guard::of(state), state).unwrap();
     applied(state, changes(Kind::Target, state, &known, &list.targets, true).puts);
-    assert!(
-        list.targets.values().all(|it| it.spec["project"] == "site" && it.spec["job"] == "listed")
-    );
+    assert!(list.targets.values().all(|it| it.spec["job"] == "listed"));
     let targets = list
         .targets
         .values()
@@ -136,14 +136,33 @@ fn labels_are_kept_or_reported_but_an_earlier_source_keeps_its_series() {
 }
 
 #[test]
-fn the_old_prometheus_is_left_out_of_a_list() {
+fn the_old_system_is_left_out_of_a_list() {
     let options = ImportOptions { old_host: Some("old".into()), ..options() };
     let application = json!({"__metrics_path__": "/app"});
     let groups = json!([
-        {"targets": ["localhost:9090", "prometheus:9090", "far:9090"]},
+        {"targets": ["localhost:9090", "prometheus:9090", "pager:9093", "far:9090"]},
         {"targets": ["old:9090"], "labels": application},
     ]);
     let (list, targets) = pull(&import_job(HTTP, &options, &site()), &groups);
     assert_eq!(targets, json!([["far:9090", null], ["old:9090", application]]));
-    assert_eq!(list.notes.len(), 2);
+    assert_eq!(list.notes.len(), 3);
+}
+
+#[test]
+fn a_list_places_targets_only_in_the_projects_of_static_ones() {
+    let groups = json!([{"targets": ["a:1"], "labels": {"project": "shop"}},
+        {"targets": ["b:1"], "labels": {"project": "billing"}}]);
+    let import = |names: &[&str], state: &DeclaredState| {
+        let group = |it: &&str| json!({"targets": [format!("{it}:1")], "labels": {"project": it}});
+        let fixed: Value = names.iter().map(group).collect();
+        import_job(&format!("{HTTP}, static_configs: {fixed}"), &options(), state)
+    };
+    let projects = |state: &DeclaredState| -> Value {
+        pull(state, &groups).0.targets.values().map(|it| it.spec["project"].clone()).collect()
+    };
+    assert_eq!(projects(&import(&[], &site())), json!(["site", "site"]));
+    let state = import(&["shop"], &site());
+    assert_eq!(projects(&state), json!(["shop", "site"]));
+    assert_eq!(pull(&state, &groups).1[0], json!(["a:1", null]));
+    assert_eq!(projects(&import(&["shop", "billing"], &state)), json!(["shop", "billing"]));
 }

@@ -59,6 +59,8 @@ impl Reader<'_> {
             old_host: self.options.old_host.clone().filter(is_meant),
             default_ports: self.adds_default_ports(job),
             renamed: self.options.upload.set_up.renamed.clone(),
+            projects: Vec::new(),
+            old_system: self.globals.old_system.addresses.clone(),
         }
     }
 

@@ -20,12 +20,12 @@ const PROGRAMS: [&str; 2] = ["prometheus", "alertmanager"];
 #[derive(Debug, Clone, Default)]
 pub struct OldSystem {
     old_host: Option<String>,
-    addresses: Vec<String>,
+    pub(super) addresses: Vec<String>,
 }
 
 impl OldSystem {
     /// A configuration names its Alertmanagers, but not its own port.
-    pub const PROMETHEUS: &str = "localhost:9090";
+    const PROMETHEUS: &str = "localhost:9090";
 
     /// `addresses` has `host:port` of each of its programs.
     #[must_use]
