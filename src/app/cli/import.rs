@@ -16,6 +16,7 @@ use clap::{ArgGroup, Args};
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::path::PathBuf;
+use watchkeep_model::{level::FEATURE_LEVEL, spec::Settings};
 
 /// Flags of `import`.
 #[derive(Debug, Args)]
@@ -108,7 +109,9 @@ pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
     }
     let [created, changed, deleted] = ["create", "update", "delete"].map(|it| changes(&plan, it));
     let updated = changed + deleted;
-    if updated > 0 && !args.yes {
+    let is_unconfirmed =
+        updated > 0 && !args.yes && !(updated == 1 && changes_first_settings(&client, &plan)?);
+    if is_unconfirmed {
         print(common, &plan)?;
         if !terminal::confirm(&format!("Change {updated} existing objects?"))? {
             return Err(Stop::Failed(anyhow!(
@@ -122,7 +125,7 @@ pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
         return Ok(exit);
     }
     let done = send(plan["plan"].as_str())?;
-    if updated == 0 || args.yes {
+    if !is_unconfirmed {
         print(common, &done)?;
     } else {
         let known = items(&plan, "warnings");
@@ -131,6 +134,17 @@ pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
     let deleted = if deleted > 0 { format!(", {deleted} deleted") } else { String::new() };
     output::note(&format!("{created} created, {changed} changed{deleted}"));
     Ok(exit)
+}
+
+/// Whether the plan changes the settings that the cluster was formed with. No user wrote those, so none has to agree.
+fn changes_first_settings(client: &Client, plan: &Value) -> Result<bool, Stop> {
+    let taken = items(plan, "files").iter().filter(|file| file["left_out"] != true);
+    let mut objects = taken.flat_map(|file| items(file, "objects"));
+    if !objects.any(|it| it["kind"] == "settings" && it["action"] == "update") {
+        return Ok(false);
+    }
+    let stored = client::run(client.get("/api/v1/settings/default", &[]))?;
+    Ok(stored["spec"] == Settings::of_new_cluster(FEATURE_LEVEL))
 }
 
 fn query(args: &ImportArgs) -> Vec<(&'static str, String)> {
