@@ -10382,11 +10382,31 @@ export interface components {
              *     a user confirms it.
              */
             max_removed?: number;
+            /**
+             * @description Set by the import of a `prometheus.yml`: targets get the addresses and labels that they had in that Prometheus.
+             *     Needs `project` and `job`.
+             */
+            imported?: components["schemas"]["ImportedDiscovery"] | null;
         };
         /** @description Part of [`Source`]. */
         SourceType: "consul" | "dns" | "http-sd" | "json" | "csv";
         /** @description Part of [`Source`]. */
         RecordType: "SRV" | "A" | "AAAA";
+        /** @description Part of [`Source`]. */
+        ImportedDiscovery: {
+            /** @description The machine that `localhost` means in the list. */
+            old_host?: string | null;
+            /** @description An address without a port gets that of its scheme, as in Prometheus 2. */
+            default_ports?: boolean;
+            /** @description New names for labels of the list that the project sets too: `project: target_project`. */
+            renamed?: {
+                [key: string]: string;
+            };
+            /** @description Further projects in which the list's label `project` may place a target. */
+            projects?: string[];
+            /** @description `host:port` of the old Prometheus and its Alertmanagers, which get no targets. */
+            old_system?: string[];
+        };
         /**
          * @description Spec of a `remote-storage`: a store to which every Prometheus also writes its series, and from which it
          *     may read old ones. Fields that exist in Prometheus' `remote_write` have the same names.
@@ -10859,6 +10879,8 @@ export interface components {
             project?: string | null;
             /** @description Name of the secret that holds the webhook's address, whole as Slack shows it. Empty for a bot. */
             address_secret?: string;
+            /** @description Where the webhook posts instead of its own channel: `#db` or `@ann`. Webhooks of Slack apps ignore it. */
+            channel?: string | null;
             /**
              * @description Name of the secret that holds the token of a bot (`xoxb-…`), instead of an address. A bot's messages are
              *     updated to show who has acknowledged the alert.
@@ -10923,6 +10945,8 @@ export interface components {
              * @description Number of a topic, in groups that have them.
              */
             thread?: number | null;
+            /** @description Messages arrive without a sound. */
+            silent?: boolean;
             /** @description Who is mentioned when something fires: user names without `@`. */
             mention?: string[];
             /**
@@ -11157,6 +11181,10 @@ export interface components {
             project?: string | null;
             /** @description Name of the secret that holds the integration key of the service. */
             token_secret: string;
+            /** @description The severity of events: `critical`, `error`, `warning` or `info`. None = that of the alert. */
+            severity?: string | null;
+            /** @description A label that overrides `severity` where an alert has one of those four values in it. */
+            severity_label?: string | null;
             /**
              * @description Name of the secret of a webhook in PagerDuty. With it, acknowledging an incident there acknowledges its
              *     alert here.
