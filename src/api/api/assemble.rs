@@ -22,6 +22,7 @@ pub fn build(state: &AppState) -> ApiRouter {
         watchkeep_api_config::routes,
         watchkeep_api_hosts::routes,
         watchkeep_api_query::routes,
+        watchkeep_api_status::routes,
         watchkeep_web_alerts::apply::routes,
         watchkeep_web::brand::routes,
         watchkeep_web::preferences::routes,

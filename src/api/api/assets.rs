@@ -20,7 +20,9 @@ use watchkeep_base::unguessable;
 use watchkeep_model::duration::duration_ms;
 use watchkeep_web::error::Problem;
 use watchkeep_web::{
-    AppState, auth, language,
+    AppState, auth,
+    extract::is_gzip,
+    language,
     router::{GuardedRouter, no_such_path},
     routes,
 };
@@ -164,13 +166,6 @@ fn file(name: &str, headers: &HeaderMap, cache: &'static str) -> Option<Response
         out.insert(header::CONTENT_ENCODING, HeaderValue::from_static("gzip"));
     }
     Some(response)
-}
-
-/// Whether this entry of `Accept-Encoding` accepts gzip.
-fn is_gzip(part: &str) -> bool {
-    let mut pieces = part.trim().split(';');
-    pieces.next().is_some_and(|name| name.trim().eq_ignore_ascii_case("gzip"))
-        && !pieces.any(|q| matches!(q.trim(), "q=0" | "q=0.0"))
 }
 
 /// The uncompressed file, for the rare client that does not accept gzip.

@@ -245,6 +245,7 @@ fn spec_schema(kind: Kind, generator: &mut SchemaGenerator) -> schemars::Schema 
         Kind::Policy => generator.subschema_for::<spec::Policy>(),
         Kind::Inhibition => generator.subschema_for::<spec::Inhibition>(),
         Kind::Threshold => generator.subschema_for::<spec::Threshold>(),
+        Kind::StatusPage => generator.subschema_for::<spec::StatusPage>(),
         Kind::Maintenance => generator.subschema_for::<spec::Maintenance>(),
         Kind::PackDefinition => generator.subschema_for::<spec::PackDefinition>(),
         Kind::Job => generator.subschema_for::<spec::Job>(),

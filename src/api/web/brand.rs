@@ -19,6 +19,7 @@ use std::{
     sync::Arc,
 };
 use watchkeep_access::Policy;
+use watchkeep_base::logo::{CSP, mime};
 use watchkeep_model::PRODUCT;
 
 /// Path of the logo, relative to the portal.
@@ -27,8 +28,6 @@ const LOGO: &str = "brand/logo";
 const TEMPLATE: &str = "<link rel=\"icon\" href=\"./favicon.svg\" type=\"image/svg+xml\"";
 const LOGO_MAX_BYTES: u64 = 256 << 10;
 const NAME_MAX_CHARS: usize = 40;
-/// An SVG may use inline styles, but no scripts and no external resources.
-const LOGO_CSP: &str = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
 
 /// Name and logo. Cheap to clone.
 #[derive(Debug, Clone)]
@@ -108,15 +107,6 @@ impl Logo {
     }
 }
 
-/// Detects the media type from the content, not from the file name.
-fn mime(bytes: &[u8]) -> Option<&'static str> {
-    if bytes.starts_with(b"\x89PNG\r\n\x1a\n") {
-        return Some("image/png");
-    }
-    let text = std::str::from_utf8(bytes).ok()?.trim_start_matches('\u{feff}').trim_start();
-    (text.starts_with('<') && text.contains("<svg")).then_some("image/svg+xml")
-}
-
 pub fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Open, routes!(logo)).add(Policy::Open, routes!(manifest))
 }
@@ -150,7 +140,7 @@ async fn logo(State(state): State<AppState>) -> Result<Response, Problem> {
     };
     let headers = [
         (header::CONTENT_TYPE, HeaderValue::from_static(logo.mime)),
-        (header::CONTENT_SECURITY_POLICY, HeaderValue::from_static(LOGO_CSP)),
+        (header::CONTENT_SECURITY_POLICY, HeaderValue::from_static(CSP)),
         (header::CACHE_CONTROL, HeaderValue::from_static("public, max-age=3600")),
     ];
     Ok((headers, logo.bytes.clone()).into_response())

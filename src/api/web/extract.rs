@@ -161,6 +161,13 @@ pub fn media_type(headers: &axum::http::HeaderMap) -> String {
     text.unwrap_or_default().split(';').next().unwrap_or_default().trim().to_ascii_lowercase()
 }
 
+/// Whether this entry of `Accept-Encoding` accepts gzip.
+pub fn is_gzip(part: &str) -> bool {
+    let mut pieces = part.trim().split(';');
+    pieces.next().is_some_and(|name| name.trim().eq_ignore_ascii_case("gzip"))
+        && !pieces.any(|q| matches!(q.trim(), "q=0" | "q=0.0"))
+}
+
 /// 415.
 pub fn unsupported(got: &str, wanted: &str) -> Problem {
     let got = if got.is_empty() { "no Content-Type" } else { got };

@@ -240,6 +240,7 @@ pub fn dimensions(state: &DeclaredState, object: &Resource) -> Option<Labels> {
         | Kind::Receiver
         | Kind::TimeInterval
         | Kind::Dashboard
+        | Kind::StatusPage
         | Kind::Threshold
         | Kind::Maintenance
         | Kind::Dependency

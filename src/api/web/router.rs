@@ -98,7 +98,7 @@ impl GuardedRouter {
 }
 
 /// Prefixes of the server's own paths. An unknown path below them is a 404, never the portal's page.
-const OWN_PREFIXES: [&str; 15] = [
+const OWN_PREFIXES: [&str; 16] = [
     "/api",
     "/v1",
     "/-",
@@ -114,6 +114,7 @@ const OWN_PREFIXES: [&str; 15] = [
     "/callback",
     "/ping",
     "/push",
+    "/public",
 ];
 
 /// Whether a path, without the base path, is below one of the server's own prefixes.

@@ -15,7 +15,7 @@ use http::Uri;
 use serde::Deserialize;
 use std::{
     collections::BTreeSet,
-    net::IpAddr,
+    net::{IpAddr, SocketAddr},
     path::{Path, PathBuf},
 };
 use watchkeep_base::text_file;
@@ -87,6 +87,8 @@ pub struct PublicConf {
     pub trusted_proxies: Proxies,
     /// Path prefix of the portal, behind a reverse proxy.
     pub base_path: BasePath,
+    /// A further address that serves only the status pages.
+    pub status_listen: Option<SocketAddr>,
 }
 
 /// TLS of the public port.

@@ -9,6 +9,7 @@ mod joining;
 mod members;
 mod reconciling;
 mod startup;
+mod status_port;
 mod tasks;
 mod upgrading;
 mod virtual_ip;
@@ -238,6 +239,7 @@ impl Node {
         self.start_cluster_tasks(&status, peer)?;
         self.start_monitoring_tasks(&deps, reconciling.checkers.clone());
         self.start_record_tasks(deps.clone());
+        self.start_status_pages(deps.clone());
         let admission = deps.admission.clone();
         self.state.open(deps);
         self.startup_status.send_replace(format!("serving at {}", self.me.url));

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 const GROUPS: [(&str, &[&str]); 7] = [
     ("Get started", &["install", "up", "demo", "check", "manual"]),
     ("Monitor", &["monitor", "host", "agent", "deploy", "import", "source", "job", "run", "pack"]),
-    ("Handle alerts", &["alert", "maintenance", "on-call", "notify", "receipts"]),
+    ("Handle alerts", &["alert", "maintenance", "status-page", "on-call", "notify", "receipts"]),
     (
         "Configure",
         &["apply", "diff", "export", "get", "delete", "settings", "secret", "history", "revert"],

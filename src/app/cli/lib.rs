@@ -42,6 +42,7 @@ pub mod snapshot;
 mod source;
 mod ssh;
 mod status;
+mod status_page;
 mod storage;
 mod support;
 mod system;
@@ -194,6 +195,8 @@ enum Command {
     Alert(alerts::AlertArgs),
     /// Start, schedule and end maintenance of monitors
     Maintenance(maintenance::MaintenanceArgs),
+    /// List public status pages, and write notes on them
+    StatusPage(status_page::StatusPageArgs),
     /// Show who is on call
     OnCall(on_call::OnCallArgs),
     /// Send a message to a receiver, for example from a script
@@ -364,6 +367,7 @@ fn run(common: &Common, command: Command, programs: Programs) -> Outcome {
         Command::Logs(args) => cluster::logs(common, &args),
         Command::Alert(args) => alerts::alert(common, args),
         Command::Maintenance(args) => maintenance::run(common, &args),
+        Command::StatusPage(args) => status_page::run(common, &args),
         Command::OnCall(args) => on_call::on_call(common, &args),
         Command::Notify(args) => notify::notify(common, args),
         Command::Secret(args) => secret::run(common, args),

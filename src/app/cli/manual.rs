@@ -36,7 +36,7 @@ macro_rules! pages {
 pub(super) static PAGES: &[Page] = &pages!(
     "install" "cluster" "monitor" "kinds" "hosts" "targets" "discovery" "import" "rules"
     "thresholds" "see" "notify" "channels" "oncall" "alerts" "messages" "delivery" "maintenance"
-    "reports" "changes" "access" "storage" "backup" "upgrade" "packs" "channel" "embed" "measure"
+    "status-page" "reports" "changes" "access" "storage" "backup" "upgrade" "packs" "channel" "embed" "measure"
 );
 
 /// Flags of `manual`.

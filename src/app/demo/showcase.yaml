@@ -4,6 +4,21 @@ kind: settings
 name: default
 spec:
   alertmanager: {default_receiver: team-platform}
+  public_status_pages: true
+---
+kind: status-page
+name: shop
+spec:
+  title: Shop status
+  groups:
+    - name: Shop
+      services:
+        - {name: Website, monitor: "http://127.0.0.21:8080/shop"}
+        - {name: Checkout, monitor: checkout}
+    - name: Infrastructure
+      services:
+        - {name: Web servers, monitor: web-1}
+        - {name: Payments, monitor: pay-1}
 ---
 kind: target
 name: sample-host-1

@@ -12,7 +12,7 @@ pub enum Policy {
     /// Anyone: health, the sign-in page, signing in.
     Open,
     /// Anyone with a signed link, which states what it allows. A session is ignored, so a plain form needs no CSRF
-    /// protection.
+    /// protection. Also for status pages, whose visitors are never identified.
     Link,
     /// Any authenticated client, whatever its role.
     SignedIn,
@@ -111,6 +111,7 @@ pub const fn is_written_in_scope(kind: Kind) -> bool {
             | Kind::TimeInterval
             | Kind::Policy
             | Kind::Silence
+            | Kind::StatusPage
             | Kind::Threshold
             | Kind::Maintenance
             | Kind::Dependency

@@ -15,6 +15,7 @@ pub mod eventually;
 pub mod heap;
 pub mod html;
 pub mod http_client;
+pub mod logo;
 pub mod mailbox;
 pub mod open_files;
 mod own_certificate;

@@ -41,6 +41,8 @@ pub struct Timings {
     pub services_found: Duration,
     /// A container that is removed for this long has no successor. The agent measures it.
     pub container_removed: Duration,
+    /// Between two readings of the states on status pages.
+    pub status_refresh: Duration,
 }
 
 /// An invalid entry in [`VARIABLE`].
@@ -68,6 +70,7 @@ impl Timings {
         lookback: Duration::from_mins(5),
         services_found: Duration::from_secs(30),
         container_removed: Duration::from_mins(10),
+        status_refresh: Duration::from_secs(10),
     };
 
     /// The timers of this process. A variable that cannot be parsed is ignored.
@@ -102,6 +105,7 @@ impl Timings {
                 "lookback" => &mut timings.lookback,
                 "services_found" => &mut timings.services_found,
                 "container_removed" => &mut timings.container_removed,
+                "status_refresh" => &mut timings.status_refresh,
                 _ => return Err(OverrideError::UnknownTimer(name.to_owned())),
             };
             let seconds: NonZeroU16 = seconds

@@ -72,6 +72,7 @@ kinds! {
     1 Silence "silence" "silences" "Alerts held back for a time (Alertmanager's silence).",
     5 Maintenance "maintenance" "maintenances" "Times in which monitors notify nobody: once, weekly or monthly.",
     5 Dependency "dependency" "dependencies" "Monitors whose alerts are held back while the one they depend on is down.",
+    7 StatusPage "status-page" "status-pages" "A public page with the state of chosen monitors.",
     1 Settings "settings" "settings" "The one object `default` with the settings of the cluster.",
     2 Role "role" "roles" "A role beside the built-in ones: what a built-in one may do, and changing some kinds more.",
     1 User "user" "users" "A local account.",

@@ -144,6 +144,7 @@ pub const LATER: &[Later] = &[
     Later { since: 6, kind: Kind::PackDefinition, path: "monitor/scrape" },
     Later { since: 6, kind: Kind::PackDefinition, path: "own/*/unless" },
     Later { since: 7, kind: Kind::Settings, path: "developers_edit_targets" },
+    Later { since: 7, kind: Kind::Settings, path: "public_status_pages" },
     Later { since: 7, kind: Kind::Exporter, path: "moved_from" },
     Later { since: 7, kind: Kind::Exporter, path: "moved_labels" },
     Later { since: 7, kind: Kind::Exporter, path: "program/=agent_application" },

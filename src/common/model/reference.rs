@@ -90,6 +90,7 @@ const FIELDS: &[(Kind, &str, Kind)] = &[
     (Kind::Policy, "lines/*/steps/*/rotation", Kind::Rotation),
     (Kind::Policy, "lines/*/active_time_intervals/*", Kind::TimeInterval),
     (Kind::Policy, "lines/*/mute_time_intervals/*", Kind::TimeInterval),
+    (Kind::StatusPage, "project", Kind::Project),
     (Kind::Maintenance, "project", Kind::Project),
     (Kind::Job, "project", Kind::Project),
     (Kind::Dependency, "project", Kind::Project),

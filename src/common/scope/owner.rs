@@ -42,6 +42,7 @@ impl Owner {
             | Kind::Channel
             | Kind::Rotation
             | Kind::Receiver
+            | Kind::StatusPage
             | Kind::Threshold
             | Kind::Maintenance
             | Kind::Dependency

@@ -48,6 +48,7 @@ mod settings;
 mod shadowed;
 mod shards;
 mod site_storage;
+mod status_page;
 pub mod validate;
 
 #[cfg(test)]

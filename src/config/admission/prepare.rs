@@ -42,6 +42,7 @@ pub(super) fn prepare(state: &DeclaredState, request: &mut Request) -> PreparedR
                     return !partial;
                 }
             },
+            Kind::StatusPage => crate::status_page::keep_notes(state, &mut put.declared),
             Kind::Contact | Kind::Channel => {
                 let mut errors = normalize_phones(state, &mut put.declared);
                 errors.iter_mut().for_each(|error| locate(error, put));

@@ -64,6 +64,7 @@ fn spec_schema(kind: Kind) -> Schema {
         Kind::Policy => schema_for!(spec::Policy),
         Kind::Inhibition => schema_for!(spec::Inhibition),
         Kind::Threshold => schema_for!(spec::Threshold),
+        Kind::StatusPage => schema_for!(spec::StatusPage),
         Kind::Maintenance => schema_for!(spec::Maintenance),
         Kind::PackDefinition => schema_for!(spec::PackDefinition),
         Kind::Job => schema_for!(spec::Job),

@@ -24,7 +24,7 @@ const TRUSTED_KEYS: &str = "/bundles/trusted_keys";
 const DEFAULT_RECEIVER: &str = "/alertmanager/default_receiver";
 
 /// Settings that stay when a write leaves them out, and how each is removed.
-const KEPT: [(&str, &str); 8] = [
+const KEPT: [(&str, &str); 9] = [
     (STORAGE, "`watchkeep storage remove`"),
     (TRUSTED_KEYS, "`trusted_keys: []`"),
     (DEFAULT_RECEIVER, "`default_receiver: null`"),
@@ -32,6 +32,7 @@ const KEPT: [(&str, &str); 8] = [
     ("/bundles/online", "`online: false`"),
     ("/bundles/download", "`download: []`"),
     ("/prometheus/retention_time", "`watchkeep settings unset`"),
+    ("/public_status_pages", "`public_status_pages: false`"),
     ("/developers_edit_targets", "`watchkeep settings unset`"),
 ];
 

@@ -109,6 +109,7 @@ pub const NOT_READ: &[Kind] = &[
     Kind::Rotation,
     Kind::Silence,
     Kind::Maintenance,
+    Kind::StatusPage,
     Kind::Role,
     Kind::User,
     Kind::Token,

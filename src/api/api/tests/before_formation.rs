@@ -29,9 +29,15 @@ async fn every_other_route_returns_503_with_the_reason() {
         let request = Request::builder().method(route.method.as_str()).uri(&path);
         let response = send(&built.router, request.body(Body::empty()).unwrap()).await;
         assert_eq!(response.status, StatusCode::SERVICE_UNAVAILABLE, "{} {path}", route.method);
-        assert!(String::from_utf8_lossy(&response.body).contains("10.0.0.3"), "{path}");
+        // Visitors of a status page must not learn the addresses of the members.
+        let is_public = path.starts_with("/public/");
+        assert_eq!(
+            String::from_utf8_lossy(&response.body).contains("10.0.0.3"),
+            !is_public,
+            "{path}"
+        );
         // Clients of Consul and Alertmanager get plain text.
-        if !path.starts_with("/v1/") && !path.starts_with("/alertmanager/api/") {
+        if !is_public && !path.starts_with("/v1/") && !path.starts_with("/alertmanager/api/") {
             assert_eq!(response.json()["code"], "WK-2031", "{path}");
         }
         n_checked += 1;

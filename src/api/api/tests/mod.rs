@@ -13,6 +13,7 @@ mod listener;
 mod proxied;
 mod query;
 mod scope;
+mod status;
 mod tenants;
 
 use crate::testing::service;

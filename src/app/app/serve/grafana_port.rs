@@ -12,7 +12,7 @@ use watchkeep_render::{NodeFacts, grafana};
 use watchkeep_web::{self as web, listener::ListenerLimits};
 
 /// Between two attempts to bind a port that is taken.
-const RETRY: Duration = Duration::from_secs(5);
+pub(super) const RETRY: Duration = Duration::from_secs(5);
 
 /// What it takes to serve a router on a further port, with the node's certificate.
 #[derive(Clone)]

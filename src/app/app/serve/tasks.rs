@@ -6,7 +6,7 @@
 //! Not listed are the loops that only hand each connection or batch to a task of its own, in `peer` and `notify`. They live
 //! as long as their handles, and a panic ends only that connection or batch.
 
-use super::{Node, hosts::take_back, members};
+use super::{Node, hosts::take_back, members, status_port::StatusPort};
 use crate::{boot::FirstPassword, listeners, notifier, status::StatusSource};
 use std::{sync::Arc, time::Duration};
 use tokio::{net::TcpListener, sync::watch};
@@ -16,6 +16,7 @@ use watchkeep_access::{
 };
 use watchkeep_admission::{built_in, pack_alerts};
 use watchkeep_agent::service::{Deployments, Roster, VersionRollouts};
+use watchkeep_api_status::Publisher;
 use watchkeep_discovery::{Finder, Puller};
 use watchkeep_health::{failing_rules, unnotified};
 use watchkeep_job::JobClock;
@@ -212,6 +213,18 @@ impl Node {
             .spawn(leader("detected-services"), Finder { store: store(), admission: admission() });
         let safety = Safety { store: store(), admission: admission(), checkers, fleet: view() };
         runner.serve(every_node("safety"), move |stop| safety.clone().run(stop));
+    }
+
+    pub(super) fn start_status_pages(&self, deps: Deps) {
+        self.runner
+            .spawn(every_node("status-pages"), Publisher { state: self.state.clone(), deps });
+        if let Some(address) = self.options.public.status_listen {
+            let service = self.http_service(watchkeep_api_status::router(&self.state));
+            let port = StatusPort { address, service, notes: self.notes.clone() };
+            self.public_side
+                .runner
+                .serve(every_node("status-port"), move |stop| port.clone().run(stop));
+        }
     }
 
     /// Sessions, the audit and backups.

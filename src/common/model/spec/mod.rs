@@ -23,6 +23,7 @@ mod scraping;
 mod settings;
 mod sign_in;
 mod source;
+mod status_page;
 mod storage;
 mod stored;
 mod tuning;
@@ -60,6 +61,7 @@ pub use settings::{
 };
 pub use sign_in::{GroupGrant, LdapSettings, OidcSettings, SignInSettings};
 pub use source::{ImportedDiscovery, RecordType, Source, SourceType};
+pub use status_page::{NoteStatus, StatusGroup, StatusNote, StatusPage, StatusService};
 pub use storage::{
     DirectoryPlace, S3Encryption, S3Place, SitePlace, StoragePlace, StorageRetention,
     StorageSettings,

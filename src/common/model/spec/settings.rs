@@ -63,6 +63,9 @@ pub struct Settings {
     /// Developers may add and edit the websites and metrics endpoints of their projects. New clusters have it.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub developers_edit_targets: bool,
+    /// Status pages are served, to anybody who reaches a node. Only an admin can change it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub public_status_pages: bool,
 }
 
 impl Settings {

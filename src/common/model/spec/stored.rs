@@ -28,8 +28,8 @@ macro_rules! kind_specs {
 
 kind_specs! {
     Channel Contact Dashboard Department Dependency Exporter Host Inhibition Job Maintenance PackDefinition Policy Project
-    Receiver Region RemoteStorage Role Rotation Route RuleGroup RuleTest ScrapeJob Secret Settings Silence Source Target
-    Team Threshold TimeInterval Token User
+    Receiver Region RemoteStorage Role Rotation Route RuleGroup RuleTest ScrapeJob Secret Settings Silence Source StatusPage
+    Target Team Threshold TimeInterval Token User
 }
 
 /// Dereferences to the JSON as it was declared. Copies share the JSON and the parsed value.

@@ -454,4 +454,26 @@ pub(super) const PAGES: &[Page] = &[
         "该节点正在运行并监听此端口，但另一个节点无法连接。它的指标可能缺失，静默可能无法同步，查询结果也可能不完整。",
         "请在该节点以及节点之间的防火墙上开放提示中的端口。故障会在数秒内消失。",
     ),
+    p(
+        "WK-3130",
+        "The port of the status pages cannot be opened",
+        "Another program holds the port, or this machine does not have the address. The portal's port still serves the pages.",
+        "Stop that program, or change `[public] status_listen` in the conf file and restart this node.",
+    )
+    .zh(
+        "无法打开状态页的端口",
+        "其他程序占用了该端口，或者此机器没有该地址。门户的端口仍然提供状态页。",
+        "停止该程序，或者在配置文件中修改 `[public] status_listen`，然后重启此节点。",
+    ),
+    p(
+        "WK-3131",
+        "The status page is not ready",
+        "The node is starting, or has not yet prepared the page after a change.",
+        "Try again in a moment. If it lasts, `watchkeep status` shows the operator why.",
+    )
+    .zh(
+        "状态页尚未就绪",
+        "节点正在启动，或者在变更后尚未生成页面。",
+        "请稍后重试。如果问题持续，运维人员可以用 `watchkeep status` 查看原因。",
+    ),
 ];

@@ -18,7 +18,7 @@ mod targets;
 pub use rights::{is_confined, may_change, may_touch};
 pub use rules::confine as confine_rules;
 
-use crate::{Delete, Expect, Put, Request, recipients};
+use crate::{Delete, Expect, Put, Request, recipients, status_page};
 use rights::{depends_on_owner, may_change_some, own_projects};
 use secret_binding::SecretBinding;
 use std::{cell::OnceCell, collections::BTreeSet, sync::Arc};
@@ -161,8 +161,9 @@ struct Batch<'a> {
     identity: &'a Identity,
     parts: &'a ScopeCache,
     state: &'a Arc<DeclaredState>,
-    /// The state with the request's rule groups, which decide who owns its rule tests.
-    with_groups: DeclaredState,
+    /// The state with the request's rule groups, which decide who owns its rule tests, and with the monitors that its
+    /// status pages may name.
+    supposed: DeclaredState,
     keys: BTreeSet<Key>,
     /// The jobs that the request's targets need. Whoever may declare the targets may declare these.
     plain_jobs: BTreeSet<Key>,
@@ -184,14 +185,19 @@ impl<'a> Batch<'a> {
         } else {
             BTreeSet::new()
         };
-        let mut with_groups = DeclaredState::clone(state);
-        let groups = puts.iter().map(|put| &put.declared).filter(|it| it.kind == Kind::RuleGroup);
-        groups.for_each(|group| with_groups.suppose(group));
+        let mut supposed = DeclaredState::clone(state);
+        let has_page = puts.iter().any(|put| put.declared.kind == Kind::StatusPage);
+        for Put { declared, .. } in puts.iter() {
+            let is_monitor = matches!(declared.kind, Kind::Target | Kind::Job);
+            if declared.kind == Kind::RuleGroup || has_page && is_monitor {
+                supposed.suppose(declared);
+            }
+        }
         Ok(Self {
             identity,
             parts,
             state,
-            with_groups,
+            supposed,
             keys: puts.iter().map(Put::key).collect(),
             plain_jobs,
             secret_binding: SecretBinding::new(store, state, puts, identity),
@@ -206,13 +212,7 @@ impl<'a> Batch<'a> {
         let is_default_project = plain_jobs::is_default_project(self.state, &put.declared)
             && !is_confined(Kind::Target, identity);
         if !self.plain_jobs.contains(&key) && !is_default_project {
-            may_change(
-                key.kind,
-                key.name.as_str(),
-                &put.declared.spec,
-                &self.with_groups,
-                identity,
-            )?;
+            may_change(key.kind, key.name.as_str(), &put.declared.spec, &self.supposed, identity)?;
             may_touch(self.state, &key, identity)?;
         }
         // The later steps would reveal whether an invisible object exists.
@@ -238,6 +238,9 @@ impl<'a> Batch<'a> {
             return Err(Denial::Forbidden(format!(
                 "{key} has `read_all_projects`: writing it requires the role operator everywhere"
             )));
+        }
+        if key.kind == Kind::StatusPage && is_confined(key.kind, identity) {
+            invalid.extend(status_page::foreign_monitors(&self.supposed, &put.declared));
         }
         if is_confined(key.kind, identity) {
             invalid.extend(rules::confine(&mut put.declared, stored.map(|it| &*it.spec)));

@@ -26,6 +26,7 @@ mod settings;
 mod shape;
 mod sign_in;
 mod source;
+mod status_page;
 mod storage;
 mod target;
 mod template;
@@ -112,6 +113,7 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
         Kind::TimeInterval => with(value, found, routing::time_interval),
         Kind::Inhibition => with(value, found, routing::inhibition),
         Kind::Silence => with(value, found, alerting::silence),
+        Kind::StatusPage => with(value, found, status_page::check),
         Kind::Maintenance => with(value, found, monitor_sets::maintenance),
         Kind::Dependency => with(value, found, |it: &spec::Dependency, found| {
             monitor_sets::dependency(declared.name.as_str(), it, state, found);

@@ -10,7 +10,7 @@ use watchkeep_model::{
     dependency::{self, Graph},
     maintenance::Schedule,
     monitor::{self, Monitor},
-    spec::{Dependency, Maintenance},
+    spec::{Dependency, Maintenance, StatusPage},
 };
 
 const MAX_MONITORS: usize = 10_000;
@@ -59,6 +59,10 @@ pub(crate) fn unmatched_monitors(plan: &Plan) -> Vec<String> {
                 .map(|it| (it.project, vec![("monitors", it.monitors)])),
             Kind::Dependency => Dependency::deserialize(&after.spec).map(|it| {
                 (it.project, vec![("parent", vec![it.parent]), ("monitors", it.monitors)])
+            }),
+            Kind::StatusPage => StatusPage::deserialize(&after.spec).map(|page| {
+                let names: Vec<String> = page.services().map(|it| it.monitor.clone()).collect();
+                (page.project, vec![("groups", names)])
             }),
             _ => continue,
         };

@@ -18,6 +18,7 @@ export const topics = [
   "messages",
   "delivery",
   "maintenance",
+  "status-page",
   "reports",
   "changes",
   "access",

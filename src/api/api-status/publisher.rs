@@ -1,0 +1,147 @@
+//! The task that prepares the pages on every node. It reads the local store, so it needs no quorum.
+
+use crate::{
+    history,
+    prepared::{Pages, PreparedPage, Published},
+    select::{Inputs, Reading},
+};
+use std::{collections::HashSet, error::Error, sync::Arc};
+use tokio::task::spawn_blocking;
+use watchkeep_base::{clock::now, timings::Timings};
+use watchkeep_health::{
+    alertmanagers,
+    monitor::{State, Status, history::History},
+};
+use watchkeep_model::{Kind, Resource, UnixMs, cluster::DeclaredState, monitor, spec::StatusPage};
+use watchkeep_task::{RoundResult, Task, async_trait};
+use watchkeep_web::{AppState, deps::Deps};
+use watchkeep_web_alerts::observation::observe;
+
+const MAX_CHECK_AGE_MS: u64 = 5 * 60_000;
+
+pub struct Publisher {
+    pub state: AppState,
+    pub deps: Deps,
+}
+
+#[async_trait]
+impl Task for Publisher {
+    type State = Arc<Reading>;
+
+    async fn wait(&mut self, _: &mut Self::State) {
+        let _ = tokio::time::timeout(Timings::get().status_refresh, self.until_invalid()).await;
+    }
+
+    async fn round(&mut self, last: &mut Self::State) -> RoundResult {
+        if public_pages(&self.deps.store.state()).is_empty() {
+            *last = Arc::default();
+            self.state.cache::<Published>().0.send_replace(Pages::new());
+            return Ok(());
+        }
+        let mut reading = Box::pin(self.read(last.as_of));
+        // Visitors wait for a page that has changed, so it must not wait for a Prometheus that hangs.
+        let next = loop {
+            tokio::select! {
+                biased;
+                next = &mut reading => break next,
+                () = self.until_invalid() => {}
+            }
+            self.publish(Arc::clone(last)).await?;
+        };
+        *last = Arc::new(next?);
+        self.publish(Arc::clone(last)).await
+    }
+}
+
+impl Publisher {
+    /// Returns when a page is new, or may no longer be served as it was prepared.
+    async fn until_invalid(&self) {
+        let mut changes = self.deps.store.changes();
+        while self.is_all_valid() {
+            if changes.changed().await.is_err() {
+                return std::future::pending().await;
+            }
+        }
+    }
+
+    fn is_all_valid(&self) -> bool {
+        let (declared, published) = (self.deps.store.state(), self.state.cache::<Published>());
+        let pages = published.0.borrow();
+        public_pages(&declared).iter().all(|(object, _)| {
+            pages.get(object.name.as_str()).is_some_and(|it| it.is_valid(&declared))
+        })
+    }
+
+    async fn read(
+        &self,
+        previous: Option<UnixMs>,
+    ) -> Result<Reading, Box<dyn Error + Send + Sync>> {
+        let replicas = self.deps.replicas();
+        let (observation, alerts) =
+            tokio::join!(observe(&self.state, &self.deps), alertmanagers::gather(&replicas));
+        let observation = observation.map_err(|problem| problem.detail)?;
+        let alerts = alerts.ok().map(|(alerts, _)| alerts);
+        let (declared, now) = (self.deps.store.state(), now());
+        let statuses = observation.statuses(alerts.as_deref(), now);
+        let shown = published_monitors(&declared, &statuses);
+        let source =
+            History { replicas: &replicas, state: &declared, catalog: &observation.catalog };
+        let days = history::days(&source, &self.deps.store, &shown, now).await?;
+        let states = statuses.iter().map(|it| (it.entry.monitor.id.clone(), recent_state(it, now)));
+        Ok(Reading {
+            as_of: observation.scrapes.as_of.or(previous),
+            states: states.collect(),
+            days,
+        })
+    }
+
+    async fn publish(&self, reading: Arc<Reading>) -> RoundResult {
+        let store = self.deps.store.clone();
+        let pages = spawn_blocking(move || {
+            let declared = store.state();
+            let inputs = Inputs::new(&declared, &reading, now());
+            let mut pages = Pages::new();
+            for (object, spec) in public_pages(&declared) {
+                let page = inputs.page(object, spec);
+                pages.insert(
+                    object.name.to_string(),
+                    Arc::new(PreparedPage::new(page, spec, &declared)),
+                );
+            }
+            pages
+        })
+        .await?;
+        self.state.cache::<Published>().0.send_replace(pages);
+        Ok(())
+    }
+}
+
+fn public_pages(declared: &DeclaredState) -> Vec<(&Resource, &StatusPage)> {
+    if !declared.settings().public_status_pages {
+        return Vec::new();
+    }
+    declared.of(Kind::StatusPage).filter_map(|it| Some((it, it.spec::<StatusPage>()?))).collect()
+}
+
+fn published_monitors<'s, 'o>(
+    declared: &DeclaredState,
+    statuses: &'s [Status<'o>],
+) -> Vec<&'s Status<'o>> {
+    let all = monitor::all(declared);
+    let mut ids: HashSet<&str> = HashSet::new();
+    for page in declared.specs::<StatusPage>() {
+        ids.extend(
+            page.services().filter_map(|it| page.monitor(it, &all)).map(|it| it.id.as_str()),
+        );
+    }
+    statuses.iter().filter(|it| ids.contains(it.entry.monitor.id.as_str())).collect()
+}
+
+/// A Prometheus that has stopped scraping still reports its last results.
+fn recent_state(status: &Status<'_>, now: UnixMs) -> State {
+    let checked = status.scrape.and_then(|it| UnixMs::parse(it.last_scrape.as_deref()?).ok());
+    match status.state() {
+        State::Up if checked.is_none_or(|at| now.since(at) > MAX_CHECK_AGE_MS) => State::Unknown,
+        state => state,
+    }
+}

@@ -1,0 +1,165 @@
+//! The routes of `watchkeep-api-status`.
+
+use super::{tenants::create_token, *};
+use crate::testing::site;
+use futures_util::FutureExt as _;
+use serde_json::json;
+use std::sync::Arc;
+use watchkeep_api_status::Publisher;
+use watchkeep_base::clock::now;
+use watchkeep_model::{Kind, UnixMs, observed::ProcessState, spec::RoleName};
+use watchkeep_task::Task as _;
+use watchkeep_web::testing::site::Site;
+
+const OBJECT: &str = "/api/v1/status-pages/acme";
+const NOTES: &str = "/api/v1/status-pages/acme/notes";
+const PAGE: &str = "/public/acme/";
+const JSON: &str = "/public/acme/status.json";
+
+fn page(monitors: &[&str]) -> Value {
+    let services = monitors
+        .iter()
+        .map(|it| json!({"name": format!("<x>{it}"), "monitor": format!("private-{it}:1")}));
+    json!({"title": "<x>", "project": "private-shop", "logo": "data:text/html;base64,PHN2Zy8+",
+        "groups": [{"name": "<x>", "services": Value::from_iter(services)}]})
+}
+
+async fn put_target(site: &Site, name: &str, project: &str) {
+    site.put(Kind::Project, project, json!({})).await;
+    let spec = json!({"job": "app", "project": project, "targets": [format!("private-{name}:1")]});
+    site.put(Kind::Target, &format!("private-{name}"), spec).await;
+}
+
+/// All that visitors must not see has `private` in it. Returns the token of the shop's developer, too.
+async fn seeded() -> (Site, String) {
+    let site = site().await;
+    site.put(Kind::Settings, "default", json!({"public_status_pages": true})).await;
+    site.put(Kind::ScrapeJob, "app", json!({})).await;
+    let mut active = Vec::new();
+    for (name, project, health, age_ms) in [
+        ("web", "private-shop", "up", 0),
+        ("api", "private-shop", "down", 0),
+        ("old", "private-shop", "up", 301_000),
+        ("vault", "private-bank", "up", 0),
+    ] {
+        put_target(&site, name, project).await;
+        let address = format!("private-{name}:1");
+        active.push(json!({"discoveredLabels": {"__address__": address}, "scrapePool": "app",
+            "labels": {"job": "app", "instance": address, "project": project}, "health": health,
+            "lastScrape": UnixMs(now().0 - age_ms), "lastError": "private reason"}));
+    }
+    site.cluster.component(1, "prometheus", ProcessState::Ready, None);
+    let targets = json!({"status": "success", "data": {"activeTargets": active}});
+    site.cluster.set_response(1, "prometheus", "/api/v1/targets", &targets);
+    let scope = ["project=\"private-shop\""];
+    let token = create_token(&site, "private-author", RoleName::Developer, &scope).await;
+    site.put(Kind::StatusPage, "acme", page(&["web", "api", "old"])).await;
+    publish(&site).await;
+    (site, token)
+}
+
+async fn publish(site: &Site) {
+    let deps = site.state.deps().unwrap().clone();
+    Publisher { state: site.state.clone(), deps }.round(&mut Arc::default()).await.unwrap();
+}
+
+fn states(response: &TestResponse) -> Value {
+    let page = response.json();
+    page["groups"][0]["services"].as_array().unwrap().iter().map(|it| it["state"].clone()).collect()
+}
+
+#[tokio::test]
+async fn visitors_get_states_and_notes_as_text_and_nothing_private() {
+    let (site, token) = seeded().await;
+    site.put(Kind::StatusPage, "acme", page(&["web", "api", "old", "vault"])).await;
+    assert_eq!(site.bearer(&token, "POST", NOTES, json!({"text": "<x>"})).await.status, 204);
+    publish(&site).await;
+    assert_eq!(states(&get(&site.router, JSON).await), json!(["up", "down", "unknown", "unknown"]));
+    for (file, expected) in [
+        ("?utm_source=mail", "&lt;x&gt;api is down"),
+        ("?lang=zh", "api发生故障"),
+        ("feed.atom", "&lt;x&gt;</content>"),
+        ("badge.svg?service=%3Cx%3Eweb", "Operational"),
+        ("status.json", "\"text\":\"<x>\""),
+    ] {
+        let response = get(&site.router, &format!("{PAGE}{file}")).await;
+        let text = String::from_utf8_lossy(&response.body);
+        assert!(text.contains(expected) && !text.contains("private"), "{file}: {text}");
+        assert!(file == "status.json" || !text.contains("<x>"), "{file}: {text}");
+        assert!(response.header("content-security-policy").starts_with("default-src 'none'"));
+    }
+    let logo = get(&site.router, "/public/acme/logo").await;
+    assert_eq!(logo.header("content-type"), "image/svg+xml");
+    assert!(logo.header("content-security-policy").contains("sandbox"));
+    assert_eq!(get(&site.router, "/public/acme/badge.svg?service=private-web:1").await.status, 404);
+}
+
+#[tokio::test]
+async fn withdrawals_do_not_wait_for_the_publisher() {
+    let (site, token) = seeded().await;
+    put_target(&site, "web", "private-bank").await;
+    let mut waiting = Box::pin(get(&site.router, JSON));
+    assert!(waiting.as_mut().now_or_never().is_none(), "the moved monitor is still served");
+    publish(&site).await;
+    assert_eq!(states(&waiting.await), json!(["unknown", "down", "unknown"]));
+
+    site.put(Kind::Settings, "default", json!({})).await;
+    let off = get(&site.router, PAGE).await;
+    site.put(Kind::Settings, "default", json!({"public_status_pages": true})).await;
+    assert!(site.bearer(&token, "DELETE", OBJECT, Value::Null).await.status.is_success());
+    let gone = get(&site.router, PAGE).await;
+    assert_eq!([off.status, gone.status], [StatusCode::NOT_FOUND; 2]);
+    assert_eq!(off.json()["detail"], gone.json()["detail"]);
+}
+
+#[tokio::test]
+async fn a_developer_publishes_only_valid_pages_of_their_own_monitors() {
+    let (site, token) = seeded().await;
+    let put = async |spec: Value| site.bearer(&token, "PUT", OBJECT, json!({"spec": spec})).await;
+    let (foreign, missing) = (put(page(&["vault"])).await, put(page(&["typo"])).await);
+    assert_eq!(foreign.status, 422);
+    assert_eq!(foreign.json()["errors"], missing.json()["errors"]);
+    assert_eq!(put(page(&["web", "web"])).await.status, 422);
+    for (field, value, status) in [
+        ("project", Value::Null, 403),
+        ("project", json!("private-bank"), 403),
+        ("title", json!(" "), 422),
+        ("logo", json!("data:image/png;base64,PGh0bWw+"), 422),
+    ] {
+        let mut spec = page(&["web"]);
+        spec[field] = value;
+        assert_eq!(put(spec).await.status.as_u16(), status, "{field}");
+    }
+}
+
+#[tokio::test]
+async fn the_latest_notes_outlast_a_write_that_leaves_them_out() {
+    let (site, token) = seeded().await;
+    let mut full = page(&["web"]);
+    full["notes"] = vec![json!({"at": "2026-01-01T00:00:00Z", "text": "old"}); 50].into();
+    site.put(Kind::StatusPage, "acme", full).await;
+    assert_eq!(site.bearer(&token, "POST", NOTES, json!({"text": "new"})).await.status, 204);
+    assert_eq!(
+        site.bearer(&token, "PUT", OBJECT, json!({"spec": page(&["api"])})).await.status,
+        200
+    );
+    let stored = site.bearer(&token, "GET", OBJECT, Value::Null).await.json();
+    let notes = stored["spec"]["notes"].as_array().unwrap();
+    assert_eq!((notes.len(), &notes[0]["text"]), (50, &json!("new")));
+}
+
+#[tokio::test]
+async fn the_separate_listener_serves_pages_and_nothing_else() {
+    let (site, _) = seeded().await;
+    let router = watchkeep_api_status::router(&site.state);
+    for path in ["/", "/api/v1/session", "/metrics", "/brand/manifest", "/public/", OBJECT] {
+        assert_eq!(get(&router, path).await.status, 404, "{path}");
+    }
+    assert_eq!(get(&router, "/public/acme?lang=zh").await.header("location"), "./acme/?lang=zh");
+    let with = |name: &str, value: &str| {
+        Request::get(PAGE).header(name, value).body(Body::empty()).unwrap()
+    };
+    let first = send(&router, with("accept-encoding", "br, gzip")).await;
+    assert_eq!(first.header("content-encoding"), "gzip");
+    assert_eq!(send(&router, with("if-none-match", first.header("etag"))).await.status, 304);
+}
