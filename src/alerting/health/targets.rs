@@ -42,6 +42,8 @@ pub struct ObservedScrapes {
     pub as_of: Option<UnixMs>,
     /// The node whose Prometheus responded; with several shards, that of the first.
     pub replica: Option<NodeId>,
+    /// How many shards have responded.
+    pub(crate) n_shards: u16,
 }
 
 impl ObservedScrapes {
@@ -73,6 +75,7 @@ impl ObservedScrapes {
                 Ok(active) => {
                     active.into_iter().for_each(|target| scrapes.add(target));
                     scrapes.as_of = Some(now());
+                    scrapes.n_shards += 1;
                     scrapes.replica.get_or_insert(*node);
                 }
                 Err(error) => {

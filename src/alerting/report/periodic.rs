@@ -156,8 +156,9 @@ async fn measure(
         signals: signals.into(),
         past_signals: past_signals.into(),
     };
-    let (now, of, store) = (observation.clone(), Arc::clone(state), store.clone());
-    let past = tokio::task::spawn_blocking(move || now.of_removed(&store, &of, period.start)).await;
+    let (now, of, changes) = (observation.clone(), Arc::clone(state), store.clone());
+    let past =
+        tokio::task::spawn_blocking(move || now.of_removed(&changes, &of, period.start)).await;
     let past = past??;
     let [current, removed] = [&observation, &past].map(|it| {
         let mut statuses = it.statuses(None, period.end);
@@ -165,7 +166,7 @@ async fn measure(
         statuses
     });
     let history = History { replicas, state, catalog: &observation.catalog };
-    let rows = history.measure(&current, &removed, period).await?;
+    let rows = history.measure(store, &current, &removed, period).await?;
     let title = |status: &Status<'_>| status.entry.monitor.title.clone();
 
     let projects = rows.iter().map(|row| (row.status.entry.monitor.project(), &row.uptime));

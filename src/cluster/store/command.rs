@@ -180,6 +180,8 @@ spaces! {
     4 Renewal = 27,
     /// `clock`, and `run/JOB/…`: what jobs have reported; see the crate `job`.
     5 Job = 28,
+    /// Outages and observed time of monitors; see `health::monitor::record`.
+    7 Availability = 29,
 }
 
 /// What applying a command did.

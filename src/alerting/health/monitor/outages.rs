@@ -7,6 +7,7 @@ use super::{
 };
 use std::{cmp::Reverse, collections::HashMap};
 use watchkeep_model::{cluster::DeclaredState, dependency::Graph, maintenance::Window};
+use watchkeep_store::Store;
 
 /// One monitor over a period.
 #[derive(Debug, Clone)]
@@ -32,12 +33,17 @@ impl History<'_> {
     /// Prometheus does not respond.
     pub async fn measure<'s>(
         &self,
+        store: &Store,
         current: &'s [Status<'s>],
         removed: &'s [Status<'s>],
         period: Window,
     ) -> Result<Vec<Measured<'s>>, MetricsError> {
         let all: Vec<&Status<'_>> = current.iter().chain(removed).collect();
-        let uptimes = self.uptime(&all, period).await?;
+        let found = self.availability(store, &all, &[period]).await?;
+        if let Some(error) = found.error {
+            return Err(error);
+        }
+        let uptimes = found.uptimes.into_iter().flatten();
         let rows = all.into_iter().zip(uptimes).enumerate().map(|(at, (status, uptime))| {
             Measured { status, is_removed: at >= current.len(), uptime }
         });

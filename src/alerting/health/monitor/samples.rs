@@ -27,6 +27,10 @@ pub enum MetricsError {
     Failed(String),
     #[error("Prometheus' response cannot be read")]
     InvalidResponse(#[from] serde_json::Error),
+    #[error("a Prometheus or long-term storage is not responding; `watchkeep status` says which")]
+    Incomplete,
+    #[error(transparent)]
+    Store(#[from] watchkeep_store::StoreError),
     /// The task that parses the response has panicked.
     #[error(transparent)]
     Task(#[from] tokio::task::JoinError),
@@ -37,6 +41,8 @@ struct Response {
     data: Option<Data>,
     #[serde(default)]
     error: String,
+    #[serde(default)]
+    warnings: Vec<String>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -62,7 +68,11 @@ struct Series {
 
 /// The result of one query.
 #[derive(Debug, Default)]
-pub(super) struct Samples(HashMap<String, Vec<Series>>);
+pub(super) struct Samples {
+    by_instance: HashMap<String, Vec<Series>>,
+    /// The query has succeeded, and no source was missing.
+    pub(super) is_complete: bool,
+}
 
 /// When the expressions are evaluated.
 #[derive(Debug, Clone, Copy)]
@@ -80,7 +90,7 @@ impl Samples {
         timeout: Duration,
     ) -> Result<Self, MetricsError> {
         if parts.is_empty() {
-            return Ok(Self::default());
+            return Ok(Self { is_complete: true, ..Self::default() });
         }
         let request = request(parts, evaluation);
         let response = replica::send(replicas, state, "prometheus", &request);
@@ -92,16 +102,21 @@ impl Samples {
     pub(super) fn parse(body: &[u8]) -> Result<Self, MetricsError> {
         let response: Response = serde_json::from_slice(body)?;
         let data = response.data.ok_or(MetricsError::Failed(response.error))?;
-        let mut samples = Self::default();
+        let mut samples = Self { is_complete: response.warnings.is_empty(), ..Self::default() };
         for RawSeries { metric: mut labels, value, values } in data.result {
             let Some(part) = labels.remove(PART) else { continue };
             let Some(instance) = labels.get("instance").cloned() else { continue };
             let points = value.into_iter().chain(values);
             let points = points.filter_map(|(at, value)| Some((at, value.parse::<f64>().ok()?)));
             let points = points.filter(|(_, value)| value.is_finite()).collect();
-            samples.0.entry(instance).or_default().push(Series { part, labels, points });
+            samples.by_instance.entry(instance).or_default().push(Series { part, labels, points });
         }
         Ok(samples)
+    }
+
+    /// For a query with at most one result.
+    pub(super) fn any_value(&self) -> Option<f64> {
+        Some(self.by_instance.values().flatten().next()?.points.first()?.1)
     }
 
     /// The points of each series of a monitor, with the name of its part.
@@ -110,7 +125,7 @@ impl Samples {
         entry: &Entry,
         labels: &Labels,
     ) -> Vec<(&'s str, &'s [(f64, f64)])> {
-        let series = labels.get("instance").and_then(|instance| self.0.get(instance));
+        let series = labels.get("instance").and_then(|instance| self.by_instance.get(instance));
         let own = series.into_iter().flatten().filter(|it| entry.owns(labels, &it.labels));
         own.map(|it| (it.part.as_str(), &it.points[..])).collect()
     }

@@ -18,7 +18,7 @@ use std::{
 use watchkeep_model::{UnixMs, maintenance::Window};
 use watchkeep_pack::Packs;
 
-const MAX_STEP_MS: u64 = 60_000;
+pub(super) const MAX_STEP_MS: u64 = 60_000;
 /// Each divides a minute, so that an outage begins in the same minute in every period.
 const STEPS_MS: [u64; 4] = [MAX_STEP_MS, 30_000, 10_000, RECENT_STEP_MS];
 /// The last hour has shorter steps, since a step counts in full also where a new monitor had only a part of it.
@@ -59,7 +59,28 @@ pub struct Outage {
     first_step: Window,
 }
 
+impl Outage {
+    pub(super) fn during(Window { start, end }: Window, down_ms: u64) -> Self {
+        let first_step = Window { start, end: end.min(UnixMs(start.0 + MAX_STEP_MS)) };
+        Self { start, end, down_ms, reaches_end: false, first_step }
+    }
+}
+
 impl Uptime {
+    /// Adds the time that follows. An outage that continues stays one.
+    pub(super) fn append(&mut self, later: Self) {
+        *self += &later;
+        let mut outages = later.outages.into_iter().peekable();
+        if let Some(last) = self.outages.last_mut() {
+            last.reaches_end = false;
+            if let Some(next) = outages.next_if(|it| it.start.since(last.end) < MAX_STEP_MS) {
+                (last.end, last.reaches_end) = (next.end, next.reaches_end);
+                last.down_ms += next.down_ms;
+            }
+        }
+        self.outages.extend(outages);
+    }
+
     /// `None` if it was not observed.
     #[must_use]
     pub fn availability(&self) -> Option<f64> {
@@ -79,11 +100,13 @@ impl AddAssign<&Self> for Uptime {
 
 /// The query results for one monitor.
 #[derive(Default)]
-struct Steps {
-    observed_ms: u64,
-    first: Option<UnixMs>,
+pub(super) struct Steps {
+    /// No source was missing from the responses.
+    pub(super) is_complete: bool,
+    pub(super) observed_ms: u64,
+    pub(super) first: Option<UnixMs>,
     /// The downtime in each step that has any.
-    down_ms: BTreeMap<Window, u64>,
+    pub(super) down_ms: BTreeMap<Window, u64>,
 }
 
 impl History<'_> {
@@ -142,7 +165,7 @@ impl History<'_> {
     }
 
     /// The first query is cheap, and finds the few monitors for which the second is needed.
-    async fn steps(
+    pub(super) async fn steps(
         &self,
         monitors: &[&Status<'_>],
         chunk: Window,
@@ -195,7 +218,8 @@ impl History<'_> {
             });
             let times = points(&totals, status, format!("first:{}", metrics(status).0));
             let first = first_observed(chunk, observed_ms, times.map(|(_, it)| instant(it)));
-            Steps { observed_ms, first, down_ms: down.collect() }
+            let is_complete = totals.is_complete && shares.is_complete;
+            Steps { is_complete, observed_ms, first, down_ms: down.collect() }
         };
         Ok(monitors.iter().map(steps).collect())
     }
@@ -227,7 +251,7 @@ fn first_observed(
     (observed_ms > 0).then(|| checks.fold(latest, Ord::min).max(chunk.start))
 }
 
-fn instant(seconds: f64) -> UnixMs {
+pub(super) fn instant(seconds: f64) -> UnixMs {
     UnixMs(millis(Duration::from_secs_f64(seconds.max(0.0))))
 }
 
@@ -302,7 +326,7 @@ fn chunks_with_steps(
 }
 
 /// An outage fills the end of its first step, and the beginning of its last.
-fn outages(down_ms: &BTreeMap<Window, u64>, end_of_period: UnixMs) -> Vec<Outage> {
+pub(super) fn outages(down_ms: &BTreeMap<Window, u64>, end_of_period: UnixMs) -> Vec<Outage> {
     let steps: Vec<(Window, u64)> = down_ms.iter().map(|(step, ms)| (*step, *ms)).collect();
     let outage = |run: &[(Window, u64)]| {
         let ((first, in_first), (last, in_last)) = (run[0], run[run.len() - 1]);
@@ -318,7 +342,7 @@ fn outages(down_ms: &BTreeMap<Window, u64>, end_of_period: UnixMs) -> Vec<Outage
 }
 
 /// The parts of `period` outside of all windows, which lie within it and may overlap.
-fn gaps<'w>(period: Window, windows: impl Iterator<Item = &'w Window>) -> Vec<Window> {
+pub(super) fn gaps<'w>(period: Window, windows: impl Iterator<Item = &'w Window>) -> Vec<Window> {
     let (mut gaps, mut start) = (Vec::new(), period.start);
     for window in windows.collect::<BTreeSet<_>>() {
         gaps.push(Window { start, end: window.start });

@@ -175,7 +175,10 @@ async fn availability(
     let [current, removed] =
         [&observation, &past].map(|it| visible(&deps, &scope, it.statuses(None, now())));
     let history = History { replicas: &replicas, state: &declared, catalog: &observation.catalog };
-    let rows = history.measure(&current, &removed, period).await.map_err(super::metrics_problem)?;
+    let rows = history
+        .measure(&deps.store, &current, &removed, period)
+        .await
+        .map_err(super::metrics_problem)?;
     let mut projects = projects(&rows);
     let current: Vec<_> = current.iter().collect();
     if day {

@@ -9,6 +9,7 @@ use sink::{ReceivedFile, Sink};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_base::disk;
+use watchkeep_health::monitor::record::history_imported;
 use watchkeep_model::{Kind, audit::Verb, spec::RoleName};
 use watchkeep_peer::blob;
 use watchkeep_render::thanos;
@@ -169,7 +170,9 @@ async fn commit_block(
         "bucket.upload".clone_into(&mut meta.thanos.source);
     }
     let note = identity.note(Verb::Change).about(format!("import of block {id}"));
-    deps.write(&identity.actor, "block imported", Vec::new(), vec![(&note).into()]).await?;
+    let mut changes: Vec<_> = history_imported(&deps.unconfined_state()).into_iter().collect();
+    changes.push((&note).into());
+    deps.write(&identity.actor, "block imported", Vec::new(), changes).await?;
     sink.commit(&deps, meta).await.map_err(not_imported)?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -1,0 +1,181 @@
+//! The record of availability: 400 days of outages and observed time, in the replicated store.
+//!
+//! ```text
+//! Prometheus ─► recorder ─► spans ─► page ─► rows ─┬─► History::availability ─► reports, status pages
+//!      └─────────── after the watermark ───────────┘
+//! ```
+
+mod page;
+mod recorder;
+mod rows;
+mod spans;
+#[cfg(test)]
+mod tests;
+
+pub use page::Page;
+pub use recorder::{Recorder, history_imported};
+pub use rows::KEY_BYTES;
+pub use spans::Span;
+
+use super::{
+    Catalog, MetricsError, Status,
+    history::{History, own_windows},
+    samples::Evaluation,
+    uptime::Uptime,
+};
+use rows::{Mark, WATERMARK};
+use spans::overlap;
+use watchkeep_model::{UnixMs, maintenance::Window};
+use watchkeep_store::{Store, StoreError};
+
+const HOUR_MS: u64 = 3_600_000;
+const DAY_MS: u64 = 24 * HOUR_MS;
+pub const KEPT_MS: u64 = 400 * DAY_MS;
+/// How much one query searches for the beginning of the metrics.
+const SEARCH_MS: u64 = 16 * DAY_MS;
+/// Monitors that are read before other tasks get their turn.
+const READ_AT_ONCE: usize = 100;
+
+/// Some monitors over some periods.
+#[derive(Debug)]
+pub struct Availability {
+    /// By monitor, then by period.
+    pub uptimes: Vec<Vec<Uptime>>,
+    /// Why the time outside of the record is missing.
+    pub error: Option<MetricsError>,
+}
+
+/// The record alone, by monitor and then by period. `periods` are in order. Needs neither Prometheus nor a quorum.
+///
+/// # Errors
+/// The store cannot be read.
+pub fn read(
+    store: &Store,
+    catalog: &Catalog,
+    monitors: &[&Status<'_>],
+    periods: &[Window],
+) -> Result<Vec<Vec<Uptime>>, StoreError> {
+    let reader = Reader::new(store, catalog, periods)?;
+    monitors.iter().map(|status| reader.uptimes(status)).collect()
+}
+
+struct Reader<'s> {
+    store: &'s Store,
+    /// Ends at the watermark.
+    recorded: Window,
+    /// The recorded part of each period, with the windows of each maintenance in it.
+    periods: Vec<Option<(Window, Vec<Vec<Window>>)>>,
+}
+
+impl<'s> Reader<'s> {
+    fn new(store: &'s Store, catalog: &Catalog, periods: &[Window]) -> Result<Self, StoreError> {
+        let recorded = kept(Mark::read(store, WATERMARK)?.at.unwrap_or_default());
+        let part = |period: &Window| overlap(*period, recorded).map(|it| (it, catalog.windows(it)));
+        Ok(Self { store, recorded, periods: periods.iter().map(part).collect() })
+    }
+
+    fn uptimes(&self, status: &Status<'_>) -> Result<Vec<Uptime>, StoreError> {
+        let past = match hull(self.periods.iter().flatten().map(|it| it.0)) {
+            Some(all) => rows::spans(self.store, &status.entry.monitor, all, self.recorded.end)?,
+            None => Vec::new(),
+        };
+        let uptimes = self.periods.iter().map(|part| match part {
+            Some((period, windows)) => spans::uptime(&past, *period, own_windows(status, windows)),
+            None => Uptime::default(),
+        });
+        Ok(uptimes.collect())
+    }
+}
+
+const fn kept(end: UnixMs) -> Window {
+    Window { start: UnixMs(end.0.saturating_sub(KEPT_MS)), end }
+}
+
+fn hull(periods: impl Iterator<Item = Window>) -> Option<Window> {
+    periods.reduce(|first, last| Window { start: first.start, end: last.end })
+}
+
+impl History<'_> {
+    /// The record, and Prometheus for the time outside of it. `periods` are in order.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    pub async fn availability(
+        &self,
+        store: &Store,
+        monitors: &[&Status<'_>],
+        periods: &[Window],
+    ) -> Result<Availability, MetricsError> {
+        let reader = Reader::new(store, self.catalog, periods)?;
+        let mut uptimes = Vec::new();
+        for some in monitors.chunks(READ_AT_ONCE) {
+            for status in some {
+                uptimes.push(reader.uptimes(status)?);
+            }
+            tokio::task::yield_now().await;
+        }
+        let added =
+            Box::pin(self.add_unrecorded(&mut uptimes, monitors, periods, reader.recorded)).await;
+        Ok(Availability { uptimes, error: added.err() })
+    }
+
+    async fn add_unrecorded(
+        &self,
+        uptimes: &mut [Vec<Uptime>],
+        monitors: &[&Status<'_>],
+        periods: &[Window],
+        recorded: Window,
+    ) -> Result<(), MetricsError> {
+        // Long-term storage can reach further back than the record.
+        let before = Window { start: UnixMs(0), end: recorded.start };
+        let mut after = Window { start: recorded.end, end: UnixMs(u64::MAX) };
+        // Until the record is begun, each empty day of a status page would cost a query.
+        if let ([first, .., last], UnixMs(0)) = (periods, recorded.end) {
+            after.start = self.metrics_start(Window { start: first.start, end: last.end }).await?.0;
+        }
+        for (at, period) in periods.iter().enumerate() {
+            if let Some(part) = overlap(*period, before) {
+                let found = self.uptime(monitors, part).await?;
+                for (own, earlier) in uptimes.iter_mut().zip(found) {
+                    let later = std::mem::replace(&mut own[at], earlier);
+                    if part != *period {
+                        own[at].append(later);
+                    }
+                }
+            }
+            if let Some(part) = overlap(*period, after) {
+                let found = self.uptime(monitors, part).await?;
+                for (own, later) in uptimes.iter_mut().zip(found) {
+                    own[at].append(later);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// A full hour before which `period` has no metrics, and whether all sources have responded.
+    async fn metrics_start(&self, period: Window) -> Result<(UnixMs, bool), MetricsError> {
+        let first = format!("min_over_time(timestamp(group(up))[{SEARCH_MS}ms:1h])");
+        let parts = vec![(
+            "first".to_owned(),
+            format!(r#"label_replace({first}, "instance", "any", "", "")"#),
+        )];
+        // Only imported history is older than the cluster.
+        let mut start = self.state.meta.formed.min(period.end);
+        let (mut searched, mut is_complete) = (period.start, true);
+        while searched < start {
+            searched = UnixMs(searched.0 + SEARCH_MS);
+            let samples = self.query(&parts, Evaluation::At(searched)).await?;
+            is_complete &= samples.is_complete;
+            if let Some(seconds) = samples.any_value() {
+                start =
+                    start.min(UnixMs(super::uptime::instant(seconds).0.saturating_sub(HOUR_MS)));
+            }
+        }
+        Ok((full_hour(start.max(period.start)), is_complete))
+    }
+}
+
+const fn full_hour(at: UnixMs) -> UnixMs {
+    UnixMs(at.0 - at.0 % HOUR_MS)
+}

@@ -1,0 +1,238 @@
+//! The leader's task that extends the record, hour by hour.
+//!
+//! The rows of a slice of time and the mark behind it are one write, on the condition that the mark has not moved. So a
+//! crash or a second leader can neither skip a slice nor count it twice.
+
+use super::{
+    HOUR_MS, full_hour, kept,
+    page::Page,
+    rows::{self, IMPORTED, Mark, RESCAN, WATERMARK},
+    spans::{self, Span},
+};
+use crate::{
+    monitor::{
+        Catalog, MetricsError, Observation, Signals, Status, history::History, uptime::MAX_STEP_MS,
+    },
+    targets::observe_scrapes,
+};
+use bytes::Bytes;
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use tokio::task::spawn_blocking;
+use watchkeep_base::{clock::now, timings::Timings};
+use watchkeep_model::{
+    UnixMs, cluster::DeclaredState, maintenance::Window, shard::Shard, wall_clock,
+};
+use watchkeep_observe::prometheus::Prometheus as _;
+use watchkeep_render::Placement;
+use watchkeep_replica::Replicas;
+use watchkeep_store::{
+    Store,
+    command::{Change, Command, Space},
+};
+use watchkeep_task::{RoundResult, Task, async_trait};
+
+const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
+/// Samples can arrive this late.
+const SETTLE_MS: u64 = HOUR_MS / 6;
+/// Prometheus and long-term storage find new blocks within this time.
+const IMPORT_SETTLE_MS: u64 = HOUR_MS / 3;
+const MONITORS_PER_QUERY: usize = 1_000;
+
+/// The change that makes the recorder read the past again. `None` while the cluster can have no record.
+#[must_use]
+pub fn history_imported(state: &DeclaredState) -> Option<Change> {
+    has_level(state).then(|| rows::set(IMPORTED, Some(now())))
+}
+
+fn has_level(state: &DeclaredState) -> bool {
+    state.meta.feature_level >= Space::Availability.since_level()
+}
+
+pub struct Recorder {
+    pub store: Store,
+    pub replicas: Replicas,
+}
+
+#[async_trait]
+impl Task for Recorder {
+    type State = ();
+
+    async fn wait(&mut self, _: &mut ()) {
+        tokio::time::sleep(Timings::get().availability_check).await;
+    }
+
+    async fn round(&mut self, _: &mut ()) -> RoundResult {
+        let state = self.store.state();
+        if !has_level(&state) || !self.are_replicas_ready(&state) {
+            return Ok(());
+        }
+        let target = full_hour(UnixMs(now().0.saturating_sub(SETTLE_MS)));
+        let (watermark, imported) =
+            (Mark::read(&self.store, WATERMARK)?, Mark::read(&self.store, IMPORTED)?);
+        if watermark.at.is_none() {
+            // The demo has its history before its monitors.
+            if watchkeep_model::monitor::all(&state).shared().is_empty() {
+                return Ok(());
+            }
+            let start = self.metrics_start(&state, target).await?;
+            self.write(&[watermark], vec![rows::set(WATERMARK, Some(start))]).await?;
+        } else if watermark.at > Some(now()) {
+            // A clock that was ahead has left it there.
+            self.write(&[watermark], vec![rows::set(WATERMARK, Some(target))]).await?;
+        }
+        if imported.at.is_some_and(|at| now().since(at) > IMPORT_SETTLE_MS) {
+            let start = self.metrics_start(&state, target).await?;
+            self.write(
+                &[imported],
+                vec![rows::set(IMPORTED, None), rows::set(RESCAN, Some(start))],
+            )
+            .await?;
+        }
+        Box::pin(self.advance(&state, WATERMARK, target)).await?;
+        Box::pin(self.advance(&state, RESCAN, target)).await
+    }
+}
+
+impl Recorder {
+    /// A replica that is away may be the only one with the data. It has a fault of its own, so the recorder just waits.
+    fn are_replicas_ready(&self, state: &DeclaredState) -> bool {
+        let mut ready = self.replicas.replicas();
+        ready.retain(|it| it.has_caught_up);
+        !ready.is_empty()
+            && Placement::of(state).prometheus.into_iter().all(|((shard, _), node)| {
+                ready.iter().any(|it| it.node == node && it.component == shard.prometheus())
+            })
+    }
+
+    async fn metrics_start(
+        &self,
+        state: &DeclaredState,
+        target: UnixMs,
+    ) -> Result<UnixMs, MetricsError> {
+        let catalog = Catalog::default();
+        let history = History { replicas: &self.replicas, state, catalog: &catalog };
+        let (start, is_complete) = history.metrics_start(kept(target)).await?;
+        if is_complete { Ok(start) } else { Err(MetricsError::Incomplete) }
+    }
+
+    /// Records the time from the mark `name` up to `target`, at most a day at once.
+    async fn advance(
+        &self,
+        state: &Arc<DeclaredState>,
+        name: &'static str,
+        target: UnixMs,
+    ) -> RoundResult {
+        let Some(since) = Mark::read(&self.store, name)?.at.filter(|at| *at < target) else {
+            return Ok(());
+        };
+        let (current, removed) = self.observe(state, since).await?;
+        let statuses = [current.statuses(None, target), removed.statuses(None, target)].concat();
+        let history = History { replicas: &self.replicas, state, catalog: &current.catalog };
+        let midnight = midnights(&state.settings().time_zone)?;
+        loop {
+            let marks = [Mark::read(&self.store, name)?, Mark::read(&self.store, WATERMARK)?];
+            let (Some(start), Some(watermark)) =
+                (marks[0].at.filter(|at| *at < target), marks[1].at)
+            else {
+                return Ok(());
+            };
+            let page = Page::at(start);
+            let end = page.until(target).end.min(midnight(start));
+            let measured = measure(&history, &statuses, Window { start, end }).await?;
+            if !self.are_replicas_ready(state) {
+                return Ok(());
+            }
+            let (store, midnight) = (self.store.clone(), midnight.clone());
+            let changes = spawn_blocking(move || {
+                let mut changes = rows::extend(
+                    &store,
+                    page,
+                    measured,
+                    (watermark, watermark.max(end)),
+                    midnight,
+                )?;
+                // Only when up to date, so that a clock that jumps ahead does not delete the record at once.
+                if target.since(since) <= HOUR_MS {
+                    changes.extend(rows::prune(&store, watermark)?);
+                }
+                changes.push(rows::set(name, (name == WATERMARK || end < target).then_some(end)));
+                Ok::<_, MetricsError>(changes)
+            });
+            let changes = changes.await??;
+            self.write(&marks, changes).await?;
+            if end == target && start > since {
+                tracing::info!(%since, "the record of availability has caught up");
+            }
+        }
+    }
+
+    /// The current monitors, and those removed `since` then. Scrapes and signals say which series are theirs.
+    async fn observe(
+        &self,
+        state: &Arc<DeclaredState>,
+        since: UnixMs,
+    ) -> Result<(Observation, Observation), MetricsError> {
+        let scrapes = observe_scrapes(&self.replicas, state).await;
+        let signals = Signals::current(&self.replicas, state).await;
+        let past_signals = Signals::past(&self.replicas, state).await;
+        if scrapes.n_shards < Shard::count(state)
+            || !signals.0.is_complete
+            || !past_signals.0.is_complete
+        {
+            return Err(MetricsError::Incomplete);
+        }
+        let (store, state) = (self.store.clone(), Arc::clone(state));
+        let both = spawn_blocking(move || {
+            let current = Observation {
+                catalog: Catalog::cached(&state),
+                scrapes: scrapes.into(),
+                signals: signals.into(),
+                past_signals: past_signals.into(),
+            };
+            current.of_removed(&store, &state, since).map(|removed| (current, removed))
+        });
+        Ok(both.await??)
+    }
+
+    async fn write(&self, read: &[Mark], changes: Vec<Change>) -> RoundResult {
+        let unchanged = read.iter().copied().map(Mark::unchanged).collect();
+        let command =
+            Command::new("system", "", unchanged, changes).map_err(|it| it.to_string())?;
+        let written = self.store.write(command, WRITE_TIMEOUT).await?;
+        self.store.wait_applied(written.index, WRITE_TIMEOUT).await;
+        Ok(())
+    }
+}
+
+/// A function that returns the end of the day of a time.
+pub(super) fn midnights(
+    zone: &str,
+) -> Result<impl Fn(UnixMs) -> UnixMs + Clone + Send + Sync + use<>, wall_clock::InvalidZone> {
+    let zone = wall_clock::zone(zone)?;
+    Ok(move |at: UnixMs| {
+        let tomorrow = wall_clock::to_local(&zone, at).0.tomorrow();
+        tomorrow
+            .map_or(UnixMs(u64::MAX), |day| wall_clock::to_instant(&zone, day, Default::default()))
+    })
+}
+
+/// Times in maintenance are recorded too. Readers leave them out, by what is declared then.
+async fn measure(
+    history: &History<'_>,
+    statuses: &[Status<'_>],
+    slice: Window,
+) -> Result<BTreeMap<Bytes, Vec<Span>>, MetricsError> {
+    let mut measured = BTreeMap::new();
+    for some in statuses.chunks(MONITORS_PER_QUERY) {
+        let monitors: Vec<_> = some.iter().collect();
+        let found = history.steps(&monitors, slice, MAX_STEP_MS).await?;
+        for (status, steps) in some.iter().zip(found) {
+            if !steps.is_complete {
+                return Err(MetricsError::Incomplete);
+            }
+            let key = rows::key(Page::at(slice.start), &status.entry.monitor);
+            measured.insert(key, spans::of_steps(steps, slice));
+        }
+    }
+    Ok(measured)
+}
