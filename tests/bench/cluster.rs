@@ -30,6 +30,7 @@ mod regions;
 mod scale;
 mod shards;
 mod sign_in;
+mod status_page;
 mod wire;
 mod writes;
 
@@ -87,10 +88,10 @@ async fn run_stage(stage: &str) -> bool {
 }
 
 /// `growth` takes half an hour, `shards` all of the machine, `regions` needs Go: they run only when named.
-const STAGES: [&str; 24] = [
+const STAGES: [&str; 25] = [
     "start", "nodes", "alerts", "firings", "outage", "demo", "reads", "programs", "graphs",
     "scale", "scale10", "overview", "changes", "keys", "etcd", "agent", "hosts", "outbound",
-    "push", "cmdb", "sign-in", "growth", "shards", "regions",
+    "push", "cmdb", "sign-in", "status", "growth", "shards", "regions",
 ];
 
 async fn run(stage: &str) {
@@ -115,6 +116,7 @@ async fn run(stage: &str) {
         "push" => push::push().await,
         "cmdb" => cmdb::cmdb().await,
         "sign-in" => sign_in::sign_in().await,
+        "status" => status_page::status_page().await,
         "growth" => growth::growth().await,
         "shards" => shards::shards().await,
         "regions" => regions::regions().await,
