@@ -1,7 +1,7 @@
-/** A cluster of one node as a newcomer has it: the real programs, and nothing declared. */
+/** A cluster, by default of one node, as a newcomer has it: the real programs, and nothing declared. */
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { createInterface } from "node:readline";
@@ -22,25 +22,40 @@ export interface Cluster {
   hostAt: (last: number) => string;
 }
 
+interface Site {
+  network: string;
+  dataDir: string;
+  /** Kills a node and its programs. The page is on node 0. */
+  powerOff: (node: number) => Promise<void>;
+}
+
 const { WATCHKEEP_TEST_BIN: program = "", WATCHKEEP_TEST_SITE: builder = "" } = process.env;
 
 /** The page is signed in through the form, and shows the overview. */
-export const test = base.extend<{ site: { network: string; dataDir: string }; cluster: Cluster }>({
-  site: async ({}, use, { parallelIndex }) => {
+export const test = base.extend<{ nodes: number; site: Site; cluster: Cluster }>({
+  nodes: [1, { option: true }],
+  site: async ({ nodes }, use, { parallelIndex }) => {
     const number = 10 + parallelIndex;
     // The node would write its own address over that of the demo.
     const env = { ...process.env, WATCHKEEP_READY_FILE: undefined };
-    const site = spawn(builder, [String(number)], { env, stdio: ["pipe", "pipe", "inherit"] });
+    const site = spawn(builder, [String(number), String(nodes)], { env, stdio: ["pipe", "pipe", "inherit"] });
     const exited = once(site, "exit");
-    const [dataDir] = await Promise.race([once(createInterface(site.stdout), "line"), exited]);
+    const output = createInterface(site.stdout);
+    const [dataDir] = await Promise.race([once(output, "line"), exited]);
     if (typeof dataDir !== "string") throw new Error("the site did not start");
-    await use({ network: `127.0.${number}`, dataDir });
+    const powerOff = async (node: number) => {
+      site.stdin.write(`${node}\n`);
+      await once(output, "line");
+    };
+    await use({ network: `127.0.${number}`, dataDir, powerOff });
     site.stdin.end();
     await exited;
   },
   baseURL: ({ site }, use) => use(`http://${site.network}.1:8420`),
   cluster: async ({ page, playwright, site: { network, dataDir } }, use) => {
-    const password = readFileSync(`${dataDir}/initial-admin-password`, "utf8").trim();
+    // The node that formed the cluster has it.
+    const files = [1, 2, 3].map((n) => `${dataDir}/../../n${n}/data/initial-admin-password`);
+    const password = readFileSync(files.find(existsSync) ?? `${dataDir}/initial-admin-password`, "utf8").trim();
     const [problems, servers]: [string[], Server[]] = [[], []];
     const origin = `http://${network}.1:8420`;
     watch(page, origin, (problem) => problems.push(problem));

@@ -1,5 +1,6 @@
-//! Gives a browser spec an empty cluster from the builder of the system tests. The argument is the number of its
-//! network. It prints the node's data directory, and ends the cluster when its standard input is closed.
+//! Gives a browser spec an empty cluster from the builder of the system tests. The arguments are the number of its
+//! network, and how many nodes it has. It prints the first node's data directory, powers off each node whose index it
+//! reads, and ends the cluster when its standard input is closed.
 #![allow(
     unreachable_pub,
     dead_code,
@@ -19,8 +20,12 @@ use std::{env, io};
 #[tokio::main(worker_threads = 1)]
 async fn main() {
     let network = env::args().nth(1).unwrap().parse().unwrap();
-    let site =
-        Site::builder().programs(ALL_PROGRAMS).network(network).intervals(2, 2).start().await;
+    let n_nodes = env::args().nth(2).unwrap().parse().unwrap();
+    let builder = Site::builder().nodes(n_nodes).programs(ALL_PROGRAMS);
+    let site = builder.network(network).intervals(2, 2).start().await;
     println!("{}", site.nodes[0].config.data().display());
-    io::copy(&mut io::stdin(), &mut io::sink()).unwrap();
+    for line in io::stdin().lines() {
+        site.power_off(line.unwrap().parse().unwrap());
+        println!("off");
+    }
 }

@@ -1,0 +1,23 @@
+/** Opens the status pages from the list of monitors. */
+import { Button } from "@mantine/core";
+import { lazy, Suspense, useState } from "react";
+import { useTranslation } from "react-i18next";
+import { texts } from "../../app/i18n";
+import { useMayChange } from "../../app/session";
+
+const PagesDialog = lazy(async () => (await Promise.all([import("./PagesDialog"), texts("publish")]))[0]);
+
+/** `selected` are ids of monitors. */
+export function StatusPagesButton({ selected }: { selected: string[] }) {
+  const { t } = useTranslation();
+  const [isOpen, setOpen] = useState(false);
+  if (!useMayChange("status-page")) return null;
+  return (
+    <>
+      <Button variant="default" onClick={() => setOpen(true)}>
+        {t("monitors.status_page")}
+      </Button>
+      <Suspense>{isOpen ? <PagesDialog selected={selected} close={() => setOpen(false)} /> : null}</Suspense>
+    </>
+  );
+}
