@@ -57,9 +57,9 @@ export function PageRow({ page, item, edit }: PageRowProps) {
         {addresses.map(({ name, path }) => (
           <Group key={path} justify="space-between" wrap="nowrap">
             <Text size="sm" style={{ overflowWrap: "anywhere" }}>
-              <b>{name}</b> {url + path}
+              <b>{name}</b> {item.url + path}
             </Text>
-            <CopyButton value={url + path} label={t("publish.copy", { name })} />
+            <CopyButton value={item.url + path} label={t("publish.copy", { name })} />
           </Group>
         ))}
       </Fold>
