@@ -59,6 +59,13 @@ async fn a_stopped_website_and_a_stopped_redis_are_down_everywhere() {
     let website = wait_for(&site, &url, "up").await;
     assert!((0.75..1.0).contains(&website["availability"].as_f64().unwrap()), "{website}");
 
+    let mut firsts = Vec::new();
+    for sort in ["uptime", "-uptime"] {
+        let page = site.get(&format!("/api/v1/monitors?sort={sort}&limit=1")).await.unwrap();
+        firsts.push(page["items"][0]["availability"].as_f64().unwrap());
+    }
+    assert!(firsts[0] < firsts[1], "{firsts:?}");
+
     drop(stop_website);
     redis.kill().await.unwrap();
     for (name, reason) in [
@@ -87,6 +94,7 @@ async fn a_stopped_website_and_a_stopped_redis_are_down_everywhere() {
     assert_eq!(site.get("/api/v1/observed/targets").await.unwrap()["items"][0]["state"], "down");
     maintenance_is_counted_apart(&site, &url).await;
     the_message_has_the_exporters_words(&site).await;
+    a_pause_ends_the_alert_until_it_is_resumed(&site).await;
 }
 
 /// Starts the website. Returns its URL, the times of its requests, and a handle that stops it when dropped.
@@ -155,6 +163,33 @@ async fn the_message_has_the_exporters_words(site: &Site) {
         if alerts.iter().any(has_words) { Ok(()) } else { Err(format!("{alerts:?}")) }
     })
     .await;
+}
+
+async fn a_pause_ends_the_alert_until_it_is_resumed(site: &Site) {
+    let last_message_has = |field: &'static str, value: &'static str| {
+        eventually(value, TIMEOUT, move || async move {
+            let alerts = site.notified_alerts();
+            let last = alerts.iter().rfind(|it| it["labels"]["exporter"] == "cache");
+            if last.is_some_and(|it| it[field] == value) {
+                Ok(())
+            } else {
+                Err(format!("{alerts:?}"))
+            }
+        })
+    };
+    site.cli(&["monitor", "pause", "cache"]).unwrap();
+    last_message_has("endReason", "paused").await;
+    site.get_until("/api/v1/monitors/exporter:cache:", |it| {
+        it["state"] == "paused" && it["last_scrape"].is_null()
+    })
+    .await;
+    site.get_until("/api/v1/overview?project=till", |it| {
+        it["items"][0]["targets"] == json!({"up": 0, "down": 0, "unknown": 0, "paused": 1})
+    })
+    .await;
+    site.cli(&["monitor", "resume", "exporter:cache:"]).unwrap();
+    wait_for(site, "cache", "down").await;
+    last_message_has("status", "firing").await;
 }
 
 async fn maintenance_is_counted_apart(site: &Site, url: &str) {

@@ -248,7 +248,7 @@ mod tests {
     #[test]
     fn only_a_recovery_is_called_resolved() {
         use watchkeep_model::firing::EndReason::{
-            Changed, Gone, Recovered, Removed, Replaced, Unmatched,
+            Changed, Gone, Paused, Recovered, Removed, Replaced, Unmatched,
         };
         let ended = |reason| {
             let mut alert = alert("DiskFull", "critical");
@@ -262,6 +262,7 @@ mod tests {
             (Changed, "CHANGED"),
             (Gone, "GONE"),
             (Unmatched, "UNMATCHED"),
+            (Paused, "PAUSED"),
         ] {
             assert_eq!(line(vec![ended(reason)]), format!("{word} DiskFull on db-1"));
             assert!(words::explanation(Language::Zh, &ended(reason)).is_some());

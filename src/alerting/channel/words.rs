@@ -51,6 +51,7 @@ pub(super) fn status(language: Language, alert: &AlertView) -> &'static str {
         (Status::Resolved, Some(EndReason::Replaced)) => ("REPLACED", "已被替代"),
         (Status::Resolved, Some(EndReason::Changed)) => ("CHANGED", "规则已改"),
         (Status::Resolved, Some(EndReason::Removed)) => ("REMOVED", "已移除"),
+        (Status::Resolved, Some(EndReason::Paused)) => ("PAUSED", "已暂停"),
         (Status::Resolved, Some(EndReason::Gone)) => ("GONE", "不再上报"),
         (Status::Resolved, Some(EndReason::Unmatched)) => ("UNMATCHED", "不再适用"),
         (Status::Resolved, Some(EndReason::Recovered) | None) => ("RESOLVED", "已恢复"),
@@ -68,6 +69,9 @@ pub(super) fn explanation(language: Language, alert: &AlertView) -> Option<&'sta
             ("its rule, threshold or monitor was changed", "规则、阈值或监控项已修改")
         }
         Some(EndReason::Removed) => ("its monitor or rule was removed", "监控项或规则已删除"),
+        Some(EndReason::Paused) => {
+            ("its monitor was paused, and may still be failing", "监控项已暂停，故障可能仍在")
+        }
         Some(EndReason::Gone) => {
             ("no longer reported, and may still be failing", "指标不再上报，故障可能仍在")
         }

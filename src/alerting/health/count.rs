@@ -98,6 +98,7 @@ impl TargetCounts {
             }
             State::Down => self.down += 1,
             State::Maintenance => self.maintenance += 1,
+            State::Paused => self.paused += 1,
             State::Unknown => self.unknown += 1,
         }
     }

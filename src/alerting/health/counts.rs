@@ -7,6 +7,8 @@ pub struct TargetCounts {
     /// The part of `up` that has an alert.
     pub degraded: usize,
     pub maintenance: usize,
+    /// Not a part of the total.
+    pub paused: usize,
     pub down: usize,
     /// Not scraped yet, or no Prometheus responds.
     pub unknown: usize,

@@ -10,7 +10,7 @@ use std::{
 };
 use watchkeep_model::{
     UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, firing::EndReason,
-    maintenance::OpenWindows,
+    maintenance::OpenWindows, monitor::PausedAlerts,
 };
 use watchkeep_notify::record::{
     episode::latest_episode,
@@ -43,9 +43,10 @@ pub fn correct(
         held.iter().copied().filter(|it| !table.contains_key(it)).collect();
     let since = UnixMs(now.0.saturating_sub(MAX_STALE_MS));
     let ends = last_ends(|space, start, limit| store.rows(space, start, limit), &untracked, since)?;
+    let paused = PausedAlerts::of(state);
     alerts.retain(|alert| {
         let end = id(alert).and_then(|id| ends.get(&id));
-        end.is_none_or(|end| is_new(&alert.starts_at, end))
+        !paused.contains(&alert.labels) && end.is_none_or(|end| is_new(&alert.starts_at, end))
     });
 
     for alert in alerts.iter_mut() {

@@ -270,6 +270,7 @@ fn ending(evidence: &Evidence<'_>, was_firing: bool) -> Option<Step> {
         EndReason::Gone => "ended_gone",
         EndReason::Unmatched => "ended_unmatched",
         EndReason::Removed => "ended_removed",
+        EndReason::Paused => "ended_paused",
         EndReason::Changed => "ended_changed",
         EndReason::Replaced => "ended_replaced",
     };

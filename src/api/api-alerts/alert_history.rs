@@ -58,7 +58,7 @@ pub(crate) struct AlertChange {
     /// For `resolved`: its first failed check, RFC 3339, if that was before `started`.
     #[serde(skip_serializing_if = "Option::is_none")]
     failing_since: Option<String>,
-    /// For `resolved`, if known: `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`.
+    /// For `resolved`, if known: `recovered`, `replaced`, `removed`, `changed`, `paused`, `gone` or `unmatched`.
     #[serde(skip_serializing_if = "Option::is_none")]
     end_reason: Option<&'static str>,
     /// For `resolved`: the last person who acknowledged it or was assigned to it.

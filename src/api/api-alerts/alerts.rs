@@ -104,7 +104,7 @@ pub struct Alert {
     /// Prometheus no longer has it, and its end is being confirmed.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub ending: bool,
-    /// Of `resolved`, where it is known: `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`.
+    /// Of `resolved`, where it is known: `recovered`, `replaced`, `removed`, `changed`, `paused`, `gone` or `unmatched`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub end_reason: Option<String>,
     /// The maintenance that silences it, if one does.

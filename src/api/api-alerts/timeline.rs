@@ -28,7 +28,7 @@ pub struct TimelineEntry {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempt: Option<u32>,
     /// Of `delivered`: `delivered`, `accepted` (queued by the service) or `merged` (into another message). Of `resolved`:
-    /// `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`.
+    /// `recovered`, `replaced`, `removed`, `changed`, `paused`, `gone` or `unmatched`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub end: Option<String>,
     /// Details: the response to an attempt, the reason of a failure, the value with which it was pending or fired, or a

@@ -64,7 +64,7 @@ pub(crate) struct WhyAnswer {
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct WhyStep {
     /// `rule`, `rule_dependency`, `rule_disabled`, `rule_missing`, `rule_unnamed`; `fired`, `pending`, `over`, `quiet`,
-    /// `forgotten`; `ended_recovered`, `ended_gone`, `ended_unmatched`, `ended_removed`, `ended_changed`, `ended_replaced`,
+    /// `forgotten`; `ended_recovered`, `ended_gone`, `ended_unmatched`, `ended_removed`, `ended_paused`, `ended_changed`, `ended_replaced`,
     /// `open_no_data`, `open_ending`;
     /// `silenced`, `maintenance`, `inhibited`, `parent_down`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
     /// `delivered`, `merged`, `attempt_failed`, `failed`, `limited`, `quiet_hours`, `waiting`; `grouping`, `too_short`,

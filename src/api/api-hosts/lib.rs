@@ -11,6 +11,7 @@ mod http_sd;
 mod install;
 mod install_windows;
 mod jobs;
+mod monitor_changes;
 mod pack_add;
 mod pack_alerts;
 mod pack_edit;
@@ -39,6 +40,7 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         install::routes,
         install_windows::routes,
         jobs::routes,
+        monitor_changes::routes,
         pack_alerts::routes,
         pack_edit::routes,
         pack_list::routes,

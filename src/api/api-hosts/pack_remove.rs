@@ -18,6 +18,7 @@ use watchkeep_model::{
     Kind, Resource, cluster::DeclaredState, reference::references, resource::Key,
 };
 use watchkeep_pack::{MONITOR_KINDS, PACK, Pack, Packs, SERVICE};
+use watchkeep_store::command::Change;
 use watchkeep_web::{
     change::{self, Author},
     context::INDEX,
@@ -69,19 +70,11 @@ async fn stop_monitoring(
     };
     let state = deps.unconfined_state();
     let mut removed: BTreeSet<Key> = own.iter().cloned().collect();
-    let of_pack = services(&state).remove(pack.name.as_str()).unwrap_or_default();
-    let is_last = !has_other_monitors(&state, &offered.packs, pack, &removed);
-    if of_pack.len() == 1 && (is_last || pack.is_single()) {
-        let left = unused(&state, pack, &removed);
-        removed.extend(
-            left.into_iter().filter(|key| may_touch(&state, key, &author.identity).is_ok()),
-        );
-    }
-    let removes_rules = removed.iter().any(|key| key.kind == Kind::RuleGroup);
+    let record = add_shared(&state, (&offered.packs, pack), &author.identity, &mut removed);
     let deletes = removed.into_iter().map(|key| Delete { key, expect: Expect::Any }).collect();
     let why = format!("no longer monitors {service}");
     let mut request = Request { deletes, ..author.request(&why) };
-    request.rows.extend((is_last && removes_rules).then(|| Record::remove(pack)));
+    request.rows.extend(record);
     if dry_run {
         let outcome = change::dry_run(&deps, &author, request).await?;
         let applied = apply::applied(&deps, true, None, outcome).await?;
@@ -94,6 +87,24 @@ async fn stop_monitoring(
         }
         None => StatusCode::NO_CONTENT.into_response(),
     })
+}
+
+/// Adds the pack's shared objects if its last services are `removed`. Returns the row to write with that.
+pub(super) fn add_shared(
+    state: &DeclaredState,
+    (packs, pack): (&Packs, &Pack),
+    identity: &Identity,
+    removed: &mut BTreeSet<Key>,
+) -> Option<Change> {
+    let of_pack = services(state).remove(pack.name.as_str()).unwrap_or_default();
+    let ends_all = of_pack.values().all(|keys| keys.iter().any(|key| removed.contains(key)));
+    let is_last = !has_other_monitors(state, packs, pack, removed);
+    if ends_all && (is_last || pack.is_single()) {
+        let left = unused(state, pack, removed);
+        removed.extend(left.into_iter().filter(|key| may_touch(state, key, identity).is_ok()));
+    }
+    let removes_rules = removed.iter().any(|key| key.kind == Kind::RuleGroup);
+    (is_last && removes_rules).then(|| Record::remove(pack))
 }
 
 /// Whether the pack has monitors other than `removed`, however they were declared.

@@ -138,6 +138,12 @@ fn item(state: &DeclaredState, status: &Status<'_>) -> Option<ObservedTarget> {
     let object = state.get(Kind::Target, monitor.source.name.as_str())?;
     let error = scrape.and_then(|scrape| scrape.error.clone());
     let is_down = error.is_some() || status.reason.state() == MonitorState::Down;
+    let health = match status.reason.state() {
+        // This list has only Prometheus' three states.
+        MonitorState::Paused => MonitorState::Unknown,
+        _ if is_down => MonitorState::Down,
+        other => other,
+    };
     Some(ObservedTarget {
         name: object.name.to_string(),
         address: monitor.address.clone(),
@@ -145,7 +151,7 @@ fn item(state: &DeclaredState, status: &Status<'_>) -> Option<ObservedTarget> {
         project: monitor.project().to_owned(),
         source: object.labels.get(SOURCE_LABEL).cloned(),
         monitor: monitor.id.clone(),
-        state: if is_down { MonitorState::Down } else { status.reason.state() }.as_str().to_owned(),
+        state: health.as_str().to_owned(),
         labels: status.labels().clone(),
         last_scrape: scrape.and_then(|scrape| scrape.last_scrape.clone()),
         scrape_ms: scrape.and_then(|scrape| scrape.scrape_ms),

@@ -6,6 +6,7 @@ mod edit;
 mod endpoint;
 mod found;
 mod list;
+mod pause;
 
 use super::{
     Common, account, apply,
@@ -89,20 +90,33 @@ enum MonitorCommand {
     List(list::ListArgs),
     /// Monitor all services that were found on a host
     Found(found::FoundArgs),
+    /// Stop the checks and alerts of monitors until they are resumed
+    Pause(pause::PauseArgs),
+    /// Check paused monitors again
+    Resume(pause::PauseArgs),
 }
 
 pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
-    if let Some(MonitorCommand::List(args)) = &args.command {
-        return list::run(common, args);
-    }
     let client = Client::new(common)?;
-    let language = manual::locale().as_str();
-    let get = |request: reqwest::RequestBuilder| request.header("accept-language", language);
-    let packs: Value =
-        client::run(async { Ok(client.send(Method::GET, PACKS, get).await?.json().await?) })?;
-    if let Some(MonitorCommand::Found(args)) = &args.command {
-        return found::run(common, args, &client, &packs);
+    match &args.command {
+        Some(MonitorCommand::List(args)) => list::run(common, args, &client),
+        Some(MonitorCommand::Found(args)) => found::run(common, args, &client, &packs(&client)?),
+        Some(MonitorCommand::Pause(args)) => pause::run(common, args, &client, "pause"),
+        Some(MonitorCommand::Resume(args)) => pause::run(common, args, &client, "resume"),
+        None => run_pack(common, args, &client),
     }
+}
+
+fn localized(request: reqwest::RequestBuilder) -> reqwest::RequestBuilder {
+    request.header("accept-language", manual::locale().as_str())
+}
+
+fn packs(client: &Client) -> Result<Value, Stop> {
+    client::run(async { Ok(client.send(Method::GET, PACKS, localized).await?.json().await?) })
+}
+
+fn run_pack(common: &Common, args: &MonitorArgs, client: &Client) -> Outcome {
+    let packs = packs(client)?;
     let Some(name) = &args.pack else {
         match common.output {
             Format::Table => output::line(&list(&packs))?,
@@ -114,14 +128,14 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     let services = format!("{PACKS}/{}/services", encode_segment(name));
     if let Some(service) = &args.remove {
         if name == "endpoint"
-            && let Some(target) = endpoint::find(&client, service)?
+            && let Some(target) = endpoint::find(client, service)?
         {
-            return endpoint::remove(common, args, &client, &target);
+            return endpoint::remove(common, args, client, &target);
         }
         return remove_service(
             common,
             args,
-            &client,
+            client,
             &format!("{services}/{}", encode_segment(service_id(pack, service)?)),
         );
     }
@@ -129,7 +143,7 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
         return add_alerts(
             common,
             args,
-            &client,
+            client,
             &format!("{PACKS}/{}/alerts", encode_segment(name)),
         );
     }
@@ -141,16 +155,27 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     if let Some(service) = &args.edit {
         let path = format!("{services}/{}", encode_segment(service_id(pack, service)?));
         return match is_bare {
-            true => edit::show(common, &client, &path),
-            false => edit::change(common, args, &client, pack, &path),
+            true => edit::show(common, client, &path),
+            false => edit::change(common, args, client, pack, &path),
         };
     }
     if name == "endpoint" && !args.addresses.is_empty() {
-        return endpoint::add(common, args, &client);
+        return endpoint::add(common, args, client);
     }
     if name == "windows" && is_bare {
-        return windows_line(common, &client);
+        return windows_line(common, client);
     }
+    add_service(common, args, client, pack, &services)
+}
+
+fn add_service(
+    common: &Common,
+    args: &MonitorArgs,
+    client: &Client,
+    pack: &Value,
+    services: &str,
+) -> Outcome {
+    let name = pack["name"].as_str().unwrap_or_default();
     if pack["needs_name"] == true && args.name.is_none() {
         return Err(Stop::Usage(format!("give the {name} a name with --name")));
     }
@@ -169,12 +194,12 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
         // Scripts rely on a name that is a valid id being the id.
         body[if name.parse::<Name>().is_ok() { "name" } else { "title" }] = json!(name);
     }
-    central::try_login(args, &client, pack, (Method::POST, &services), &body)?;
+    central::try_login(args, client, pack, (Method::POST, services), &body)?;
     let fill = |request: reqwest::RequestBuilder| {
-        get(request).query(&[("dry_run", args.dry_run)]).json(&body)
+        localized(request).query(&[("dry_run", args.dry_run)]).json(&body)
     };
     let response: Value =
-        client::run(async { Ok(client.send(Method::POST, &services, fill).await?.json().await?) })?;
+        client::run(async { Ok(client.send(Method::POST, services, fill).await?.json().await?) })?;
     apply::print(common, &response, args.dry_run)?;
     warn_of_missing_program(pack);
     if args.dry_run {

@@ -14,6 +14,8 @@ pub enum EndReason {
     Changed,
     /// Its monitor or rule was removed. Level 5.
     Removed,
+    /// Its monitor was paused. Level 7.
+    Paused,
     /// A series that its rule read is no longer reported. Level 7.
     Gone,
     /// Its rule no longer applies: the value is not a number, or only a side condition has ended. Level 7.
@@ -30,6 +32,7 @@ impl EndReason {
             Self::Replaced => "replaced",
             Self::Changed => "changed",
             Self::Removed => "removed",
+            Self::Paused => "paused",
             Self::Gone => "gone",
             Self::Unmatched => "unmatched",
             Self::Recovered => "recovered",

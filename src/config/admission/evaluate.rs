@@ -147,6 +147,7 @@ impl Admission {
                     // The candidate inherits this cache; its own is dropped with it.
                     crate::rules::lint::recorded(&state);
                 }
+                crate::pauses::follow(&state, &mut request);
                 recipients::follow(&state, &mut request);
                 let plan = plan(&state, &request);
                 let mut warnings = rule_checks::warnings(&plan, &*facts);

@@ -17,7 +17,7 @@ use watchkeep_model::{
     host::{self, Choice},
     job,
     label::Labels,
-    monitor,
+    monitor::{self, Paused},
     shard::Shard,
     spec::{Exporter, HOST_EXPORTER, Host, RemoteTargets},
 };
@@ -40,15 +40,15 @@ pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, Ren
     let of_hosts =
         context.state.cached_if(&HostFiles::SOURCES, is_valid, |_| HostFiles::of(context))?;
     files.extend(of_hosts.files.clone());
-    files.extend([write(OWN_JOB, &own(context))?]);
+    files.extend([write(context, OWN_JOB, own(context))?]);
     let central = central(context, &mut Projects::of(context.state))?;
     if !central.is_empty() {
-        files.extend([write(CENTRAL_JOB, &central)?]);
+        files.extend([write(context, CENTRAL_JOB, central)?]);
     }
     for pool in [job::POOL, job::SENDER_POOL] {
         let jobs = jobs(context, pool);
         if !jobs.is_empty() {
-            files.extend([write(pool, &jobs)?]);
+            files.extend([write(context, pool, jobs)?]);
         }
     }
     Ok(files)
@@ -61,8 +61,14 @@ struct HostFiles {
 }
 
 impl HostFiles {
-    const SOURCES: [Kind; 5] =
-        [Kind::Host, Kind::Exporter, Kind::Project, Kind::PackDefinition, Kind::Settings];
+    const SOURCES: [Kind; 6] = [
+        Kind::Host,
+        Kind::Exporter,
+        Kind::Project,
+        Kind::PackDefinition,
+        Kind::Settings,
+        Kind::Pause,
+    ];
 
     fn of(context: &Context<'_>) -> Result<Self, RenderError> {
         let decodes_twice = blackbox_exporter::decodes_twice(context);
@@ -73,9 +79,9 @@ impl HostFiles {
         on_hosts.extend(exporters(context, &mut Projects::of(context.state))?);
         let (owned, shared): (Vec<_>, Vec<_>) =
             on_hosts.into_iter().partition(|entry| entry.labels.contains_key("project"));
-        let mut files = vec![write(HOSTS_JOB, &shared)?];
+        let mut files = vec![write(context, HOSTS_JOB, shared)?];
         if !owned.is_empty() {
-            files.push(write(EXPORTERS_JOB, &owned)?);
+            files.push(write(context, EXPORTERS_JOB, owned)?);
         }
         Ok(Self { decodes_twice, files })
     }
@@ -281,8 +287,15 @@ fn entry(member: &Member, name: &str, (component, shard): (&str, Shard)) -> Entr
     Entry { targets: vec![socket(member.address, member.ports.scrape)], labels }
 }
 
-fn write(job: &str, entries: &[Entry]) -> Result<(String, File), RenderError> {
-    Ok(list(job, &lines(job, entries)?))
+/// Leaves out what is paused. The file stays, even if empty: Prometheus would not end the series of a removed pool.
+fn write(
+    context: &Context<'_>,
+    job: &str,
+    mut entries: Vec<Entry>,
+) -> Result<(String, File), RenderError> {
+    let paused = Paused::of(context.state);
+    entries.retain(|entry| !paused.owns(&entry.labels));
+    Ok(list(job, &lines(job, &entries)?))
 }
 
 /// One entry a line, so that a difference of two versions reads well. Each begins with its separator.

@@ -213,3 +213,43 @@ fn a_moved_exporter_keeps_its_series_and_its_monitor() {
         assert_eq!(identity(json!({"hosts": ["db-1"], "moved_from": ""}), &asks), on_nodes);
     }
 }
+
+#[test]
+fn a_pause_takes_its_monitor_out_of_the_lists_until_it_is_deleted() {
+    let mut state = fixture::cluster(1);
+    let asks = json!({"path": "/snmp", "targets": ["10.0.2.1", "10.0.2.2"]});
+    for (kind, name, spec) in [
+        (Kind::Project, "shop", json!({})),
+        (Kind::ScrapeJob, "app", json!({})),
+        (Kind::Target, "app", json!({"job": "app", "project": "shop", "targets": ["a:1", "b:1"]})),
+        (Kind::Host, "db", json!({"agent": "0".repeat(32), "address": "10.0.1.1"})),
+        (
+            Kind::Exporter,
+            "redis",
+            json!({"program": "redis_exporter", "hosts": ["db"], "central": true}),
+        ),
+        (
+            Kind::Exporter,
+            "snmp",
+            json!({"program": "snmp_exporter", "hosts": ["db"], "asks": asks}),
+        ),
+        (Kind::Job, "backup", json!({"project": "shop", "schedule": "1d"})),
+    ] {
+        fixture::put(&mut state, kind, name, spec);
+    }
+    let count = |state: &watchkeep_model::cluster::DeclaredState| -> usize {
+        let rendered = render(state, NodeId(1), &fixture::facts()).unwrap();
+        let files = rendered.components["prometheus"].live_files.values();
+        let entries = files.flat_map(|it| serde_json::from_slice::<Vec<Value>>(&it.bytes).unwrap());
+        entries.map(|it| it["targets"].as_array().unwrap().len()).sum()
+    };
+    let (all, monitors) = (count(&state), watchkeep_model::monitor::all(&state));
+    assert_eq!(monitors.shared().len(), 8);
+    for monitor in monitors.iter() {
+        fixture::put(&mut state, Kind::Pause, "one", json!({"monitor": monitor.id}));
+        // The host takes its Redis along.
+        assert_eq!(all - count(&state), 1 + usize::from(monitor.is_machine()), "{}", monitor.id);
+    }
+    state.resources.remove(&Kind::Pause);
+    assert_eq!(count(&state), all);
+}

@@ -9,7 +9,7 @@ use watchkeep_model::{
     dependency::Graph,
     label::Labels,
     maintenance::{Schedule, Window},
-    monitor::{self, IDENTITY, Monitor},
+    monitor::{self, IDENTITY, Monitor, Paused},
     spec::{HttpCheck, Maintenance},
 };
 use watchkeep_pack::{Pack, Packs};
@@ -44,6 +44,7 @@ pub struct Catalog {
     /// In `entries`, by id.
     positions: HashMap<String, usize>,
     schedules: Vec<NamedSchedule>,
+    paused: Arc<Paused>,
     pub(super) packs: Arc<Packs>,
 }
 
@@ -59,6 +60,7 @@ impl Catalog {
             Kind::Project,
             Kind::Maintenance,
             Kind::Dependency,
+            Kind::Pause,
             Kind::PackDefinition,
         ];
         state.cached(&kinds, |_| Self::of(state))
@@ -101,13 +103,19 @@ impl Catalog {
             }
         };
         let entries = monitors.shared().iter().cloned().map(entry).collect();
-        Self { schedules, packs, ..Self::default() }.with_entries(entries)
+        Self { schedules, paused: Paused::of(state), packs, ..Self::default() }
+            .with_entries(entries)
     }
 
     /// The same maintenances and packs for other monitors.
     pub(super) fn with_entries(self, entries: Vec<Entry>) -> Self {
         let positions = entries.iter().map(|it| it.monitor.id.clone()).zip(0..).collect();
         Self { entries, positions, ..self }
+    }
+
+    #[must_use]
+    pub fn is_paused(&self, id: &str) -> bool {
+        self.paused.contains(id)
     }
 
     /// The entry of the monitor with this id.

@@ -107,6 +107,18 @@ impl Observation {
             let is_probed =
                 any_signal.is_some_and(|it| it.pack.is_none()) || entry.is_probed_by_exporter();
             let up_metric = of_pack.or_else(|| is_probed.then_some(PROBE_SUCCESS));
+            if self.catalog.is_paused(&entry.monitor.id) {
+                let (alerts, reason) = (Vec::new(), Reason::Paused);
+                return Status {
+                    entry,
+                    pack,
+                    up_metric,
+                    scrape,
+                    alerts,
+                    reason,
+                    maintenance: None,
+                };
+            }
             // A program that has not come back after a reboot has no signal, but its alert fires.
             let has_down_alert =
                 |pack: &Pack| own.iter().any(|it| it.name == pack.monitor.alert && degrades(it));

@@ -62,6 +62,9 @@ impl Status<'_> {
     fn general_text(&self, language: Language) -> String {
         let host = self.entry.monitor.label("host");
         let texts = match self.reason {
+            Reason::Paused => {
+                ("No checks or alerts until it is resumed", "恢复之前不检查，也不告警")
+            }
             Reason::NoPrometheus => ("No Prometheus is responding", "没有可用的 Prometheus"),
             Reason::NotChecked => ("Not checked yet", "尚未检查"),
             Reason::ProberUnreachable

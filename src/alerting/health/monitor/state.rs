@@ -11,6 +11,8 @@ pub enum State {
     Degraded,
     Unknown,
     Maintenance,
+    /// It is not checked, so it is neither up nor down.
+    Paused,
     Up,
 }
 
@@ -23,6 +25,7 @@ impl State {
             Self::Degraded => "degraded",
             Self::Unknown => "unknown",
             Self::Maintenance => "maintenance",
+            Self::Paused => "paused",
             Self::Up => "up",
         }
     }
@@ -49,6 +52,7 @@ pub enum ProbeFailure {
 /// Why a monitor is in its state.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Reason<'o> {
+    Paused,
     NoPrometheus,
     NotChecked,
     ProberUnreachable,
@@ -68,6 +72,7 @@ impl Reason<'_> {
     #[must_use]
     pub const fn state(&self) -> State {
         match self {
+            Self::Paused => State::Paused,
             Self::NoPrometheus
             | Self::NotChecked
             | Self::ProberUnreachable

@@ -61,6 +61,7 @@ impl Step {
             "ended_recovered" => "it recovered".to_owned(),
             "ended_gone" => "it ended because its series is no longer reported, and may still be failing".to_owned(),
             "ended_unmatched" => "it ended because its rule no longer applies, and may still be failing".to_owned(),
+            "ended_paused" => "it ended because its monitor was paused".to_owned(),
             "ended_removed" => "it ended because its monitor or rule was removed".to_owned(),
             "ended_changed" => "it ended because its monitor, rule or threshold was changed".to_owned(),
             "ended_replaced" => "it was replaced by an alert with another severity or other labels".to_owned(),

@@ -23,7 +23,7 @@ use watchkeep_channel::{
     alert::{Alert, Fingerprint, Status},
     message::{Item, NotificationKind},
 };
-use watchkeep_model::{UnixMs, cluster::DeclaredState, firing::EndReason};
+use watchkeep_model::{UnixMs, cluster::DeclaredState, firing::EndReason, monitor::PausedAlerts};
 
 /// The source of truth for whether the cluster's own alerts fire.
 #[derive(Debug, Clone, Copy)]
@@ -212,6 +212,9 @@ impl<'a> Planner<'a, '_> {
             return;
         };
         let was_sent = submission.was_sent(Status::Firing);
+        if !was_sent && PausedAlerts::of(self.input.state).contains(&alert.labels) {
+            return;
+        }
         // Its route may have gone in the same change. If it goes on firing, Alertmanager reports it again.
         if open.is_some() && !was_sent && table.is_just_removed(alert, self.input.state, now) {
             return;

@@ -53,6 +53,7 @@ impl ScrapeResults {
                     let last = last.filter(|last| now.since(last.observed) < KEEP_MS)?;
                     return Some((key, last.clone()));
                 }
+                State::Paused => return None,
                 State::Down => {
                     let error = status.scrape.and_then(|scrape| scrape.error.clone());
                     Some(error.unwrap_or_else(|| status.reason_text(Language::En)))

@@ -62,7 +62,8 @@ async fn check_monitor(
             false => observe(&state, &deps).await?,
         };
         let status = find(&deps, observation.statuses(Some(&[]), now()), &id)?;
-        if fresh || observation.scrapes.as_of.is_none() || Instant::now() >= deadline {
+        let is_paused = status.state() == MonitorState::Paused;
+        if fresh || is_paused || observation.scrapes.as_of.is_none() || Instant::now() >= deadline {
             return Ok(Json(MonitorCheckResult {
                 up: status.reason.state() == MonitorState::Up,
                 reason: status.reason_text(language::of_response(&headers)),

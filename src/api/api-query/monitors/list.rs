@@ -3,6 +3,7 @@
 use super::{
     behind::Behind,
     observe,
+    order::Order,
     response::{self, Monitor, Monitors},
     visible,
 };
@@ -35,9 +36,10 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
 
 watchkeep_web::list_query! {
     struct MonitorQuery {
-        /// Words that must all occur in the title, the name, the address or the labels.
+        /// Words that must all occur in the title, the name, the address or the labels; or an id.
         q: Option<String>,
-        /// `state` (worst first, the default), `name`, `type` or `project`; `-` reverses it.
+        /// `state` (worst first, the default), `name`, `type`, `project`, `uptime`, `cpu`, `memory` or `disk`; `-` reverses
+        /// it. Monitors without the value come last.
         sort: Option<String>,
         /// Comma-separated: `down,degraded`.
         state: Option<String>,
@@ -63,6 +65,7 @@ async fn list_monitors(
     Query(query): Query<MonitorQuery>,
 ) -> Result<Json<Monitors>, Problem> {
     let window = query.window()?;
+    let order = Order::parse(query.sort.as_deref())?;
     let strong = query.consistency.as_deref() == Some("strong");
     let (observation, alerts) =
         tokio::join!(observe(&state, &deps), alerts::all_alerts(&state, &deps, strong));
@@ -71,7 +74,10 @@ async fn list_monitors(
     let alerts = alerts.as_ref().map(|all| &all.0[..]);
     let statuses = visible(&deps, &scope, observation.statuses(alerts, now()));
     let behind = Behind::among(&statuses, &deps.unconfined_state());
-    let Page { items, total, next, facets } = page(statuses, &behind, &query, window)?;
+    let (statuses, facets) = filter(statuses, &behind, &query);
+    let values = Box::pin(order.values(&deps, &observation, &statuses)).await?;
+    let statuses = order.sorted(statuses, values, window.0.saturating_add(window.1));
+    let Page { items, total, next, .. } = Page::cut(statuses, window);
     let (known, language) =
         ((alerts.unwrap_or_default(), &behind), language::of_response(&headers));
     let items = response::monitors(&deps, &observation, &items, known, language).await;
@@ -102,19 +108,21 @@ async fn get_monitor(
     found.pop().map(Json).ok_or_else(|| Problem::missing(format!("monitor {id}")))
 }
 
-fn page<'o>(
+type Facets = BTreeMap<String, BTreeMap<String, usize>>;
+
+fn filter<'o>(
     mut all: Vec<Status<'o>>,
     behind: &Behind<'_>,
     query: &MonitorQuery,
-    window: (usize, usize),
-) -> Result<Page<Status<'o>>, Problem> {
+) -> (Vec<Status<'o>>, Facets) {
     all.retain(|status| {
         let monitor = &status.entry.monitor;
         let texts = [&monitor.title, &monitor.name, &monitor.address]
             .into_iter()
             .chain(status.labels().values());
         query.source.as_ref().is_none_or(|it| *it == monitor.source.to_string())
-            && list::matches_words(query.q.as_deref(), texts.map(String::as_str))
+            && (query.q.as_ref() == Some(&monitor.id)
+                || list::matches_words(query.q.as_deref(), texts.map(String::as_str)))
     });
     let is_among = |wanted: Option<&str>, value: &str| {
         wanted.is_none_or(|wanted| wanted.is_empty() || wanted.split(',').any(|it| it == value))
@@ -136,35 +144,12 @@ fn page<'o>(
         let listed: HashSet<&String> = all.iter().map(|status| &status.entry.monitor.id).collect();
         all.retain(|status| parent(status).is_none_or(|id| !listed.contains(id)));
     }
-    sort(&mut all, query.sort.as_deref(), window.0.saturating_add(window.1))?;
     let facet = |counts: BTreeMap<&str, usize>| {
         let counts = counts.into_iter().filter(|(_, count)| *count > 0);
         counts.map(|(value, count)| (value.to_owned(), count)).collect()
     };
     let facets = [("state".to_owned(), facet(states)), ("type".to_owned(), facet(types))].into();
-    Ok(Page { facets, ..Page::cut(all, window) })
-}
-
-/// Only the first `count` items are put in order.
-fn sort(items: &mut [Status<'_>], sort: Option<&str>, count: usize) -> Result<(), Problem> {
-    let text = sort.filter(|text| !text.is_empty()).unwrap_or("state");
-    let (field, reverse) = text.strip_prefix('-').map_or((text, false), |field| (field, true));
-    let by: fn(&Status<'_>, &Status<'_>) -> Ordering = match field {
-        "state" => |a, b| a.state().cmp(&b.state()),
-        "name" => |_, _| Ordering::Equal,
-        "type" => |a, b| a.monitor_type().cmp(&b.monitor_type()),
-        "project" => |a, b| a.entry.monitor.project().cmp(b.entry.monitor.project()),
-        _ => return Err(Problem::bad_query("`sort` must be state, name, type or project")),
-    };
-    let compare = |a: &Status<'_>, b: &Status<'_>| {
-        let (first, second) = (&a.entry.monitor, &b.entry.monitor);
-        let order = by(a, b).then_with(|| natural(&first.title, &second.title));
-        if reverse { order.reverse() } else { order }.then_with(|| first.id.cmp(&second.id))
-    };
-    let head =
-        if count < items.len() { items.select_nth_unstable_by(count, compare).0 } else { items };
-    head.sort_unstable_by(compare);
-    Ok(())
+    (all, facets)
 }
 
 /// `web-2` comes before `Web-10`.

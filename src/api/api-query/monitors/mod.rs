@@ -6,6 +6,7 @@ mod check;
 mod events;
 mod held_back;
 mod list;
+mod order;
 mod outages;
 mod response;
 mod titles;

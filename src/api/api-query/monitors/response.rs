@@ -73,7 +73,7 @@ pub(super) struct Monitor {
     labels: Labels,
     /// Matchers that select its series.
     matchers: Vec<String>,
-    /// `up`, `degraded` (up, with an alert, silenced or not), `down`, `maintenance` or `unknown`.
+    /// `up`, `degraded` (up, with an alert, silenced or not), `down`, `maintenance`, `paused` or `unknown`.
     state: &'static str,
     /// What its checks say, in the language of the request.
     reason: String,

@@ -158,6 +158,10 @@ pub(crate) struct TargetCounts {
     #[serde(skip_serializing_if = "is_zero")]
     #[schema(required = false)]
     pub(super) maintenance: usize,
+    /// Neither up nor down. Left out if there is none.
+    #[serde(skip_serializing_if = "is_zero")]
+    #[schema(required = false)]
+    pub(super) paused: usize,
     pub(super) down: usize,
     /// Not scraped yet, or no Prometheus responds.
     pub(super) unknown: usize,
@@ -243,7 +247,7 @@ macro_rules! convert {
 convert! {
     declared::TitledName => Named { name, title },
     count::UnnotifiedAlert => Untold { fingerprint, name, project, since, how },
-    counts::TargetCounts => TargetCounts { up, degraded, maintenance, down, unknown },
+    counts::TargetCounts => TargetCounts { up, degraded, maintenance, paused, down, unknown },
     counts::AlertCounts => AlertCounts { critical, warning, info, other, pending, silenced },
     counts::SilenceCounts => SilenceCounts { active, ending },
     tally::Sums => NotificationCounts { delivered, failed, pending },
@@ -267,7 +271,7 @@ macro_rules! add_assign {
 }
 
 add_assign! {
-    TargetCounts { up, degraded, maintenance, down, unknown },
+    TargetCounts { up, degraded, maintenance, paused, down, unknown },
     AlertCounts { critical, warning, info, other, pending, silenced },
     SilenceCounts { active, ending },
     RuleCounts { total, failing, disabled, untold },

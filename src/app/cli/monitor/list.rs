@@ -20,7 +20,7 @@ pub(super) struct ListArgs {
     /// Words that must all occur in the name, the address or the labels
     words: Vec<String>,
     /// Only these states
-    #[arg(long, value_delimiter = ',', value_parser = ["up", "degraded", "down", "maintenance", "unknown"])]
+    #[arg(long, value_delimiter = ',', value_parser = ["up", "degraded", "down", "maintenance", "paused", "unknown"])]
     state: Vec<String>,
     /// Only these types
     #[arg(long = "type", value_name = "TYPE", value_delimiter = ',')]
@@ -31,8 +31,7 @@ pub(super) struct ListArgs {
     project: Option<String>,
 }
 
-pub(super) fn run(common: &Common, args: &ListArgs) -> Outcome {
-    let client = Client::new(common)?;
+pub(super) fn run(common: &Common, args: &ListArgs, client: &Client) -> Outcome {
     let (words, states, types) = (args.words.join(" "), args.state.join(","), args.types.join(","));
     let project = args.project.as_deref().unwrap_or_default();
     let mut query =

@@ -16,12 +16,16 @@
 
 mod exporter;
 mod matchers;
+mod paused;
+mod paused_alerts;
 mod select;
 mod targets;
 #[cfg(test)]
 mod tests;
 
 pub use matchers::matcher_sets;
+pub use paused::Paused;
+pub use paused_alerts::PausedAlerts;
 pub use select::{Monitors, host_of};
 
 use crate::{

@@ -104,3 +104,14 @@ pub struct Dependency {
     /// address.
     pub monitors: Vec<String>,
 }
+
+/// Spec of a `pause`: a monitor that is neither checked nor alerted on while this object exists.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Pause {
+    /// Name of the monitor's project. None = it may be of any project.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub project: Option<String>,
+    /// Id of the monitor. A host includes the exporters and checks that monitor something on it.
+    pub monitor: String,
+}

@@ -93,7 +93,7 @@ pub fn add_choices(
 }
 
 /// The state after the request, if all of it is valid.
-fn supposed(state: &DeclaredState, request: &Request) -> DeclaredState {
+pub(crate) fn supposed(state: &DeclaredState, request: &Request) -> DeclaredState {
     let mut after = state.without(request.deletes.iter().map(|it| &it.key));
     request.puts.iter().for_each(|put| after.suppose(&put.declared));
     after

@@ -10,7 +10,7 @@ use watchkeep_model::{
     dependency::{self, Graph},
     maintenance::Schedule,
     monitor::{self, Monitor},
-    spec::{Dependency, Maintenance, StatusPage},
+    spec::{Dependency, Maintenance, Pause, StatusPage},
 };
 
 const MAX_MONITORS: usize = 10_000;
@@ -48,6 +48,12 @@ fn monitors(names: &[String], findings: &mut Findings) {
     }
 }
 
+pub(super) fn pause(spec: &Pause, found: &mut Findings) {
+    if !["host:", "target:", "exporter:", "job:"].iter().any(|it| spec.monitor.starts_with(it)) {
+        found.spec("monitor", Code::BadValue, "must be an id from `watchkeep monitor list --wide`");
+    }
+}
+
 /// Warnings about names that match no monitor. They are no errors, since discovery adds and removes monitors.
 pub(crate) fn unmatched_monitors(plan: &Plan) -> Vec<String> {
     let all = LazyCell::new(|| monitor::all(&plan.candidate));
@@ -64,6 +70,8 @@ pub(crate) fn unmatched_monitors(plan: &Plan) -> Vec<String> {
                 let names: Vec<String> = page.services().map(|it| it.monitor.clone()).collect();
                 (page.project, vec![("groups", names)])
             }),
+            Kind::Pause => Pause::deserialize(&after.spec)
+                .map(|it| (it.project, vec![("monitor", vec![it.monitor])])),
             _ => continue,
         };
         let Ok((project, fields)) = named else { continue };

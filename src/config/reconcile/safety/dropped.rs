@@ -88,7 +88,7 @@ struct CheckContext {
     replicas: Vec<Replica>,
     /// Addresses of members without a fresh status.
     dead: BTreeSet<IpAddr>,
-    /// Removed explicitly of late, and not declared again.
+    /// Paused, or removed explicitly of late and not declared again.
     removed_targets: BTreeSet<Id>,
 }
 
@@ -209,6 +209,7 @@ impl Watches {
                 removed_targets.remove(&declared);
             }
         }
+        removed_targets.extend(scope::paused(&safety.store.state()));
         removed_targets
     }
 

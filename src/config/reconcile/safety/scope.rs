@@ -9,6 +9,7 @@ use watchkeep_model::{
     Kind, Resource,
     cluster::{DeclaredState, dimension_labels},
     label::Labels,
+    monitor::Paused,
     spec::{Settings, Target},
 };
 
@@ -100,6 +101,16 @@ impl Scope {
 pub fn declared(state: &DeclaredState) -> impl Iterator<Item = (String, String)> {
     let targets = state.of(Kind::Target).filter_map(|target| target.parse_spec::<Target>().ok());
     targets.flat_map(|it| it.targets.into_iter().map(move |address| (it.job.clone(), address)))
+}
+
+/// `(job, address)` of every target that is paused, and so is missing on purpose.
+pub(super) fn paused(state: &DeclaredState) -> Vec<(String, String)> {
+    let paused = Paused::of(state);
+    let targets = paused.monitors().filter_map(|it| {
+        let job = state.get(it.source.kind, it.source.name.as_str())?.spec["job"].as_str()?;
+        Some((job.to_owned(), it.address.clone()))
+    });
+    targets.collect()
 }
 
 fn labels(project: Option<&Resource>) -> Option<Labels> {

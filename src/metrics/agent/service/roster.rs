@@ -15,7 +15,8 @@ use watchkeep_model::{
     HostId, Kind, Name, Resource,
     cluster::DeclaredState,
     host::Choice,
-    spec::{Exporter, Host},
+    monitor::Paused,
+    spec::{AGENT_PROGRAMS, Exporter, Host},
     version_rollout::VersionRollout,
 };
 use watchkeep_store::{Event, Store, command::Space};
@@ -56,9 +57,19 @@ fn of(state: &DeclaredState, rollouts: &Rollouts, open: &OpenSecret) -> HostTabl
         Some((resource.name.to_string(), Choice::of(spec), assignment))
     });
     let exporters: Vec<_> = exporters.collect();
+    // An exporter idles without scrapes, but the agent runs its own checks on a schedule.
+    let paused = Paused::of(state);
+    let checks = paused
+        .monitors()
+        .filter(|it| it.source.kind == Kind::Exporter && AGENT_PROGRAMS.contains(&it.label("job")));
+    let paused_checks: BTreeSet<(&str, &str)> =
+        checks.filter_map(|it| Some((it.source.name.as_str(), it.machine.as_deref()?))).collect();
     let entry = |resource: &Resource| {
         let host: &Host = resource.spec()?;
-        let chosen = exporters.iter().filter(|(_, choice, _)| choice.takes(resource));
+        let chosen = exporters.iter().filter(|(name, choice, _)| {
+            choice.takes(resource)
+                && !paused_checks.contains(&(name.as_str(), resource.name.as_str()))
+        });
         let assignments =
             chosen.map(|(name, _, assignment)| (name.clone(), Arc::clone(assignment))).collect();
         let mut versions = steady.clone();
@@ -77,7 +88,7 @@ fn of(state: &DeclaredState, rollouts: &Rollouts, open: &OpenSecret) -> HostTabl
 pub(super) fn is_relevant(event: &Event) -> bool {
     match event {
         Event::Changed { keys, rows, .. } => {
-            let kinds = [Kind::Host, Kind::Exporter, Kind::Secret];
+            let kinds = [Kind::Host, Kind::Exporter, Kind::Secret, Kind::Pause];
             keys.iter().any(|key| kinds.contains(&key.kind))
                 || rows.iter().any(|(space, _)| [Space::Secret, Space::Renewal].contains(space))
         }

@@ -12,7 +12,7 @@ use watchkeep_model::{
     cluster::DeclaredState,
     fingerprint::Fingerprint,
     label::Labels,
-    monitor::{self, Monitor, Monitors},
+    monitor::{self, Monitor, Monitors, PausedAlerts},
 };
 use watchkeep_render::{scrape_timing, thresholds::Thresholds};
 
@@ -73,6 +73,10 @@ impl<'s> Definitions<'s> {
                 .find(|it| it.owns(labels))
         };
         self.owner(labels).or_else(|| removed().map(|it| &**it)).map(|it| it.id.clone())
+    }
+
+    pub(super) fn is_paused(&self, labels: &Labels) -> bool {
+        PausedAlerts::of(self.state).contains(labels)
     }
 
     pub(super) fn feature_level(&self) -> u32 {

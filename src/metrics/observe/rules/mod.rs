@@ -14,6 +14,7 @@ mod missed;
 pub mod observed;
 pub mod origins;
 mod orphans;
+mod paused;
 mod queries;
 mod response;
 pub mod round;

@@ -269,6 +269,10 @@ fn gone<'e>(
         let transitions = vec![end(fingerprint, known, at, reason)];
         Some(AlertChange { fingerprint, transitions, row: None })
     };
+    if evidence.definitions.is_paused(&known.labels) {
+        let reason = (known.state == State::Firing).then_some(EndReason::Paused);
+        return ended(evidence.snapshot.at.max(known.since), reason);
+    }
     if known.state != State::Firing {
         let evaluations = evidence.evaluations(fingerprint, known)?;
         let at = evaluations.iter().map(|(_, at)| *at).max().unwrap_or(evidence.now);

@@ -10,6 +10,7 @@ use super::{
     observed::{self, ExternalLabels},
     origins::Origins,
     orphans::SuspectsByReplica,
+    paused::PauseFilter,
     queries::{QUERY_TIMEOUT, RoundQueries, rule_filter},
     round::{Round, Rounds},
     snapshot::{Coverage, Gaps, Snapshot},
@@ -74,6 +75,7 @@ pub struct Term {
     log: Option<LogState>,
     gaps: Gaps,
     removed: RemovedMonitors,
+    paused: PauseFilter,
     suspects: SuspectsByReplica,
     /// By node and component.
     readings: BTreeMap<(NodeId, &'static str), Readings>,
@@ -155,6 +157,7 @@ impl FiringTracker {
             RoundQueries::begin(&*self.prometheus, &state, &external, &listed, &mut term.suspects)
                 .await;
         let mut snapshot = queries.snapshot(listed, &mut term.gaps).await;
+        term.paused.apply(&mut snapshot, &state, now());
         let names = track::needed_rules(&log.active, &snapshot, watched);
         let mut replicas = queries.rules(&mut snapshot, &names).await;
         let is_complete = snapshot.coverage >= Coverage::Complete;

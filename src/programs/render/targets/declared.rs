@@ -9,9 +9,10 @@ use crate::{
     share, website_checks,
 };
 use std::collections::BTreeMap;
-use watchkeep_model::{Kind, Resource, label::Labels, spec::Target};
+use watchkeep_model::{Kind, Resource, label::Labels, monitor::Paused, spec::Target};
 
-const SOURCES: [Kind; 4] = [Kind::Target, Kind::ScrapeJob, Kind::Project, Kind::Settings];
+const SOURCES: [Kind; 5] =
+    [Kind::Target, Kind::ScrapeJob, Kind::Project, Kind::Settings, Kind::Pause];
 
 struct Lists {
     /// Addresses are encoded for its version.
@@ -25,6 +26,7 @@ struct Lines {
     job: String,
     project: String,
     has_check: bool,
+    has_pause: bool,
     /// A check of another target has one of its addresses.
     is_checked_elsewhere: bool,
     bytes: Vec<u8>,
@@ -39,18 +41,25 @@ pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, Ren
     let has_same_prober = |lists: &Lists| lists.prober.as_ref() == prober;
     let render = |outdated: Option<&Lists>| {
         let (mut checked, mut projects) = (Checked::new(), Projects::of(state));
+        let paused = Paused::of(state);
         for website in website_checks::all(state) {
-            for address in &website.target.targets {
+            let skipped = paused.addresses(&website.object.name);
+            let is_active = |address: &&String| skipped.is_none_or(|it| !it.contains(*address));
+            for address in website.target.targets.iter().filter(is_active) {
                 let target = Target { targets: Vec::new(), ..website.target.clone() };
                 checked.entry(address.clone()).or_default().push(target);
             }
         }
         let outdated = outdated.filter(|it| has_same_prober(it)).map(|it| &it.targets);
-        // The lines of a target that has a check, or shares an address with one, depend on other objects.
+        // The lines of a target that has a pause or a check, or shares an address with a check, depend on other objects.
         let is_valid = |target: &Resource, it: &Lines| {
-            !(it.has_check || it.is_checked_elsewhere || is_checked(target, &checked))
+            !(it.has_pause
+                || paused.addresses(&target.name).is_some()
+                || it.has_check
+                || it.is_checked_elsewhere
+                || is_checked(target, &checked))
         };
-        let make = |target: &Resource| of_target(context, target, &checked, &mut projects);
+        let make = |target: &Resource| of_target(context, target, &checked, &paused, &mut projects);
         let targets = Parts::of(state, Kind::Target, outdated, is_valid, make)?;
         Ok(Lists { prober: prober.cloned(), files: join(context, &targets), targets })
     };
@@ -66,11 +75,14 @@ fn of_target(
     context: &Context<'_>,
     resource: &Resource,
     checked: &Checked,
+    paused: &Paused,
     projects: &mut Projects<'_>,
 ) -> Result<Lines, RenderError> {
     let Target { job, project, mut targets, mut labels, shard, check, .. } = resource
         .parse_spec()
         .map_err(|source| RenderError::Spec { key: resource.key(), source })?;
+    let skipped = paused.addresses(&resource.name);
+    targets.retain(|address| skipped.is_none_or(|it| !it.contains(address)));
     if let Some(check) = &check {
         labels.extend(website_checks::labels(context, resource.name.as_str(), &job, check));
     } else {
@@ -85,6 +97,7 @@ fn of_target(
         job,
         project,
         has_check: check.is_some(),
+        has_pause: skipped.is_some(),
         is_checked_elsewhere: is_checked(resource, checked),
         bytes,
     })

@@ -9,6 +9,7 @@ use watchkeep_web::testing::site::*;
 
 const WEBSITES: &str = "/api/v1/packs/http/services";
 const APPLY: &str = "/api/v1/apply";
+const CHANGES: &str = "/api/v1/monitor-changes";
 const TRIAL: &str = "/api/v1/websites/trial";
 
 struct Client<'s> {
@@ -158,4 +159,63 @@ async fn without_the_setting_targets_need_an_operator() {
         dev.call(403, "DELETE", &path, Value::Null).await;
         dev.call(200, "POST", "/api/v1/packs/job/services", json!({"name": name})).await;
     }
+}
+
+#[tokio::test]
+async fn a_developer_pauses_only_their_own_monitors() {
+    let site = cluster(false, &["shop", "bank"]).await;
+    for project in ["shop", "bank"] {
+        site.put(Kind::Job, project, json!({"project": project, "schedule": "1d"})).await;
+    }
+    let dev = Client::new(&site, "dev", RoleName::Developer, &[MATCHER]).await;
+    dev.call(
+        404,
+        "POST",
+        CHANGES,
+        json!({"action": "pause", "monitors": ["job:shop", "job:bank"]}),
+    )
+    .await;
+    assert_eq!(site.store.state().of(Kind::Pause).count(), 0);
+    for (action, state) in [("pause", "paused"), ("resume", "unknown")] {
+        dev.call(200, "POST", CHANGES, json!({"action": action, "monitors": ["job:shop"]})).await;
+        assert_eq!(dev.first_monitor().await["state"], state);
+    }
+}
+
+#[tokio::test]
+async fn a_pause_follows_an_edit_a_move_a_removal_and_its_undo() {
+    let site = cluster(true, &["shop"]).await;
+    let dev = Client::new(&site, "dev", RoleName::Developer, &[]).await;
+    dev.call(200, "POST", WEBSITES, website("front")).await;
+    site.put(Kind::Project, "bank", json!({})).await;
+    let change = async |mut body: Value| {
+        body["monitors"] = json!([dev.first_monitor().await["id"]]);
+        dev.call(200, "POST", CHANGES, body).await
+    };
+    change(json!({"action": "pause"})).await;
+    let edit = json!({"values": {"targets": "https://new.example/"}});
+    dev.call(200, "PATCH", &format!("{WEBSITES}/front"), edit).await;
+    change(json!({"action": "move", "project": "bank"})).await;
+    let removed = change(json!({"action": "remove"})).await;
+    assert_eq!(site.store.state().of(Kind::Pause).count(), 0);
+    let undo = format!("/api/v1/history/{}/revert", removed["index"].as_str().unwrap());
+    dev.call(200, "POST", &undo, Value::Null).await;
+    let monitor = dev.first_monitor().await;
+    assert_eq!([&monitor["state"], &monitor["project"]], ["paused", "bank"]);
+}
+
+#[tokio::test]
+async fn one_address_of_several_is_removed_but_not_moved_alone() {
+    let site = cluster(true, &["shop", "bank"]).await;
+    let dev = Client::new(&site, "dev", RoleName::Developer, &[]).await;
+    let mut batch = endpoint("shop", "");
+    batch[1]["spec"]["targets"] = json!(["a.example:80", "b.example:80"]);
+    dev.call(200, "POST", APPLY, batch).await;
+    let ids = [dev.first_monitor().await["id"].clone()];
+    let refused = dev
+        .call(422, "POST", CHANGES, json!({"action": "move", "project": "bank", "monitors": ids}))
+        .await;
+    assert!(refused.to_string().contains("a.example:80: target/api has more"), "{refused}");
+    dev.call(200, "POST", CHANGES, json!({"action": "remove", "monitors": ids})).await;
+    assert_eq!(dev.first_monitor().await["address"], "b.example:80");
 }

@@ -1,0 +1,66 @@
+//! `watchkeep monitor pause` and `resume`.
+
+use crate::{
+    Common,
+    client::{self, Client},
+    exit::{Exit, Outcome, Stop},
+    output::{self, Format},
+};
+use anyhow::anyhow;
+use clap::Args;
+use reqwest::Method;
+use serde_json::{Value, json};
+
+/// Flags of `monitor pause` and `monitor resume`.
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:
+  watchkeep monitor pause 'My shop' web-3
+  watchkeep monitor resume web-3")]
+pub(super) struct PauseArgs {
+    /// Names, addresses or ids
+    #[arg(value_name = "MONITOR", required = true)]
+    monitors: Vec<String>,
+    /// Only in this project
+    #[arg(long)]
+    project: Option<String>,
+}
+
+pub(super) fn run(common: &Common, args: &PauseArgs, client: &Client, action: &str) -> Outcome {
+    let mut ids = Vec::new();
+    for name in &args.monitors {
+        let mut query = vec![("q", name.as_str())];
+        query.extend(args.project.as_deref().map(|it| ("project", it)));
+        ids.push(id_of(&client::run(client.all("/api/v1/monitors", &query))?, name)?);
+    }
+    let body = json!({"monitors": ids, "action": action});
+    let applied = client::run(client.change(Method::POST, "/api/v1/monitor-changes", &body))?;
+    match common.output {
+        Format::Json => output::json(&applied)?,
+        Format::Table if applied["changes"][0].is_null() => {
+            output::note(&format!("nothing to {action}"))
+        }
+        Format::Table => output::note(&format!("{action}d {}", args.monitors.join(", "))),
+    }
+    Ok(Exit::Done)
+}
+
+/// A name comes before an address, since the exporters of a host have its name as their address.
+fn id_of(list: &Value, name: &str) -> Result<String, Stop> {
+    for field in ["id", "title", "name", "address"] {
+        let named = list["items"].as_array().into_iter().flatten().filter(|it| it[field] == name);
+        let ids: Vec<&str> = named.filter_map(|it| it["id"].as_str()).collect();
+        match ids[..] {
+            [] => {}
+            [id] => return Ok(id.to_owned()),
+            _ => {
+                return Err(Stop::Usage(format!(
+                    "several are called `{name}`; use their ids: {}",
+                    ids.join(", ")
+                )));
+            }
+        }
+    }
+    Err(Stop::Failed(anyhow!(
+        "no monitor is called `{name}`; `watchkeep monitor list` has the names"
+    )))
+}
