@@ -9,7 +9,7 @@ const server = process.env.WATCHKEEP_URL ?? "http://127.0.0.1:8420";
 
 /** Components whose style sheets are bundled; the build names the ones that are missing here. */
 const sheets =
-  "Accordion ActionIcon Alert Anchor Avatar Burger Button Checkbox CloseButton Code " +
+  "Accordion ActionIcon Alert Anchor Burger Button Checkbox CloseButton Code " +
   "Combobox Drawer Fieldset FloatingIndicator Group InlineInput Input List Loader Menu Modal ModalBase Notification " +
   "Overlay Pagination Paper PasswordInput Pill PillsInput Popover Progress Radio ScrollArea " +
   "SegmentedControl Skeleton Stack Text ThemeIcon Tabs Tooltip UnstyledButton VisuallyHidden";

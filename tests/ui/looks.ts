@@ -37,7 +37,7 @@ export function lookAt(screens: readonly Screen[]) {
           const heading = page.getByRole("heading", { level: 1, name: screen[language], includeHidden: true });
           await expect(heading).toBeAttached();
           await expect(page.locator("html")).toHaveAttribute("lang", language);
-          await expect(page).toHaveTitle(new RegExp(`^${screen[language]} · .*Watchkeep$`));
+          await expect(page).toHaveTitle(new RegExp(`^(\\(\\d+ [^)]+\\) )?${screen[language]} · .*Watchkeep$`));
           if (screen.drawer) await expect(page.getByRole("dialog").getByRole("heading").first()).toBeVisible();
           await expectLoaded(page);
           await expectNoSidewaysScroll(page);

@@ -150,3 +150,42 @@ test("eight entries and Ctrl-K lead everywhere, and many monitors are selected a
   await page.keyboard.press("Enter");
   await expect(page.getByRole("dialog", { name: "New silence" })).toBeVisible();
 });
+
+test("a monitor is duplicated, and both are sorted, paused and removed together", async ({ page, api, place }) => {
+  // Nothing listens there.
+  const url = `http://${hostAt(place, 60)}:9/pair`;
+  started.push(url);
+  const data = { title: "Pair", values: { targets: `${url}-a`, project: "web-shop" } };
+  await expect(await api.post("/api/v1/packs/http/services", { data })).toBeOK();
+  const list = `/monitors?q=${encodeURIComponent(url)}`;
+  await page.goto(list);
+  await page.getByRole("link", { name: "Pair", exact: true }).click();
+  await expect(page).toHaveTitle(/^\(\d+ down\) Pair/);
+  await expect(page.locator("link[rel=icon]")).toHaveAttribute("href", /outage/);
+  await page.getByRole("button", { name: "More", exact: true }).click();
+  await page.getByRole("menuitem", { name: "Duplicate" }).click();
+  const form = page.getByRole("dialog", { name: "Duplicate Pair" });
+  await expect(form).toContainText(`${url}-a`);
+  await form.getByRole("combobox", { name: "Addresses" }).press("Backspace");
+  await page.keyboard.type(`${url}-b`);
+  await page.keyboard.press("Tab");
+  await form.getByRole("button", { name: "Save", exact: true }).click();
+  await expect(form).toBeHidden();
+
+  await page.goto(`${list}&sort=name`);
+  const [rows, heading] = [page.getByRole("row").filter({ hasText: "Pair" }), page.getByRole("columnheader", { name: "Name" })];
+  await heading.getByRole("button").click();
+  await expect(heading).toHaveAttribute("aria-sort", "descending");
+  await expect(rows.first()).toContainText("Pair (2)");
+  const bar = page.getByRole("region", { name: "Selected monitors" });
+  await page.getByRole("checkbox", { name: "Select all" }).click();
+  await bar.getByRole("button", { name: "Pause" }).click();
+  await expect(rows).toContainText(["Paused", "Paused"]);
+  await page.getByRole("checkbox", { name: "Select all" }).click();
+  await bar.getByRole("button", { name: "Edit" }).click();
+  await page.getByRole("menuitem", { name: "Remove" }).click();
+  await page.getByRole("button", { name: "Apply" }).click();
+  await expect(rows).toHaveCount(0);
+  await page.getByRole("button", { name: "Undo" }).last().click();
+  await expect(rows).toContainText(["Paused", "Paused"]);
+});

@@ -19,6 +19,7 @@ export type TraceFinding =
   | "ended_gone"
   | "ended_unmatched"
   | "ended_removed"
+  | "ended_paused"
   | "ended_changed"
   | "ended_replaced"
   | "open_no_data"

@@ -5,7 +5,7 @@ import type { ListFilter, Scope } from "./queries";
 import type { AlertState, ListOf, Of, TargetSpec } from "./types";
 
 /** The worst first. */
-export const monitorStates = ["down", "degraded", "unknown", "maintenance", "up"] as const;
+export const monitorStates = ["down", "degraded", "unknown", "maintenance", "paused", "up"] as const;
 export type MonitorState = (typeof monitorStates)[number];
 
 export const monitorTypes = [

@@ -11,6 +11,7 @@ interface MonitorsSearch {
   q?: string | undefined;
   state?: string | undefined;
   type?: string | undefined;
+  sort?: string | undefined;
   /** Id of a parent. */
   behind?: string | undefined;
 }
@@ -22,6 +23,7 @@ const list = createRoute({
     q: search.text(raw.q),
     state: search.someOf(monitorStates, raw.state),
     type: search.someOf(monitorTypes, raw.type),
+    sort: search.text(raw.sort),
     behind: search.text(raw.behind),
   }),
   component: screen(() => import("../screens/monitors/Monitors"), "Monitors", "monitors"),

@@ -80,7 +80,7 @@ interface AlertStatus {
   end_reason?: string | null;
 }
 
-const otherEnds = ["replaced", "removed", "changed", "gone", "unmatched"] as const;
+const otherEnds = ["replaced", "removed", "changed", "paused", "gone", "unmatched"] as const;
 
 /** The reason of an end that was no recovery. */
 export function otherEnd(reason: string | null | undefined) {
@@ -120,6 +120,7 @@ const monitorStates: Record<MonitorState, [Tone, TablerIcon]> = {
   ...healths,
   degraded: ["warning", IconAlertTriangleFilled],
   maintenance: ["info", IconTool],
+  paused: ["muted", IconPlayerPause],
 };
 
 export const monitorStateIcon = (state: MonitorState) => monitorStates[state][1];

@@ -26,6 +26,7 @@ export interface Column {
   /** Left out on narrow screens, as its cells are (`data-wide`). */
   wide?: boolean;
   number?: boolean;
+  sorted?: "ascending" | "descending" | undefined;
 }
 
 interface Common<Item> {
@@ -126,8 +127,14 @@ function Frame<Item>(props: FrameProps<Item>) {
       <table className={style.table} data-fixed aria-rowcount={total + 1} aria-busy={busy || undefined}>
         <thead>
           <tr aria-rowindex={1}>
-            {columns.map(({ key, head, width, wide, number }) => (
-              <th key={key} style={{ width }} data-wide={wide || undefined} data-number={number || undefined}>
+            {columns.map(({ key, head, width, wide, number, sorted }) => (
+              <th
+                key={key}
+                aria-sort={sorted}
+                style={{ width }}
+                data-wide={wide || undefined}
+                data-number={number || undefined}
+              >
                 {head}
               </th>
             ))}

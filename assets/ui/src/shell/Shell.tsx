@@ -20,6 +20,7 @@ import { ThemeToggle } from "./ThemeToggle";
 import { UserMenu } from "./UserMenu";
 import { usePreload } from "./usePreload";
 
+const TabStatus = lazy(() => import("./TabStatus"));
 const Toasts = lazy(() => import("./Toasts"));
 
 export function Shell() {
@@ -85,6 +86,7 @@ export function Shell() {
       <GoKeys />
       <Suspense>
         <Toasts />
+        <TabStatus />
       </Suspense>
     </LiveProvider>
   );

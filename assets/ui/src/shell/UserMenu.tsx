@@ -1,9 +1,10 @@
 /** Who is signed in, and the way out. */
-import { Avatar, UnstyledButton } from "@mantine/core";
+import { UnstyledButton } from "@mantine/core";
 import { lazy } from "react";
 import { useTranslation } from "react-i18next";
 import { useSession } from "../app/session";
 import { OnDemand } from "./OnDemand";
+import style from "./Shell.module.css";
 
 const load = () => import("./UserChoices");
 const UserChoices = lazy(load);
@@ -20,9 +21,7 @@ export function UserMenu() {
       content={UserChoices}
       button={
         <UnstyledButton aria-label={t("shell.account", { name })}>
-          <Avatar size={34} radius="xl" variant="filled" color="blue.9">
-            {name.slice(0, 2).toUpperCase()}
-          </Avatar>
+          <span className={style.initials}>{name.slice(0, 2).toUpperCase()}</span>
         </UnstyledButton>
       }
     />

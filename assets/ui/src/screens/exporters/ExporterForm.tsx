@@ -16,19 +16,21 @@ import { SecretsFields } from "./SecretsFields";
 
 interface ExporterFormProps {
   existing?: ExporterResource;
+  /** The values that a new exporter starts with. */
+  template?: ExporterResource;
   /** The host for a new exporter. */
   host?: string | undefined;
   close: (name?: string) => void;
 }
 
-export function ExporterForm({ existing, host, close }: ExporterFormProps) {
+export function ExporterForm({ existing, template, host, close }: ExporterFormProps) {
   const { t } = useTranslation();
   // The version as loaded: this form's edit is based on it, whatever others save meanwhile.
   const [read] = useState(existing);
-  const fields = useFields<Draft>(draftOf(read, host), faultsOf);
+  const fields = useFields<Draft>(draftOf(read ?? template, host), faultsOf);
   const { draft, set, field } = fields;
   const who = useWhoGets(read ? `exporter/${read.name}` : "exporter", draft.project);
-  const spec = specOf(draft, read?.spec);
+  const spec = specOf(draft, (read ?? template)?.spec);
   const programs = useQuery(exporterPrograms());
   const taken = useQuery(objects("exporter")).data?.items.map(({ name }) => name) ?? [];
   const known = programs.data ?? [];

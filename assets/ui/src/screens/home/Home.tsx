@@ -14,17 +14,17 @@ import { Loading } from "../../parts/Loading";
 import { Page } from "../../parts/Page";
 import { PrintHeader } from "../../parts/PrintHeader";
 import { Stale } from "../../parts/Stale";
-import { MailMe } from "../account/MailMe";
-import { NotifyMe } from "../first/NotifyMe";
 import { RemainingSteps } from "../first/RemainingSteps";
 import { AddMonitorLink } from "../monitors/AddMonitorLink";
 import { LazyShowOnWall } from "../wall/LazyShowOnWall";
 import { Attention, SHOWN } from "./Attention";
-import { FailedChannels } from "./FailedChannels";
 import style from "./Home.module.css";
 import { Sentence } from "./Sentence";
 import { summarise } from "./summary";
 
+const MailMe = lazy(async () => ({ default: (await import("../account/MailMe")).MailMe }));
+const NotifyMe = lazy(async () => ({ default: (await import("../first/NotifyMe")).NotifyMe }));
+const FailedChannels = lazy(async () => ({ default: (await import("./FailedChannels")).FailedChannels }));
 const Projects = lazy(async () => ({ default: (await import("../projects/Projects")).Projects }));
 const Machines = lazy(async () => ({ default: (await import("./Machines")).Machines }));
 const NoisyRules = lazy(async () => ({ default: (await import("./NoisyRules")).NoisyRules }));
@@ -44,7 +44,7 @@ export function Home() {
   const checklist = <RemainingSteps key="checklist" />;
   const state = (
     <Fragment key="state">
-      {summary ? <Sentence summary={summary} /> : null}
+      {summary ? <Sentence summary={summary} paused={unknown.data?.facets?.state?.paused ?? 0} /> : null}
       <Attention
         mood={summary?.mood ?? "blind"}
         outages={down.data?.items ?? []}
@@ -59,8 +59,10 @@ export function Home() {
       title={t("home.title")}
       actions={
         <>
-          <MailMe />
-          <NotifyMe place={{ ...scope }} size="sm" />
+          <Suspense>
+            <MailMe />
+            <NotifyMe place={{ ...scope }} size="sm" />
+          </Suspense>
           <WallButton />
           <AddMonitorLink />
         </>
@@ -78,8 +80,8 @@ export function Home() {
       ) : (
         [checklist, state]
       )}
-      <FailedChannels />
       <Suspense fallback={<Loading rows={4} />}>
+        <FailedChannels />
         <Projects />
         <div className={style.cards}>
           <Machines />

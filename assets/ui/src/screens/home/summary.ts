@@ -18,7 +18,7 @@ export interface Summary {
 }
 
 function countsOf(page: MonitorPage): Record<MonitorState, number> {
-  return { up: 0, degraded: 0, down: 0, maintenance: 0, unknown: 0, ...page.facets?.state };
+  return { up: 0, degraded: 0, down: 0, maintenance: 0, paused: 0, unknown: 0, ...page.facets?.state };
 }
 
 /**

@@ -31,7 +31,7 @@ interface MonitorActionsProps {
 }
 
 /** A monitor without a project needs the right for shared objects. */
-function useMayChangeAll(kind: string, monitors: Monitor[]) {
+export function useMayChangeAll(kind: string, monitors: Monitor[]) {
   return useMayChangeThis(kind, monitors.find(({ project }) => !project) ?? monitors[0]);
 }
 

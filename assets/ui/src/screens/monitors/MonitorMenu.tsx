@@ -2,15 +2,19 @@
 import { Button, Menu, Tooltip } from "@mantine/core";
 import { IconChevronDown, IconPencil } from "@tabler/icons-react";
 import { useNavigate } from "@tanstack/react-router";
-import { useState } from "react";
+import { lazy, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Monitor } from "../../api/monitors";
 import { useSession } from "../../app/session";
 import { useMissingRight } from "../../parts/NeedsRight";
 import { NotifyMeDialog } from "../first/NotifyMe";
+import { StatusNoteButton } from "../status-pages/StatusNoteButton";
 import { ActionButton, ActionDialog } from "./MonitorActions";
+import { PauseButtons } from "./PauseButtons";
 import { RemoveMonitor } from "./RemoveMonitor";
 import { silenceMatchers } from "./silenceMatchers";
+
+const DuplicateMonitor = lazy(() => import("./DuplicateMonitor"));
 
 interface MonitorMenuProps {
   monitor: Monitor;
@@ -24,7 +28,7 @@ export function MonitorMenu({ monitor, edit, setRemoving }: MonitorMenuProps) {
   const { session } = useSession();
   const changes = (monitor.project ? session?.changes : session?.changes_shared) ?? [];
   const missingRight = useMissingRight()(monitor.source.kind);
-  const [open, setOpen] = useState<"dependency" | "notify" | "remove">();
+  const [open, setOpen] = useState<"dependency" | "duplicate" | "notify" | "remove">();
   const { labels, project } = monitor;
   const close = () => setOpen(undefined);
   const items: [needs: string[], text: string, act: () => void][] = [
@@ -53,7 +57,9 @@ export function MonitorMenu({ monitor, edit, setRemoving }: MonitorMenuProps) {
           {t("action.edit")}
         </Button>
       </Tooltip>
+      <PauseButtons monitors={[monitor]} size="sm" />
       <ActionButton kind="maintenance" monitors={[monitor]} size="sm" />
+      <StatusNoteButton monitor={monitor.id} />
       <Menu position="bottom-end">
         <Menu.Target>
           <Button variant="default" rightSection={<IconChevronDown size={15} aria-hidden />}>
@@ -66,6 +72,9 @@ export function MonitorMenu({ monitor, edit, setRemoving }: MonitorMenuProps) {
               {text}
             </Menu.Item>
           ))}
+          {monitor.source.kind === "host" || missingRight ? null : (
+            <Menu.Item onClick={() => setOpen("duplicate")}>{t("monitors.action.duplicate")}</Menu.Item>
+          )}
           <Menu.Item disabled={Boolean(missingRight)} onClick={() => setOpen("remove")}>
             {t("monitors.remove")}
           </Menu.Item>
@@ -73,6 +82,9 @@ export function MonitorMenu({ monitor, edit, setRemoving }: MonitorMenuProps) {
         </Menu.Dropdown>
       </Menu>
       {open === "dependency" ? <ActionDialog kind="dependency" monitors={[monitor]} close={close} /> : null}
+      <Suspense>
+        {open === "duplicate" ? <DuplicateMonitor monitor={monitor} close={close} /> : null}
+      </Suspense>
       {open === "notify" ? (
         <NotifyMeDialog
           place={{ job: labels.job, project: labels.project, instance: labels.instance }}

@@ -71,7 +71,7 @@ export function MonitorStatus({ monitor, events, edit }: MonitorStatusProps) {
             {t("monitor.n_behind", { count: n_behind })}
           </Link>
         ) : null}
-        <WhoKnows monitor={monitor} />
+        {state === "paused" ? null : <WhoKnows monitor={monitor} />}
         {monitor.offered_pack && monitor.offered_alerts ? (
           <div>
             <AddAlerts pack={monitor.offered_pack} monitor={monitor} />
@@ -162,15 +162,17 @@ function Availability({ monitor, month }: { monitor: Monitor; month: number | nu
         <span>
           {t("monitors.last_check")} <Ago at={monitor.last_scrape} focusable />
         </span>
-        <Anchor
-          component="button"
-          type="button"
-          size="sm"
-          disabled={check.isPending}
-          onClick={() => check.mutate()}
-        >
-          {t("monitors.check")}
-        </Anchor>
+        {monitor.state === "paused" ? null : (
+          <Anchor
+            component="button"
+            type="button"
+            size="sm"
+            disabled={check.isPending}
+            onClick={() => check.mutate()}
+          >
+            {t("monitors.check")}
+          </Anchor>
+        )}
       </div>
       <p role="status" className={style.quiet}>
         {result

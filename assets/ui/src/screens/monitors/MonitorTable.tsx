@@ -13,6 +13,7 @@ import { DayBar } from "./DayBar";
 import style from "./Monitors.module.css";
 import { Notifies } from "./Notifies";
 import { reasonOf } from "./reasonOf";
+import { type Sorting, sortable } from "./sorting";
 import { typeIcons } from "./typeIcons";
 import { Usage } from "./Usage";
 import type { MonitorSelection } from "./useMonitorSelection";
@@ -23,9 +24,10 @@ interface MonitorTableProps {
   total: number;
   busy: boolean;
   selection?: MonitorSelection;
+  sorting?: Sorting;
 }
 
-export function MonitorTable({ page, size, total, busy, selection }: MonitorTableProps) {
+export function MonitorTable({ page, size, total, busy, selection, sorting }: MonitorTableProps) {
   const { t } = useTranslation();
   const isNarrow = useMediaQuery("(max-width: 60em)");
   return (
@@ -46,9 +48,9 @@ export function MonitorTable({ page, size, total, busy, selection }: MonitorTabl
         { key: "name", head: t("form.name"), width: "auto" },
         { key: "project", head: t("dimension.project"), width: "10%", wide: true },
         { key: "notifies", head: t("monitors.notifies"), width: "13%", wide: true },
-        { key: "day", head: t("monitors.activity"), width: "264px", wide: true },
-        { key: "availability", head: t("monitors.day_short"), width: "76px", wide: true, number: true },
-      ]}
+        { key: "usage", head: t("monitors.activity"), width: "264px", wide: true },
+        { key: "uptime", head: t("monitors.day_short"), width: "92px", wide: true, number: true },
+      ].map((column) => (sorting ? sortable(t, column, sorting) : column))}
       row={(monitor) => <Cells monitor={monitor} selection={selection} isNarrow={isNarrow} />}
     />
   );
@@ -113,7 +115,7 @@ function Cells({ monitor, selection, isNarrow }: CellsProps) {
             </span>
           ) : null}
         </div>
-        {state === "up" ? null : (
+        {state === "up" || state === "paused" ? null : (
           <span className={style.reason} title={reason}>
             {reason}
           </span>

@@ -16,9 +16,11 @@ import { Page } from "../../parts/Page";
 import { SearchBox } from "../../parts/SearchBox";
 import { Stale } from "../../parts/Stale";
 import { useSections } from "../../shell/sections";
+import { StatusPagesButton } from "../status-pages/StatusPagesButton";
 import { AddMonitorLink } from "./AddMonitorLink";
 import { MonitorTable } from "./MonitorTable";
 import { SelectionBar } from "./SelectionBar";
+import { isMeasured, validSort } from "./sorting";
 import { useMonitorSelection } from "./useMonitorSelection";
 
 const route = getRouteApi("/monitors");
@@ -27,13 +29,17 @@ const SIZE = 100;
 export function Monitors() {
   const { t } = useTranslation();
   const scope = useScope();
-  const { q, state, type, behind } = route.useSearch();
+  const { q, state, type, behind, sort: requested } = route.useSearch();
+  const sort = validSort(requested);
   const navigate = route.useNavigate();
-  const page = (offset: number) =>
-    monitors(scope, { q, state, type, behind, fold: true, limit: SIZE, offset });
+  const page = (offset: number) => ({
+    ...monitors(scope, { q, state, type, behind, sort, fold: true, limit: SIZE, offset }),
+    // Such an order reads the samples of all monitors, and moves the rows each time.
+    ...(isMeasured(sort) ? { refetchInterval: 60_000 } : {}),
+  });
   const query = useQuery(page(0));
   const selection = useMonitorSelection(scope, { q, state, type, behind });
-  const filter = (change: { q?: string; state?: string; type?: string; behind?: string }) =>
+  const filter = (change: { q?: string; state?: string; type?: string; behind?: string; sort?: string }) =>
     void navigate({ to: ".", search: (before) => ({ ...before, ...change }), replace: true });
   /** Values that no monitor has are left out, unless they are the filter. */
   const facet = <Value extends string>(
@@ -48,10 +54,13 @@ export function Monitors() {
   return (
     <Page
       title={t("nav.monitors")}
-      lead={<Lead page={query.data} states={behind ? undefined : list(state)} />}
+      lead={
+        <Lead page={query.data} isSorted={sort !== undefined} states={behind ? undefined : list(state)} />
+      }
       actions={
         <>
           <SetupMenu />
+          <StatusPagesButton selected={selection.monitors.map(({ id }) => id)} />
           <AddMonitorLink />
         </>
       }
@@ -106,6 +115,10 @@ export function Monitors() {
             total={query.data.total}
             busy={query.isPlaceholderData}
             selection={selection}
+            sorting={{
+              value: sort ?? "state",
+              change: (next) => filter({ sort: next === "state" ? "" : next }),
+            }}
           />
         ) : (q ?? state ?? type ?? behind) === undefined ? (
           <Empty icon={IconActivityHeartbeat} title={t("monitors.none")} text={t("monitors.none_text")} />
@@ -128,14 +141,24 @@ export function Monitors() {
 }
 
 /** With the `states` of the filter, it also counts the monitors that are folded behind a parent. */
-function Lead({ page, states }: { page: MonitorPage | undefined; states: string[] | undefined }) {
+function Lead({
+  page,
+  states,
+  isSorted,
+}: {
+  isSorted: boolean;
+  page: MonitorPage | undefined;
+  states: string[] | undefined;
+}) {
   const { t } = useTranslation();
   if (page === undefined) return t("monitors.lead");
   const counts = Object.entries(page.facets?.state ?? {}).filter(
     ([state]) => !states?.length || states.includes(state),
   );
   const count = states ? counts.reduce((sum, [, n]) => sum + n, 0) : page.total;
-  return page.as_of || page.total === 0 ? t("monitors.count", { count }) : t("monitors.no_prometheus");
+  return page.as_of || page.total === 0
+    ? t(isSorted ? "monitors.count_sorted" : "monitors.count", { count })
+    : t("monitors.no_prometheus");
 }
 
 /** Leads to the objects that monitors are made of. */

@@ -3,8 +3,10 @@ import { Button } from "@mantine/core";
 import { IconX } from "@tabler/icons-react";
 import { useTranslation } from "react-i18next";
 import { ProblemBox } from "../../parts/Problem";
+import { ChangeMenu } from "./ChangeMenu";
 import { MonitorActions } from "./MonitorActions";
 import style from "./Monitors.module.css";
+import { PauseButtons } from "./PauseButtons";
 import type { MonitorSelection } from "./useMonitorSelection";
 
 export function SelectionBar({ selection }: { selection: MonitorSelection }) {
@@ -15,7 +17,11 @@ export function SelectionBar({ selection }: { selection: MonitorSelection }) {
   return (
     <section className={style.selection} aria-label={t("monitors.selection")}>
       <span role="status">{t("monitors.selected", { count: monitors.length })}</span>
-      <MonitorActions monitors={monitors} size="xs" />
+      <div className={style.actions}>
+        <PauseButtons monitors={monitors} size="xs" done={clear} />
+        <ChangeMenu monitors={monitors} done={clear} />
+        <MonitorActions monitors={monitors} size="xs" />
+      </div>
       <Button size="xs" variant="default" leftSection={<IconX size={15} aria-hidden />} onClick={clear}>
         {t("alerts.unselect")}
       </Button>

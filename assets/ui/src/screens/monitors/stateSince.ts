@@ -12,6 +12,7 @@ export function stateSince(
     up: outage?.to ? ends.toSorted().at(-1) : undefined,
     degraded: alerts[0]?.failing_since ?? alerts[0]?.starts_at,
     maintenance: undefined,
+    paused: undefined,
     unknown: undefined,
   }[state];
   return since ? Date.parse(since) : undefined;

@@ -52,6 +52,8 @@ import { WebsiteTrial } from "./WebsiteTrial";
 interface PackFormProps {
   pack: Pack;
   given?: Given;
+  /** The values that a new service starts with. */
+  template?: ServiceForm;
   /** The service to edit. */
   stored?: ServiceForm & { service: string };
   close: () => void;
@@ -61,10 +63,11 @@ function reveal(element: HTMLElement | null) {
   element?.scrollIntoView({ block: "center" });
 }
 
-export function PackForm({ pack, given, stored, close }: PackFormProps) {
+export function PackForm({ pack, given, template, stored, close }: PackFormProps) {
   const { t, i18n } = useTranslation();
   const language = known(i18n.language);
-  const [start] = useState(() => (stored ? storedDraftOf(pack, stored) : draftOf(pack, given)));
+  const initial = stored ?? template;
+  const [start] = useState(() => (initial ? storedDraftOf(pack, initial) : draftOf(pack, given)));
   const hasDefaultProject = useMayChangeShared("target") && !stored;
   const mayUseHosts = useMayChange("exporter");
   const hasProjects = Boolean(useQuery(objects("project")).data?.total);
