@@ -6,7 +6,7 @@ const { WATCHKEEP_CHROMIUM, WATCHKEEP_TEST_LONG, WATCHKEEP_TEST_REPORTS } = proc
 /** Chromium without its window, tabs and toolbar, which the full browser builds anew for every test. */
 const SHELL = "/usr/bin/chromium-headless-shell";
 /** Specs that start their own node. They mostly wait, so they run beside the others. */
-const OWN_CLUSTER = /\/(counts|empty|newTeam|oidc|prefix|tls)\.spec\.ts$/;
+const OWN_CLUSTER = /\/(counts|empty|newTeam|oidc|prefix|statusPage|tls)\.spec\.ts$/;
 /** A measurement of dashboards that are not in this tree. */
 const unavailable = process.env.WATCHKEEP_DASHBOARDS ? [] : ["published.spec.ts"];
 const junit: ReporterDescription[] = WATCHKEEP_TEST_REPORTS

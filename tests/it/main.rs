@@ -15,6 +15,7 @@
 mod alert_states;
 mod alert_storm;
 mod audiences;
+mod availability;
 mod backups;
 mod binary;
 mod bundle;

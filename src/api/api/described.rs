@@ -250,6 +250,7 @@ fn spec_schema(kind: Kind, generator: &mut SchemaGenerator) -> schemars::Schema 
         Kind::PackDefinition => generator.subschema_for::<spec::PackDefinition>(),
         Kind::Job => generator.subschema_for::<spec::Job>(),
         Kind::Dependency => generator.subschema_for::<spec::Dependency>(),
+        Kind::Pause => generator.subschema_for::<spec::Pause>(),
         Kind::Token => generator.subschema_for::<spec::Token>(),
     }
 }

@@ -244,6 +244,7 @@ pub fn dimensions(state: &DeclaredState, object: &Resource) -> Option<Labels> {
         | Kind::Threshold
         | Kind::Maintenance
         | Kind::Dependency
+        | Kind::Pause
         | Kind::Job
         | Kind::Exporter => {
             let project = object.spec.get("project")?.as_str().filter(|name| !name.is_empty())?;

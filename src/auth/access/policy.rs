@@ -115,6 +115,7 @@ pub const fn is_written_in_scope(kind: Kind) -> bool {
             | Kind::Threshold
             | Kind::Maintenance
             | Kind::Dependency
+            | Kind::Pause
             | Kind::Job
     )
 }

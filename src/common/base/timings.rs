@@ -37,6 +37,8 @@ pub struct Timings {
     pub hosts_renew: Duration,
     /// How long Prometheus keeps a series without new samples, and a firing waits for a series that is lost.
     pub lookback: Duration,
+    /// Between two checks whether the record of availability can be extended.
+    pub availability_check: Duration,
     /// Between two searches of the hosts' reports for services that have come or gone.
     pub services_found: Duration,
     /// A container that is removed for this long has no successor. The agent measures it.
@@ -68,6 +70,7 @@ impl Timings {
         replica_moves: Duration::from_mins(15),
         hosts_renew: Duration::from_secs(90),
         lookback: Duration::from_mins(5),
+        availability_check: Duration::from_mins(1),
         services_found: Duration::from_secs(30),
         container_removed: Duration::from_mins(10),
         status_refresh: Duration::from_secs(10),
@@ -103,6 +106,7 @@ impl Timings {
                 "replica_moves" => &mut timings.replica_moves,
                 "hosts_renew" => &mut timings.hosts_renew,
                 "lookback" => &mut timings.lookback,
+                "availability_check" => &mut timings.availability_check,
                 "services_found" => &mut timings.services_found,
                 "container_removed" => &mut timings.container_removed,
                 "status_refresh" => &mut timings.status_refresh,

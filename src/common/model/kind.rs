@@ -71,6 +71,7 @@ kinds! {
     1 Inhibition "inhibition" "inhibitions" "Alerts that hold back others (Alertmanager's inhibition rule).",
     1 Silence "silence" "silences" "Alerts held back for a time (Alertmanager's silence).",
     5 Maintenance "maintenance" "maintenances" "Times in which monitors notify nobody: once, weekly or monthly.",
+    7 Pause "pause" "pauses" "A monitor that is neither checked nor alerted on.",
     5 Dependency "dependency" "dependencies" "Monitors whose alerts are held back while the one they depend on is down.",
     7 StatusPage "status-page" "status-pages" "A public page with the state of chosen monitors.",
     1 Settings "settings" "settings" "The one object `default` with the settings of the cluster.",

@@ -94,6 +94,7 @@ const FIELDS: &[(Kind, &str, Kind)] = &[
     (Kind::Maintenance, "project", Kind::Project),
     (Kind::Job, "project", Kind::Project),
     (Kind::Dependency, "project", Kind::Project),
+    (Kind::Pause, "project", Kind::Project),
     (Kind::Settings, "alertmanager/default_receiver", Kind::Receiver),
     (Kind::Settings, "storage/place/secret_key", Kind::Secret),
     (Kind::Settings, "backups/passphrase_secret", Kind::Secret),

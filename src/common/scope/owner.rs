@@ -46,6 +46,7 @@ impl Owner {
             | Kind::Threshold
             | Kind::Maintenance
             | Kind::Dependency
+            | Kind::Pause
             | Kind::Job
             | Kind::TimeInterval => one(&spec["project"]).into_iter().collect(),
             Kind::RuleTest => {

@@ -41,6 +41,7 @@ mod diff;
 mod evaluate;
 mod missing_hosts;
 mod newer_promql;
+mod pauses;
 mod preexisting_errors;
 mod prepare;
 mod rule_checks;

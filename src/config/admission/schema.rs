@@ -69,6 +69,7 @@ fn spec_schema(kind: Kind) -> Schema {
         Kind::PackDefinition => schema_for!(spec::PackDefinition),
         Kind::Job => schema_for!(spec::Job),
         Kind::Dependency => schema_for!(spec::Dependency),
+        Kind::Pause => schema_for!(spec::Pause),
         Kind::Token => schema_for!(spec::Token),
     }
 }

@@ -23,6 +23,7 @@ const BURST_MS = 1_000;
 const alsoAbout: Record<string, readonly string[]> = {
   receipts: ["alerts", "overview"],
   maintenances: ["alerts", "monitors", "overview"],
+  pauses: ["alerts", "monitors", "overview"],
   silences: ["alerts", "overview"],
   "rule-groups": ["rules", "overview", "packs"],
   alerts: ["rules", "overview", "monitors"],

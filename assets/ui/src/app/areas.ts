@@ -26,6 +26,7 @@ import type past from "../locales/en/past.json";
 import type people from "../locales/en/people.json";
 import type plan from "../locales/en/plan.json";
 import type projects from "../locales/en/projects.json";
+import type publish from "../locales/en/publish.json";
 import type recipients from "../locales/en/recipients.json";
 import type regions from "../locales/en/regions.json";
 import type remote from "../locales/en/remote.json";
@@ -70,6 +71,7 @@ export interface Areas {
   people: typeof people;
   plan: typeof plan;
   projects: typeof projects;
+  publish: typeof publish;
   recipients: typeof recipients;
   regions: typeof regions;
   remote: typeof remote;

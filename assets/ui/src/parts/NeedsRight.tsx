@@ -22,6 +22,7 @@ const byDevelopers: readonly Kind[] = [
   "dependency",
   "job",
   "maintenance",
+  "pause",
   "policy",
   "receiver",
   "rotation",
@@ -30,6 +31,7 @@ const byDevelopers: readonly Kind[] = [
   "rule-test",
   "secret",
   "silence",
+  "status-page",
   "threshold",
   "time-interval",
 ];

@@ -14,6 +14,7 @@ mod job_text;
 pub mod load;
 mod outages;
 mod reason_text;
+pub mod record;
 mod removed;
 mod rules;
 mod samples;

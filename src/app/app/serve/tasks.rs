@@ -18,7 +18,7 @@ use watchkeep_admission::{built_in, pack_alerts};
 use watchkeep_agent::service::{Deployments, Roster, VersionRollouts};
 use watchkeep_api_status::Publisher;
 use watchkeep_discovery::{Finder, Puller};
-use watchkeep_health::{failing_rules, unnotified};
+use watchkeep_health::{failing_rules, monitor::record::Recorder, unnotified};
 use watchkeep_job::JobClock;
 use watchkeep_membership::{
     address_book::AddressBook,
@@ -227,9 +227,13 @@ impl Node {
         }
     }
 
-    /// Sessions, the audit and backups.
+    /// Availability, sessions, the audit and backups.
     pub(super) fn start_record_tasks(&self, deps: Deps) {
         let (runner, store) = (&self.runner, || self.store.clone());
+        runner.spawn(
+            leader("availability").round_limit(LONG_ROUND),
+            Recorder { store: store(), replicas: self.replicas() },
+        );
         runner.spawn(leader("housekeeping"), Housekeeping(store()));
         runner.spawn(
             every_node("refusals"),

@@ -67,7 +67,7 @@ pub use storage::{
     StorageSettings,
 };
 pub use stored::{KindSpec, StoredSpec};
-pub use tuning::{Dependency, Maintenance, Recurrence, Threshold, Weekday};
+pub use tuning::{Dependency, Maintenance, Pause, Recurrence, Threshold, Weekday};
 
 const fn yes() -> bool {
     true

@@ -27,7 +27,7 @@ macro_rules! kind_specs {
 }
 
 kind_specs! {
-    Channel Contact Dashboard Department Dependency Exporter Host Inhibition Job Maintenance PackDefinition Policy Project
+    Channel Contact Dashboard Department Dependency Exporter Host Inhibition Job Maintenance PackDefinition Pause Policy Project
     Receiver Region RemoteStorage Role Rotation Route RuleGroup RuleTest ScrapeJob Secret Settings Silence Source StatusPage
     Target Team Threshold TimeInterval Token User
 }

@@ -115,6 +115,7 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
         Kind::Silence => with(value, found, alerting::silence),
         Kind::StatusPage => with(value, found, status_page::check),
         Kind::Maintenance => with(value, found, monitor_sets::maintenance),
+        Kind::Pause => with(value, found, monitor_sets::pause),
         Kind::Dependency => with(value, found, |it: &spec::Dependency, found| {
             monitor_sets::dependency(declared.name.as_str(), it, state, found);
         }),

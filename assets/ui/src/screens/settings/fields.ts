@@ -31,6 +31,7 @@ export const groups: Record<keyof typeof texts.group, Field[]> = {
     field("public_url", "public_url"),
     field("language", "language", "language"),
     field("time_zone", "time_zone", "zone", "UTC"),
+    field("public_status_pages", "public_status_pages", "switch", "false"),
     field("developers_edit_targets", "developers_edit_targets", "switch", "false"),
   ],
   metrics: [
