@@ -57,7 +57,7 @@ pub enum Reason {
     NoAlertmanager,
     /// Targets have not been scraped yet.
     TargetsUnknown,
-    /// It has neither targets nor rules.
+    /// It has neither targets nor rules, or all its targets are paused.
     NothingWatched,
 }
 
@@ -84,7 +84,7 @@ pub struct ProjectFacts {
 /// The state and the reasons for it, the worst first. A project that is ok has no reasons.
 pub fn decide(facts: ProjectFacts) -> (State, Vec<Finding>) {
     let ProjectFacts { targets, alerts, rules, prometheus, alertmanager } = facts;
-    let watched = targets.total() + rules.total > 0;
+    let watched = targets.total() > 0 || rules.total > 0 && targets.paused == 0;
     let all_down = targets.down > 0 && targets.down == targets.total();
     let down = if all_down { Reason::AllDown } else { Reason::TargetsDown };
     let firing = alerts.critical + alerts.warning + alerts.other;
@@ -120,6 +120,14 @@ mod tests {
 
     fn counts(up: usize, down: usize, unknown: usize) -> TargetCounts {
         TargetCounts { up, down, unknown, ..TargetCounts::default() }
+    }
+
+    #[test]
+    fn pausing_all_targets_does_not_make_a_project_healthy() {
+        for (up, expected) in [(0, State::Unknown), (1, State::Ok)] {
+            let targets = TargetCounts { paused: 1, ..counts(up, 0, 0) };
+            assert_eq!(decide(ProjectFacts { targets, ..healthy() }).0, expected);
+        }
     }
 
     #[test]

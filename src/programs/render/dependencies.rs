@@ -10,7 +10,7 @@ use watchkeep_model::{
     dependency::{ALERT, Graph, PARENT_LABEL, Parent, SUMMARIES, start_delay_ms},
     language::Language,
     matcher::{Matcher, Op},
-    monitor::{Monitor, matcher_sets},
+    monitor::{Monitor, Paused, matcher_sets},
 };
 use watchkeep_pack::Packs;
 
@@ -28,8 +28,10 @@ pub(super) fn with_parents<T>(
     read: impl FnOnce(&[Parent<'_>]) -> T,
 ) -> Option<T> {
     state.of(Kind::Dependency).next()?;
-    let graph = Graph::of(state);
-    let parents = graph.parents();
+    let (graph, paused) = (Graph::of(state), Paused::of(state));
+    let mut parents = graph.parents();
+    // Its alert would go on inhibiting for minutes, and notify nobody.
+    parents.retain(|it| !paused.contains(&it.monitor.id));
     (!parents.is_empty()).then(|| read(&parents))
 }
 

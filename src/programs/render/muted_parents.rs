@@ -125,6 +125,16 @@ mod tests {
     }
 
     #[test]
+    fn a_paused_parent_inhibits_nothing() {
+        let all = monitor::all(&site(Kind::Project, json!({})));
+        let edge = all.iter().find(|it| it.name == "edge").unwrap();
+        let state = site(Kind::Pause, json!(edge.pause()));
+        for child in ["web", "vault"] {
+            assert_eq!(inhibitors(&state, child, 11), "core");
+        }
+    }
+
+    #[test]
     fn a_muted_parent_inhibits_only_its_own_project() {
         let window = |name: &str| {
             let spec = json!({"project": "shop", "monitors": [name], "starts": "2030-01-01T11:00", "duration": "1h"});

@@ -262,4 +262,9 @@ async fn one_line_installs_the_exporter_and_registers_the_machine() {
         if found == expected { Ok(()) } else { Err(found.to_string()) }
     })
     .await;
+    // The other machines report nothing, so they come last in both directions.
+    for sort in ["cpu", "-cpu", "disk", "-disk"] {
+        let page = site.client.get(&format!("/api/v1/monitors?sort={sort}&limit=1")).await.unwrap();
+        assert_eq!(page["items"][0]["name"], "files1", "{sort}");
+    }
 }

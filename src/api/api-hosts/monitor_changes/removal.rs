@@ -10,6 +10,7 @@ use watchkeep_model::{
     host::retirement::removals,
     monitor::{self, Monitor},
     resource::Key,
+    spec::Exporter,
 };
 use watchkeep_pack::{PACK, Packs, SERVICE};
 use watchkeep_store::command::Change;
@@ -57,8 +58,18 @@ pub(super) fn remove(draft: &mut Draft<'_>, packs: &Packs) -> Result<Vec<Change>
 /// What works without the host's agent stays, unless it is selected, too.
 fn retire(draft: &mut Draft<'_>, host: &Resource, monitor: &Monitor) {
     let (state, identity) = (draft.after.clone(), draft.identity);
-    let is_kept = |key: &Key| {
-        matches!(key.kind, Kind::Target | Kind::Job) || may_touch(&state, key, identity).is_err()
+    draft.delete(host.key(), monitor);
+    let names_host = |it: &Exporter| it.hosts.iter().any(|name| name == host.name.as_str());
+    // `removals` reads every object.
+    if !state.specs::<Exporter>().any(names_host) {
+        return;
+    }
+    let is_kept = |key: &Key| match key.kind {
+        Kind::Target | Kind::Job => true,
+        Kind::Exporter if !state.spec::<Exporter>(key.name.as_str()).is_some_and(names_host) => {
+            true
+        }
+        _ => may_touch(&state, key, identity).is_err(),
     };
     for removal in removals(&state, host, is_kept) {
         match removal.rest {
@@ -66,7 +77,6 @@ fn retire(draft: &mut Draft<'_>, host: &Resource, monitor: &Monitor) {
             None => draft.delete(removal.object.key(), monitor),
         }
     }
-    draft.delete(host.key(), monitor);
 }
 
 /// Takes addresses or hosts out of an object. Returns whether exactly these monitors are gone then.

@@ -27,7 +27,7 @@ use std::{
 };
 use watchkeep_model::{
     Kind, UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, firing::EndReason, heartbeat,
-    label::Labels, shard,
+    label::Labels, monitor::PausedAlerts, shard,
 };
 
 /// A shorter gap is just the time between two rounds.
@@ -113,7 +113,12 @@ impl Gap {
         snapshot: &Snapshot,
     ) -> Vec<Transition> {
         let mut found = Vec::new();
+        let paused = PausedAlerts::of(state);
         for (fingerprint, (labels, samples)) in evaluations {
+            // The snapshot lacks it even while it fires, which would look like its end.
+            if paused.contains(labels) {
+                continue;
+            }
             let Some(owner) =
                 rule_group(labels, rules, state).filter(|_| !known.contains_key(fingerprint))
             else {

@@ -29,6 +29,11 @@ impl<'s> Client<'s> {
         serde_json::from_str(&text).unwrap_or_default()
     }
 
+    async fn undo(&self, applied: &Value) {
+        let path = format!("/api/v1/history/{}/revert", applied["index"].as_str().unwrap());
+        self.call(200, "POST", &path, Value::Null).await;
+    }
+
     async fn first_monitor(&self) -> Value {
         self.call(200, "GET", "/api/v1/monitors", Value::Null).await["items"][0].clone()
     }
@@ -198,10 +203,52 @@ async fn a_pause_follows_an_edit_a_move_a_removal_and_its_undo() {
     change(json!({"action": "move", "project": "bank"})).await;
     let removed = change(json!({"action": "remove"})).await;
     assert_eq!(site.store.state().of(Kind::Pause).count(), 0);
-    let undo = format!("/api/v1/history/{}/revert", removed["index"].as_str().unwrap());
-    dev.call(200, "POST", &undo, Value::Null).await;
+    dev.undo(&removed).await;
     let monitor = dev.first_monitor().await;
     assert_eq!([&monitor["state"], &monitor["project"]], ["paused", "bank"]);
+}
+
+#[tokio::test]
+async fn monitors_of_two_projects_get_recipients_with_one_undo() {
+    let site = cluster(false, &["shop", "bank"]).await;
+    for project in ["shop", "bank"] {
+        site.put(Kind::Job, project, json!({"project": project, "schedule": "1d"})).await;
+    }
+    site.put(Kind::Contact, "ann", json!({"mail": "ann@example.org"})).await;
+    let op = Client::new(&site, "op", RoleName::Operator, &[]).await;
+    let first = json!(["contact/ann"]);
+    let body = json!({"action": "notify", "monitors": ["job:shop", "job:bank"], "recipients": {"first": first}});
+    let applied = op.call(200, "POST", CHANGES, body).await;
+    for job in ["shop", "bank"] {
+        let path = format!("/api/v1/recipients/choice?subject=job/{job}");
+        assert_eq!(op.call(200, "GET", &path, Value::Null).await["choice"]["first"], first);
+    }
+    op.undo(&applied).await;
+    assert_eq!(site.store.state().of(Kind::Policy).count(), 0);
+}
+
+#[tokio::test]
+async fn removed_hosts_take_along_only_what_runs_on_them() {
+    let site = cluster(false, &[]).await;
+    for n in ["1", "2"] {
+        let spec = json!({"agent": n.repeat(32), "address": format!("192.0.2.{n}")});
+        site.put(Kind::Host, &format!("db-{n}"), spec).await;
+    }
+    let local = json!({"program": "redis_exporter", "hosts": ["db-1", "db-2"]});
+    site.put(Kind::Exporter, "local", local).await;
+    let remote = json!({"program": "redis_exporter", "central": true, "parameters": {"redis.addr": "db-1:6379"}});
+    site.put(Kind::Exporter, "remote", remote).await;
+    let op = Client::new(&site, "op", RoleName::Operator, &[]).await;
+    let hosts = ["host:db-1", "host:db-2"];
+    let counts =
+        || [Kind::Host, Kind::Exporter, Kind::Pause].map(|it| site.store.state().of(it).count());
+    op.call(200, "POST", CHANGES, json!({"action": "pause", "monitors": hosts})).await;
+    let removed =
+        op.call(200, "POST", CHANGES, json!({"action": "remove", "monitors": hosts})).await;
+    assert_eq!(counts(), [0, 1, 0]);
+    assert_eq!(op.first_monitor().await["name"], "remote");
+    op.undo(&removed).await;
+    assert_eq!(counts(), [2, 2, 2]);
 }
 
 #[tokio::test]
