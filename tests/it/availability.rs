@@ -3,15 +3,17 @@
 use crate::{
     harness::{
         bundle,
+        client::Client,
         node::TIMEOUT,
         site::{Site, program::Program::Prometheus},
         unpacked,
         wait::eventually,
+        write_private,
     },
     history::import,
     storage::seconds_ago,
 };
-use serde_json::json;
+use serde_json::{Value, json};
 use std::{fmt::Write as _, fs, path::Path, process::Command};
 use watchkeep_model::UnixMs;
 
@@ -19,7 +21,7 @@ const TARGET: &str = "127.0.10.9:9";
 const DAY_S: u64 = 86_400;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_outage_is_reported_after_its_metrics_are_gone_and_the_node_was_killed() {
+async fn an_outage_outlasts_its_metrics_in_a_backup_and_is_reported_and_published() {
     let mut site =
         Site::builder().programs(&[Prometheus]).timers("availability_check=1").start().await;
     let midnight = seconds_ago(2 * DAY_S) / DAY_S * DAY_S;
@@ -39,13 +41,10 @@ async fn an_outage_is_reported_after_its_metrics_are_gone_and_the_node_was_kille
     })
     .await;
 
-    site.power_off(0);
-    let data = site.nodes[0].config.data().join("components/prometheus/data");
-    let entries = fs::read_dir(data).unwrap().map(|it| it.unwrap().path());
-    for block in entries.filter(|it| it.join("meta.json").exists()) {
-        fs::remove_dir_all(block).unwrap();
-    }
-    site.restart(0);
+    let config = &mut site.nodes[0].config;
+    let listener = format!("{}:8440", config.address);
+    writeln!(config.public, "status_listen = {listener:?}").unwrap();
+    restore_from_backup(&mut site);
     site.wait_for_series(&format!("absent({past})"), 1).await;
     let [from, to] = [midnight - 3_600, midnight + 3_600].map(|it| UnixMs(it * 1_000));
     let path = format!("/api/v1/availability?project=shop&monitors=true&from={from}&to={to}");
@@ -53,6 +52,46 @@ async fn an_outage_is_reported_after_its_metrics_are_gone_and_the_node_was_kille
     let found =
         ["observed_seconds", "down_seconds", "n_outages"].map(|it| &report["monitors"][0][it]);
     assert_eq!(json!(found), json!([7_200, 600, 1]), "{report}");
+    check_status_page(&site, &listener).await;
+}
+
+/// A backup has no metrics.
+fn restore_from_backup(site: &mut Site) {
+    let paths = [
+        site.dir().join("cluster.wkbackup"),
+        write_private(&site.dir().join("passphrase"), "correct horse battery"),
+        site.nodes[0].config.home.join("secret.key"),
+    ];
+    let [backup, passphrase, key] = paths.each_ref().map(|it| it.to_str().unwrap());
+    site.cli(&["snapshot", "save", backup, "--passphrase-file", passphrase]).unwrap();
+    let mut config = site.nodes.remove(0).stop();
+    fs::remove_dir_all(config.data()).unwrap();
+    config
+        .cli(&["snapshot", "restore", backup, "--passphrase-file", passphrase, "--key-file", key])
+        .unwrap();
+    config.add_unpacked_programs();
+    site.nodes.push(config.start());
+}
+
+async fn check_status_page(site: &Site, listener: &str) {
+    let groups = json!([{"services": [{"name": "Web", "monitor": TARGET}]}]);
+    site.put("status-pages/acme", json!({"title": "Acme", "groups": groups})).await;
+    site.change_settings(json!({"public_status_pages": true})).await;
+    site.cli(&["status-page", "note", "acme", "It works again.", "--status", "resolved"]).unwrap();
+    let list = site.cli(&["status-page", "list"]).unwrap();
+    assert!(list.contains("/public/acme/"), "{list}");
+
+    let visitor = Client::new(&format!("http://{listener}"), "");
+    let has_outage = |page: &Value| {
+        let days = page["groups"][0]["services"][0]["days"].as_array().unwrap();
+        days.windows(2).any(|pair| pair.iter().all(|day| day["down_seconds"] == 300))
+    };
+    let page = visitor.get_until("/public/acme/status.json", has_outage).await;
+    assert_eq!(page["notes"][0]["text"], "It works again.");
+    assert_eq!(page["notes"][0]["status"], "resolved");
+    for path in ["/", "/metrics", "/api/v1/status-pages/acme"] {
+        assert_eq!(visitor.call("GET", path, Value::Null).await.unwrap().0, 404, "{path}");
+    }
 }
 
 /// Four hours of checks, of which the ten minutes in the middle fail.

@@ -3,7 +3,7 @@
 use crate::{select, view::Uptime};
 use jiff::civil::{Date, Time};
 use std::{collections::HashMap, time::Duration};
-use watchkeep_health::monitor::{Status, history::History, record};
+use watchkeep_health::monitor::{State, Status, history::History, record};
 use watchkeep_model::{UnixMs, cluster::DeclaredState, maintenance::Window, wall_clock};
 use watchkeep_store::{Store, StoreError};
 
@@ -12,6 +12,16 @@ const QUERY_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// By the monitor's id.
 pub(crate) type Days = HashMap<String, HashMap<Date, Uptime>>;
+
+/// The minute, and each monitor's id, project and state. The days are read again when it changes.
+pub(crate) type CacheKey = (u64, Vec<(String, String, State)>);
+
+pub(crate) fn cache_key(monitors: &[&Status<'_>], now: UnixMs) -> CacheKey {
+    let each = monitors
+        .iter()
+        .map(|it| (it.entry.monitor.id.clone(), it.entry.monitor.project().to_owned(), it.state()));
+    (now.0 / 60_000, each.collect())
+}
 
 pub(crate) async fn days(
     history: &History<'_>,

@@ -38,7 +38,7 @@ impl Task for Publisher {
             self.state.cache::<Published>().0.send_replace(Pages::new());
             return Ok(());
         }
-        let mut reading = Box::pin(self.read(last.as_of));
+        let mut reading = Box::pin(self.read(Arc::clone(last)));
         // Visitors wait for a page that has changed, so it must not wait for a Prometheus that hangs.
         let next = loop {
             tokio::select! {
@@ -72,10 +72,7 @@ impl Publisher {
         })
     }
 
-    async fn read(
-        &self,
-        previous: Option<UnixMs>,
-    ) -> Result<Reading, Box<dyn Error + Send + Sync>> {
+    async fn read(&self, previous: Arc<Reading>) -> Result<Reading, Box<dyn Error + Send + Sync>> {
         let replicas = self.deps.replicas();
         let (observation, alerts) =
             tokio::join!(observe(&self.state, &self.deps), alertmanagers::gather(&replicas));
@@ -86,12 +83,18 @@ impl Publisher {
         let shown = published_monitors(&declared, &statuses);
         let source =
             History { replicas: &replicas, state: &declared, catalog: &observation.catalog };
-        let days = history::days(&source, &self.deps.store, &shown, now).await?;
+        let days_key = history::cache_key(&shown, now);
+        let days = if days_key == previous.days_key {
+            previous.days.clone()
+        } else {
+            history::days(&source, &self.deps.store, &shown, now).await?
+        };
         let states = statuses.iter().map(|it| (it.entry.monitor.id.clone(), recent_state(it, now)));
         Ok(Reading {
-            as_of: observation.scrapes.as_of.or(previous),
+            as_of: observation.scrapes.as_of.or(previous.as_of),
             states: states.collect(),
             days,
+            days_key,
         })
     }
 

@@ -1,7 +1,7 @@
 //! Chooses what a page shows: the only way from private data to the public view. Pure.
 
 use crate::{
-    history::Days,
+    history::{CacheKey, Days},
     view::{DAY_MS, DAYS, Group, Page, Service},
 };
 use jiff::{civil::Date, tz::TimeZone};
@@ -29,6 +29,7 @@ pub struct Reading {
     pub(crate) as_of: Option<UnixMs>,
     pub(crate) states: HashMap<String, State>,
     pub(crate) days: Days,
+    pub(crate) days_key: CacheKey,
 }
 
 /// What all pages are made from.

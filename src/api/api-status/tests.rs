@@ -38,7 +38,8 @@ fn view(state: &DeclaredState, states: [State; 2]) -> Page {
     let ids = all.iter().map(|it| it.id.clone());
     let day = (jiff::civil::date(2027, 1, 14), Uptime { observed_ms: DAY_MS, down_ms: 1000 });
     let days = ids.clone().map(|id| (id, HashMap::from([day]))).collect();
-    let reading = Reading { as_of: Some(NOW), states: ids.zip(states).collect(), days };
+    let reading =
+        Reading { as_of: Some(NOW), states: ids.zip(states).collect(), days, ..Reading::default() };
     let object = state.get(Kind::StatusPage, "acme").unwrap();
     Inputs::new(state, &reading, NOW).page(object, object.spec().unwrap())
 }

@@ -27,7 +27,7 @@ pub enum MetricsError {
     Failed(String),
     #[error("Prometheus' response cannot be read")]
     InvalidResponse(#[from] serde_json::Error),
-    #[error("a Prometheus or long-term storage is not responding; `watchkeep status` says which")]
+    #[error("a Prometheus is not responding; `watchkeep status` says which")]
     Incomplete,
     #[error(transparent)]
     Store(#[from] watchkeep_store::StoreError),
@@ -70,6 +70,7 @@ struct Series {
 #[derive(Debug, Default)]
 pub(super) struct Samples {
     by_instance: HashMap<String, Vec<Series>>,
+    pub(super) has_succeeded: bool,
     /// The query has succeeded, and no source was missing.
     pub(super) is_complete: bool,
 }
@@ -90,7 +91,7 @@ impl Samples {
         timeout: Duration,
     ) -> Result<Self, MetricsError> {
         if parts.is_empty() {
-            return Ok(Self { is_complete: true, ..Self::default() });
+            return Ok(Self { has_succeeded: true, is_complete: true, ..Self::default() });
         }
         let request = request(parts, evaluation);
         let response = replica::send(replicas, state, "prometheus", &request);
@@ -102,7 +103,11 @@ impl Samples {
     pub(super) fn parse(body: &[u8]) -> Result<Self, MetricsError> {
         let response: Response = serde_json::from_slice(body)?;
         let data = response.data.ok_or(MetricsError::Failed(response.error))?;
-        let mut samples = Self { is_complete: response.warnings.is_empty(), ..Self::default() };
+        let mut samples = Self {
+            has_succeeded: true,
+            is_complete: response.warnings.is_empty(),
+            ..Self::default()
+        };
         for RawSeries { metric: mut labels, value, values } in data.result {
             let Some(part) = labels.remove(PART) else { continue };
             let Some(instance) = labels.get("instance").cloned() else { continue };

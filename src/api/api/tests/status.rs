@@ -163,3 +163,38 @@ async fn the_separate_listener_serves_pages_and_nothing_else() {
     assert_eq!(first.header("content-encoding"), "gzip");
     assert_eq!(send(&router, with("if-none-match", first.header("etag"))).await.status, 304);
 }
+
+#[tokio::test]
+async fn a_service_follows_a_new_address_and_its_undo() {
+    let (site, _) = seeded().await;
+    let olga = site.cookie("olga").await;
+    let shown = async || {
+        let list = site.call(&olga, "GET", "/api/v1/observed/status-pages", Value::Null).await;
+        list.json()["items"][0]["monitors"].as_array().unwrap().clone()
+    };
+    let before = shown().await;
+    let body = json!({"spec": {"job": "app", "project": "private-shop", "targets": ["new:1"]}});
+    let written = site.call(&olga, "PUT", "/api/v1/targets/private-web", body).await.json();
+    let after = shown().await;
+    assert_ne!(after[0], before[0], "{written}");
+    assert_eq!(after[1..], before[1..]);
+    let undo = format!("/api/v1/history/{}/revert", written["revision"].as_str().unwrap());
+    assert_eq!(site.call(&olga, "POST", &undo, Value::Null).await.status, 200);
+    assert_eq!(shown().await, before);
+}
+
+#[tokio::test]
+async fn a_developer_neither_reads_nor_takes_over_the_pages_of_others() {
+    let (site, token) = seeded().await;
+    for project in [json!("private-bank"), Value::Null] {
+        let mut spec = page(&["vault"]);
+        spec["project"] = project;
+        site.put(Kind::StatusPage, "acme", spec).await;
+        let list = site.bearer(&token, "GET", "/api/v1/observed/status-pages", Value::Null).await;
+        assert_eq!(list.json()["items"], json!([]));
+        assert_eq!(site.bearer(&token, "GET", OBJECT, Value::Null).await.status, 404);
+        assert_eq!(site.bearer(&token, "POST", NOTES, json!({"text": "x"})).await.status, 404);
+        let own = json!({"spec": page(&["web"])});
+        assert_eq!(site.bearer(&token, "PUT", OBJECT, own).await.status, 403);
+    }
+}

@@ -55,67 +55,89 @@ pub struct Recorder {
 
 #[async_trait]
 impl Task for Recorder {
-    type State = ();
+    /// The inputs of the last successful round. With the same ones there is nothing to do.
+    type State = Option<(UnixMs, bool, bool)>;
 
-    async fn wait(&mut self, _: &mut ()) {
+    async fn wait(&mut self, _: &mut Self::State) {
         tokio::time::sleep(Timings::get().availability_check).await;
     }
 
-    async fn round(&mut self, _: &mut ()) -> RoundResult {
+    async fn round(&mut self, done: &mut Self::State) -> RoundResult {
         let state = self.store.state();
-        if !has_level(&state) || !self.are_replicas_ready(&state) {
+        if !has_level(&state) || !self.readiness(&state).contains(&true) {
             return Ok(());
         }
-        let target = full_hour(UnixMs(now().0.saturating_sub(SETTLE_MS)));
         let (watermark, imported) =
             (Mark::read(&self.store, WATERMARK)?, Mark::read(&self.store, IMPORTED)?);
+        // The demo has its history before its monitors.
+        if watermark.at.is_none() && watchkeep_model::monitor::all(&state).shared().is_empty() {
+            return Ok(());
+        }
+        let are_ready = self.are_replicas_ready(&state);
+        // A replica that restarts may be the only one with some minutes, so it gets an hour to return.
+        let delay_ms = if are_ready { SETTLE_MS } else { SETTLE_MS + HOUR_MS };
+        let target = full_hour(UnixMs(now().0.saturating_sub(delay_ms)));
+        let has_import = imported.at.is_some_and(|at| now().since(at) > IMPORT_SETTLE_MS);
+        let inputs = Some((target, are_ready, has_import));
+        if *done == inputs {
+            return Ok(());
+        }
         if watermark.at.is_none() {
-            // The demo has its history before its monitors.
-            if watchkeep_model::monitor::all(&state).shared().is_empty() {
-                return Ok(());
+            let (start, is_complete) = self.metrics_start(&state, target).await?;
+            if start < target {
+                let mut changes = vec![rows::set(WATERMARK, Some(start))];
+                // The missing source may reach further back.
+                changes.extend(history_imported(&state).filter(|_| !is_complete));
+                self.write(&[watermark], changes).await?;
             }
-            let start = self.metrics_start(&state, target).await?;
-            self.write(&[watermark], vec![rows::set(WATERMARK, Some(start))]).await?;
         } else if watermark.at > Some(now()) {
             // A clock that was ahead has left it there.
             self.write(&[watermark], vec![rows::set(WATERMARK, Some(target))]).await?;
         }
-        if imported.at.is_some_and(|at| now().since(at) > IMPORT_SETTLE_MS) {
-            let start = self.metrics_start(&state, target).await?;
-            self.write(
-                &[imported],
-                vec![rows::set(IMPORTED, None), rows::set(RESCAN, Some(start))],
-            )
-            .await?;
-        }
         Box::pin(self.advance(&state, WATERMARK, target)).await?;
-        Box::pin(self.advance(&state, RESCAN, target)).await
+        if has_import {
+            let (start, is_complete) = self.metrics_start(&state, target).await?;
+            if is_complete {
+                let changes = vec![rows::set(IMPORTED, None), rows::set(RESCAN, Some(start))];
+                self.write(&[imported], changes).await?;
+            }
+        }
+        if are_ready {
+            Box::pin(self.advance(&state, RESCAN, target)).await?;
+        }
+        *done = inputs;
+        Ok(())
     }
 }
 
 impl Recorder {
-    /// A replica that is away may be the only one with the data. It has a fault of its own, so the recorder just waits.
-    fn are_replicas_ready(&self, state: &DeclaredState) -> bool {
+    /// For each Prometheus that should run, whether it has caught up.
+    fn readiness(&self, state: &DeclaredState) -> Vec<bool> {
         let mut ready = self.replicas.replicas();
         ready.retain(|it| it.has_caught_up);
-        !ready.is_empty()
-            && Placement::of(state).prometheus.into_iter().all(|((shard, _), node)| {
-                ready.iter().any(|it| it.node == node && it.component == shard.prometheus())
-            })
+        let placed = Placement::of(state).prometheus.into_iter().map(|((shard, _), node)| {
+            ready.iter().any(|it| it.node == node && it.component == shard.prometheus())
+        });
+        placed.collect()
+    }
+
+    fn are_replicas_ready(&self, state: &DeclaredState) -> bool {
+        !self.readiness(state).contains(&false)
     }
 
     async fn metrics_start(
         &self,
         state: &DeclaredState,
         target: UnixMs,
-    ) -> Result<UnixMs, MetricsError> {
+    ) -> Result<(UnixMs, bool), MetricsError> {
         let catalog = Catalog::default();
         let history = History { replicas: &self.replicas, state, catalog: &catalog };
         let (start, is_complete) = history.metrics_start(kept(target)).await?;
-        if is_complete { Ok(start) } else { Err(MetricsError::Incomplete) }
+        Ok((start, is_complete && self.are_replicas_ready(state)))
     }
 
-    /// Records the time from the mark `name` up to `target`, at most a day at once.
+    /// Records the time from the mark `name` up to `target`, at most a day at once. What was recorded without a
+    /// source is read again when that is back.
     async fn advance(
         &self,
         state: &Arc<DeclaredState>,
@@ -130,7 +152,11 @@ impl Recorder {
         let history = History { replicas: &self.replicas, state, catalog: &current.catalog };
         let midnight = midnights(&state.settings().time_zone)?;
         loop {
-            let marks = [Mark::read(&self.store, name)?, Mark::read(&self.store, WATERMARK)?];
+            let marks = [
+                Mark::read(&self.store, name)?,
+                Mark::read(&self.store, WATERMARK)?,
+                Mark::read(&self.store, RESCAN)?,
+            ];
             let (Some(start), Some(watermark)) =
                 (marks[0].at.filter(|at| *at < target), marks[1].at)
             else {
@@ -138,8 +164,10 @@ impl Recorder {
             };
             let page = Page::at(start);
             let end = page.until(target).end.min(midnight(start));
-            let measured = measure(&history, &statuses, Window { start, end }).await?;
-            if !self.are_replicas_ready(state) {
+            let (measured, is_complete) =
+                measure(&history, &statuses, Window { start, end }).await?;
+            let is_complete = is_complete && self.are_replicas_ready(state);
+            if name == RESCAN && !is_complete {
                 return Ok(());
             }
             let (store, midnight) = (self.store.clone(), midnight.clone());
@@ -158,7 +186,10 @@ impl Recorder {
                 changes.push(rows::set(name, (name == WATERMARK || end < target).then_some(end)));
                 Ok::<_, MetricsError>(changes)
             });
-            let changes = changes.await??;
+            let mut changes = changes.await??;
+            if !is_complete && marks[2].at.is_none() {
+                changes.push(rows::set(RESCAN, Some(start)));
+            }
             self.write(&marks, changes).await?;
             if end == target && start > since {
                 tracing::info!(%since, "the record of availability has caught up");
@@ -175,9 +206,9 @@ impl Recorder {
         let scrapes = observe_scrapes(&self.replicas, state).await;
         let signals = Signals::current(&self.replicas, state).await;
         let past_signals = Signals::past(&self.replicas, state).await;
-        if scrapes.n_shards < Shard::count(state)
-            || !signals.0.is_complete
-            || !past_signals.0.is_complete
+        // A shard that is up must say what its monitors are, or the wrong series would be recorded for good.
+        let n_shards = if self.are_replicas_ready(state) { Shard::count(state) } else { 1 };
+        if scrapes.n_shards < n_shards || !signals.0.has_succeeded || !past_signals.0.has_succeeded
         {
             return Err(MetricsError::Incomplete);
         }
@@ -216,23 +247,22 @@ pub(super) fn midnights(
     })
 }
 
-/// Times in maintenance are recorded too. Readers leave them out, by what is declared then.
+/// Times in maintenance are recorded too. Readers leave them out, by what is declared then. Also returns whether
+/// all sources have responded.
 async fn measure(
     history: &History<'_>,
     statuses: &[Status<'_>],
     slice: Window,
-) -> Result<BTreeMap<Bytes, Vec<Span>>, MetricsError> {
-    let mut measured = BTreeMap::new();
+) -> Result<(BTreeMap<Bytes, Vec<Span>>, bool), MetricsError> {
+    let (mut measured, mut is_complete) = (BTreeMap::new(), true);
     for some in statuses.chunks(MONITORS_PER_QUERY) {
         let monitors: Vec<_> = some.iter().collect();
         let found = history.steps(&monitors, slice, MAX_STEP_MS).await?;
         for (status, steps) in some.iter().zip(found) {
-            if !steps.is_complete {
-                return Err(MetricsError::Incomplete);
-            }
+            is_complete &= steps.is_complete;
             let key = rows::key(Page::at(slice.start), &status.entry.monitor);
             measured.insert(key, spans::of_steps(steps, slice));
         }
     }
-    Ok(measured)
+    Ok((measured, is_complete))
 }

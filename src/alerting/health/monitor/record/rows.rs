@@ -4,7 +4,7 @@
 //! | --- | --- |
 //! | `imported` | when history was last imported, until it is read |
 //! | `p`, the page, the hashes of the monitor's project, series and id | see [`super::page`] |
-//! | `rescan` | how far imported history has been read |
+//! | `rescan` | from when the metrics are read again, after an import or a missing source |
 //! | `watermark` | the time up to which the pages are complete |
 
 use super::{
