@@ -241,7 +241,8 @@ manual:
     Maintenance of a sender covers the alerts about itself. For its targets and your own rules, silence `sender="NAME"`. If the
     token has become known, raise `generation` in the job.
 
-    Tested with Prometheus in agent mode and Python's `prometheus_client`; not in a Kubernetes cluster.
+    Tested with Prometheus in agent mode and Python's `prometheus_client`. Tried once with a real Kubernetes API server,
+    without kubelets; the Prometheus Operator is untested.
   zh: |
     # 推送的指标
 
@@ -302,4 +303,4 @@ manual:
 
     发送方的维护只涵盖它自身的告警。对于它的目标和你自己的规则产生的告警，请静默 `sender="NAME"`。如果令牌已泄露，请增大任务的 `generation`。
 
-    已用 agent 模式的 Prometheus 和 Python 的 `prometheus_client` 测试；尚未在 Kubernetes 集群中测试。
+    已用 agent 模式的 Prometheus 和 Python 的 `prometheus_client` 测试。用真实的 Kubernetes API 服务器（没有 kubelet）试过一次；Prometheus Operator 未经测试。

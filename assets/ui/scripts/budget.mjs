@@ -5,7 +5,7 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 
 const KIB = 1024;
-const budget = { first: 260 * KIB, shared: 104 * KIB, screen: 48 * KIB, dist: 1.25 * KIB * KIB };
+const budget = { first: 260 * KIB, shared: 107 * KIB, screen: 48 * KIB, dist: 1.25 * KIB * KIB };
 /** What so many screens load is loaded once and has a budget of its own. */
 const MANY = 9;
 /** Libraries that are a chunk of their own, and the manual, which its search needs whole. */

@@ -69,7 +69,7 @@ pub(crate) fn follow(state: &DeclaredState, request: &mut Request) {
 }
 
 /// What the monitors of an object are after the change, by their old ids.
-fn successors(
+pub(crate) fn successors(
     before: &DeclaredState,
     after: &DeclaredState,
     source: &Key,

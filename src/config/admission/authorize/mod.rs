@@ -112,6 +112,7 @@ impl Authorizer {
                 "the name of {key} is reserved for \"Who gets this?\": choose another name"
             )));
         }
+        status_page::follow(&state, request, |key| may_touch(&state, key, &self.identity).is_ok());
         Ok(unseen)
     }
 
