@@ -1344,6 +1344,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/monitor-changes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Pause, resume, remove or move monitors, or choose who gets their alerts: all or nothing. */
+        post: operations["change_monitors"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/monitor-titles": {
         parameters: {
             query?: never;
@@ -1602,6 +1619,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/observed/status-pages": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The status pages, with their addresses. */
+        get: operations["observed_status_pages"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/observed/targets": {
         parameters: {
             query?: never;
@@ -1808,6 +1842,45 @@ export interface paths {
         /** Update a pack and the objects that it made. What people have changed in them stays, and is named in `warnings`. */
         post: operations["update_pack"];
         delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/pauses": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List pauses.
+         * @description A monitor that is neither checked nor alerted on.
+         */
+        get: operations["list_pause"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/pauses/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read one of pauses. */
+        get: operations["read_pause"];
+        /** Create or replace one of pauses. */
+        put: operations["put_pause"];
+        post?: never;
+        /** Delete one of pauses. */
+        delete: operations["delete_pause"];
         options?: never;
         head?: never;
         patch?: never;
@@ -3098,6 +3171,62 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/status-pages": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List status-pages.
+         * @description A public page with the state of chosen monitors.
+         */
+        get: operations["list_status_page"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/status-pages/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read one of status-pages. */
+        get: operations["read_status_page"];
+        /** Create or replace one of status-pages. */
+        put: operations["put_status_page"];
+        post?: never;
+        /** Delete one of status-pages. */
+        delete: operations["delete_status_page"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/status-pages/{name}/notes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Publish a note. A page keeps its latest 50. */
+        post: operations["add_status_note"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/storage": {
         parameters: {
             query?: never;
@@ -3891,6 +4020,57 @@ export interface paths {
         };
         /** Address and port of the leader. Clients without a role for all projects get the address that they used instead. */
         get: operations["status_leader"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/public/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Redirects to the status page, whose relative links need the final slash. */
+        get: operations["public_page_redirect"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/public/{name}/": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** A public status page. */
+        get: operations["public_page"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/public/{name}/{file}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The JSON, feed, badges and images of a public status page. */
+        get: operations["public_page_file"];
         put?: never;
         post?: never;
         delete?: never;
@@ -4753,7 +4933,7 @@ export interface components {
             annotations: {
                 [key: string]: string;
             };
-            /** @description Of `resolved`, where it is known: `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`. */
+            /** @description Of `resolved`, where it is known: `recovered`, `replaced`, `removed`, `changed`, `paused`, `gone` or `unmatched`. */
             end_reason?: string | null;
             /** @description Prometheus no longer has it, and its end is being confirmed. */
             ending?: boolean;
@@ -4804,7 +4984,7 @@ export interface components {
             alert: string;
             /** @description RFC 3339: the evaluation that caused it. */
             at: string;
-            /** @description For `resolved`, if known: `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`. */
+            /** @description For `resolved`, if known: `recovered`, `replaced`, `removed`, `changed`, `paused`, `gone` or `unmatched`. */
             end_reason?: string | null;
             /** @description For `resolved`: its first failed check, RFC 3339, if that was before `started`. */
             failing_since?: string | null;
@@ -6215,7 +6395,7 @@ export interface components {
             /** @description Its name among the services of that pack, if the pack declared it. */
             service?: string | null;
             source: components["schemas"]["MonitorSource"];
-            /** @description `up`, `degraded` (up, with an alert, silenced or not), `down`, `maintenance` or `unknown`. */
+            /** @description `up`, `degraded` (up, with an alert, silenced or not), `down`, `maintenance`, `paused` or `unknown`. */
             state: string;
             /** @description The display name; not unique, and may change. */
             title: string;
@@ -6269,6 +6449,17 @@ export interface components {
             availability?: number | null;
             /** @description A part of it was in maintenance. */
             maintenance: boolean;
+        };
+        /** @description An action on several monitors. */
+        MonitorChange: {
+            /** @description `pause`, `resume`, `remove`, `move` or `notify`. */
+            action: string;
+            /** @description Their ids. */
+            monitors: string[];
+            /** @description For `move`: their new project. */
+            project?: string | null;
+            /** @description For `notify`: who gets their alerts, as `recipients` in `apply`. */
+            recipients?: Record<string, never> | null;
         };
         /** @description An alerting rule as it applies to one monitor. */
         MonitorCheck: {
@@ -6481,6 +6672,12 @@ export interface components {
             text?: string;
             /** @description One line, at most 200 characters. */
             title: string;
+        };
+        NewStatusNote: {
+            /** @description `investigating`, `identified`, `monitoring`, `resolved`, or by default `info`. */
+            status?: string | null;
+            /** @description Plain text of at most 2000 characters. */
+            text: string;
         };
         /** @description A token to create. */
         NewToken: {
@@ -6820,7 +7017,7 @@ export interface components {
                 annotations: {
                     [key: string]: string;
                 };
-                /** @description Of `resolved`, where it is known: `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`. */
+                /** @description Of `resolved`, where it is known: `recovered`, `replaced`, `removed`, `changed`, `paused`, `gone` or `unmatched`. */
                 end_reason?: string | null;
                 /** @description Prometheus no longer has it, and its end is being confirmed. */
                 ending?: boolean;
@@ -6996,7 +7193,7 @@ export interface components {
                 /** @description Its name among the services of that pack, if the pack declared it. */
                 service?: string | null;
                 source: components["schemas"]["MonitorSource"];
-                /** @description `up`, `degraded` (up, with an alert, silenced or not), `down`, `maintenance` or `unknown`. */
+                /** @description `up`, `degraded` (up, with an alert, silenced or not), `down`, `maintenance`, `paused` or `unknown`. */
                 state: string;
                 /** @description The display name; not unique, and may change. */
                 title: string;
@@ -8298,6 +8495,22 @@ export interface components {
             /** @description Optional programs that the nodes could download: `bundles.download` in the settings decides. */
             offered?: string[];
         };
+        StatusPageItem: {
+            /** @description The ids of the monitors that it shows. */
+            monitors: string[];
+            name: string;
+            /** @description Relative to the portal. */
+            path: string;
+            project: string | null;
+            title: string;
+            /** @description Below the setting `public_url`, or else at this node. */
+            url: string;
+        };
+        StatusPageList: {
+            /** @description Whether the setting `public_status_pages` is on. */
+            allowed: boolean;
+            items: components["schemas"]["StatusPageItem"][];
+        };
         /** @description Gaps and overlaps of the blocks in long-term storage. */
         StorageBlocks: {
             /**
@@ -8474,6 +8687,8 @@ export interface components {
             down: number;
             /** @description Left out if there is none. */
             maintenance?: number;
+            /** @description Neither up nor down. Left out if there is none. */
+            paused?: number;
             /** @description Not scraped yet, or no Prometheus responds. */
             unknown: number;
             up: number;
@@ -8581,7 +8796,7 @@ export interface components {
             channel?: string | null;
             /**
              * @description Of `delivered`: `delivered`, `accepted` (queued by the service) or `merged` (into another message). Of `resolved`:
-             *     `recovered`, `replaced`, `removed`, `changed`, `gone` or `unmatched`.
+             *     `recovered`, `replaced`, `removed`, `changed`, `paused`, `gone` or `unmatched`.
              */
             end?: string | null;
             /** @description The receiver that was to be notified. */
@@ -8992,7 +9207,7 @@ export interface components {
             verdict: string;
             /**
              * @description `rule`, `rule_dependency`, `rule_disabled`, `rule_missing`, `rule_unnamed`; `fired`, `pending`, `over`, `quiet`,
-             *     `forgotten`; `ended_recovered`, `ended_gone`, `ended_unmatched`, `ended_removed`, `ended_changed`, `ended_replaced`,
+             *     `forgotten`; `ended_recovered`, `ended_gone`, `ended_unmatched`, `ended_removed`, `ended_paused`, `ended_changed`, `ended_replaced`,
              *     `open_no_data`, `open_ending`;
              *     `silenced`, `maintenance`, `inhibited`, `parent_down`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
              *     `delivered`, `merged`, `attempt_failed`, `failed`, `limited`, `quiet_hours`, `waiting`; `grouping`, `too_short`,
@@ -9846,6 +10061,37 @@ export interface components {
             total: number;
             next?: string | null;
         };
+        /** @description A monitor that is neither checked nor alerted on. */
+        PauseInput: {
+            /** @constant */
+            kind?: "pause";
+            name?: string;
+            labels?: {
+                [key: string]: string;
+            };
+            spec: components["schemas"]["Pause"];
+        };
+        /** @description A monitor that is neither checked nor alerted on. */
+        PauseResource: {
+            /** @constant */
+            kind: "pause";
+            name: string;
+            labels: {
+                [key: string]: string;
+            };
+            spec: components["schemas"]["Pause"];
+            revision: string;
+            /** Format: date-time */
+            created: string;
+            /** Format: date-time */
+            updated: string;
+            by: string;
+        };
+        PausePage: {
+            items: components["schemas"]["PauseResource"][];
+            total: number;
+            next?: string | null;
+        };
         /** @description Monitors whose alerts are held back while the one they depend on is down. */
         DependencyInput: {
             /** @constant */
@@ -9874,6 +10120,37 @@ export interface components {
         };
         DependencyPage: {
             items: components["schemas"]["DependencyResource"][];
+            total: number;
+            next?: string | null;
+        };
+        /** @description A public page with the state of chosen monitors. */
+        StatusPageInput: {
+            /** @constant */
+            kind?: "status-page";
+            name?: string;
+            labels?: {
+                [key: string]: string;
+            };
+            spec: components["schemas"]["StatusPage"];
+        };
+        /** @description A public page with the state of chosen monitors. */
+        StatusPageResource: {
+            /** @constant */
+            kind: "status-page";
+            name: string;
+            labels: {
+                [key: string]: string;
+            };
+            spec: components["schemas"]["StatusPage"];
+            revision: string;
+            /** Format: date-time */
+            created: string;
+            /** Format: date-time */
+            updated: string;
+            by: string;
+        };
+        StatusPagePage: {
+            items: components["schemas"]["StatusPageResource"][];
             total: number;
             next?: string | null;
         };
@@ -12090,6 +12367,13 @@ export interface components {
             /** @description The last day on which a window may start: `2026-12-31`. */
             until?: string | null;
         };
+        /** @description Spec of a `pause`: a monitor that is neither checked nor alerted on while this object exists. */
+        Pause: {
+            /** @description Name of the monitor's project. None = it may be of any project. */
+            project?: string | null;
+            /** @description Id of the monitor. A host includes the exporters and checks that monitor something on it. */
+            monitor: string;
+        };
         /** @description Spec of a `dependency`: monitors that cannot be reached while another one is down. */
         Dependency: {
             /** @description Display name. */
@@ -12104,6 +12388,50 @@ export interface components {
              */
             monitors: string[];
         };
+        /** @description Spec of a `status-page`. */
+        StatusPage: {
+            /** @description The public heading. */
+            title: string;
+            /** @description Only this project's monitors are shown; none = those of all projects. */
+            project?: string | null;
+            /** @description A PNG or SVG file of at most 64 KiB, as `data:image/png;base64,…`. */
+            logo?: string | null;
+            /** @description With 1 to 100 services in all. */
+            groups: components["schemas"]["StatusGroup"][];
+            /** @description At most 50. A write that leaves this field out keeps the stored notes. */
+            notes?: components["schemas"]["StatusNote"][];
+        };
+        /** @description Part of [`StatusPage`]. */
+        StatusGroup: {
+            /** @description The public heading; empty = "Services". */
+            name?: string;
+            /** @description In the order in which they are shown. */
+            services: components["schemas"]["StatusService"][];
+        };
+        /** @description A monitor under a public name. */
+        StatusService: {
+            /** @description The public name, unique in the page. */
+            name: string;
+            /** @description The monitor's id, or a name or address that only one monitor has. It is never shown. */
+            monitor: string;
+        };
+        /** @description A message to the visitors of a page. */
+        StatusNote: {
+            /** @description When it was written, in RFC 3339. */
+            at: string;
+            /**
+             * @description The stage of the incident.
+             * @default info
+             */
+            status: components["schemas"]["NoteStatus"];
+            /** @description Plain text of at most 2000 characters. */
+            text: string;
+        };
+        /**
+         * @description Part of [`StatusNote`].
+         * @enum {string}
+         */
+        NoteStatus: "investigating" | "identified" | "monitoring" | "resolved" | "info";
         /** @description Spec of the one `settings` object, `default`. */
         Settings: {
             /** @description Name of the site, shown in the portal. */
@@ -12204,6 +12532,8 @@ export interface components {
             sign_in: components["schemas"]["SignInSettings"];
             /** @description Developers may add and edit the websites and metrics endpoints of their projects. New clusters have it. */
             developers_edit_targets?: boolean;
+            /** @description Status pages are served, to anybody who reaches a node. Only an admin can change it. */
+            public_status_pages?: boolean;
         };
         /** @description Part of [`Settings`]: an address that moves between nodes. */
         VirtualIp: {
@@ -18174,6 +18504,60 @@ export interface operations {
             };
         };
     };
+    change_monitors: {
+        parameters: {
+            query?: {
+                /** @description `true`: reports what would happen, and writes nothing. */
+                dry_run?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MonitorChange"];
+            };
+        };
+        responses: {
+            /** @description Done, or what would be done */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Applied"];
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     monitor_titles: {
         parameters: {
             query?: never;
@@ -18221,9 +18605,12 @@ export interface operations {
                 offset?: string;
                 /** @description `next` of the previous page. */
                 cursor?: string;
-                /** @description Words that must all occur in the title, the name, the address or the labels. */
+                /** @description Words that must all occur in the title, the name, the address or the labels; or an id. */
                 q?: string;
-                /** @description `state` (worst first, the default), `name`, `type` or `project`; `-` reverses it. */
+                /**
+                 * @description `state` (worst first, the default), `name`, `type`, `project`, `uptime`, `cpu`, `memory` or `disk`; `-` reverses
+                 *     it. Monitors without the value come last.
+                 */
                 sort?: string;
                 /** @description Comma-separated: `down,degraded`. */
                 state?: string;
@@ -18828,6 +19215,44 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["ObservedSource"][];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    observed_status_pages: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description By name */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StatusPageList"];
                 };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
@@ -19651,6 +20076,216 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["Applied"];
                 };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    list_pause: {
+        parameters: {
+            query?: {
+                /** @description Items per page, 1 to 1000; default 50. */
+                limit?: number;
+                /** @description Items to skip. */
+                offset?: number;
+                /** @description `next` of the page before; instead of `offset`. */
+                cursor?: string;
+                /** @description Words that must all occur, ignoring case. */
+                q?: string;
+                /** @description The object's own labels: `team=web,stage!=test`. */
+                label?: string;
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
+                sort?: string;
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
+                consistency?: string;
+                /** @description Only this department. */
+                department?: string;
+                /** @description Only this project. */
+                project?: string;
+                /** @description Only projects of this owner. */
+                owner?: string;
+                /** @description Only this environment. */
+                environment?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One page */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PausePage"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    read_pause: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The object, with its ETag */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PauseResource"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_pause: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description ETag that the object must still have */
+                "If-Match"?: string;
+                /** @description `*`: create only */
+                "If-None-Match"?: string;
+                /** @description A repetition with the same key is done once */
+                "Idempotency-Key"?: string;
+                /** @description Reason for the history, percent-encoded */
+                "X-WK-Why"?: string;
+            };
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PauseInput"];
+            };
+        };
+        responses: {
+            /** @description Replaced, or as it was */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PauseResource"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PauseResource"];
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_pause: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Deleted */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
             503: {
@@ -24913,6 +25548,268 @@ export interface operations {
             };
         };
     };
+    list_status_page: {
+        parameters: {
+            query?: {
+                /** @description Items per page, 1 to 1000; default 50. */
+                limit?: number;
+                /** @description Items to skip. */
+                offset?: number;
+                /** @description `next` of the page before; instead of `offset`. */
+                cursor?: string;
+                /** @description Words that must all occur, ignoring case. */
+                q?: string;
+                /** @description The object's own labels: `team=web,stage!=test`. */
+                label?: string;
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
+                sort?: string;
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
+                consistency?: string;
+                /** @description Only this department. */
+                department?: string;
+                /** @description Only this project. */
+                project?: string;
+                /** @description Only projects of this owner. */
+                owner?: string;
+                /** @description Only this environment. */
+                environment?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One page */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StatusPagePage"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    read_status_page: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The object, with its ETag */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StatusPageResource"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_status_page: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description ETag that the object must still have */
+                "If-Match"?: string;
+                /** @description `*`: create only */
+                "If-None-Match"?: string;
+                /** @description A repetition with the same key is done once */
+                "Idempotency-Key"?: string;
+                /** @description Reason for the history, percent-encoded */
+                "X-WK-Why"?: string;
+            };
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StatusPageInput"];
+            };
+        };
+        responses: {
+            /** @description Replaced, or as it was */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StatusPageResource"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StatusPageResource"];
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_status_page: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Deleted */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    add_status_note: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Name of the page */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewStatusNote"];
+            };
+        };
+        responses: {
+            /** @description The note is stored */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     storage: {
         parameters: {
             query?: never;
@@ -27942,6 +28839,147 @@ export interface operations {
                 };
                 content: {
                     "text/plain": string;
+                };
+            };
+        };
+    };
+    public_page_redirect: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Name of the page */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description To the same path with a slash */
+            308: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    public_page: {
+        parameters: {
+            query?: {
+                /** @description `en` or `zh`; by default as in `Accept-Language` */
+                lang?: string;
+            };
+            header?: never;
+            path: {
+                /** @description Name of the page */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description HTML */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Not modified */
+            304: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    public_page_file: {
+        parameters: {
+            query?: {
+                /** @description For a badge: the public name of the service */
+                service?: string;
+                /** @description `en` or `zh`; by default as in `Accept-Language` */
+                lang?: string;
+            };
+            header?: never;
+            path: {
+                /** @description Name of the page */
+                name: string;
+                /** @description `status.json`, `feed.atom`, `badge.svg`, `icon.svg` or `logo` */
+                file: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The file */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Not modified */
+            304: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
                 };
             };
         };
