@@ -224,6 +224,32 @@ impl History<'_> {
         Ok(monitors.iter().map(steps).collect())
     }
 
+    /// When each monitor had data in `chunk`, to the minute, and whether all sources have responded.
+    pub(super) async fn observed_windows(
+        &self,
+        monitors: &[&Status<'_>],
+        chunk: Window,
+    ) -> Result<(Vec<Vec<Window>>, bool), MetricsError> {
+        let (selection, step_ms) = (Selection::of(monitors, &self.catalog.packs), MAX_STEP_MS);
+        let primaries: BTreeSet<_> = monitors.iter().map(|status| metrics(status).0).collect();
+        let part = |it: &str| {
+            (format!("observed:{it}"), format!("({}) * 0", selection.series(it).observed()))
+        };
+        let parts: Parts = primaries.into_iter().map(part).collect();
+        let range =
+            Evaluation::Range { first: UnixMs(chunk.start.0 + step_ms), last: chunk.end, step_ms };
+        let samples = self.query(&parts, range).await?;
+        let windows = |status: &&Status<'_>| {
+            let observed = points(&samples, status, format!("observed:{}", metrics(status).0));
+            let mut ends: Vec<UnixMs> = observed.map(|(at, _)| at).collect();
+            ends.sort();
+            let runs = ends.chunk_by(|a, b| b.since(*a) <= step_ms);
+            runs.map(|run| Window { start: UnixMs(run[0].0 - step_ms), end: run[run.len() - 1] })
+                .collect()
+        };
+        Ok((monitors.iter().map(windows).collect(), samples.is_complete))
+    }
+
     /// Why an outage began, as far as metrics show: the error of a failed scrape is not kept.
     pub async fn cause<'o>(&self, status: &Status<'o>, outage: &Outage) -> Status<'o> {
         // Without a later time, a failed check in the last moment of the step could be missed.

@@ -11,7 +11,9 @@ use super::{
 };
 use crate::{
     monitor::{
-        Catalog, MetricsError, Observation, Signals, Status, history::History, uptime::MAX_STEP_MS,
+        Catalog, MetricsError, Observation, Signals, Status,
+        history::History,
+        uptime::{MAX_STEP_MS, Steps},
     },
     targets::observe_scrapes,
 };
@@ -258,10 +260,22 @@ async fn measure(
     for some in statuses.chunks(MONITORS_PER_QUERY) {
         let monitors: Vec<_> = some.iter().collect();
         let found = history.steps(&monitors, slice, MAX_STEP_MS).await?;
+        // The sums say how long a monitor was observed. Only those with gaps need a query for when.
+        let has_gaps = |steps: &Steps| (1..spans::length(slice)).contains(&steps.observed_ms);
+        let with_gaps: Vec<_> =
+            some.iter().zip(&found).filter(|it| has_gaps(it.1)).map(|it| it.0).collect();
+        let (windows, has_all_sources) = history.observed_windows(&with_gaps, slice).await?;
+        is_complete &= has_all_sources;
+        let mut windows = windows.into_iter();
         for (status, steps) in some.iter().zip(found) {
+            let observed = if has_gaps(&steps) {
+                windows.next().unwrap_or_default()
+            } else {
+                Vec::from_iter((steps.observed_ms > 0).then_some(slice))
+            };
             is_complete &= steps.is_complete;
             let key = rows::key(Page::at(slice.start), &status.entry.monitor);
-            measured.insert(key, spans::of_steps(steps, slice));
+            measured.insert(key, spans::of_steps(steps, &observed, slice));
         }
     }
     Ok((measured, is_complete))

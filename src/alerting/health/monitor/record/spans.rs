@@ -70,7 +70,7 @@ pub(super) fn fill(spans: &mut Vec<Span>, new: &[Span]) {
 }
 
 /// The results of the queries for `slice`, in whole seconds.
-pub(super) fn of_steps(mut steps: Steps, slice: Window) -> Vec<Span> {
+pub(super) fn of_steps(mut steps: Steps, observed: &[Window], slice: Window) -> Vec<Span> {
     let rounded = |ms: u64| (ms + SECOND_MS / 2) / SECOND_MS * SECOND_MS;
     steps.down_ms.values_mut().for_each(|ms| *ms = rounded(*ms).max(SECOND_MS));
     let down = outages(&steps.down_ms, slice.end).into_iter().map(|it| {
@@ -79,16 +79,8 @@ pub(super) fn of_steps(mut steps: Steps, slice: Window) -> Vec<Span> {
     });
     let mut spans: Vec<Span> = down.collect();
     let start = steps.first.map_or(slice.start, |at| UnixMs(rounded(at.0)));
-    let between = gaps(Window { start, ..slice }, spans.iter().map(|it| &it.window));
-    let room_ms: u64 = between.iter().copied().map(length).sum();
-    let up_ms = steps.observed_ms.saturating_sub(spans.iter().map(|it| it.observed_ms).sum());
-    spans.extend(between.into_iter().map(|window| Span {
-        window,
-        observed_ms: rounded(length(window) * up_ms.min(room_ms) / room_ms),
-        down_ms: 0,
-    }));
-    spans.retain(|it| it.observed_ms > 0);
-    spans.sort_by_key(|it| it.window);
+    let observed = observed.iter().filter_map(|it| overlap(*it, Window { start, ..slice }));
+    fill(&mut spans, &observed.map(|it| Span::steady(it, false)).collect::<Vec<_>>());
     spans
 }
 

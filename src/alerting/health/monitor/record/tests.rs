@@ -128,14 +128,16 @@ fn maintenance_and_time_without_checks_count_neither_way() {
         down_ms: (50..60).map(|at| (minutes(at, at + 1), MINUTE_MS)).collect(),
         is_complete: true,
     };
-    let spans = of_steps(steps, minutes(0, 60));
+    let spans = of_steps(steps, &[minutes(19, 60)], minutes(0, 60));
     assert_eq!(spans, [up(20, 50), down(50, 60)]);
     let sum = uptime(&spans, minutes(0, 60), [minutes(45, 54)].iter());
     assert_eq!(
         [sum.observed_ms, sum.down_ms, sum.maintenance_ms].map(|it| it / MINUTE_MS),
         [31, 6, 9]
     );
-    assert_eq!(of_steps(Steps::default(), minutes(0, 60)), []);
+    assert_eq!(of_steps(Steps::default(), &[], minutes(0, 60)), []);
+    let around_pause = [minutes(0, 10), minutes(40, 50)];
+    assert_eq!(of_steps(Steps::default(), &around_pause, minutes(0, 60)), [up(0, 10), up(40, 50)]);
 }
 
 #[test]
