@@ -127,7 +127,7 @@ test("eight entries and Ctrl-K lead everywhere, and many monitors are selected a
   await page.goto("/monitors?type=machine");
   await expect(page.getByRole("navigation", { name: "Main navigation" }).getByRole("link")).toHaveCount(8);
   const { total } = await (await api.get("/api/v1/monitors?type=machine&limit=1")).json();
-  await page.getByRole("checkbox", { name: "Select all" }).click();
+  await page.getByRole("checkbox", { name: "Select all" }).check();
   const bar = page.getByRole("region", { name: "Selected monitors" });
   await expect(bar).toContainText(`${total} monitors are selected`);
   await picture(page, "monitors-selected");
@@ -184,7 +184,8 @@ test("a monitor is duplicated, and both are sorted, paused and removed together"
   await page.getByRole("checkbox", { name: "Select all" }).click();
   await bar.getByRole("button", { name: "Edit" }).click();
   await page.getByRole("menuitem", { name: "Remove" }).click();
-  await page.getByRole("button", { name: "Apply" }).click();
+  await expect(page.getByRole("dialog")).toContainText("Stop monitoring Pair, Pair (2).");
+  await page.getByRole("dialog").getByRole("button", { name: "Remove", exact: true }).click();
   await expect(rows).toHaveCount(0);
   await page.getByRole("button", { name: "Undo" }).last().click();
   await expect(rows).toContainText(["Paused", "Paused"]);

@@ -62,6 +62,16 @@ test("a status page follows an incident, shows nothing else, and outlasts two no
     await visitWhenItSays("All systems operational");
   });
 
+  await test.step("moving or removing one warns of its page", async () => {
+    for (const name of [/^Move/, /^Remove/]) {
+      await page.goto("/monitors");
+      await page.getByRole("checkbox", { name: "internal-shop" }).check();
+      await page.getByRole("region", { name: "Selected monitors" }).getByRole("button", { name: "Edit" }).click();
+      await page.getByRole("menuitem", { name }).click();
+      await expect(dialog).toContainText("Will show as unknown on a status page: internal-shop.");
+    }
+  });
+
   await test.step("one breaks, and gets a note", async () => {
     status = 500;
     await page.goto("/monitors");
@@ -89,7 +99,12 @@ test("a status page follows an incident, shows nothing else, and outlasts two no
     status = 200;
     await visitWhenItSays("All systems operational");
     await page.getByRole("button", { name: "Pause", exact: true }).click();
-    await visitWhenItSays("All monitored services are operational");
+    await visitWhenItSays("Monitoring of Shop is paused");
+    expect(JSON.parse(await body("status.json")).state).toBe("paused");
+    expect(await body("icon.svg")).not.toContain("#12733f");
+    await expect(await api.post("/api/v1/status-pages/acme/notes", { data: { text: "Mended.", status: "resolved" } })).toBeOK();
+    await visitWhenItSays("Mended.");
+    await expect(visitor.locator("article, li.service")).toContainText(["Mended.", "Shop", NOTE]);
     await expect(state("Shop")).toContainText("Paused");
     const starts = new Date().toISOString().slice(0, 16);
     const covered = [idOf("internal-docs"), idOf("payroll-app")];

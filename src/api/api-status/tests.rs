@@ -52,7 +52,8 @@ fn the_summary_names_the_worst_state() {
         ([Down, Down], "2 services are down"),
         ([Up, Unknown], "The status of API is unknown"),
         ([Maintenance, Up], "Web is under maintenance"),
-        ([Up, Paused], "All monitored services are operational"),
+        ([Up, Paused], "Monitoring of API is paused"),
+        ([Down, Paused], "Web is down"),
         ([Paused, Paused], "Monitoring is paused"),
     ] {
         assert_eq!(Words(En).summary(&view(&site(), states)), expected);

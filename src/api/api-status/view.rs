@@ -69,10 +69,9 @@ impl Page {
         self.groups.iter().flat_map(|group| &group.services)
     }
 
-    /// The worst state of the services that are not paused.
+    /// The worst state of the services. A paused one may be broken, so it rules out `Up`.
     pub(crate) fn state(&self) -> State {
-        let states = self.services().map(|it| it.state);
-        states.filter(|it| *it != State::Paused).min().unwrap_or(State::Paused)
+        self.services().map(|it| it.state).min().unwrap_or(State::Paused)
     }
 
     /// The page as it is shown once its states are too old.

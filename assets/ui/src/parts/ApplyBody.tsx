@@ -58,6 +58,7 @@ export default function ApplyBody(props: ApplyDialogProps) {
         ) : (
           <PlanView plan={query.data} {...(props.words ? { words: props.words } : {})} />
         )}
+        {props.warning}
         {ready ? (
           <TextInput
             label={t("plan.why")}
@@ -85,7 +86,7 @@ export default function ApplyBody(props: ApplyDialogProps) {
             </>
           ) : (
             <ApplyButton
-              text={t("review.apply")}
+              text={props.button ?? t("review.apply")}
               ready={ready}
               busy={busy}
               act={() => void save(why.trim())}

@@ -3,7 +3,7 @@
  * `needsReview` says otherwise: then a dialog says in sentences what would happen and writes only on *Apply*.
  * A refusal opens the same dialog.
  */
-import { lazy, Suspense } from "react";
+import { lazy, type ReactNode, Suspense } from "react";
 import type { Change, Done } from "../api/changes";
 import type { Plan } from "../api/types";
 import { texts } from "../app/i18n";
@@ -18,6 +18,10 @@ export interface ApplyDialogProps {
   documents: Change[];
   /** What changes, in the user's words; without them the objects are named. */
   words?: readonly string[];
+  /** A consequence that the plan does not show. */
+  warning?: ReactNode;
+  /** Replaces *Apply* on the button. */
+  button?: string | undefined;
   /** The success message, shown with the undo button. */
   said: string;
   /** Replaces the default dry run of one batch, for instance for a revert. */

@@ -10,8 +10,6 @@ use watchkeep_model::{
 };
 
 pub(crate) const STYLE: &str = include_str!("page.css");
-/// More would push the services off the screen.
-const MAX_TOP_NOTES: usize = 3;
 
 pub(crate) fn html(page: &Page, words: Words) -> String {
     let (title, summary) = (escape(&page.title), escape(&words.summary(page)));
@@ -53,15 +51,16 @@ pub(crate) fn html(page: &Page, words: Words) -> String {
     )
 }
 
-/// How many notes come before the services: those of the last day, and the latest of an incident that goes on.
+/// How many notes come before the services: the latest, if it is of the last day or its incident goes on.
+/// More would push the services off the screen.
 fn current_notes(page: &Page) -> usize {
     let is_open = matches!(page.state(), State::Down | State::Degraded)
         && page
             .notes
             .first()
             .is_some_and(|it| !matches!(it.status, NoteStatus::Resolved | NoteStatus::Info));
-    let recent = page.notes.iter().take(MAX_TOP_NOTES).filter(|it| page.now.since(it.at) < DAY_MS);
-    recent.count().max(usize::from(is_open))
+    let is_recent = page.notes.first().is_some_and(|it| page.now.since(it.at) < DAY_MS);
+    usize::from(is_recent || is_open)
 }
 
 /// Empty without items.

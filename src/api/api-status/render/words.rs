@@ -47,12 +47,15 @@ impl Words {
             [only] => (only.name.clone(), "is"),
             _ => (format!("{count} {}", self.pick("services", "项服务")), "are"),
         };
+        // Chinese sets a space after a word in another script.
+        let gap = if who.ends_with(|c: char| c < '\u{2e80}') { self.pick("", " ") } else { "" };
+        let who = format!("{who}{gap}");
         match state {
-            State::Up if is_all => self.pick("All systems operational", "所有服务运行正常").into(),
-            State::Up => {
-                self.pick("All monitored services are operational", "受监控的服务均运行正常").into()
+            State::Up => self.pick("All systems operational", "所有服务运行正常").into(),
+            State::Paused if is_all => self.pick("Monitoring is paused", "监控已暂停").into(),
+            State::Paused => {
+                self.pick(format!("Monitoring of {who} is paused"), format!("{who}的监控已暂停"))
             }
-            State::Paused => self.pick("Monitoring is paused", "监控已暂停").into(),
             State::Unknown if is_all => {
                 self.pick("The current status is unknown", "当前状态未知").into()
             }

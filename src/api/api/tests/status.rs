@@ -77,7 +77,7 @@ async fn visitors_get_states_and_notes_as_text_and_nothing_private() {
     assert_eq!(states(&get(&site.router, JSON).await), json!(["up", "down", "unknown", "unknown"]));
     for (file, expected) in [
         ("?utm_source=mail", "&lt;x&gt;api is down"),
-        ("?lang=zh", "api发生故障"),
+        ("?lang=zh", "api 发生故障"),
         ("feed.atom", "&lt;x&gt;</content>"),
         ("badge.svg?service=%3Cx%3Eweb", "Operational"),
         ("status.json", "\"text\":\"<x>\""),

@@ -10,6 +10,7 @@ import { Dialog } from "../../parts/Dialog";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { ObjectSelect } from "../../parts/form/inputs";
 import ChoiceField from "../recipients/ChoiceField";
+import { namesOf, PublishedWarning } from "./PublishedWarning";
 
 export type Action = "move" | "notify" | "remove";
 
@@ -27,15 +28,23 @@ export default function ChangeDialog({ action, monitors, close, done }: ChangeDi
   const [saving, setSaving] = useState(false);
   const title = t(`monitors.action.${action}`);
   const body = { action, monitors: monitors.map(({ id }) => id), project, recipients };
+  const changed = action === "move" ? monitors.filter((it) => it.project !== project) : monitors;
+  const warning = action === "notify" ? null : <PublishedWarning monitors={changed} />;
+  const removal = {
+    confirm: true,
+    button: title,
+    words: [t("monitors.remove_named", { names: namesOf(monitors) })],
+  };
   const review = (
     <ApplyDialog
       title={title}
-      confirm={action === "remove"}
+      {...(action === "remove" ? removal : {})}
+      warning={warning}
       // Only identifies the request: the plan comes from the server.
       documents={[{ kind: "monitors", name: action, spec: body }]}
       foresee={() => planMonitorChange(body)}
       write={(why) => changeMonitors(body, why)}
-      said={t(`monitors.done.${action}`, { count: monitors.length })}
+      said={t(`monitors.done.${action}`, { count: changed.length })}
       close={action === "remove" ? close : () => setSaving(false)}
       done={done}
     />
@@ -66,6 +75,7 @@ export default function ChangeDialog({ action, monitors, close, done }: ChangeDi
               change={setRecipients}
             />
           )}
+          {warning}
           <FormButtons cancel={close} disabled={!project && !recipients} />
         </Stack>
       </form>

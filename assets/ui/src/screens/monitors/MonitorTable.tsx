@@ -65,7 +65,7 @@ function SelectAll({ selection, total }: { selection: MonitorSelection; total: n
       <input
         type="checkbox"
         className={cells.check}
-        checked={count >= total}
+        checked={selection.isSelecting || count >= total}
         ref={(input) => {
           if (input) input.indeterminate = count > 0 && count < total;
         }}

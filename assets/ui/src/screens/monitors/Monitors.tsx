@@ -60,7 +60,7 @@ export function Monitors() {
       actions={
         <>
           <SetupMenu />
-          <StatusPagesButton selected={selection.monitors.map(({ id }) => id)} />
+          <StatusPagesButton selected={selection.monitors} />
           <AddMonitorLink />
         </>
       }

@@ -10,6 +10,7 @@ import { target } from "../../api/queries";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { Dialog } from "../../parts/Dialog";
 import { ProblemBox } from "../../parts/Problem";
+import { PublishedWarning } from "./PublishedWarning";
 import { RetireHost } from "./RetireHost";
 
 interface RemoveMonitorProps {
@@ -26,6 +27,7 @@ export function RemoveMonitor(props: RemoveMonitorProps) {
     <RetireHost
       host={monitor.source.name}
       name={monitor.title}
+      warning={<PublishedWarning monitors={[monitor]} />}
       onConfirm={() => setRemoving(true)}
       close={() => {
         onClose();
@@ -81,6 +83,7 @@ function RemoveSource({ monitor, setRemoving, onClose }: RemoveMonitorProps) {
           title={title}
           documents={[document]}
           words={[t(`monitors.remove_words.${source.kind}`, { name, source: source.name })]}
+          warning={<PublishedWarning monitors={[monitor]} />}
           said={t("monitors.removed", { name })}
           {...how}
           close={close}

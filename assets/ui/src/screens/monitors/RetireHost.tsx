@@ -1,7 +1,7 @@
 /** Removes a machine, and those of its monitors, jobs, exporters and secrets that stay checked. */
 import { Button, Checkbox, Group, Stack, Text } from "@mantine/core";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
-import { useState } from "react";
+import { type ReactNode, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Change } from "../../api/changes";
 import { get } from "../../api/http";
@@ -23,12 +23,13 @@ interface RetireHostProps {
   host: string;
   /** What people call it. */
   name: string;
+  warning?: ReactNode;
   onConfirm: () => void;
   close: () => void;
   done: () => void;
 }
 
-export function RetireHost({ host, name, onConfirm, close, done }: RetireHostProps) {
+export function RetireHost({ host, name, warning, onConfirm, close, done }: RetireHostProps) {
   const { t } = useTranslation();
   const { called } = useKindWords();
   const [keep, setKeep] = useState<string[]>([]);
@@ -54,6 +55,7 @@ export function RetireHost({ host, name, onConfirm, close, done }: RetireHostPro
     <Dialog opened title={title} close={close}>
       <Stack gap="sm" style={{ overflowWrap: "anywhere" }}>
         <Text size="sm">{t("monitors.remove_words.host", { source: name })}</Text>
+        {warning}
         {data?.items.length ? <Text size="sm">{t("monitors.retire_items")}</Text> : null}
         {data?.items.map((item) => {
           const key = `${item.kind}/${item.name}`;

@@ -13,6 +13,8 @@ export interface MonitorSelection {
   toggle: (monitor: Monitor) => void;
   /** Selects everything that matches the filter, also rows that are not loaded yet. */
   selectAll: () => void;
+  /** `selectAll` is waiting for the server. */
+  isSelecting: boolean;
   clear: () => void;
   /** Why `selectAll` failed. */
   error: unknown;
@@ -21,6 +23,8 @@ export interface MonitorSelection {
 export function useMonitorSelection(scope: Scope, filter: MonitorFilter): MonitorSelection {
   const queries = useQueryClient();
   const [selected, setSelected] = useState<ReadonlyMap<string, Monitor>>(new Map());
+  // `isPending` changes only after the click, when React has already unchecked the box.
+  const [isSelecting, setSelecting] = useState(false);
   const all = useMutation({
     mutationFn: async () => {
       const found = new Map<string, Monitor>();
@@ -34,6 +38,7 @@ export function useMonitorSelection(scope: Scope, filter: MonitorFilter): Monito
       }
       setSelected(found);
     },
+    onSettled: () => setSelecting(false),
   });
   return {
     monitors: [...selected.values()],
@@ -44,7 +49,11 @@ export function useMonitorSelection(scope: Scope, filter: MonitorFilter): Monito
         if (!next.delete(monitor.id)) next.set(monitor.id, monitor);
         return next;
       }),
-    selectAll: () => all.mutate(),
+    selectAll: () => {
+      setSelecting(true);
+      all.mutate();
+    },
+    isSelecting,
     clear: () => setSelected(new Map()),
     error: all.error,
   };

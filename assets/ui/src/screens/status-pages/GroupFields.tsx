@@ -80,12 +80,12 @@ interface ServiceFieldProps {
 function ServiceField({ service, showsErrors, rename, remove }: ServiceFieldProps) {
   const { t } = useTranslation();
   // With a key of its own, a hundred titles are not requested again at each alert.
-  const { data } = useQuery({
+  const { data, isPending } = useQuery({
     ...monitor(service.monitor),
     queryKey: ["monitor-title", service.monitor],
     refetchInterval: false,
   });
-  const name = data?.title ?? service.monitor;
+  const name = data?.title ?? (isPending ? "…" : service.monitor);
   return (
     <Group align="flex-end" gap="xs" wrap="nowrap">
       <TextInput

@@ -3,8 +3,9 @@ import { Group, Stack, Text } from "@mantine/core";
 import { type FormEvent, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { create, replace } from "../../api/changes";
+import type { Monitor } from "../../api/monitors";
 import type { ServiceGroup, StoredStatusPage } from "../../api/statusPages";
-import { useMayChangeShared } from "../../app/session";
+import { useMayChangeShared, useSession } from "../../app/session";
 import { Fold } from "../../parts/Fold";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { ObjectSelect } from "../../parts/form/inputs";
@@ -22,7 +23,7 @@ const MAX_SERVICES = 100;
 
 interface PageFormProps {
   stored: StoredStatusPage | undefined;
-  selected: string[];
+  selected: Monitor[];
   /** The names of the other pages. */
   taken: string[];
   cancel: () => void;
@@ -33,16 +34,19 @@ const monitorsOf = (groups: ServiceGroup[]) =>
   groups.flatMap(({ services }) => services.map(({ monitor }) => monitor));
 
 /** The selection joins the last group. Its public names start empty, since a monitor's title can be an address. */
-function draftOf(stored: StoredStatusPage | undefined, selected: string[]) {
+function draftOf(stored: StoredStatusPage | undefined, selected: Monitor[], project: string) {
   const spec = stored?.spec;
   const groups: ServiceGroup[] = structuredClone(spec?.groups ?? [{ services: [] }]);
   const published = monitorsOf(groups);
-  const added = selected.filter((id) => !published.includes(id)).slice(0, MAX_SERVICES - published.length);
+  const added = selected
+    .map(({ id }) => id)
+    .filter((id) => !published.includes(id))
+    .slice(0, MAX_SERVICES - published.length);
   groups.at(-1)?.services.push(...added.map((monitor) => ({ monitor, name: "" })));
   return {
     name: stored?.name ?? "",
     title: spec?.title ?? "",
-    project: spec?.project ?? "",
+    project: spec?.project ?? (stored ? "" : project),
     logo: spec?.logo ?? "",
     notes: spec?.notes ?? [],
     groups,
@@ -54,7 +58,11 @@ export function PageForm({ stored, selected, taken, cancel, done }: PageFormProp
   const { save, busy, error } = useSave();
   const mayShare = useMayChangeShared("status-page");
   const [isSubmitted, setSubmitted] = useState(false);
-  const fields = useFields(draftOf(stored, selected), (it) => ({
+  const own = useSession().session?.projects ?? [];
+  const [only = "", ...others] = new Set(selected.length > 0 ? selected.map((it) => it.project) : own);
+  // A shared page needs no project, and one would hide the monitors of all others.
+  const preselected = mayShare || others.length > 0 ? "" : only;
+  const fields = useFields(draftOf(stored, selected, preselected), (it) => ({
     title: first([it.title.trim() !== "", "required"]),
     name: first([it.name === "" || isName(it.name), "name"]),
     project: ownerFault(it, mayShare),

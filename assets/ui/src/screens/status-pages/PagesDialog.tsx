@@ -4,6 +4,7 @@ import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { apply } from "../../api/changes";
+import type { Monitor } from "../../api/monitors";
 import { objects } from "../../api/objects";
 import { type StoredStatusPage, statusPages, storedStatusPages } from "../../api/statusPages";
 import { Dialog } from "../../parts/Dialog";
@@ -17,7 +18,7 @@ import { settingsWith } from "../first/settings";
 import { PageForm } from "./PageForm";
 import { PageRow } from "./PageRow";
 
-export default function PagesDialog({ selected, close }: { selected: string[]; close: () => void }) {
+export default function PagesDialog({ selected, close }: { selected: Monitor[]; close: () => void }) {
   const { t } = useTranslation();
   const observed = useQuery({ ...statusPages(), refetchOnMount: "always" });
   const stored = useQuery(storedStatusPages());

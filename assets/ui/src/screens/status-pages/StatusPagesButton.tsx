@@ -2,13 +2,13 @@
 import { Button } from "@mantine/core";
 import { lazy, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
+import type { Monitor } from "../../api/monitors";
 import { texts } from "../../app/i18n";
 import { useMayChange } from "../../app/session";
 
 const PagesDialog = lazy(async () => (await Promise.all([import("./PagesDialog"), texts("publish")]))[0]);
 
-/** `selected` are ids of monitors. */
-export function StatusPagesButton({ selected }: { selected: string[] }) {
+export function StatusPagesButton({ selected }: { selected: Monitor[] }) {
   const { t } = useTranslation();
   const [isOpen, setOpen] = useState(false);
   if (!useMayChange("status-page")) return null;
