@@ -62,13 +62,16 @@ test("a status page follows an incident, shows nothing else, and outlasts two no
     await visitWhenItSays("All systems operational");
   });
 
-  await test.step("moving or removing one warns of its page", async () => {
-    for (const name of [/^Move/, /^Remove/]) {
+  await test.step("moving or removing one names the consequences", async () => {
+    for (const [name, text] of [
+      ["Move to a project", "Availability starts anew."],
+      ["Remove", "Will show as unknown on a status page: internal-shop."],
+    ] as const) {
       await page.goto("/monitors");
       await page.getByRole("checkbox", { name: "internal-shop" }).check();
       await page.getByRole("region", { name: "Selected monitors" }).getByRole("button", { name: "Edit" }).click();
       await page.getByRole("menuitem", { name }).click();
-      await expect(dialog).toContainText("Will show as unknown on a status page: internal-shop.");
+      await expect(dialog).toContainText(text);
     }
   });
 

@@ -29,7 +29,8 @@ export default function ChangeDialog({ action, monitors, close, done }: ChangeDi
   const title = t(`monitors.action.${action}`);
   const body = { action, monitors: monitors.map(({ id }) => id), project, recipients };
   const changed = action === "move" ? monitors.filter((it) => it.project !== project) : monitors;
-  const warning = action === "notify" ? null : <PublishedWarning monitors={changed} />;
+  const warning =
+    action === "notify" ? null : <PublishedWarning monitors={changed} isMove={action === "move"} />;
   const removal = {
     confirm: true,
     button: title,

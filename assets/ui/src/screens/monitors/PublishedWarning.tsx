@@ -15,10 +15,11 @@ export function namesOf(monitors: Monitor[]) {
   return monitors.length > NAMED ? `${names} (+${monitors.length - NAMED})` : names;
 }
 
-export function PublishedWarning({ monitors }: { monitors: Monitor[] }) {
+export function PublishedWarning({ monitors, isMove }: { monitors: Monitor[]; isMove?: boolean }) {
   const { t } = useTranslation();
   const { data } = useQuery(statusPages());
-  const ids = new Set(data?.items.flatMap((page) => page.monitors));
+  // A page without a project keeps a monitor that moves.
+  const ids = new Set(data?.items.filter((page) => !isMove || page.project).flatMap((page) => page.monitors));
   const published = monitors.filter(({ id }) => ids.has(id));
   if (published.length === 0) return null;
   return (
