@@ -35,11 +35,15 @@ fn site() -> DeclaredState {
 
 fn view(state: &DeclaredState, states: [State; 2]) -> Page {
     let all = monitor::all(state);
-    let ids = all.iter().map(|it| it.id.clone());
+    let ids = all.iter().map(|it| it.id.clone()).collect::<Vec<_>>();
     let day = (jiff::civil::date(2027, 1, 14), Uptime { observed_ms: DAY_MS, down_ms: 1000 });
-    let days = ids.clone().map(|id| (id, HashMap::from([day]))).collect();
-    let reading =
-        Reading { as_of: Some(NOW), states: ids.zip(states).collect(), days, ..Reading::default() };
+    let days = ids.iter().cloned().map(|id| (id, HashMap::from([day]))).collect();
+    let reading = Reading {
+        as_of: Some(NOW),
+        states: ids.into_iter().zip(states).collect(),
+        days,
+        ..Reading::default()
+    };
     let object = state.get(Kind::StatusPage, "acme").unwrap();
     Inputs::new(state, &reading, NOW).page(object, object.spec().unwrap())
 }
