@@ -85,6 +85,7 @@ const ROWS: &[(&str, &str, &str)] = &[
 /// Sources that write rows. A new type of row is listed above, and its file here; a row
 /// that the first release never reads may do without the former.
 const WRITERS: &[&str] = &[
+    "alerting/health/monitor/record/rows.rs",
     "auth/access/account_data.rs",
     "auth/access/second_factor.rs",
     "auth/access/session.rs",

@@ -35,6 +35,7 @@ fn down(start: u64, end: u64) -> Span {
 
 fn target(name: &str, project: &str) -> Arc<Monitor> {
     let mut state = fixture::empty();
+    fixture::put(&mut state, Kind::Project, project, json!({}));
     state.suppose(&Declared {
         kind: Kind::Target,
         name: name.parse().unwrap(),
