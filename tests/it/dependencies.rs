@@ -41,6 +41,9 @@ async fn a_maintenance_of_a_parent_mutes_no_other_project_and_a_restart_alarms_n
     site.kill_program(0, "alertmanager");
     always("no false alarm", Duration::from_secs(25), || async { has_received(&site, &both) })
         .await;
+    let pid = site.pids(0, "alertmanager")[0];
+    let arguments = std::fs::read_to_string(format!("/proc/{pid}/cmdline")).unwrap();
+    assert!(arguments.contains("--dispatch.start-delay"), "{arguments}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -63,6 +63,9 @@ impl ComponentTask {
         }
         if !is_outdated && !self.interrupts(component, &steps) {
             self.run_steps(&steps, component, version, None).await?;
+            if !steps.contains(&Step::Start) {
+                self.prepare_next_start(component);
+            }
             self.note_live(component, version, index).await;
             return Ok(Progress::All);
         }
@@ -84,6 +87,14 @@ impl ComponentTask {
         outcome?;
         self.note_live(component, version, index).await;
         Ok(Progress::All)
+    }
+
+    /// Hands over `start_args` that have changed together with the files. A restart after a crash needs them.
+    fn prepare_next_start(&self, component: &Component) {
+        let wanted = &component.process;
+        if self.live_spec.as_ref().is_some_and(|it| it.start_args != wanted.start_args) {
+            self.deps.specs.put(&self.deps.supervisor, wanted.clone());
+        }
     }
 
     /// Reloads changed files in the old process, while its restart is waiting or has failed.
