@@ -46,26 +46,30 @@ pub fn lookup(host: &str) -> BoxFuture<'_, Result<Vec<IpAddr>, LookupError>> {
         if let Ok(address) = host.parse() {
             return Ok(vec![address]);
         }
-        let failed = |reason: String| LookupError::Failed { host: host.to_owned(), reason };
-        let listed = listed_in(&Hosts::from_system().unwrap_or_default(), &dns_name(host)?);
-        if !listed.is_empty() {
-            return Ok(listed);
-        }
-        let resolver = resolver().map_err(failed)?;
-        let response = timeout(LOOKUP_TIMEOUT, resolver.lookup_ip(dns_name(host)?))
-            .await
-            .map_err(|_| failed(format!("no answer within {} s", LOOKUP_TIMEOUT.as_secs())))?
-            .map_err(|error| match error.is_nx_domain() {
-                true => LookupError::Unknown { host: host.to_owned() },
-                false => failed(error.to_string()),
-            })?;
-        let addresses: Vec<_> = response.iter().collect();
-        if addresses.is_empty() {
-            Err(failed("it has no address".to_owned()))
-        } else {
-            Ok(addresses)
-        }
+        lookup_by(&Hosts::from_system().unwrap_or_default(), resolver, host).await
     })
+}
+
+async fn lookup_by(
+    hosts: &Hosts,
+    resolver: fn() -> Result<TokioResolver, String>,
+    host: &str,
+) -> Result<Vec<IpAddr>, LookupError> {
+    let failed = |reason: String| LookupError::Failed { host: host.to_owned(), reason };
+    let listed = listed_in(hosts, &dns_name(host)?);
+    if !listed.is_empty() {
+        return Ok(listed);
+    }
+    let resolver = resolver().map_err(failed)?;
+    let response = timeout(LOOKUP_TIMEOUT, resolver.lookup_ip(dns_name(host)?))
+        .await
+        .map_err(|_| failed(format!("no answer within {} s", LOOKUP_TIMEOUT.as_secs())))?
+        .map_err(|error| match error.is_nx_domain() {
+            true => LookupError::Unknown { host: host.to_owned() },
+            false => failed(error.to_string()),
+        })?;
+    let addresses: Vec<_> = response.iter().collect();
+    if addresses.is_empty() { Err(failed("it has no address".to_owned())) } else { Ok(addresses) }
 }
 
 /// The resolver would ask a name server for the family that the hosts file lacks, and fail if there is none.
@@ -170,5 +174,19 @@ mod tests {
     #[tokio::test]
     async fn names_come_from_the_hosts_file_without_libc() {
         assert!(lookup("localhost").await.unwrap().iter().all(IpAddr::is_loopback));
+    }
+
+    #[tokio::test]
+    async fn a_name_in_the_hosts_file_needs_no_name_server() {
+        let mut hosts = Hosts::default();
+        hosts.read_hosts_conf("127.0.0.7 four both\n::1 six both\n".as_bytes()).unwrap();
+        let no_resolver = || Err("no name server".to_owned());
+        for (host, expected) in [("four", "127.0.0.7"), ("six", "::1"), ("both", "127.0.0.7 ::1")] {
+            let found = lookup_by(&hosts, no_resolver, host).await.unwrap();
+            let found: Vec<String> = found.iter().map(ToString::to_string).collect();
+            assert_eq!(found.join(" "), expected);
+        }
+        let error = lookup_by(&hosts, no_resolver, "other").await.unwrap_err();
+        assert_eq!(error.to_string(), "cannot resolve other: no name server");
     }
 }
