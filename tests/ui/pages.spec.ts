@@ -35,7 +35,7 @@ lookAt([
   {
     name: "revision",
     path: async (api) => `/system/history/${(await ask(api, "history?limit=1")).items[0].revision}`,
-    en: "History",
+    en: "History and audit",
     zh: "历史与审计",
     drawer: true,
   },

@@ -39,7 +39,7 @@ lookAt([
   { name: "role-new", path: "/system/users/new/role?tab=roles", ...heading, drawer: true },
   { name: "sign-in-settings", path: "/system/users?tab=sign_in", ...heading, isDefault: true },
   { name: "account", path: "/account", en: "My account", zh: "我的账号", isDefault: true },
-  { name: "audit", path: "/system/audit", en: "Audit", zh: "审计" },
+  { name: "audit", path: "/system/audit", en: "History and audit", zh: "历史与审计" },
 ]);
 
 test("a role is made, given to somebody, counts at once, and cannot go while it is held", async ({

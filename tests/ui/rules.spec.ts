@@ -12,7 +12,7 @@ lookAt([
   { name: "rule-tests", path: "/rules/hosts/HostDown?tab=tests", en: "HostDown", zh: "HostDown", isDefault: true },
   { name: "targets", path: "/targets", en: "Targets", zh: "采集目标" },
   { name: "targets-add", path: "/targets/add", en: "Add many targets", zh: "批量添加采集目标" },
-  { name: "history", path: "/system/history", en: "History", zh: "历史与审计" },
+  { name: "history", path: "/system/history", en: "History and audit", zh: "历史与审计" },
 ]);
 
 // The server keeps a draft for the account, and the editor would restore that of an earlier test.
