@@ -15,7 +15,7 @@ use std::{
 };
 
 /// In the order in which their samples are applied: later ones build on earlier ones.
-const PAGES: [&str; 26] = [
+const PAGES: [&str; 27] = [
     include_str!("../../README.md"),
     include_str!("../../assets/manual/install.md"),
     include_str!("../../assets/manual/cluster.md"),
@@ -32,6 +32,7 @@ const PAGES: [&str; 26] = [
     include_str!("../../assets/manual/channels.md"),
     include_str!("../../assets/manual/oncall.md"),
     include_str!("../../assets/manual/alerts.md"),
+    include_str!("../../assets/manual/maintenance.md"),
     include_str!("../../assets/manual/messages.md"),
     include_str!("../../assets/manual/delivery.md"),
     include_str!("../../assets/manual/reports.md"),
@@ -50,9 +51,9 @@ struct Block {
     text: &'static str,
 }
 
-fn blocks() -> Vec<Block> {
+fn blocks(pages: &[&'static str]) -> Vec<Block> {
     let mut blocks = Vec::new();
-    for page in PAGES {
+    for &page in pages {
         let mut parts = page.split("\n```");
         parts.next();
         while let (Some(inside), Some(_)) = (parts.next(), parts.next()) {
@@ -65,7 +66,7 @@ fn blocks() -> Vec<Block> {
 
 /// The shell block that contains `wanted`. If several do, they must be identical.
 pub fn lines_with(wanted: &str) -> &'static str {
-    let found: BTreeSet<&str> = blocks()
+    let found: BTreeSet<&str> = blocks(&PAGES)
         .into_iter()
         .filter(|block| ["", "sh"].contains(&block.language) && block.text.contains(wanted))
         .map(|block| block.text)
@@ -259,6 +260,22 @@ async fn without_internet_one_file_makes_a_cluster_that_monitors() {
         run(&machines[0], &programs, "watchkeep logs watchkeep --node 10.0.0.2 --tail 10000");
     assert!(stdout.contains("watchkeep starts"), "{stdout}");
     a_host_is_watched(&wire, dir.path(), &programs, &machines).await;
+    a_status_page_is_published(&machines[0], &programs);
+}
+
+/// Its sample needs a monitor. The office's machine stands in for the website.
+fn a_status_page_is_published(machine: &Machine, programs: &Path) {
+    let website = "http://10.0.0.50";
+    let blocks = blocks(&[include_str!("../../assets/manual/status-page.md")]);
+    let [allow, sample, note, ..] = &blocks[..] else { panic!("{} blocks", blocks.len()) };
+    run(machine, programs, &format!("watchkeep monitor http {website} --project shop"));
+    let sample = sample.text.replace("https://shop.example.org", website);
+    fs::write(machine.home.join("page.yaml"), sample).unwrap();
+    for script in [allow.text, "watchkeep apply -f page.yaml", note.text] {
+        run(machine, programs, script);
+    }
+    let list = run(machine, programs, "watchkeep status-page list");
+    assert!(list.contains("/public/acme/"), "{list}");
 }
 
 /// One more machine, which is no node: its exporter comes from the cluster, and both Prometheus scrape
@@ -304,7 +321,8 @@ async fn a_host_is_watched(wire: &Wire, dir: &Path, programs: &Path, nodes: &[Ma
 
 /// Applies every YAML sample, in the order of the pages. The last one also goes through the manual's `diff` commands.
 fn the_samples_apply(machine: &Machine, programs: &Path) {
-    let samples: Vec<_> = blocks().into_iter().filter(|block| block.language == "yaml").collect();
+    let samples: Vec<_> =
+        blocks(&PAGES).into_iter().filter(|block| block.language == "yaml").collect();
     assert!(samples.len() >= 8, "{} samples", samples.len());
     for sample in samples {
         fs::write(machine.home.join("shop.yaml"), sample.text).unwrap();
