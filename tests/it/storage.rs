@@ -30,7 +30,7 @@ use std::{
     time::{SystemTime, UNIX_EPOCH},
 };
 
-/// Twice as long as Prometheus keeps anything.
+/// Old enough for Store, which leaves the last hours to Prometheus.
 pub const AGE_S: u64 = 30 * 24 * 60 * 60;
 /// Numbers that differ from scrape to scrape.
 const RATES: &str = r#"rate(process_cpu_seconds_total{job="watchkeep"}[10s])"#;
