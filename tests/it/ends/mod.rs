@@ -75,6 +75,13 @@ async fn play(site: &Site, n_shards: usize) {
     let frequent = first.iter().filter(|it| it["spec"]["labels"]["__scrape_interval__"] == usual);
     site.wait_for_series("up{job=~\"app|relay\"}", frequent.count()).await;
 
+    let mut pauses = Vec::new();
+    for (name, _) in scenarios.iter().flat_map(|it| it.named_sources()).filter(|it| it.1.is_paused)
+    {
+        let list = site.get(&format!("/api/v1/monitors?source=target/{name}")).await.unwrap();
+        pauses.push((format!("pauses/{name}"), json!({"monitor": list["items"][0]["id"]})));
+    }
+
     let event = clock.schedule_event();
     let rules: Vec<Value> = scenarios.iter().flat_map(|it| objects::rules(it, event)).collect();
     site.apply(&rules).await;
@@ -85,6 +92,9 @@ async fn play(site: &Site, n_shards: usize) {
         }
         for target in &deleted {
             site.delete(&path(target)).await;
+        }
+        for (path, spec) in &pauses {
+            site.put(path, spec.clone()).await;
         }
         // Federated series have old timestamps, like those that a deleted job leaves behind.
         site.delete("scrape-jobs/unrelated").await;

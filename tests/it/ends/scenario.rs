@@ -17,6 +17,7 @@ pub enum Outcome {
     Gone,
     Unmatched,
     Removed,
+    Paused,
 }
 
 impl Outcome {
@@ -28,6 +29,7 @@ impl Outcome {
             Self::Gone => "gone",
             Self::Unmatched => "unmatched",
             Self::Removed => "removed",
+            Self::Paused => "paused",
         }
     }
 }
@@ -95,6 +97,8 @@ pub struct Source {
     /// Its samples land after an evaluation that is later than their timestamp.
     pub is_slow: bool,
     pub is_in_other_project: bool,
+    /// From the event on.
+    pub is_paused: bool,
 }
 
 pub fn has(series: &'static str, values: Values) -> Source {
@@ -133,6 +137,10 @@ impl Source {
 
     pub fn deleted(self) -> Self {
         Self { declared: Declared::UntilEvent, ..self }
+    }
+
+    pub fn paused(self) -> Self {
+        Self { is_paused: true, ..self }
     }
 
     pub fn added(self) -> Self {

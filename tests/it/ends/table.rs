@@ -4,7 +4,7 @@
 
 use super::scenario::{
     EVER,
-    Outcome::{AtOnce, Gone, Open, Recovered, Removed, Unmatched},
+    Outcome::{AtOnce, Gone, Open, Paused, Recovered, Removed, Unmatched},
     Scenario, Source,
     Values::{self, Appears, Grows, GrowsThen, Is, Steps, Vanishes},
     Via::{Federation, Pushgateway, Sender},
@@ -121,6 +121,7 @@ pub fn scenarios() -> Vec<Scenario> {
         row("guard-first-mended", "guard == 1 and x > 5", Recovered, [x(MENDED).and("guard", Is(1))]).accept(Unmatched),
 
         row("sum-culprit-dies", SUM, Open, [x(BAD).dies(), x(GOOD)]),
+        row("sum-culprit-paused", SUM, Paused, [x(BAD).paused(), x(GOOD)]),
         row("sum-one-long-dead", SUM, Recovered, [x(MENDED), x(GOOD).down(-80..EVER)]),
         row("sum-redeployed-bad", SUM, Open, [x(BAD).dies().deleted(), x(BAD).added().down(0..25), x(GOOD)]),
         row("second-culprit-dead", "max(x) > 5", Open, [x(MENDED), x(BAD).down(-40..EVER)]),
@@ -140,6 +141,7 @@ pub fn scenarios() -> Vec<Scenario> {
         row("one-to-one-mended", "x > on (k) y", AtOnce, [has("x k=1", MENDED), has("y k=1", Is(5))]),
         row("scalar-dies", "x > scalar(y)", Open, [x(BAD), has("y", Is(5)).dies()]),
         row("renamed-mended", RENAMED, AtOnce, [x(MENDED), x(GOOD)]),
+        row("renamed-paused", RENAMED, Paused, [x(BAD).paused(), x(GOOD)]),
         row("renamed-dies", RENAMED, Open, [x(BAD).dies(), x(GOOD)]),
         row("renamed-vanishes", RENAMED, Gone, [x(LOST), x(GOOD)]),
         row("info-mended", INFO, AtOnce, [has("x k=1", MENDED).and("build version=1", Is(1))]),

@@ -2,6 +2,7 @@
 
 use super::{Monitor, Monitors};
 use crate::{Kind, Name, cluster::DeclaredState, label::Labels, spec::Pause};
+use serde_json::Value;
 use std::{
     collections::{HashMap, HashSet},
     sync::Arc,
@@ -15,6 +16,8 @@ pub struct Paused {
     ids: HashSet<String>,
     /// By the name of their target.
     addresses: HashMap<Name, HashSet<String>>,
+    /// Project and job of the monitors whose series do not name them. A relay's series have any job.
+    unnamed: HashSet<(String, Option<String>)>,
 }
 
 impl Monitor {
@@ -22,6 +25,18 @@ impl Monitor {
     #[must_use]
     pub fn pause(&self) -> Pause {
         Pause { project: self.labels.get("project").cloned(), monitor: self.id.clone() }
+    }
+
+    #[must_use]
+    pub fn is_paused_by(&self, pause: &Pause) -> bool {
+        pause.project.as_deref().is_none_or(|it| it == self.project())
+            && (pause.monitor == self.id || self.host_id().is_some_and(|it| it == pause.monitor))
+    }
+
+    /// The id of the host whose pause includes it.
+    fn host_id(&self) -> Option<String> {
+        let host = self.machine.as_ref().filter(|_| self.source.kind == Kind::Exporter)?;
+        Some(format!("host:{host}"))
     }
 }
 
@@ -55,29 +70,35 @@ impl Paused {
         let mut paused = Self { all: Arc::clone(&all), ..Self::default() };
         let mut busy_pollers = HashSet::new();
         for monitor in all.iter() {
-            let host = monitor.machine.as_ref().filter(|_| monitor.source.kind == Kind::Exporter);
             if is_named(&monitor.id, monitor.project())
-                || host.is_some_and(|host| is_named(&format!("host:{host}"), monitor.project()))
+                || monitor.host_id().is_some_and(|host| is_named(&host, monitor.project()))
             {
-                paused.insert(monitor);
+                paused.insert(monitor, state);
             } else if monitor.source.kind == Kind::Exporter {
                 // The id of a polled address begins with that of its poller.
                 busy_pollers.extend(monitor.id.rsplit_once(':').map(|(poller, _)| poller));
             }
         }
         for poller in all.pollers().iter().filter(|it| !busy_pollers.contains(it.id.as_str())) {
-            paused.insert(poller);
+            paused.insert(poller, state);
         }
         paused
     }
 
-    fn insert(&mut self, monitor: &Monitor) {
+    fn insert(&mut self, monitor: &Monitor, state: &DeclaredState) {
         self.ids.insert(monitor.id.clone());
         if monitor.source.kind == Kind::Target {
             self.addresses
                 .entry(monitor.source.name.clone())
                 .or_default()
                 .insert(monitor.address.clone());
+            let Some(job) = scrape_job(monitor, state) else { return };
+            let project = monitor.project().to_owned();
+            if job["honor_labels"] == true {
+                self.unnamed.insert((project, None));
+            } else if relabels_instance(job) || !monitor.distinct.is_empty() {
+                self.unnamed.insert((project, Some(monitor.label("job").to_owned())));
+            }
         }
     }
 
@@ -101,5 +122,64 @@ impl Paused {
     pub fn owns(&self, labels: &Labels) -> bool {
         let mut owners = self.all.owners(labels).peekable();
         owners.peek().is_some() && owners.all(|at| self.contains(&self.all.at(at).id))
+    }
+
+    /// Whether a series that names no monitor can have come from a paused one.
+    #[must_use]
+    pub fn may_be_source(&self, series: &Labels) -> bool {
+        let project = series.get("project").cloned().unwrap_or_default();
+        let has = |job: Option<&String>| self.unnamed.contains(&(project.clone(), job.cloned()));
+        series.get("sender").is_some_and(|it| self.contains(&format!("job:{it}")))
+            || (has(None) || has(series.get("job"))) && self.all.owners(series).next().is_none()
+    }
+}
+
+fn scrape_job<'s>(monitor: &Monitor, state: &'s DeclaredState) -> Option<&'s Value> {
+    let target = state.get(Kind::Target, monitor.source.name.as_str())?;
+    Some(&*state.get(Kind::ScrapeJob, target.spec["job"].as_str()?)?.spec)
+}
+
+/// A probe's job only puts the address back.
+fn relabels_instance(job: &Value) -> bool {
+    let lists = ["relabel_configs", "metric_relabel_configs"].map(|it| job[it].as_array());
+    let mut steps = lists.into_iter().flatten().flatten();
+    steps.any(|it| {
+        let copies_address = it["source_labels"][0] == "__param_target" && it["regex"].is_null();
+        it["target_label"] == "instance" && !copies_address
+            || it["target_label"] == "__address__" && !it["source_labels"].is_null()
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        fixture::{empty, put},
+        monitor,
+    };
+    use serde_json::json;
+
+    #[test]
+    fn only_a_job_that_renames_or_relays_explains_series_of_other_instances() {
+        let from = |label: &str| json!({"relabel_configs": [{"source_labels": [label], "target_label": "instance"}]});
+        for (spec, project, job, expected) in [
+            (json!({}), "shop", "app", false),
+            (from("__param_target"), "shop", "app", false),
+            (from("host"), "shop", "app", true),
+            (from("host"), "shop", "other", false),
+            (from("host"), "bank", "app", false),
+            (json!({"honor_labels": true}), "shop", "other", true),
+        ] {
+            let mut state = empty();
+            put(&mut state, Kind::Project, "shop", json!({}));
+            put(&mut state, Kind::ScrapeJob, "app", spec.clone());
+            let target = json!({"job": "app", "project": "shop", "targets": ["web:80"]});
+            put(&mut state, Kind::Target, "web", target);
+            let pause = monitor::all(&state).at(0).pause();
+            put(&mut state, Kind::Pause, "web", json!(pause));
+            let pairs = [("project", project), ("job", job), ("instance", "web")];
+            let series = monitor::with(Labels::new(), pairs);
+            assert_eq!(Paused::of(&state).may_be_source(&series), expected, "{spec} {series:?}");
+        }
     }
 }

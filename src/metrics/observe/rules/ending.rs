@@ -275,6 +275,7 @@ impl Evidence<'_> {
             Verdict::NoData => Outcome::NoData,
             _ if has_moved => end(EndReason::Changed),
             _ if is_too_early => Outcome::Wait,
+            Verdict::Paused => end(EndReason::Paused),
             Verdict::Gone => end(EndReason::Gone),
             Verdict::Unmatched => end(EndReason::Unmatched),
             Verdict::Recovered => end(EndReason::Recovered),

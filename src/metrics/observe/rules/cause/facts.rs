@@ -7,7 +7,7 @@ use super::{
     verdict::{DeadSource, Facts},
 };
 use std::collections::BTreeMap;
-use watchkeep_model::{job::SENDER_POOL, label::Labels};
+use watchkeep_model::{job::SENDER_POOL, label::Labels, monitor::Paused};
 
 /// The sources of the series that an input has lost. The targets are indexed by instance.
 #[derive(Debug, Default)]
@@ -58,6 +58,7 @@ pub(super) struct InputState {
     pub(super) is_lost: bool,
     is_empty: bool,
     is_thin: bool,
+    is_paused: bool,
     are_targets_up: bool,
     dead_source: Option<Labels>,
 }
@@ -72,7 +73,7 @@ impl InputResults {
         }
     }
 
-    pub(super) fn state(&self, key: &Labels, sources: &Sources) -> InputState {
+    pub(super) fn state(&self, key: &Labels, sources: &Sources, paused: &Paused) -> InputState {
         let (lost, present, missing) =
             (self.lost.closeness(key), self.present.closeness(key), self.missing(key));
         InputState {
@@ -80,6 +81,10 @@ impl InputResults {
             is_lost: lost.is_some() && lost >= present,
             is_empty: present.is_none() || lost > present,
             is_thin: self.thin.matches(key),
+            is_paused: missing.iter().any(|it| {
+                paused.owns(it)
+                    || paused.may_be_source(it) && target_of(&sources.live, it).is_none()
+            }),
             are_targets_up: missing.iter().all(|it| target_of(&sources.live, it).is_some()),
             dead_source: missing.iter().find_map(|it| sources.dead_source_of(it)).cloned(),
         }
@@ -134,6 +139,8 @@ impl Results {
                 let source = DeadSource { is_own, series: state.dead_source.clone() };
                 facts.dead_source = facts.dead_source.max(Some(source));
             }
+            // A recorded series may have lost the labels of its source, which its own inputs still have.
+            facts.is_paused |= state.is_lost && state.is_paused && !input.is_recorded;
             let is_default =
                 usage.has_default && usage.window_ms == 0 && state.are_targets_up && !has_no_value;
             if state.is_lost && !is_default || are_all_unknown && !self.tests_absence {

@@ -21,6 +21,7 @@ use watchkeep_model::{
     fingerprint::Fingerprint,
     label::Labels,
     matcher::{Matcher, Op},
+    monitor::Paused,
     promql,
 };
 
@@ -93,6 +94,7 @@ impl Reader<'_> {
         let (planned, signals) = (self.plan(&direct, times, &firings).await?, Signals::of(state));
         let unread_signals = (!planned.iter().any(|it| signals.is_read_by(it))).then_some(&signals);
         let (mut inputs, mut has_lost) = (Vec::new(), false);
+        let paused = Paused::of(state);
         for input in planned {
             let queries =
                 input.queries(&firings, relabelled, self.replica.ready_since, unread_signals);
@@ -106,7 +108,7 @@ impl Reader<'_> {
             let missing: Vec<&Labels> = keys.iter().flat_map(|it| results.missing(it)).collect();
             let sources = self.sources(&input, &signals, &missing).await?;
             let states: BTreeMap<_, _> =
-                keys.iter().map(|it| (it.clone(), results.state(it, &sources))).collect();
+                keys.iter().map(|it| (it.clone(), results.state(it, &sources, &paused))).collect();
             has_lost |= states.values().any(|it| it.is_lost);
             inputs.push((input, states));
         }

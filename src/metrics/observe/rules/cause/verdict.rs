@@ -13,6 +13,7 @@ pub enum Verdict {
     Gone,
     Wait,
     NoData,
+    Paused,
     Unmatched,
     Recovered,
     /// The next evaluation will have it again: a slow scrape lands after the evaluation that missed it.
@@ -69,6 +70,8 @@ pub(super) struct Facts {
     pub(super) is_lost: bool,
     /// That leaves its input or the rule without a value.
     pub(super) is_empty: bool,
+    /// A lost series is that of a paused monitor.
+    pub(super) is_paused: bool,
     pub(super) is_unmatched: bool,
     /// The longest window that has a gap.
     pub(super) thin_ms: u64,
@@ -100,6 +103,7 @@ impl Facts {
             _ if self.holds && may_wait => Verdict::Holds,
             Some(source) if source.is_own || !is_overdue => Verdict::NoData,
             Some(_) => Verdict::Gone,
+            None if self.is_paused => Verdict::Paused,
             None if may_wait && waits.iter().any(|&(applies, ms)| applies && waited_ms < ms) => {
                 Verdict::Wait
             }
@@ -130,7 +134,7 @@ mod tests {
                 }),
             )
         });
-        all.find(|(_, verdict)| matches!(verdict, Gone | Unmatched | Recovered))
+        all.find(|(_, verdict)| matches!(verdict, Gone | Paused | Unmatched | Recovered))
     }
 
     #[test]
@@ -142,6 +146,7 @@ mod tests {
         assert_eq!(end(&dead(true), None), None);
         for (facts, expected) in [
             (dead(false), (50, Gone)),
+            (Facts { is_lost: true, is_paused: true, ..Facts::default() }, (0, Paused)),
             (Facts::unreadable(), (5, Gone)),
             (Facts { thin_ms: DAY_MS, ..Facts::default() }, (50, Recovered)),
             (Facts { recording_ms: DAY_MS, ..Facts::unreadable() }, (50, Gone)),
