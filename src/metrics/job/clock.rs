@@ -1,7 +1,7 @@
 //! The clock against which jobs count as late. The leader writes it to the store, so it stops while no report can be
 //! stored, and a gap in it is an outage.
 
-use crate::{read, sweep};
+use crate::{pause, read, sweep};
 use serde::{Deserialize, Serialize};
 use std::time::{Duration, Instant};
 use watchkeep_base::clock::now;
@@ -105,10 +105,10 @@ async fn tick(store: &Store, started: UnixMs, sweeps: bool) -> anyhow::Result<()
         }
         None => Change::DeleteRow(Space::Job, ROW.into()),
     };
+    let mut changes = pause::skip_due_runs(store, now)?;
+    changes.push(change);
     let unchanged = vec![Precondition::Row(Space::Job, ROW.into(), revision)];
-    store
-        .write(Command::new("system", "the clock of jobs", unchanged, vec![change])?, TICK)
-        .await?;
+    store.write(Command::new("system", "the clock of jobs", unchanged, changes)?, TICK).await?;
     if sweeps || !has_jobs || clock.now > now {
         sweep::run(store, now).await?;
     }

@@ -10,6 +10,7 @@
 //! reports and read the state; `app` runs the clock and serves the metrics.
 
 mod clock;
+mod pause;
 mod report;
 mod runs;
 mod state;

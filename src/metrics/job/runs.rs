@@ -4,6 +4,7 @@
 //! and end.
 
 use crate::{
+    pause::SKIPPED,
     read,
     report::{Event, Report, key},
     state::Criteria,
@@ -39,6 +40,7 @@ pub(crate) struct Rows {
     pub(crate) success: Option<Report>,
     pub(crate) failure: Option<Report>,
     pub(crate) log: Option<Report>,
+    pub(crate) skipped: Option<UnixMs>,
     /// The starts of runs with an id. Some may count as ended; see `is_running`.
     pub(crate) open: Vec<Report>,
 }
@@ -81,6 +83,7 @@ impl Rows {
             success: row("success")?,
             failure: row("failure")?,
             log: row("log")?,
+            skipped: row(SKIPPED)?.map(|it| it.at),
             open,
         })
     }
@@ -89,7 +92,7 @@ impl Rows {
         let last_end = self.end.as_ref().map_or(self.declared, |it| it.at);
         let unnamed = self.start.iter().filter(|it| it.run.is_none() && it.at > last_end);
         let named = self.open.iter().filter(|it| self.is_running(it, criteria));
-        unnamed.chain(named).map(|it| it.at).min()
+        unnamed.chain(named).map(|it| it.at).filter(|at| Some(*at) > self.skipped).min()
     }
 
     /// An end without an id ends all runs, as at Healthchecks. A run that was killed never reports its end, so once it

@@ -30,6 +30,8 @@ pub struct JobState {
     pub log: Option<Report>,
     /// The exit code of the last run, or of a failure just before it; 0 if there is none.
     pub(crate) exit_code: u8,
+    /// A pause has skipped a run since the last report, so that report no longer shows that it works.
+    has_skipped: bool,
 }
 
 /// The schedule, the clock and the delays against which the reports of a job are evaluated.
@@ -103,6 +105,8 @@ impl JobState {
     pub(crate) fn of(rows: Rows, criteria: &Criteria, now: UnixMs) -> Self {
         let Criteria { schedule, clock, .. } = criteria;
         let last_end = rows.end.as_ref().map_or(rows.declared, |it| it.at);
+        let skipped = rows.skipped.filter(|at| *at > last_end);
+        let last_end = skipped.unwrap_or(last_end);
         let running_since = rows.running_since(criteria);
         let recent = rows.failure.iter().filter(|it| criteria.is_still_shown(it.at, now));
         let exit_code = rows.end.iter().chain(recent).map(|it| it.exit_code).find(|it| *it > 0);
@@ -111,6 +115,7 @@ impl JobState {
             running_since,
             duration_ms: rows.duration_ms(),
             exit_code: exit_code.unwrap_or(0),
+            has_skipped: skipped.is_some(),
             last: rows.end,
             last_success: rows.success.map(|it| it.at),
             last_failure: rows.failure,
@@ -129,7 +134,7 @@ impl JobState {
         let is_up = if is_late || self.exit_code > 0 {
             Some(false)
         } else {
-            (self.last.is_some() && !self.is_unknown()).then_some(true)
+            (self.last.is_some() && !self.has_skipped && !self.is_unknown()).then_some(true)
         };
         let values = [
             (UP, "Whether the last run succeeded, and none is overdue.", is_up.map(u64::from)),

@@ -3,6 +3,7 @@
 use crate::{
     Event, JobState, Report,
     clock::Clock,
+    pause::skip,
     row_key,
     runs::{MAX_OPEN, OPEN, Rows, declared_row},
     state::Criteria,
@@ -67,6 +68,13 @@ impl Job {
         self.apply(self.rows().changes(NAME, &self.criteria(now), event, report).unwrap());
     }
 
+    fn pause(&mut self, from: u64, to: u64) {
+        for now in (from..to).step_by(10) {
+            let change = skip(NAME, &self.state(now), at(now)).unwrap();
+            self.apply(change.into_iter().collect());
+        }
+    }
+
     fn state(&self, now: u64) -> JobState {
         JobState::of(self.rows(), &self.criteria(now), at(now))
     }
@@ -80,6 +88,7 @@ impl Job {
             (false, true, true, _, false) => "late",
             (false, true, false, false, false) => "failed",
             (false, false, false, true, true) => "unknown",
+            (false, false, false, true, false) => "waiting",
             _ => panic!("{metrics}"),
         }
     }
@@ -186,4 +195,24 @@ fn a_job_that_was_declared_in_the_future_counts_from_its_correction() {
     assert_eq!(job.status(821), "late");
     job.report(830, Event::End(0), "");
     assert_eq!(job.status(830), "up");
+}
+
+#[test]
+fn a_pause_skips_only_the_runs_that_fall_due_in_it() {
+    let mut job = Job::new();
+    job.report(100, Event::End(0), "");
+    job.pause(200, 600);
+    assert_eq!([job.status(820), job.status(821)], ["up", "late"]);
+    job.pause(600, 1_500);
+    assert_eq!([1_500, 2_020, 2_021].map(|it| job.status(it)), ["waiting", "waiting", "late"]);
+    job.report(2_030, Event::End(0), "");
+    assert_eq!(job.status(2_030), "up");
+}
+
+#[test]
+fn a_run_that_was_killed_during_a_pause_does_not_make_the_job_late() {
+    let mut job = Job::new();
+    job.report(100, Event::Start, "killed");
+    job.pause(110, 300);
+    assert_eq!(job.status(300), "waiting");
 }
