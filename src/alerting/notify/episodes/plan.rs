@@ -98,6 +98,10 @@ pub(crate) fn plan(input: PlanInput<'_>, episodes: &mut EpisodeBatch) -> Plan {
             }
             (Authority::Webhook { is_starting: true }, Status::Resolved)
                 if super::firings::has_own_link(alert, input.state) => {}
+            // Its "resolved" is no recovery either. The leader will end it as paused.
+            (Authority::Webhook { .. }, _)
+                if super::firings::has_own_link(alert, input.state)
+                    && PausedAlerts::of(input.state).contains(&alert.labels) => {}
             _ => planner.external(alert),
         }
     }

@@ -21,6 +21,7 @@ struct Rehearsal {
     destinations: Vec<Destination>,
     table: Table,
     doubt: Option<Doubt>,
+    has_quorum: bool,
     is_retry: bool,
     is_suppressed: bool,
     /// The number of alerts that the last webhook left held.
@@ -44,6 +45,7 @@ impl Rehearsal {
             destinations: channels.iter().map(destination).collect(),
             table: Table::default(),
             doubt: None,
+            has_quorum: true,
             is_retry: false,
             is_suppressed: false,
             n_held: 0,
@@ -70,7 +72,10 @@ impl Rehearsal {
                 ..submission
             },
             state: &self.state,
-            authority: Authority::Table { table: &self.table, is_retry: self.is_retry },
+            authority: match self.has_quorum {
+                true => Authority::Table { table: &self.table, is_retry: self.is_retry },
+                false => Authority::Webhook { is_starting: false },
+            },
             destinations: &self.destinations,
             limits: LIMITS,
             restored: None,

@@ -178,3 +178,24 @@ fn the_alert_of_a_renamed_rule_reaches_a_new_receiver_only_if_it_goes_on_firing(
     confirm(&mut rehearsal, UnixMs(330_000));
     assert_eq!(rehearsal.post("next", &firing, 331_000).len(), 2);
 }
+
+#[test]
+fn a_node_without_quorum_sends_nothing_about_a_paused_monitor() {
+    let mut rehearsal = Rehearsal { has_quorum: false, ..new() };
+    let [firing, resolved] = ["firing", "resolved"].map(|status| {
+        let mut webhook = own(&rehearsal, status);
+        webhook.alerts[0].labels = [("alertname".to_owned(), "X".to_owned())].into();
+        webhook
+    });
+    assert_eq!(rehearsal.post("ops", &firing, 11_000).len(), 2);
+    let rule = json!({"alert": "X", "expr": "absent(up{instance='backup'})"});
+    for (kind, spec) in [
+        (Kind::Job, json!({"project": "shop", "schedule": "1d"})),
+        (Kind::RuleGroup, json!({"rules": [rule]})),
+        (Kind::Pause, json!({"monitor": "job:backup"})),
+    ] {
+        fixture::put(&mut rehearsal.state, kind, "backup", spec);
+    }
+    assert_eq!(rehearsal.post("boss", &firing, 12_000), []);
+    assert_eq!(rehearsal.post("ops", &resolved, 61_000), []);
+}
