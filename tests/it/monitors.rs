@@ -187,8 +187,14 @@ async fn a_pause_ends_the_alert_until_it_is_resumed(site: &Site) {
         it["items"][0]["targets"] == json!({"up": 0, "down": 0, "unknown": 0, "paused": 1})
     })
     .await;
+    let pause_event = async || {
+        let events = site.get("/api/v1/monitors/exporter:cache:/events").await.unwrap();
+        events["items"].as_array().unwrap().iter().find(|it| it["paused"] == true).unwrap().clone()
+    };
+    assert!(pause_event().await["to"].is_null());
     site.cli(&["monitor", "resume", "exporter:cache:"]).unwrap();
     wait_for(site, "cache", "down").await;
+    assert!(pause_event().await["to"].is_string());
     last_message_has("status", "firing").await;
 }
 

@@ -1,4 +1,4 @@
-//! What happened to one monitor: its outages from Prometheus, and its other alerts from their history.
+//! What happened to one monitor: its outages from Prometheus, and its other alerts and its pauses from their histories.
 
 use super::{availability::seconds, find, observe};
 use axum::{Json, extract::State};
@@ -12,7 +12,12 @@ use watchkeep_health::{
     firings::handler_of,
     monitor::{Rules, State as MonitorState, history::History, uptime::Outage},
 };
-use watchkeep_model::{UnixMs, dependency, maintenance::Window, monitor::Monitor, spec::RoleName};
+use watchkeep_model::{
+    Kind, Resource, UnixMs, dependency,
+    maintenance::Window,
+    monitor::Monitor,
+    spec::{Pause, RoleName},
+};
 use watchkeep_notify::record::handling;
 use watchkeep_observe::rules::{AlertLog, Firing};
 use watchkeep_store::{Store, StoreError};
@@ -47,17 +52,19 @@ struct MonitorEvents {
     down_seconds: u64,
 }
 
-/// An outage, or another alert.
+/// An outage, another alert, or a pause.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 struct MonitorEvent {
     /// The monitor was down.
     outage: bool,
+    /// The monitor was paused.
+    paused: bool,
     /// RFC 3339.
     from: String,
     /// RFC 3339; none while it lasts.
     to: Option<String>,
     seconds: u64,
-    /// For an outage its reason, in the language of the request. Otherwise the name of the alert.
+    /// For an outage its reason, in the language of the request. Otherwise the name of the alert, or `paused`.
     cause: String,
     /// The fingerprint of its alert; none if the outage raised none.
     fingerprint: Option<String>,
@@ -65,7 +72,7 @@ struct MonitorEvent {
     handled_by: Option<String>,
 }
 
-/// The outages and alerts of a monitor, the newest first.
+/// The outages, alerts and pauses of a monitor, the newest first.
 #[utoipa::path(get, path = "/api/v1/monitors/{id}/events", tag = "observed",
     params(("id" = String, Path, description = "Its `id` in the list")),
     responses((status = 200, description = "The events", body = MonitorEvents)))]
@@ -84,7 +91,9 @@ async fn monitor_events(
     let uptime =
         history.uptime(&[&status], period).await.map_err(super::metrics_problem)?.remove(0);
     let (store, monitor) = (deps.store.clone(), status.entry.monitor.clone());
-    let firings = off_runtime(move || firings(&store, &monitor, period.start)).await??;
+    let read = move || (firings(&store, &monitor, period.start), pauses(&store, &monitor, period));
+    let (firings, pauses) = off_runtime(read).await?;
+    let (firings, pauses) = (firings?, pauses?);
     let rules = Rules::of(declared.clone()).reporting_down(&status);
     let reports_down = |name: &str| {
         [dependency::ALERT, "JobFailed"].contains(&name)
@@ -105,6 +114,7 @@ async fn monitor_events(
             .max_by_key(|(it, by)| (by.is_some(), it.from));
         let event = MonitorEvent {
             outage: true,
+            paused: false,
             from: outage.start.to_string(),
             to: (!lasts).then(|| outage.end.to_string()),
             seconds: seconds(outage.down_ms),
@@ -119,6 +129,7 @@ async fn monitor_events(
         let start = firing.pending_since.unwrap_or(firing.from);
         let event = MonitorEvent {
             outage: false,
+            paused: false,
             from: start.to_string(),
             to: firing.to.map(|at| at.to_string()),
             seconds: seconds(firing.to.unwrap_or(now).since(start)),
@@ -128,6 +139,7 @@ async fn monitor_events(
         };
         (start, event)
     }));
+    events.extend(pauses);
     events.sort_by_key(|(start, event)| (event.to.is_some(), Reverse(*start)));
     Ok(Json(MonitorEvents {
         items: events.into_iter().take(MAX_EVENTS).map(|(_, event)| event).collect(),
@@ -153,4 +165,35 @@ fn firings(
         Ok((firing, by))
     };
     firings.into_iter().map(with_handler).collect()
+}
+
+/// Each with its start. Past ones are known as long as the history of changes has their deletion.
+fn pauses(
+    store: &Store,
+    monitor: &Monitor,
+    period: Window,
+) -> Result<Vec<(UnixMs, MonitorEvent)>, StoreError> {
+    let applies = |it: &Resource| {
+        it.kind == Kind::Pause && it.spec::<Pause>().is_some_and(|it| monitor.is_paused_by(it))
+    };
+    let (deletions, _) = store.history_where(None, MAX_EVENTS, |it| {
+        it.at >= period.start && it.after.is_none() && it.before.as_deref().is_some_and(applies)
+    })?;
+    let past = deletions.iter().filter_map(|it| Some((it.before.as_ref()?.created, Some(it.at))));
+    let state = store.state();
+    let current = state.of(Kind::Pause).filter(|&it| applies(it)).map(|it| (it.created, None));
+    let event = |(start, end): (UnixMs, Option<UnixMs>)| {
+        let event = MonitorEvent {
+            outage: false,
+            paused: true,
+            from: start.to_string(),
+            to: end.map(|at| at.to_string()),
+            seconds: seconds(end.unwrap_or(period.end).since(start)),
+            cause: "paused".to_owned(),
+            fingerprint: None,
+            handled_by: None,
+        };
+        (start, event)
+    };
+    Ok(current.chain(past).map(event).collect())
 }

@@ -1,4 +1,4 @@
-/** A monitor's outages and alerts: when, for how long, why, and who handled them. */
+/** A monitor's outages, alerts and pauses: when, for how long, why, and who handled them. */
 import type { UseQueryResult } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
@@ -57,12 +57,12 @@ export function MonitorEvents({
 }
 
 function Row({
-  event: { outage, cause, fingerprint, from, to, seconds, handled_by },
+  event: { outage, paused, cause, fingerprint, from, to, seconds, handled_by },
 }: {
   event: MonitorEvent;
 }) {
   const { t, i18n } = useTranslation();
-  const text = outage ? t("monitors.event.down", { cause }) : cause;
+  const text = paused ? t("monitors.event.paused") : outage ? t("monitors.event.down", { cause }) : cause;
   return (
     <tr>
       <td data-break>
