@@ -210,6 +210,7 @@ async fn sync(
         rows.push(kept_fault::remove(HELD, &about));
     }
     let mut request = author.request(&format!("as {source} says"));
+    request.is_discovery = true;
     request.puts = jobs;
     request.puts.extend(changes.puts);
     request.deletes = changes.deletes;

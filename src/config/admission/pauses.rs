@@ -46,7 +46,8 @@ pub(crate) fn follow(state: &DeclaredState, request: &mut Request) {
             .entry(&old.source)
             .or_insert_with(|| successors(state, &after, &old.source))
             .get(&old.id);
-        if next.is_some_and(|it| it.id == old.id && it.project() == old.project()) {
+        if next.map_or(request.is_discovery, |it| it.id == old.id && it.project() == old.project())
+        {
             continue;
         }
         let key = object.key();

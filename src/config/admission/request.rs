@@ -71,6 +71,8 @@ pub struct Request {
     pub partial: bool,
     /// It restores earlier versions of objects, which are stored exactly as they were.
     pub is_undo: bool,
+    /// It mirrors another system. A monitor that it removes may return, and keeps its pause.
+    pub is_discovery: bool,
     /// Its author may change the settings. Filled in by [`super::authorize`].
     pub by_admin: bool,
     /// The projects that errors may name: those that its author sees. Filled in by [`super::authorize`].

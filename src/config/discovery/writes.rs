@@ -24,7 +24,10 @@ pub(super) fn begin(why: String) -> (Request, Note) {
     let at = UnixMs(now_unix_ms());
     let note = Note { why: why.clone(), ..Note::done(at, ACTOR, Verb::Change) };
     let request = unguessable::id128();
-    (Request { actor: ACTOR.into(), why, request, at, ..Request::default() }, note)
+    (
+        Request { actor: ACTOR.into(), why, request, at, is_discovery: true, ..Request::default() },
+        note,
+    )
 }
 
 /// Writes rows without changing objects.

@@ -116,7 +116,7 @@ async fn catalog_deregister(
     let (author, it) = receive::<CatalogDeregistration>(&state, identity, request).await?;
     deps.store.barrier(WRITE_DEADLINE).await?;
     let deletes = it.deletes(&deps.unconfined_state(), &writable(&author))?;
-    let mut request = Request { deletes, ..author.request("deregistered") };
+    let mut request = Request { deletes, is_discovery: true, ..author.request("deregistered") };
     for Delete { key, .. } in &request.deletes {
         let (known, _) = checks::of_target(&deps, key.name.as_str())?;
         request.rows.extend(checks::changes(key.name.as_str(), &known, &Checks::new())?);

@@ -166,7 +166,7 @@ async fn deregister_service(
         return Err(Problem::new(StatusCode::NOT_FOUND, "WK-2005", detail));
     };
     let deletes = vec![Delete { key: target.key(), expect: Expect::Any }];
-    let mut request = Request { deletes, ..author.request("deregistered") };
+    let mut request = Request { deletes, is_discovery: true, ..author.request("deregistered") };
     let (known, _) = checks::of_target(&deps, target.name.as_str())?;
     request.rows.extend(checks::changes(target.name.as_str(), &known, &Checks::new())?);
     change::submit(&deps, &author, request).await?;

@@ -184,4 +184,26 @@ mod tests {
         assert_eq!((version(1), version(2)), ("1", "2"));
         assert_eq!(hosts(&state).len(), 2);
     }
+
+    #[test]
+    fn a_paused_check_leaves_the_plan_of_its_host_only() {
+        let mut state = fixture::empty();
+        for (name, id) in [("a", 1), ("b", 2)] {
+            let host = json!({"agent": HostId(id).to_string(), "address": "10.0.0.1"});
+            fixture::put(&mut state, Kind::Host, name, host);
+        }
+        let check =
+            json!({"program": "agent_check", "hosts": ["a", "b"], "parameters": {"check": "raid"}});
+        fixture::put(&mut state, Kind::Exporter, "raid", check);
+        let open: OpenSecret = Arc::new(|_| Ok(Secret::default()));
+        for (monitor, expected) in [("exporter:raid:a", [0, 1]), ("host:b", [1, 0])] {
+            fixture::put(&mut state, Kind::Pause, "one", json!({"monitor": monitor}));
+            let table = of(&state, &Rollouts::new(), &open);
+            assert_eq!(
+                [1, 2].map(|id| table[&HostId(id)].assignments.len()),
+                expected,
+                "{monitor}"
+            );
+        }
+    }
 }

@@ -188,6 +188,37 @@ async fn a_developer_pauses_only_their_own_monitors() {
 }
 
 #[tokio::test]
+async fn a_viewer_neither_pauses_nor_resumes() {
+    let site = cluster(true, &["shop"]).await;
+    site.put(Kind::Job, "backup", json!({"project": "shop", "schedule": "1d"})).await;
+    let viewer = Client::new(&site, "viewer", RoleName::Viewer, &[]).await;
+    let op = Client::new(&site, "op", RoleName::Operator, &[]).await;
+    for (action, before) in [("pause", "unknown"), ("resume", "paused")] {
+        let body = json!({"action": action, "monitors": ["job:backup"]});
+        viewer.call(403, "POST", CHANGES, body.clone()).await;
+        assert_eq!(viewer.first_monitor().await["state"], before);
+        op.call(200, "POST", CHANGES, body).await;
+    }
+}
+
+#[tokio::test]
+async fn a_target_that_returns_to_its_list_is_still_paused() {
+    let site = cluster(false, &["shop"]).await;
+    site.put(Kind::ScrapeJob, "app", json!({})).await;
+    let op = Client::new(&site, "op", RoleName::Operator, &[]).await;
+    let path = "/api/v1/targets?source=cmdb&prune=true&max_removed=100";
+    let spec = json!({"job": "app", "project": "shop", "targets": ["api.example:80"]});
+    let list = json!({"items": [{"name": "api", "spec": spec}]});
+    op.call(200, "PUT", path, list.clone()).await;
+    let ids = [op.first_monitor().await["id"].clone()];
+    op.call(200, "POST", CHANGES, json!({"action": "pause", "monitors": ids})).await;
+    op.call(200, "PUT", path, json!({"items": []})).await;
+    assert_eq!(site.store.state().of(Kind::Target).count(), 0);
+    op.call(200, "PUT", path, list).await;
+    assert_eq!(op.first_monitor().await["state"], "paused");
+}
+
+#[tokio::test]
 async fn a_pause_follows_an_edit_a_move_a_removal_and_its_undo() {
     let site = cluster(true, &["shop"]).await;
     let dev = Client::new(&site, "dev", RoleName::Developer, &[]).await;
