@@ -37,6 +37,7 @@ pub(crate) fn follow(state: &DeclaredState, request: &mut Request) {
         return;
     }
     let after = if request.partial { plan(state, request).candidate } else { after };
+    let mut replacements = Vec::new();
     for subject in affected {
         let successor = successor(state, &after, &subject, &changed)
             .filter(|it| !is_written(it, &changed, request));
@@ -51,10 +52,11 @@ pub(crate) fn follow(state: &DeclaredState, request: &mut Request) {
         if request.partial && documents.iter().any(is_foreign) {
             documents.clear();
         }
-        let keys = stored::keys(&subject);
-        request.puts.retain(|put| !keys.contains(&put.key()));
-        stored::replace(state, &subject, documents, request);
+        replacements.push((subject, documents));
     }
+    let keys: BTreeSet<Key> = replacements.iter().flat_map(|(it, _)| stored::keys(it)).collect();
+    request.puts.retain(|put| !keys.contains(&put.key()));
+    stored::replace(state, replacements, request);
 }
 
 /// Warns of each choice that a plan turns into an ordinary policy, or removes as its subject changes projects.
@@ -86,8 +88,8 @@ fn warning(before: &DeclaredState, after: &DeclaredState, subject: &Subject) -> 
 
 /// Whether the request itself decides on the subject's recipients.
 fn is_written(subject: &Subject, changed: &BTreeSet<Key>, request: &Request) -> bool {
-    request.choices.iter().any(|(chosen, _)| chosen == subject)
-        || stored::keys(subject).iter().any(|key| changed.contains(key))
+    stored::keys(subject).iter().any(|key| changed.contains(key))
+        || request.choices.iter().any(|(chosen, _)| chosen == subject)
         || (subject.is_default() && changed.contains(&subject.key))
 }
 

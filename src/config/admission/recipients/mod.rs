@@ -63,6 +63,7 @@ pub fn add_choices(
     request: &mut Request,
 ) -> Result<(), FieldError> {
     let after = supposed(state, request);
+    let mut replacements = Vec::new();
     for (subject, choice) in request.choices.clone() {
         let error = |code, message: &str| {
             FieldError::new(format!("{}/recipients", subject.key), code, message)
@@ -87,8 +88,9 @@ pub fn add_choices(
         if subject.is_default() {
             documents.push(stored::settings(state, &subject, &choice));
         }
-        stored::replace(state, &subject, documents, request);
+        replacements.push((subject, documents));
     }
+    stored::replace(state, replacements, request);
     Ok(())
 }
 

@@ -3,6 +3,7 @@
 use super::{Choice, LABEL, Scope, Subject, subject::order, supposed};
 use crate::{Delete, Expect, Put, Request};
 use serde_json::{Value, json};
+use std::collections::HashSet;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
@@ -179,11 +180,10 @@ pub(super) fn settings(state: &DeclaredState, subject: &Subject, choice: &Choice
     Declared { kind, name, labels: stored.map(|it| it.labels.clone()).unwrap_or_default(), spec }
 }
 
-/// Puts `documents`, and deletes the other objects of `subject` unless something else has come to use them.
+/// Puts the documents of each subject, and deletes its other objects unless something else has come to use them.
 pub(super) fn replace(
     state: &DeclaredState,
-    subject: &Subject,
-    documents: Vec<Declared>,
+    replacements: Vec<(Subject, Vec<Declared>)>,
     request: &mut Request,
 ) {
     let expect = |key: &Key| {
@@ -191,10 +191,14 @@ pub(super) fn replace(
             .get(key.kind, key.name.as_str())
             .map_or(Expect::Absent, |it| Expect::Revision(it.revision))
     };
-    let mut unused = keys(subject);
-    for put in documents.into_iter().map(Put::new) {
-        unused.retain(|key| *key != put.key());
-        request.puts.push(Put { expect: expect(&put.key()), ..put });
+    let mut unused = Vec::new();
+    for (subject, documents) in replacements {
+        let mut rest = keys(&subject);
+        for put in documents.into_iter().map(Put::new) {
+            rest.retain(|key| *key != put.key());
+            request.puts.push(Put { expect: expect(&put.key()), ..put });
+        }
+        unused.extend(rest);
     }
     unused.retain(|key| expect(key) != Expect::Absent);
     if unused.is_empty() {
@@ -204,8 +208,8 @@ pub(super) fn replace(
     let users = [Kind::Policy, Kind::Route, Kind::Team, Kind::Settings]
         .into_iter()
         .flat_map(|kind| after.of(kind));
-    for used in users.flat_map(|it| references(it.kind, &it.spec)).filter_map(|it| it.key()) {
-        unused.retain(|key| *key != used);
-    }
+    let used: HashSet<Key> =
+        users.flat_map(|it| references(it.kind, &it.spec)).filter_map(|it| it.key()).collect();
+    unused.retain(|key| !used.contains(key));
     request.deletes.extend(unused.into_iter().map(|key| Delete { expect: expect(&key), key }));
 }

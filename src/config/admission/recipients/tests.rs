@@ -334,3 +334,16 @@ fn the_names_of_a_choice_are_reserved_for_its_project() {
         assert_eq!(misnamed(&site.0, &request, |_| true).len(), n_refused, "{object}, {project}");
     }
 }
+
+#[test]
+fn several_choices_are_made_and_cleared_in_one_write() {
+    let mut site = Site::new();
+    let counts = |site: &Site| [Kind::Policy, Kind::Receiver].map(|it| site.0.of(it).count());
+    let before = counts(&site);
+    for (first, added) in [("contact/ann", 2), ("", 0)] {
+        let choices =
+            ["target/web", "target/api"].map(|it| (Subject::parse(it).unwrap(), choice(first, "")));
+        site.write(Request { choices: choices.into(), ..Request::default() }).unwrap();
+        assert_eq!(counts(&site), before.map(|it| it + added));
+    }
+}
