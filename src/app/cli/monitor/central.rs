@@ -1,6 +1,9 @@
 //! `watchkeep monitor PACK --central`: the nodes run the exporter, and try its login first.
 
-use super::{MonitorArgs, field, fields};
+use super::{
+    MonitorArgs,
+    packs::{field, fields},
+};
 use crate::{
     client::{self, Client},
     exit::Stop,

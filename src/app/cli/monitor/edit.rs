@@ -1,6 +1,6 @@
 //! `watchkeep monitor PACK --edit`: shows and changes the form that made a service.
 
-use super::{MonitorArgs, central, secrets, values};
+use super::{MonitorArgs, central, form::values, passwords::secrets};
 use crate::{
     Common, apply,
     client::{self, Client},

@@ -1,6 +1,6 @@
 //! `watchkeep monitor endpoint ADDRESS`: declares a target, and its scrape job and project where they are missing.
 
-use super::{MonitorArgs, service_id};
+use super::{MonitorArgs, packs::service_id};
 use crate::{
     Common, apply,
     client::{self, Client},

@@ -1,6 +1,10 @@
 //! `watchkeep monitor found`: accepts all offers of a host. One that fails does not hold up the others.
 
-use super::{PACKS, field, fields, find, pair, prompt, read_secret};
+use super::{
+    form::pair,
+    packs::{self, PACKS, field, fields, find},
+    passwords::{prompt, read_secret},
+};
 use crate::{
     Common, account,
     client::{self, Client, encode_segment},
@@ -87,7 +91,7 @@ fn password(pack: &Value, name: &str, file: Option<&str>) -> Result<Option<Secre
         _ if field.is_null() => Ok(None),
         Some(file) => read_secret(file).map(Some),
         None if std::io::stdin().is_terminal() => {
-            let user = super::field(pack, "user")["default"].as_str().filter(|it| !it.is_empty());
+            let user = packs::field(pack, "user")["default"].as_str().filter(|it| !it.is_empty());
             let login = user.map_or_else(|| name.to_owned(), |user| format!("{user}@{name}"));
             account::ask_password(&format!("{login}: {}", prompt(pack, PASSWORD))).map(Some)
         }
@@ -121,6 +125,6 @@ fn add(client: &Client, pack: &Value, form: &Value) -> Result<Value, Stop> {
     let service = response["service"].as_str().unwrap_or_default();
     let address = form["values"]["address"].as_str().map(|it| format!(" at {it}"));
     output::note(&format!("now monitoring {service}{}", address.unwrap_or_default()));
-    super::warn_of_missing_program(pack);
+    packs::warn_of_missing_program(pack);
     Ok(response)
 }
