@@ -110,7 +110,7 @@ test("a website is watched, and every page says that it is down once it is stopp
     await expect(review.getByText(`${url} will no longer be checked.`)).toBeVisible();
     await expect(review).not.toContainText("spec:");
     await picture(page, "monitor-remove");
-    await review.getByRole("button", { name: "Apply" }).click();
+    await review.getByRole("button", { name: "Remove", exact: true }).click();
     await expect(page.getByText(`${url} is no longer monitored.`)).toBeVisible();
     await expect(page.getByRole("region", { name: "Monitors" })).toBeVisible();
     await expect(row).toHaveCount(0);
@@ -162,6 +162,11 @@ test("a monitor is duplicated, and both are sorted, paused and removed together"
   await page.getByRole("link", { name: "Pair", exact: true }).click();
   await expect(page).toHaveTitle(/^\(\d+ down\) Pair/);
   await expect(page.locator("link[rel=icon]")).toHaveAttribute("href", /outage/);
+  await page.getByRole("button", { name: "Edit", exact: true }).first().click();
+  await page.getByRole("dialog").getByRole("combobox", { name: "Project" }).click();
+  await page.getByRole("option", { selected: false }).first().click();
+  await expect(page.getByRole("dialog")).toContainText("stay with the old project");
+  await page.reload();
   await page.getByRole("button", { name: "More", exact: true }).click();
   await page.getByRole("menuitem", { name: "Duplicate" }).click();
   const form = page.getByRole("dialog", { name: "Duplicate Pair" });

@@ -8,6 +8,7 @@ import { objects } from "../../api/objects";
 import { Fold } from "../../parts/Fold";
 import { Editor } from "../../parts/form/Editor";
 import { MatchersInput, ObjectSelect, ObjectsSelect } from "../../parts/form/inputs";
+import { MoveWarning } from "../../parts/form/MoveWarning";
 import { useFields } from "../../parts/form/useFields";
 import { Stale } from "../../parts/Stale";
 import { useWhoGets } from "../recipients/lazy";
@@ -117,6 +118,7 @@ export function ExporterForm({ existing, template, host, close }: ExporterFormPr
           field={field("project", t("exporters.project_help"))}
           optional
         />
+        <MoveWarning project={draft.project} />
         <TagsInput
           {...field("labels", t("exporters.labels_help"))}
           label={t("exporters.labels")}

@@ -6,6 +6,7 @@ import { useTranslation } from "react-i18next";
 import { type Objects, objects } from "../../api/objects";
 import { Editor } from "../../parts/form/Editor";
 import { ObjectSelect } from "../../parts/form/inputs";
+import { MoveWarning } from "../../parts/form/MoveWarning";
 import { useFields } from "../../parts/form/useFields";
 import { useWhoGets } from "../recipients/lazy";
 import {
@@ -97,6 +98,7 @@ export function HostForm({ existing, close }: HostFormProps) {
       close={close}
     >
       {dimensions.map(input)}
+      <MoveWarning project={draft.project} />
       <Checkbox
         label={t("hosts.outbound")}
         description={t("hosts.outbound_help")}

@@ -1,9 +1,13 @@
 /** The form that made a monitor, in a drawer: that of its pack, or else that of its object. */
+import { Alert } from "@mantine/core";
 import { useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { lazy, Suspense, useState } from "react";
+import { useTranslation } from "react-i18next";
 import { type Monitor, monitors } from "../../api/monitors";
 import { texts } from "../../app/i18n";
+import { MoveConsequences } from "../../parts/form/MoveWarning";
+import { PublishedWarning } from "./PublishedWarning";
 
 const EditService = lazy(
   async () => (await Promise.all([import("../packs/EditService"), texts("packs")]))[0],
@@ -22,6 +26,7 @@ const panels = {
 };
 
 export function EditMonitor({ monitor, close }: { monitor: Monitor; close: () => void }) {
+  const { t } = useTranslation();
   const { id, title, source, pack, service } = monitor;
   const [isRaw, setRaw] = useState(false);
   const [navigate, queries] = [useNavigate(), useQueryClient()];
@@ -38,7 +43,15 @@ export function EditMonitor({ monitor, close }: { monitor: Monitor; close: () =>
     }
     close();
   };
-  return (
+  const consequences = (
+    <>
+      <Alert color="yellow" variant="outline" role="status">
+        {t("monitors.move_help")}
+      </Alert>
+      <PublishedWarning monitors={[monitor]} isMove />
+    </>
+  );
+  const form = (
     <Suspense>
       {pack && service && !isRaw ? (
         <EditService {...{ pack, service, title }} editRaw={() => setRaw(true)} close={() => void follow()} />
@@ -47,4 +60,5 @@ export function EditMonitor({ monitor, close }: { monitor: Monitor; close: () =>
       )}
     </Suspense>
   );
+  return <MoveConsequences value={consequences}>{form}</MoveConsequences>;
 }

@@ -81,6 +81,7 @@ function RemoveSource({ monitor, setRemoving, onClose }: RemoveMonitorProps) {
         <ApplyDialog
           confirm
           title={title}
+          button={t("monitors.remove")}
           documents={[document]}
           words={[t(`monitors.remove_words.${source.kind}`, { name, source: source.name })]}
           warning={<PublishedWarning monitors={[monitor]} />}

@@ -31,6 +31,7 @@ import { ApplyDialog } from "../../parts/ApplyDialog";
 import { Fold } from "../../parts/Fold";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { ObjectSelect, ObjectsSelect } from "../../parts/form/inputs";
+import { MoveWarning } from "../../parts/form/MoveWarning";
 import { type Fields, useFields } from "../../parts/form/useFields";
 import { ProblemBox } from "../../parts/Problem";
 import { useWhoGets } from "../recipients/lazy";
@@ -156,6 +157,11 @@ export function PackForm({ pack, given, template, stored, close }: PackFormProps
     (lead?.type === "list" ? listOf(draft, lead.name).join(", ") : "") ||
     pack.title;
   const isMoved = stored !== undefined && startsNewHistory(pack, start, draft);
+  const newHistory = isMoved ? (
+    <Alert color="yellow" variant="outline" role="status">
+      {t("packs.moved")}
+    </Alert>
+  ) : null;
   const isTriedByNode = pack.name === "http" && sealed.length === 0 && listOf(draft, "hosts").length === 0;
   const body = { ...filled, recipients: who.choice };
   return (
@@ -189,11 +195,7 @@ export function PackForm({ pack, given, template, stored, close }: PackFormProps
             <Stack gap="md">{inputs(advanced)}</Stack>
           </Fold>
         ) : null}
-        {isMoved ? (
-          <Alert color="yellow" variant="outline" role="status">
-            {t("packs.moved")}
-          </Alert>
-        ) : null}
+        <MoveWarning project={projectField ? textOf(draft, projectField.name) : ""} otherwise={newHistory} />
         {isTriedByNode ? <WebsiteTrial draft={draft} set={set} /> : null}
         {logins || trial.error ? (
           <Stack gap="md" ref={reveal}>

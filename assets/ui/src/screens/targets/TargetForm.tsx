@@ -11,6 +11,7 @@ import type { Plan } from "../../api/types";
 import { useMayChange, useMayChangeShared, useMayEverywhere } from "../../app/session";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { FormButtons } from "../../parts/form/FormButtons";
+import { MoveWarning } from "../../parts/form/MoveWarning";
 import { ProblemBox } from "../../parts/Problem";
 import { useWhoGets } from "../recipients/lazy";
 import {
@@ -184,6 +185,7 @@ export function TargetForm({ start, fixedName = false, write, said, done, cancel
           change={(project) => choose("project", project)}
           leave={() => leave("project")}
         />
+        <MoveWarning project={draft.project} />
         <TagsInput
           id="target-labels"
           label={t("targets.form.labels")}
