@@ -5,7 +5,7 @@ use crate::{
         bundle,
         client::Client,
         node::TIMEOUT,
-        site::{Site, program::Program::Prometheus},
+        site::{Site, object, program::Program::Prometheus},
         unpacked,
         wait::eventually,
         write_private,
@@ -18,6 +18,8 @@ use std::{fmt::Write as _, fs, path::Path, process::Command};
 use watchkeep_model::UnixMs;
 
 const TARGET: &str = "127.0.10.9:9";
+/// It is checked every ten minutes.
+const RARE: &str = "127.0.10.9:10";
 const DAY_S: u64 = 86_400;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -31,10 +33,12 @@ async fn an_outage_outlasts_its_metrics_in_a_backup_and_is_reported_and_publishe
     import(&site.nodes[0], &old, &["--yes", "--project", "shop"]);
     // Prometheus looks for blocks when it starts.
     site.kill_program(0, "prometheus");
-    let past = format!(r#"up{{project="shop"}} @ {midnight}"#);
+    let past = format!(r#"up{{project="shop",job="web"}} @ {midnight}"#);
     site.wait_for_series(&past, 1).await;
     site.put("scrape-jobs/web", json!({})).await;
-    site.put("targets/web", json!({"job": "web", "project": "shop", "targets": [TARGET]})).await;
+    site.put("scrape-jobs/rare", json!({"scrape_interval": "10m"})).await;
+    // In one change, since the record begins with the first monitor.
+    site.apply(&[target("web", TARGET, "shop"), target("rare", RARE, "shop")]).await;
     eventually("the record to catch up", TIMEOUT, || async {
         let log = site.nodes[0].config.log();
         if log.contains("the record of availability has caught up") { Ok(()) } else { Err(log) }
@@ -49,10 +53,39 @@ async fn an_outage_outlasts_its_metrics_in_a_backup_and_is_reported_and_publishe
     let [from, to] = [midnight - 3_600, midnight + 3_600].map(|it| UnixMs(it * 1_000));
     let path = format!("/api/v1/availability?project=shop&monitors=true&from={from}&to={to}");
     let report = site.get(&path).await.unwrap();
-    let found =
-        ["observed_seconds", "down_seconds", "n_outages"].map(|it| &report["monitors"][0][it]);
-    assert_eq!(json!(found), json!([7_200, 600, 1]), "{report}");
+    for row in [&report["monitors"][0], &report["monitors"][1]] {
+        let found = ["observed_seconds", "down_seconds", "n_outages"].map(|it| &row[it]);
+        assert_eq!(json!(found), json!([7_200, 600, 1]), "{report}");
+    }
+    site.apply(&[object("project", "bank", json!({})), target("web", TARGET, "bank")]).await;
     check_status_page(&site, &listener).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_restarts_without_quorum_serves_the_page_with_present_states() {
+    const PAGE: &str = "/public/acme/status.json";
+    let mut site =
+        Site::builder().nodes(3).programs(&[Prometheus]).timers("status_refresh=1").start().await;
+    site.change_settings(json!({"public_status_pages": true})).await;
+    let groups = json!([{"services": [{"name": "Web", "monitor": TARGET}]}]);
+    site.apply(&[
+        object("project", "shop", json!({})),
+        object("scrape-job", "web", json!({})),
+        target("web", TARGET, "shop"),
+        object("status-page", "acme", json!({"title": "Acme", "groups": groups})),
+    ])
+    .await;
+    let last = site.with_prometheus().await[0];
+    let visitor = site.on(last).with_token("");
+    let is_down = |page: &Value| page["groups"][0]["services"][0]["state"] == "down";
+    visitor.get_until(PAGE, is_down).await;
+    (0..3).filter(|n| *n != last).for_each(|n| site.power_off(n));
+    site.restart(last);
+    visitor.get_until(PAGE, is_down).await;
+}
+
+fn target(job: &str, address: &str, project: &str) -> Value {
+    object("target", job, json!({"job": job, "project": project, "targets": [address]}))
 }
 
 /// A backup has no metrics.
@@ -97,9 +130,11 @@ async fn check_status_page(site: &Site, listener: &str) {
 /// Four hours of checks, of which the ten minutes in the middle fail.
 fn write_outage_around(middle: u64, data: &Path) {
     let mut text = String::new();
-    for at in (middle - 7_195..middle + 7_200).step_by(15) {
-        let up = u8::from(at.abs_diff(middle) > 300);
-        writeln!(text, "up{{job=\"web\",instance=\"{TARGET}\"}} {up} {at}").unwrap();
+    for (job, address, interval) in [("web", TARGET, 15), ("rare", RARE, 600)] {
+        for at in (middle - 7_195..middle + 7_200).step_by(interval) {
+            let up = u8::from(at.abs_diff(middle) > 300);
+            writeln!(text, "up{{job=\"{job}\",instance=\"{address}\"}} {up} {at}").unwrap();
+        }
     }
     let samples = data.with_extension("txt");
     fs::write(&samples, text + "# EOF\n").unwrap();

@@ -27,6 +27,8 @@ pub struct Entry {
     pub(super) check: Option<Box<HttpCheck>>,
     /// Positions in [`Catalog::schedules`].
     pub(super) maintenances: Vec<usize>,
+    /// Of the newest object that its id names. Tells it from an earlier monitor with the same id.
+    pub(super) created: UnixMs,
 }
 
 #[derive(Debug)]
@@ -88,7 +90,16 @@ impl Catalog {
             let is_public = |name: &String| !name.starts_with("__");
             let public =
                 || monitor.labels.clone().into_iter().filter(|(name, _)| is_public(name)).collect();
+            let host = monitor.machine.as_deref().unwrap_or(monitor.label("host"));
+            let host =
+                state.get(Kind::Host, host).filter(|_| monitor.source.kind == Kind::Exporter);
             Entry {
+                created: source
+                    .into_iter()
+                    .chain(host)
+                    .map(|it| it.created)
+                    .max()
+                    .unwrap_or_default(),
                 public_labels: (!monitor.labels.keys().all(is_public)).then(public),
                 pack: packs
                     .of_job(&scrape_job)

@@ -8,12 +8,16 @@ use super::{
 use std::{collections::BTreeSet, ops::AddAssign, time::Duration};
 use watchkeep_model::{UnixMs, cluster::DeclaredState, maintenance::Window, matcher::Matcher};
 use watchkeep_pack::Packs;
+use watchkeep_render::scrape_timing::interval_ms;
 use watchkeep_replica::Replicas;
 
 /// The number of buckets in a day.
 const BUCKETS: u64 = 48;
 const BUCKET_MS: u64 = 1_800_000;
 const TIMEOUT: Duration = Duration::from_mins(1);
+pub(super) const DEFAULT_LOOKBACK_MS: u64 = 300_000;
+/// A check can be this much later than its interval says.
+const LATE_CHECK_MS: u64 = 60_000;
 /// For more monitors, reading all series costs less than matching a pattern.
 const MAX_NAMED_INSTANCES: usize = 1_000;
 /// Steps of a subquery in one bucket: one for each scrape at the default interval.
@@ -98,7 +102,25 @@ impl History<'_> {
         parts: &Parts,
         evaluation: Evaluation,
     ) -> Result<Samples, MetricsError> {
-        Samples::query((self.replicas, self.state), parts, evaluation, TIMEOUT).await
+        self.query_with(parts, evaluation, None).await
+    }
+
+    pub(super) async fn query_with(
+        &self,
+        parts: &Parts,
+        evaluation: Evaluation,
+        lookback_ms: Option<u64>,
+    ) -> Result<Samples, MetricsError> {
+        Samples::query((self.replicas, self.state), parts, evaluation, lookback_ms, TIMEOUT).await
+    }
+
+    /// The lookback with which each check holds until the next; `None` if that of Prometheus is enough.
+    pub(super) fn lookback_ms(&self, monitors: &[&Status<'_>]) -> Option<u64> {
+        let intervals = monitors.iter().map(|it| interval_ms(self.state, Some(&*it.entry.monitor)));
+        intervals
+            .max()
+            .filter(|it| *it > DEFAULT_LOOKBACK_MS)
+            .map(|it| it.saturating_add(LATE_CHECK_MS))
     }
 }
 

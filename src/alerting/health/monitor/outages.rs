@@ -3,6 +3,7 @@
 use super::{
     MetricsError, Status,
     history::History,
+    record::has_moved,
     uptime::{Outage, Uptime},
 };
 use std::{cmp::Reverse, collections::HashMap};
@@ -38,7 +39,12 @@ impl History<'_> {
         removed: &'s [Status<'s>],
         period: Window,
     ) -> Result<Vec<Measured<'s>>, MetricsError> {
-        let all: Vec<&Status<'_>> = current.iter().chain(removed).collect();
+        let mut all: Vec<&Status<'_>> = current.iter().collect();
+        for status in removed {
+            if !has_moved(store, self.catalog, status)? {
+                all.push(status);
+            }
+        }
         let found = self.availability(store, &all, &[period]).await?;
         if let Some(error) = found.error {
             return Err(error);

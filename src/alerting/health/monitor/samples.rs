@@ -88,12 +88,13 @@ impl Samples {
         (replicas, state): (&Replicas, &DeclaredState),
         parts: &Parts,
         evaluation: Evaluation,
+        lookback_ms: Option<u64>,
         timeout: Duration,
     ) -> Result<Self, MetricsError> {
         if parts.is_empty() {
             return Ok(Self { has_succeeded: true, is_complete: true, ..Self::default() });
         }
-        let request = request(parts, evaluation);
+        let request = request(parts, evaluation, lookback_ms);
         let response = replica::send(replicas, state, "prometheus", &request);
         let response = tokio::time::timeout(timeout, response).await;
         let (_, response) = response.map_err(|_| MetricsError::Timeout(timeout))??;
@@ -142,11 +143,12 @@ pub(super) fn value(series: &[(&str, &[(f64, f64)])], part: &str) -> Option<f64>
     of_part.filter_map(|(_, points)| Some(points.first()?.1)).reduce(f64::min)
 }
 
-fn request(parts: &Parts, evaluation: Evaluation) -> Request<Bytes> {
+fn request(parts: &Parts, evaluation: Evaluation, lookback_ms: Option<u64>) -> Request<Bytes> {
     let tagged = parts.iter().map(|(name, expression)| {
         format!(r#"label_replace({expression}, "{PART}", "{name}", "", "")"#)
     });
     let mut fields = vec![("query", tagged.collect::<Vec<_>>().join(" or "))];
+    fields.extend(lookback_ms.map(|ms| ("lookback_delta", seconds(ms))));
     let mut request = replica::get("/api/v1/query");
     match evaluation {
         Evaluation::Now => {}

@@ -105,7 +105,7 @@ impl Signals {
         parts: &Parts,
         at: Evaluation,
     ) -> Self {
-        let samples = Samples::query((replicas, state), parts, at, TIMEOUT).await;
+        let samples = Samples::query((replicas, state), parts, at, None, TIMEOUT).await;
         Self(samples.unwrap_or_else(|error| {
             let error = ErrorChain(&error).to_string();
             tracing::debug!(error, "the states of probes and exporters could not be queried");

@@ -5,7 +5,7 @@
 
 use super::{
     MetricsError, Reason, Signals, Status,
-    history::{History, own_windows, selector},
+    history::{DEFAULT_LOOKBACK_MS, History, own_windows, selector},
     samples::{Evaluation, Parts, Samples},
     series::{Selection, Series, metrics},
 };
@@ -109,8 +109,15 @@ pub(super) struct Steps {
     pub(super) down_ms: BTreeMap<Window, u64>,
 }
 
+/// One monitor, minute by minute.
+pub(super) struct Timeline {
+    pub(super) is_complete: bool,
+    pub(super) observed: Vec<Window>,
+    pub(super) down_ms: BTreeMap<Window, u64>,
+}
+
 impl History<'_> {
-    /// Monitors with the same maintenances share their queries.
+    /// Monitors with the same maintenances and lookback share their queries.
     ///
     /// # Errors
     /// Prometheus does not respond.
@@ -122,12 +129,13 @@ impl History<'_> {
         let length = period.end.since(period.start);
         let step_ms = STEPS_MS.into_iter().find(|it| it * MIN_STEPS <= length).unwrap_or(1_000);
         let windows = self.catalog.windows(period);
-        let mut groups: BTreeMap<Vec<Window>, Vec<usize>> = BTreeMap::new();
+        let mut groups: BTreeMap<(Vec<Window>, _), Vec<usize>> = BTreeMap::new();
         for (at, status) in monitors.iter().enumerate() {
-            groups.entry(gaps(period, own_windows(status, &windows))).or_default().push(at);
+            let key = (gaps(period, own_windows(status, &windows)), self.lookback_ms(&[*status]));
+            groups.entry(key).or_default().push(at);
         }
         let (mut queries, mut outside) = (Vec::new(), vec![0; monitors.len()]);
-        for (gaps, members) in &groups {
+        for ((gaps, _), members) in &groups {
             let sum = gaps.iter().map(|gap| gap.end.since(gap.start)).sum();
             members.iter().for_each(|at| outside[*at] = sum);
             let n_steps = (MAX_POINTS / members.len() as u64).clamp(1, MAX_STEPS);
@@ -171,7 +179,7 @@ impl History<'_> {
         chunk: Window,
         step_ms: u64,
     ) -> Result<Vec<Steps>, MetricsError> {
-        let length = chunk.end.since(chunk.start);
+        let (length, lookback_ms) = (chunk.end.since(chunk.start), self.lookback_ms(monitors));
         let (selection, mut parts) =
             (Selection::of(monitors, &self.catalog.packs), BTreeSet::new());
         for (primary, secondary) in monitors.iter().map(|status| metrics(status)) {
@@ -185,69 +193,68 @@ impl History<'_> {
             parts.insert((format!("first:{primary}"), first));
             // The first step may take its state from a check before it.
             parts.extend(secondary.into_iter().chain([primary]).map(|it| {
-                let (stored, range_ms) = (selection.series(it).stored, length + 300_000);
+                let (stored, range_ms) = (
+                    selection.series(it).stored,
+                    length + lookback_ms.unwrap_or(DEFAULT_LOOKBACK_MS),
+                );
                 (format!("down:{it}"), format!("min_over_time({stored}[{range_ms}ms]) == 0"))
             }));
         }
-        let totals = self.query(&parts.into_iter().collect(), Evaluation::At(chunk.end)).await?;
+        let totals = self
+            .query_with(&parts.into_iter().collect(), Evaluation::At(chunk.end), lookback_ms)
+            .await?;
         let was_down = |status: &&&Status<'_>| {
             down_parts(status).any(|it| points(&totals, status, it).next().is_some())
         };
         let failed: Vec<&Status<'_>> = monitors.iter().filter(was_down).copied().collect();
         let range =
             Evaluation::Range { first: UnixMs(chunk.start.0 + step_ms), last: chunk.end, step_ms };
-        let shares = self.query(&share_parts(&failed, &self.catalog.packs, step_ms), range).await?;
+        let shares = self
+            .query_with(&share_parts(&failed, &self.catalog.packs, step_ms), range, lookback_ms)
+            .await?;
         let steps = |status: &&Status<'_>| {
             let step = Duration::from_millis(step_ms);
             let observed = points(&totals, status, format!("observed:{}", metrics(status).0));
             let observed_ms =
                 millis(step.mul_f64(observed.map(|(_, count)| count).sum())).min(length);
-            let mut up: BTreeMap<UnixMs, f64> = BTreeMap::new();
-            for part in down_parts(status) {
-                let mut lowest: BTreeMap<UnixMs, f64> = BTreeMap::new();
-                for (at, share) in points(&shares, status, part) {
-                    lowest.entry(at).and_modify(|it| *it = it.min(share)).or_insert(share);
-                }
-                lowest.into_iter().for_each(|(at, share)| *up.entry(at).or_insert(1.0) *= share);
-            }
-            let down = up.into_iter().map(|(end, share)| {
-                (
-                    Window { start: UnixMs(end.0 - step_ms), end },
-                    millis(step.mul_f64(1.0 - share.clamp(0.0, 1.0))),
-                )
-            });
             let times = points(&totals, status, format!("first:{}", metrics(status).0));
             let first = first_observed(chunk, observed_ms, times.map(|(_, it)| instant(it)));
             let is_complete = totals.is_complete && shares.is_complete;
-            Steps { is_complete, observed_ms, first, down_ms: down.collect() }
+            Steps { is_complete, observed_ms, first, down_ms: down_steps(&shares, status, step_ms) }
         };
         Ok(monitors.iter().map(steps).collect())
     }
 
-    /// When each monitor had data in `chunk`, to the minute, and whether all sources have responded.
-    pub(super) async fn observed_windows(
+    /// Checks and failures are in one query, so that each minute has both from the same replica.
+    pub(super) async fn timelines(
         &self,
         monitors: &[&Status<'_>],
         chunk: Window,
-    ) -> Result<(Vec<Vec<Window>>, bool), MetricsError> {
+    ) -> Result<Vec<Timeline>, MetricsError> {
         let (selection, step_ms) = (Selection::of(monitors, &self.catalog.packs), MAX_STEP_MS);
         let primaries: BTreeSet<_> = monitors.iter().map(|status| metrics(status).0).collect();
         let part = |it: &str| {
             (format!("observed:{it}"), format!("({}) * 0", selection.series(it).observed()))
         };
-        let parts: Parts = primaries.into_iter().map(part).collect();
+        let mut parts = share_parts(monitors, &self.catalog.packs, step_ms);
+        parts.extend(primaries.into_iter().map(part));
         let range =
             Evaluation::Range { first: UnixMs(chunk.start.0 + step_ms), last: chunk.end, step_ms };
-        let samples = self.query(&parts, range).await?;
-        let windows = |status: &&Status<'_>| {
+        let samples = self.query_with(&parts, range, self.lookback_ms(monitors)).await?;
+        let timeline = |status: &&Status<'_>| {
             let observed = points(&samples, status, format!("observed:{}", metrics(status).0));
             let mut ends: Vec<UnixMs> = observed.map(|(at, _)| at).collect();
             ends.sort();
             let runs = ends.chunk_by(|a, b| b.since(*a) <= step_ms);
-            runs.map(|run| Window { start: UnixMs(run[0].0 - step_ms), end: run[run.len() - 1] })
-                .collect()
+            let windows = runs
+                .map(|run| Window { start: UnixMs(run[0].0 - step_ms), end: run[run.len() - 1] });
+            Timeline {
+                is_complete: samples.is_complete,
+                observed: windows.collect(),
+                down_ms: down_steps(&samples, status, step_ms),
+            }
         };
-        Ok((monitors.iter().map(windows).collect(), samples.is_complete))
+        Ok(monitors.iter().map(timeline).collect())
     }
 
     /// Why an outage began, as far as metrics show: the error of a failed scrape is not kept.
@@ -265,6 +272,26 @@ impl History<'_> {
         };
         Status { reason, scrape: None, alerts: Vec::new(), ..status.clone() }
     }
+}
+
+/// The downtime in each step that has any, from the results of [`share_parts`].
+fn down_steps(shares: &Samples, status: &Status<'_>, step_ms: u64) -> BTreeMap<Window, u64> {
+    let step = Duration::from_millis(step_ms);
+    let mut up: BTreeMap<UnixMs, f64> = BTreeMap::new();
+    for part in down_parts(status) {
+        let mut lowest: BTreeMap<UnixMs, f64> = BTreeMap::new();
+        for (at, share) in points(shares, status, part) {
+            lowest.entry(at).and_modify(|it| *it = it.min(share)).or_insert(share);
+        }
+        lowest.into_iter().for_each(|(at, share)| *up.entry(at).or_insert(1.0) *= share);
+    }
+    let down = up.into_iter().map(|(end, share)| {
+        (
+            Window { start: UnixMs(end.0 - step_ms), end },
+            millis(step.mul_f64(1.0 - share.clamp(0.0, 1.0))),
+        )
+    });
+    down.collect()
 }
 
 /// The times of some `checks` may miss the first ones. Without gaps in the data, `observed_ms` gives the exact time.

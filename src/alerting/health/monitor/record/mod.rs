@@ -5,6 +5,7 @@
 //!      └─────────── after the watermark ───────────┘
 //! ```
 
+mod owners;
 mod page;
 mod recorder;
 mod rows;
@@ -59,8 +60,20 @@ pub fn read(
     monitors.iter().map(|status| reader.uptimes(status)).collect()
 }
 
+/// Whether the past of a `removed` monitor is now that of a current one in another project.
+pub(super) fn has_moved(
+    store: &Store,
+    catalog: &Catalog,
+    removed: &Status<'_>,
+) -> Result<bool, StoreError> {
+    let monitor = &removed.entry.monitor;
+    let Some(current) = catalog.entry(&monitor.id) else { return Ok(false) };
+    Ok(rows::former_owners(store, current)?.contains(&rows::owner(monitor)))
+}
+
 struct Reader<'s> {
     store: &'s Store,
+    catalog: &'s Catalog,
     /// Ends at the watermark.
     recorded: Window,
     /// The recorded part of each period, with the windows of each maintenance in it.
@@ -68,15 +81,23 @@ struct Reader<'s> {
 }
 
 impl<'s> Reader<'s> {
-    fn new(store: &'s Store, catalog: &Catalog, periods: &[Window]) -> Result<Self, StoreError> {
+    fn new(store: &'s Store, catalog: &'s Catalog, periods: &[Window]) -> Result<Self, StoreError> {
         let recorded = kept(Mark::read(store, WATERMARK)?.at.unwrap_or_default());
         let part = |period: &Window| overlap(*period, recorded).map(|it| (it, catalog.windows(it)));
-        Ok(Self { store, recorded, periods: periods.iter().map(part).collect() })
+        Ok(Self { store, catalog, recorded, periods: periods.iter().map(part).collect() })
     }
 
     fn uptimes(&self, status: &Status<'_>) -> Result<Vec<Uptime>, StoreError> {
+        let monitor = &status.entry.monitor;
+        let former = match self.catalog.entry(&monitor.id) {
+            Some(current) if current.monitor == *monitor => {
+                rows::former_owners(self.store, current)?
+            }
+            // A removed monitor is listed under each project that it was in.
+            _ => Vec::new(),
+        };
         let past = match hull(self.periods.iter().flatten().map(|it| it.0)) {
-            Some(all) => rows::spans(self.store, &status.entry.monitor, all, self.recorded.end)?,
+            Some(all) => rows::spans(self.store, monitor, &former, all, self.recorded.end)?,
             None => Vec::new(),
         };
         let uptimes = self.periods.iter().map(|part| match part {

@@ -173,6 +173,7 @@ impl Recorder {
                 return Ok(());
             }
             let (store, midnight) = (self.store.clone(), midnight.clone());
+            let catalog = Arc::clone(&current.catalog);
             let changes = spawn_blocking(move || {
                 let mut changes = rows::extend(
                     &store,
@@ -182,9 +183,11 @@ impl Recorder {
                     midnight,
                 )?;
                 // Only when up to date, so that a clock that jumps ahead does not delete the record at once.
-                if target.since(since) <= HOUR_MS {
-                    changes.extend(rows::prune(&store, watermark)?);
-                }
+                let is_up_to_date = target.since(since) <= HOUR_MS;
+                let expired =
+                    if is_up_to_date { rows::prune(&store, watermark)? } else { Vec::new() };
+                changes.extend(rows::note_owners(&store, &catalog.entries, !expired.is_empty())?);
+                changes.extend(expired);
                 changes.push(rows::set(name, (name == WATERMARK || end < target).then_some(end)));
                 Ok::<_, MetricsError>(changes)
             });
@@ -257,24 +260,32 @@ async fn measure(
     slice: Window,
 ) -> Result<(BTreeMap<Bytes, Vec<Span>>, bool), MetricsError> {
     let (mut measured, mut is_complete) = (BTreeMap::new(), true);
-    for some in statuses.chunks(MONITORS_PER_QUERY) {
-        let monitors: Vec<_> = some.iter().collect();
-        let found = history.steps(&monitors, slice, MAX_STEP_MS).await?;
-        // The sums say how long a monitor was observed. Only those with gaps need a query for when.
+    let mut by_lookback: BTreeMap<Option<u64>, Vec<&Status<'_>>> = BTreeMap::new();
+    for status in statuses {
+        by_lookback.entry(history.lookback_ms(&[status])).or_default().push(status);
+    }
+    let batches: Vec<_> =
+        by_lookback.values().flat_map(|it| it.chunks(MONITORS_PER_QUERY)).collect();
+    for monitors in batches {
+        let found = history.steps(monitors, slice, MAX_STEP_MS).await?;
+        // The sums are those of one replica. Where they show a gap, its partner may have checks, also failed ones.
         let has_gaps = |steps: &Steps| (1..spans::length(slice)).contains(&steps.observed_ms);
         let with_gaps: Vec<_> =
-            some.iter().zip(&found).filter(|it| has_gaps(it.1)).map(|it| it.0).collect();
-        let (windows, has_all_sources) = history.observed_windows(&with_gaps, slice).await?;
-        is_complete &= has_all_sources;
-        let mut windows = windows.into_iter();
-        for (status, steps) in some.iter().zip(found) {
-            let observed = if has_gaps(&steps) {
-                windows.next().unwrap_or_default()
-            } else {
-                Vec::from_iter((steps.observed_ms > 0).then_some(slice))
-            };
+            monitors.iter().zip(&found).filter(|it| has_gaps(it.1)).map(|it| *it.0).collect();
+        let mut timelines = history.timelines(&with_gaps, slice).await?.into_iter();
+        for (status, mut steps) in monitors.iter().zip(found) {
+            let mut observed = Vec::from_iter((steps.observed_ms > 0).then_some(slice));
+            if has_gaps(&steps)
+                && let Some(timeline) = timelines.next()
+            {
+                is_complete &= timeline.is_complete;
+                steps.down_ms.extend(timeline.down_ms);
+                observed = timeline.observed;
+                let start = observed.first().map_or(slice.start, |it| it.start);
+                steps.first = steps.first.filter(|at| at.since(start) <= MAX_STEP_MS);
+            }
             is_complete &= steps.is_complete;
-            let key = rows::key(Page::at(slice.start), &status.entry.monitor);
+            let key = rows::key(Page::at(slice.start), rows::owner(&status.entry.monitor));
             measured.insert(key, spans::of_steps(steps, &observed, slice));
         }
     }

@@ -3,15 +3,18 @@
 //! | key | value |
 //! | --- | --- |
 //! | `imported` | when history was last imported, until it is read |
+//! | `o`, the monitor's id | see [`super::owners`] |
 //! | `p`, the page, the hashes of the monitor's project, series and id | see [`super::page`] |
 //! | `rescan` | from when the metrics are read again, after an import or a missing source |
 //! | `watermark` | the time up to which the pages are complete |
 
 use super::{
     KEPT_MS,
+    owners::{self, Owner},
     page::Page,
     spans::{Span, fill},
 };
+use crate::monitor::Entry;
 use bytes::Bytes;
 use std::collections::BTreeMap;
 use watchkeep_model::{
@@ -66,13 +69,47 @@ fn prefix(page: Page) -> Vec<u8> {
 }
 
 /// The project has a hash of its own, so that no choice of labels leads to the rows of another.
-pub(super) fn key(page: Page, monitor: &Monitor) -> Bytes {
+pub(super) fn owner(monitor: &Monitor) -> Owner {
     let one = |value: &str| Labels::from([(String::new(), value.to_owned())]);
     let series =
         Labels::from(IDENTITY.map(|name| (name.to_owned(), monitor.label(name).to_owned())));
-    let hashes =
-        [one(monitor.project()), series, one(&monitor.id)].map(|it| Fingerprint::of(&it).0);
-    prefix(page).into_iter().chain(hashes.into_iter().flat_map(u64::to_be_bytes)).collect()
+    let hashes = [one(monitor.project()), series, one(&monitor.id)]
+        .map(|it| Fingerprint::of(&it).0.to_be_bytes());
+    std::array::from_fn(|at| hashes.as_flattened()[at])
+}
+
+pub(super) fn key(page: Page, owner: Owner) -> Bytes {
+    prefix(page).into_iter().chain(owner).collect()
+}
+
+fn owners_key(entry: &Entry) -> Bytes {
+    format!("o{}", entry.monitor.id).into()
+}
+
+pub(super) fn former_owners(store: &Store, entry: &Entry) -> Result<Vec<Owner>, StoreError> {
+    let row = store.row(SPACE, &owners_key(entry))?.map(|it| it.1).unwrap_or_default();
+    Ok(owners::former(&row, entry.created, owner(&entry.monitor)))
+}
+
+/// The changes that note the owner of each monitor, and with `prunes` forget those of removed monitors.
+pub(super) fn note_owners(
+    store: &Store,
+    current: &[Entry],
+    prunes: bool,
+) -> Result<Vec<Change>, StoreError> {
+    let (mut stored, mut changes) = (starting_with(store, b"o")?, Vec::new());
+    for entry in current {
+        let key = owners_key(entry);
+        let old = stored.remove(&key).unwrap_or_default();
+        let row = Bytes::from(owners::updated(&old, entry.created, owner(&entry.monitor)));
+        if row != old {
+            changes.push(Change::PutRow(SPACE, key, row));
+        }
+    }
+    if prunes {
+        changes.extend(stored.into_keys().map(|key| Change::DeleteRow(SPACE, key)));
+    }
+    Ok(changes)
 }
 
 fn starting_with(store: &Store, prefix: &[u8]) -> Result<BTreeMap<Bytes, Bytes>, StoreError> {
@@ -94,16 +131,22 @@ fn starting_with(store: &Store, prefix: &[u8]) -> Result<BTreeMap<Bytes, Bytes>,
 pub(super) fn spans(
     store: &Store,
     monitor: &Monitor,
+    former: &[Owner],
     recorded: Window,
     watermark: UnixMs,
 ) -> Result<Vec<Span>, StoreError> {
-    let mut all = Vec::new();
+    let (mut all, current) = (Vec::new(), owner(monitor));
     for page in Page::all(recorded) {
-        let key = key(page, monitor);
+        let own = key(page, current);
         // As in Prometheus, it continues the same series of an object with another name, unless it has a twin.
         let shared = if monitor.distinct.is_empty() { KEY_BYTES - ID_BYTES } else { KEY_BYTES };
-        let mut rows = starting_with(store, &key[..shared])?;
-        let mut spans = page.decode(&rows.remove(&key).unwrap_or_default(), watermark);
+        let mut rows = starting_with(store, &own[..shared])?;
+        let mut spans = page.decode(&rows.remove(&own).unwrap_or_default(), watermark);
+        for earlier in former {
+            if let Some((_, row)) = store.row(SPACE, &key(page, *earlier))? {
+                fill(&mut spans, &page.decode(&row, watermark));
+            }
+        }
         rows.values().for_each(|row| fill(&mut spans, &page.decode(row, watermark)));
         all.append(&mut spans);
     }

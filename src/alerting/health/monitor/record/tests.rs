@@ -48,7 +48,8 @@ fn target(name: &str, project: &str) -> Arc<Monitor> {
 /// Records an hour, and returns how many rows that has changed.
 async fn record(store: &Store, hour: u64, measured: &[(&Monitor, Span)]) -> usize {
     let Window { start, end } = minutes(hour * 60, hour * 60 + 60);
-    let measured = measured.iter().map(|(it, span)| (rows::key(PAGE, it), vec![*span])).collect();
+    let measured =
+        measured.iter().map(|(it, span)| (rows::key(PAGE, rows::owner(it)), vec![*span])).collect();
     let changes =
         rows::extend(store, PAGE, measured, (start, end), midnights("").unwrap()).unwrap();
     let n_changes = changes.len();
@@ -69,7 +70,7 @@ async fn only_changes_of_state_are_written_and_a_past_stays_in_its_project() {
     assert_eq!(record(&store, 3, &[(&*renamed, down(180, 240))]).await, 1);
     assert_eq!(record(&store, 4, &[(&*renamed, down(240, 300))]).await, 0);
     let all = minutes(0, 300);
-    let past = |monitor: &Monitor| rows::spans(&store, monitor, all, all.end).unwrap();
+    let past = |monitor: &Monitor| rows::spans(&store, monitor, &[], all, all.end).unwrap();
     assert_eq!(past(&renamed), [up(0, 120), down(180, 300)]);
     assert_eq!(past(&target("web", "bank")), []);
 

@@ -1,0 +1,122 @@
+//! The recorder of availability, from the responses of Prometheus to the report.
+
+use super::*;
+use crate::testing::site;
+use serde_json::json;
+use std::ops::RangeInclusive;
+use watchkeep_base::clock::now;
+use watchkeep_health::monitor::record::Recorder;
+use watchkeep_model::{Kind, NodeId, UnixMs, cluster::FEATURE_LEVEL, observed::ProcessState};
+use watchkeep_store::command::{Change, Space};
+use watchkeep_task::Task as _;
+use watchkeep_web::testing::site::Site;
+
+const HOUR_MS: u64 = 3_600_000;
+
+/// Two members, of which one runs its Prometheus. That has the first 20 minutes of `hour`, where the record begins.
+struct Pair {
+    site: Site,
+    hour: UnixMs,
+}
+
+impl Pair {
+    async fn new() -> Self {
+        let pair = Self { site: site().await, hour: UnixMs((now().0 / HOUR_MS - 4) * HOUR_MS) };
+        let meta = json!({"cluster_id": "c", "name": "n", "formed": pair.hour, "feature_level": FEATURE_LEVEL});
+        pair.write(Change::PutRow(Space::Cluster, "meta".into(), meta.to_string().into())).await;
+        let watermark = pair.hour.0.to_be_bytes().to_vec();
+        pair.write(Change::PutRow(Space::Availability, "watermark".into(), watermark.into())).await;
+        pair.site.register_member().await;
+        let mut second = pair.site.store.state().members[&NodeId(1)].clone();
+        second.id = NodeId(2);
+        pair.write(watchkeep_membership::rows::put_member(&second).unwrap()).await;
+        pair.site.put(Kind::ScrapeJob, "app", json!({})).await;
+        pair.put_target("web", "shop").await;
+        pair.start_prometheus(1);
+        pair.respond("targets", json!({"activeTargets": []}));
+        pair.respond("query", json!({"result": [pair.series("observed:up", 60..=60, "20")]}));
+        pair.respond("query_range", json!({"result": [pair.series("observed:up", 1..=20, "0")]}));
+        pair
+    }
+
+    async fn write(&self, change: Change) {
+        self.site
+            .state
+            .deps()
+            .unwrap()
+            .write("system", "", Vec::new(), vec![change])
+            .await
+            .unwrap();
+    }
+
+    async fn put_target(&self, name: &str, project: &str) {
+        self.site.put(Kind::Project, project, json!({})).await;
+        let spec = json!({"job": "app", "project": project, "targets": ["a:1"]});
+        self.site.put(Kind::Target, name, spec).await;
+    }
+
+    fn start_prometheus(&self, node: u64) {
+        self.site.cluster.component(node, "prometheus", ProcessState::Ready, None);
+        let config = json!({"component": "prometheus", "rendered_index": 1, "live_index": 1, "live_hash": ""});
+        let mut nodes = self.site.cluster.nodes.lock().unwrap();
+        nodes.last_mut().unwrap().status.configs.push(serde_json::from_value(config).unwrap());
+    }
+
+    fn series(&self, part: &str, minutes: RangeInclusive<u64>, value: &str) -> Value {
+        let values: Value =
+            minutes.map(|it| json!([self.hour.0 / 1_000 + it * 60, value])).collect();
+        json!({"metric": {"watchkeep_part": part, "project": "shop", "instance": "a:1"}, "values": values})
+    }
+
+    fn respond(&self, path: &str, data: Value) {
+        let body = json!({"status": "success", "data": data});
+        self.site.cluster.set_response(1, "prometheus", &format!("/api/v1/{path}"), &body);
+    }
+
+    /// The first round of a new leader. Returns whether it has succeeded.
+    async fn record(&self) -> bool {
+        let replicas = self.site.state.deps().unwrap().replicas();
+        Recorder { store: self.site.store.clone(), replicas }.round(&mut None).await.is_ok()
+    }
+
+    /// The project, observed seconds and downtime of each monitor in the hour.
+    async fn report(&self) -> Value {
+        let (from, to) = (self.hour, UnixMs(self.hour.0 + HOUR_MS));
+        let path = format!("/api/v1/availability?monitors=true&from={from}&to={to}");
+        let cookie = self.site.cookie("vera").await;
+        let report = self.site.call(&cookie, "GET", &path, Value::Null).await.json();
+        let rows = report["monitors"].as_array().unwrap().iter();
+        rows.map(|it| json!([it["project"], it["observed_seconds"], it["down_seconds"]])).collect()
+    }
+}
+
+#[tokio::test]
+async fn a_returning_replica_fills_the_gap_with_its_outage_and_two_leaders_count_it_once() {
+    let pair = Pair::new().await;
+    assert!(pair.record().await);
+    assert_eq!(pair.report().await, json!([["shop", 1_200, 0]]));
+
+    // Only range queries are joined from both replicas.
+    pair.start_prometheus(2);
+    let joined = [pair.series("observed:up", 1..=60, "0"), pair.series("down:up", 31..=40, "0")];
+    pair.respond("query_range", json!({"result": joined}));
+    assert_ne!(tokio::join!(pair.record(), pair.record()), (false, false));
+    assert!(pair.record().await);
+    assert_eq!(pair.report().await, json!([["shop", 3_600, 600]]));
+    assert!(pair.site.store.row(Space::Availability, b"rescan").unwrap().is_none());
+}
+
+#[tokio::test]
+async fn the_past_moves_with_its_monitor_and_not_with_its_address_or_name() {
+    let pair = Pair::new().await;
+    pair.put_target("twin", "zoo").await;
+    assert!(pair.record().await);
+    for project in ["bank", "shop"] {
+        pair.put_target("web", project).await;
+        assert_eq!(pair.report().await, json!([[project, 1_200, 0], ["zoo", 0, 0]]));
+    }
+    let key = pair.site.store.state().get(Kind::Target, "web").unwrap().key();
+    pair.write(Change::Delete(key)).await;
+    pair.put_target("web", "bank").await;
+    assert_eq!(pair.report().await, json!([["bank", 0, 0], ["shop", 1_200, 0], ["zoo", 0, 0]]));
+}
