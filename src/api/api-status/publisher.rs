@@ -5,7 +5,7 @@ use crate::{
     prepared::{Pages, PreparedPage, Published},
     select::{Inputs, Reading},
 };
-use std::{collections::HashSet, error::Error, sync::Arc};
+use std::{collections::HashSet, error::Error, sync::Arc, time::Duration};
 use tokio::task::spawn_blocking;
 use watchkeep_base::{clock::now, timings::Timings};
 use watchkeep_health::{
@@ -17,8 +17,6 @@ use watchkeep_task::{RoundResult, Task, async_trait};
 use watchkeep_web::{AppState, deps::Deps};
 use watchkeep_web_alerts::observation::observe;
 
-const MAX_CHECK_AGE_MS: u64 = 5 * 60_000;
-
 pub struct Publisher {
     pub state: AppState,
     pub deps: Deps,
@@ -28,8 +26,8 @@ pub struct Publisher {
 impl Task for Publisher {
     type State = Arc<Reading>;
 
-    async fn wait(&mut self, _: &mut Self::State) {
-        let _ = tokio::time::timeout(Timings::get().status_refresh, self.until_invalid()).await;
+    async fn wait(&mut self, last: &mut Self::State) {
+        let _ = tokio::time::timeout(refresh_after(last.n_missed), self.until_invalid()).await;
     }
 
     async fn round(&mut self, last: &mut Self::State) -> RoundResult {
@@ -92,6 +90,7 @@ impl Publisher {
         let states = statuses.iter().map(|it| (it.entry.monitor.id.clone(), recent_state(it, now)));
         Ok(Reading {
             as_of: observation.scrapes.as_of.or(previous.as_of),
+            n_missed: observation.scrapes.as_of.map_or(previous.n_missed.saturating_add(1), |_| 0),
             states: states.collect(),
             days,
             days_key,
@@ -116,6 +115,15 @@ impl Publisher {
         .await?;
         self.state.cache::<Published>().0.send_replace(pages);
         Ok(())
+    }
+}
+
+/// A node that has just started finds its Prometheus within seconds.
+pub(crate) fn refresh_after(n_missed: u32) -> Duration {
+    if (1..=10).contains(&n_missed) {
+        Duration::from_secs(1)
+    } else {
+        Timings::get().status_refresh
     }
 }
 
@@ -144,7 +152,9 @@ fn published_monitors<'s, 'o>(
 fn recent_state(status: &Status<'_>, now: UnixMs) -> State {
     let checked = status.scrape.and_then(|it| UnixMs::parse(it.last_scrape.as_deref()?).ok());
     match status.state() {
-        State::Up if checked.is_none_or(|at| now.since(at) > MAX_CHECK_AGE_MS) => State::Unknown,
+        State::Up if checked.is_none_or(|at| now.since(at) > StatusPage::MAX_CHECK_AGE_MS) => {
+            State::Unknown
+        }
         state => state,
     }
 }

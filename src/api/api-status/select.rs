@@ -27,6 +27,8 @@ const MAX_WINDOWS: usize = 10;
 #[derive(Debug, Default)]
 pub struct Reading {
     pub(crate) as_of: Option<UnixMs>,
+    /// Rounds in a row in which no Prometheus has responded.
+    pub(crate) n_missed: u32,
     pub(crate) states: HashMap<String, State>,
     pub(crate) days: Days,
     pub(crate) days_key: CacheKey,

@@ -2,6 +2,7 @@
 
 use crate::{
     prepared::{File, PreparedPage},
+    publisher::refresh_after,
     render::{self, Words},
     select::{Inputs, Reading},
     view::{DAY_MS, Page, Uptime},
@@ -112,4 +113,9 @@ fn only_the_times_of_maintenance_of_published_services_are_shown() {
         assert!(html.contains(text), "{text}");
     }
     assert!(!html.contains("private"));
+}
+
+#[test]
+fn a_missing_prometheus_is_queried_again_soon_but_only_at_first() {
+    assert_eq!([0, 1, 10, 11].map(|n_missed| refresh_after(n_missed).as_secs()), [10, 1, 1, 10]);
 }

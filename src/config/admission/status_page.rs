@@ -2,9 +2,13 @@
 
 use crate::{Expect, Put, Request, pauses::successors, recipients::supposed, undo};
 use serde::Deserialize as _;
-use std::collections::{HashMap, HashSet};
+use serde_json::Value;
+use std::{
+    cmp::Reverse,
+    collections::{HashMap, HashSet},
+};
 use watchkeep_model::{
-    Kind,
+    Kind, UnixMs,
     cluster::DeclaredState,
     monitor,
     resource::{Declared, Key},
@@ -12,13 +16,52 @@ use watchkeep_model::{
 };
 use watchkeep_pack::MONITOR_KINDS;
 use watchkeep_protocol::problem::ProblemItem;
+use watchkeep_render::scrape_timing::interval_ms;
 
-/// A file that is applied during an incident must not erase its notes.
-pub(crate) fn keep_notes(state: &DeclaredState, page: &mut Declared) {
-    let notes = state.get(page.kind, page.name.as_str()).and_then(|it| it.spec.get("notes"));
-    if let (Some(notes), Some(spec)) = (notes, page.spec.as_object_mut()) {
-        spec.entry("notes").or_insert_with(|| notes.clone());
+/// A file that is applied during an incident must not erase its notes. Only a write that names the page's revision has
+/// seen them all, and may remove some.
+pub(crate) fn keep_notes(state: &DeclaredState, put: &mut Put) {
+    let Some(stored) = state.get(Kind::StatusPage, put.declared.name.as_str()) else { return };
+    let is_blind = put.expect == Expect::Any;
+    if is_blind {
+        put.expect = Expect::Revision(stored.revision);
     }
+    let (Some(kept), Some(spec)) =
+        (stored.spec["notes"].as_array(), put.declared.spec.as_object_mut())
+    else {
+        return;
+    };
+    let notes = spec.entry("notes").or_insert_with(|| kept.clone().into());
+    // Validation refuses too many notes, and those without a time.
+    let Some(notes) =
+        notes.as_array_mut().filter(|it| is_blind && it.len() <= StatusPage::MAX_NOTES)
+    else {
+        return;
+    };
+    let time = |note: &Value| UnixMs::deserialize(&note["at"]).unwrap_or(UnixMs(u64::MAX));
+    let given: Vec<UnixMs> = notes.iter().map(time).collect();
+    notes.extend(kept.iter().filter(|it| !given.contains(&time(it))).cloned());
+    if notes.len() > given.len() {
+        notes.sort_by_key(|it| Reverse(time(it)));
+        notes.truncate(StatusPage::MAX_NOTES);
+    }
+}
+
+/// A warning about the services that are checked too rarely to stay green.
+pub(crate) fn rare_checks(state: &DeclaredState, declared: &Declared) -> Option<String> {
+    let (page, all) = (StatusPage::deserialize(&declared.spec).ok()?, monitor::all(state));
+    let rare = page.services().filter(|service| {
+        page.monitor(service, &all)
+            .is_some_and(|it| interval_ms(state, Some(it)) > StatusPage::MAX_CHECK_AGE_MS)
+    });
+    let names: Vec<&str> = rare.map(|it| it.name.as_str()).collect();
+    (!names.is_empty()).then(|| {
+        format!(
+            "status-page/{}: a service is shown as unknown five minutes after its last check; check these more often: {}",
+            declared.name,
+            names.join(", ")
+        )
+    })
 }
 
 /// The added services whose monitor is not in the page's project. Those that the page has already are left alone, so that

@@ -198,3 +198,38 @@ async fn a_developer_neither_reads_nor_takes_over_the_pages_of_others() {
         assert_eq!(site.bearer(&token, "PUT", OBJECT, own).await.status, 403);
     }
 }
+
+#[tokio::test]
+async fn an_old_export_keeps_newer_notes_and_only_a_known_revision_removes_them() {
+    let (site, developer) = seeded().await;
+    let admin = create_token(&site, "ci", RoleName::Admin, &[]).await;
+    for token in [developer, admin] {
+        let mut export = json!({"kind": "status-page", "name": "acme", "spec": page(&["web"])});
+        export["spec"]["notes"] = json!([{"at": "2026-01-01T00:00:00Z", "text": "old"}]);
+        let apply = async |object: &Value| {
+            let response = site.bearer(&token, "POST", "/api/v1/apply", json!([object])).await;
+            assert_eq!(response.status, 200, "{}", response.json());
+            site.bearer(&token, "GET", OBJECT, Value::Null).await.json()
+        };
+        apply(&export).await;
+        assert_eq!(site.bearer(&token, "POST", NOTES, json!({"text": "new"})).await.status, 204);
+        export["spec"]["notes"][0]["text"] = "corrected".into();
+        let stored = apply(&export).await;
+        let texts = [0, 1, 2].map(|at: usize| stored["spec"]["notes"][at]["text"].as_str());
+        assert_eq!(texts, [Some("new"), Some("corrected"), None]);
+        assert_eq!(apply(&export).await["revision"], stored["revision"]);
+        export["if_match"] = stored["revision"].clone();
+        assert_eq!(apply(&export).await["spec"]["notes"].as_array().unwrap().len(), 1);
+    }
+}
+
+#[tokio::test]
+async fn publishing_a_rarely_checked_monitor_is_warned_of() {
+    let (site, token) = seeded().await;
+    for (interval, is_warned) in [("5m", false), ("10m", true)] {
+        site.put(Kind::ScrapeJob, "app", json!({"scrape_interval": interval})).await;
+        let batch = json!([{"kind": "status-page", "name": "acme", "spec": page(&["web"])}]);
+        let plan = site.bearer(&token, "POST", "/api/v1/apply?dry_run=true", batch).await.json();
+        assert_eq!(plan.to_string().contains("more often: <x>web"), is_warned, "{plan}");
+    }
+}

@@ -21,7 +21,7 @@ pub struct StatusPage {
     pub logo: Option<String>,
     /// With 1 to 100 services in all.
     pub groups: Vec<StatusGroup>,
-    /// At most 50. A write that leaves this field out keeps the stored notes.
+    /// At most 50. Only a write with `If-Match` and this field removes stored notes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<StatusNote>,
 }
@@ -75,6 +75,8 @@ pub enum NoteStatus {
 
 impl StatusPage {
     pub const MAX_NOTES: usize = 50;
+    /// A service whose last check is older is not shown as up.
+    pub const MAX_CHECK_AGE_MS: u64 = 300_000;
     /// The history keeps a copy with each change of the page.
     const MAX_LOGO_BYTES: usize = 64 << 10;
 
