@@ -26,6 +26,7 @@ mod overview;
 mod programs;
 mod push;
 mod reads;
+mod record;
 mod regions;
 mod scale;
 mod shards;

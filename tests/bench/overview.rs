@@ -10,6 +10,7 @@ use tokio::time::sleep;
 const PROJECTS: usize = 1_000;
 const TARGETS_A_PROJECT: usize = 10;
 const REQUESTS: usize = 30;
+const SORTED_REQUESTS: usize = 10;
 const CHANGES: usize = 15;
 const PAUSE: Duration = Duration::from_secs(1);
 const COLD_REQUESTS: usize = 2;
@@ -50,6 +51,15 @@ pub async fn overview() {
             times.push(request(&demo, path, total).await);
         }
         line(&format!("{name}_after_a_change_ms"), &mut times);
+    }
+    // The targets have minutes of samples instead of a day, and only the demo's hosts have a CPU.
+    for column in ["uptime", "cpu"] {
+        let (path, mut times) = (format!("/api/v1/monitors?limit=50&sort=-{column}"), Vec::new());
+        for _ in 0..SORTED_REQUESTS {
+            sleep(PAUSE).await;
+            times.push(request(&demo, &path, PROJECTS * TARGETS_A_PROJECT).await);
+        }
+        line(&format!("monitors_by_{column}_ms"), &mut times);
     }
 }
 

@@ -1,43 +1,135 @@
-//! A status page under load, beside a static file from the same node, and the size of the record of availability.
+//! A status page under load, beside a static file from the same node, and what its visitors cost queries and alerts.
 
-use super::{ms, percentile, print};
+use super::{
+    ms, percentile, print, record,
+    wire::{Connection, sink},
+};
 use crate::harness::{
     node::TIMEOUT,
     program_get,
     site::{Site, program::Program::Prometheus},
     wait::eventually,
+    webhook::webhook,
 };
 use futures_util::future::join_all;
 use serde_json::json;
-use std::time::{Duration, Instant};
-use watchkeep_base::clock::now;
-use watchkeep_health::monitor::record::{KEPT_MS, KEY_BYTES, Page, Span};
-use watchkeep_model::{UnixMs, maintenance::Window};
+use std::{
+    net::SocketAddr,
+    sync::{
+        Arc,
+        atomic::{AtomicU32, Ordering},
+    },
+    time::{Duration, Instant},
+};
+use tokio::{
+    sync::mpsc::UnboundedReceiver,
+    task::JoinSet,
+    time::{interval, sleep, timeout},
+};
 
+const PAGE: &str = "/public/bench/";
+const GZIP: &str = "Accept-Encoding: gzip\r\n";
 const SERVICES: usize = 10;
 const CLIENTS: usize = 16;
-/// The page is refreshed once in this time, with or without visitors.
-const LOAD: Duration = Duration::from_secs(10);
-const MONITORS: usize = 10_000;
-const DAY_MS: u64 = 86_400_000;
+const LOAD: Duration = Duration::from_secs(5);
+/// The node's own queries repeat after this time.
+const QUERY_PERIOD: Duration = Duration::from_mins(1);
+const ALERTS: usize = 200;
 
 pub async fn status_page() {
-    record_size();
+    Box::pin(under_load()).await;
+    record::sizes().await;
+}
+
+async fn under_load() {
     let site = Site::builder().programs(&[Prometheus]).real_timers().start().await;
+    let address: SocketAddr = format!("{}:8420", site.nodes[0].config.address).parse().unwrap();
     publish(&site).await;
+    let (channel, mut arrived) = sink().await;
+    site.change_settings(json!({"outgoing": {"allow": [channel.to_string()]}})).await;
+    site.put("channels/bench", json!({"type": "webhook", "url": format!("http://{channel}/")}))
+        .await;
+    site.put("receivers/bench", json!({"channels": ["bench"]})).await;
     let http = reqwest::Client::builder().no_proxy().build().unwrap();
-    for path in ["/public/bench/", "/favicon.svg"] {
-        let url = format!("{}{path}", site.nodes[0].config.url());
+    for path in [PAGE, "/favicon.svg"] {
+        let url = format!("http://{address}{path}");
         let bytes = eventually("the first response", TIMEOUT, || get(&http, &url)).await;
-        let before = queries(&http, &site).await;
-        let mut times = join_all((0..CLIENTS).map(|_| visit(&http, &url))).await.concat();
-        let n_queries = queries(&http, &site).await - before;
+        let mut times = join_all((0..CLIENTS).map(|_| visit(address, path))).await.concat();
         print(json!({
             "figure": "status_page_ms", "path": path, "bytes": bytes, "clients": CLIENTS,
-            "per_second": times.len() as u64 / LOAD.as_secs(), "prometheus_queries": n_queries,
+            "per_second": times.len() as u64 / LOAD.as_secs(),
             "p50": ms(percentile(&mut times, 50)), "p99": ms(percentile(&mut times, 99)),
         }));
     }
+    // Before any alert, whose message may query for a graph.
+    for per_second in [0, 1_000] {
+        let (before, visitors) =
+            (queries(&http, &site).await, Visitors::start(address, per_second));
+        sleep(QUERY_PERIOD).await;
+        let n_queries = queries(&http, &site).await - before;
+        print(
+            json!({"figure": "prometheus_queries_per_minute", "visitors_per_second": visitors.stop(), "value": n_queries}),
+        );
+    }
+    let headers = format!("Authorization: Bearer {}\r\n", site.token);
+    let mut intake = Connection::open(address, "/api/v1/notify/bench", &headers).await;
+    for per_second in [0, 1_000] {
+        let (visitors, mut times) = (Visitors::start(address, per_second), Vec::new());
+        for number in 0..ALERTS {
+            times.push(
+                deliver(&mut intake, &mut arrived, &format!("At{per_second}No{number}")).await,
+            );
+        }
+        print(json!({
+            "figure": "webhook_to_channel_ms", "visitors_per_second": visitors.stop(), "runs": ALERTS,
+            "p50": ms(percentile(&mut times, 50)), "p99": ms(percentile(&mut times, 99)),
+        }));
+    }
+}
+
+/// Requests for the page at a steady rate, 50 a second on each connection.
+struct Visitors {
+    connections: JoinSet<()>,
+    n_served: Arc<AtomicU32>,
+    started: Instant,
+}
+
+impl Visitors {
+    fn start(address: SocketAddr, per_second: u64) -> Self {
+        let (mut connections, n_served) = (JoinSet::<()>::new(), Arc::new(AtomicU32::new(0)));
+        for number in 0..per_second / 50 {
+            let n_served = Arc::clone(&n_served);
+            connections.spawn(async move {
+                let mut connection = Connection::open(address, PAGE, GZIP).await;
+                sleep(Duration::from_millis(number)).await;
+                let mut ticks = interval(Duration::from_millis(20));
+                loop {
+                    ticks.tick().await;
+                    connection.get().await;
+                    n_served.fetch_add(1, Ordering::Relaxed);
+                }
+            });
+        }
+        Self { connections, n_served, started: Instant::now() }
+    }
+
+    /// Returns the rate that was reached.
+    fn stop(mut self) -> f64 {
+        assert!(self.connections.try_join_next().is_none(), "a request has failed");
+        (f64::from(self.n_served.load(Ordering::Relaxed)) / self.started.elapsed().as_secs_f64())
+            .round()
+    }
+}
+
+async fn deliver(
+    intake: &mut Connection,
+    arrived: &mut UnboundedReceiver<String>,
+    name: &str,
+) -> Duration {
+    let (body, started) = (webhook("bench", name, "firing", "").to_string(), Instant::now());
+    intake.post(&body).await;
+    while timeout(TIMEOUT, arrived.recv()).await.unwrap().unwrap() != name {}
+    started.elapsed()
 }
 
 async fn publish(site: &Site) {
@@ -64,11 +156,12 @@ async fn get(http: &reqwest::Client, url: &str) -> Result<usize, String> {
     response.bytes().await.map(|body| body.len()).map_err(|it| it.to_string())
 }
 
-async fn visit(http: &reqwest::Client, url: &str) -> Vec<Duration> {
+async fn visit(address: SocketAddr, path: &str) -> Vec<Duration> {
+    let mut connection = Connection::open(address, path, GZIP).await;
     let (start, mut times) = (Instant::now(), Vec::new());
     while start.elapsed() < LOAD {
         let sent = Instant::now();
-        get(http, url).await.unwrap();
+        connection.get().await;
         times.push(sent.elapsed());
     }
     times
@@ -85,29 +178,4 @@ async fn queries(http: &reqwest::Client, site: &Site) -> u64 {
         })
         .map(|it| it.rsplit(' ').next().unwrap().parse::<u64>().unwrap())
         .sum()
-}
-
-/// Keys and values. Monitors share no rows, so one is encoded and multiplied.
-fn record_size() {
-    let end = UnixMs(now().0 / DAY_MS * DAY_MS);
-    let midnight = |at: UnixMs| UnixMs((at.0 / DAY_MS + 1) * DAY_MS);
-    for (outages, up_ms) in
-        [("none", KEPT_MS), ("weekly", 7 * DAY_MS), ("daily", DAY_MS), ("flapping", 240_000)]
-    {
-        let row = |page: Page| {
-            let (mut rest, mut spans) = (page.until(end), Vec::new());
-            while rest.start < rest.end {
-                let is_down = spans.len() % 2 == 1;
-                let end = rest.end.min(UnixMs(rest.start.0 + if is_down { 60_000 } else { up_ms }));
-                spans.push(Span::steady(Window { end, ..rest }, is_down));
-                rest.start = end;
-            }
-            KEY_BYTES + page.encode(spans, end, midnight).len()
-        };
-        let bytes: usize = Page::all(Window { start: UnixMs(end.0 - KEPT_MS), end }).map(row).sum();
-        print(json!({
-            "figure": "availability_record_bytes", "monitors": MONITORS, "days": KEPT_MS / DAY_MS,
-            "outages": outages, "bytes": bytes * MONITORS,
-        }));
-    }
 }

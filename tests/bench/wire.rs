@@ -7,7 +7,7 @@ use tokio::{
     sync::mpsc,
 };
 
-/// A keep-alive connection that posts to one path.
+/// A keep-alive connection that sends requests to one path.
 pub struct Connection {
     stream: BufStream<TcpStream>,
     head: String,
@@ -19,7 +19,7 @@ impl Connection {
         let stream = TcpStream::connect(address).await.unwrap();
         stream.set_nodelay(true).unwrap();
         let head = format!(
-            "POST {path} HTTP/1.1\r\nHost: {address}\r\nContent-Type: application/json\r\n\
+            "{path} HTTP/1.1\r\nHost: {address}\r\nContent-Type: application/json\r\n\
              {headers}Content-Length: "
         );
         Self { stream: BufStream::new(stream), head }
@@ -27,7 +27,15 @@ impl Connection {
 
     /// Posts `body`, and waits for the response, which must be a 2xx.
     pub async fn post(&mut self, body: &str) {
-        let request = format!("{}{}\r\n\r\n{body}", self.head, body.len());
+        self.send("POST", body).await;
+    }
+
+    pub async fn get(&mut self) {
+        self.send("GET", "").await;
+    }
+
+    async fn send(&mut self, method: &str, body: &str) {
+        let request = format!("{method} {}{}\r\n\r\n{body}", self.head, body.len());
         self.stream.write_all(request.as_bytes()).await.unwrap();
         self.stream.flush().await.unwrap();
         let (head, body) = read(&mut self.stream).await.expect("an answer");
