@@ -224,6 +224,9 @@ impl<'a> Planner<'a, '_> {
             return;
         }
         let arrival = Arrival { precedes_round: is_retry, is_doubtful: submission.doubt.is_some() };
+        // A silence may have begun while the alert was held, and an Alertmanager that crashed lacks the recent ones until
+        // they are posted again. An outside one might not repeat a dropped alert for hours.
+        let checks_silences = is_retry || !(was_sent || table.has_outside_alertmanager);
         match table.verdict(alert, latest.as_ref(), arrival) {
             // A node without quorum has notified people already, so they need an end. A held alert is only in the
             // leader's memory, and would lose it.
@@ -233,8 +236,7 @@ impl<'a> Planner<'a, '_> {
             Verdict::Hold | Verdict::Drop if was_sent => {}
             Verdict::Hold => return self.plan.held.push(alert.fingerprint),
             Verdict::Drop => return,
-            // A silence or maintenance has begun while the alert was held.
-            Verdict::Notify if is_retry && (self.input.is_suppressed)(alert) => return,
+            Verdict::Notify if checks_silences && (self.input.is_suppressed)(alert) => return,
             Verdict::Notify => {}
         }
         if open.is_none() {

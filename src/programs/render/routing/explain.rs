@@ -196,7 +196,10 @@ fn silences(state: &DeclaredState, labels: &Labels, at: UnixMs) -> Result<Vec<Na
         let time = |text: &str| UnixMs::parse(text).ok();
         let is_active = time(&silence.starts_at).is_some_and(|start| start <= at)
             && time(&silence.ends_at).is_some_and(|end| at < end);
-        if !is_active {
+        // Compiling patterns for each alert of a storm is slow, so plain matchers come first.
+        let mut plain = silence.matchers.iter().filter(|it| !it.is_regex);
+        let label = |name: &str| labels.get(name).map_or("", String::as_str);
+        if !is_active || plain.any(|it| (it.value == label(&it.name)) != it.is_equal) {
             continue;
         }
         let matchers = silence.matchers.iter().map(|matcher| {

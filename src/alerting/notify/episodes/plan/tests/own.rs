@@ -85,6 +85,24 @@ fn a_later_round_decides_about_held_alerts() {
 }
 
 #[test]
+fn a_silence_holds_though_alertmanager_has_lost_it() {
+    let silenced = || Rehearsal { is_suppressed: true, ..new() };
+    let mut rehearsal = silenced();
+    assert_eq!(rehearsal.after_round(9, Coverage::Steady, None).outcome(), "dropped");
+    rehearsal.is_suppressed = false;
+    assert_eq!(rehearsal.outcome(), "notified");
+
+    let mut spooled = silenced();
+    spooled.spool_sent(&[Status::Firing]);
+    spooled.after_round(9, Coverage::Steady, None).outcome();
+    assert!(spooled.book.latest(fingerprint("X")).is_some(), "what was sent needs an end");
+
+    let mut outside = silenced();
+    outside.table.has_outside_alertmanager = true;
+    assert_eq!(outside.outcome(), "notified");
+}
+
+#[test]
 fn a_resolved_webhook_ends_nothing() {
     let mut rehearsal = new();
     rehearsal.after_round(9, Coverage::Steady, None).outcome();
