@@ -42,7 +42,11 @@ pub(super) fn prepare(state: &DeclaredState, request: &mut Request) -> PreparedR
                     return !partial;
                 }
             },
-            Kind::StatusPage => crate::status_page::keep_notes(state, &mut put.declared),
+            Kind::StatusPage => {
+                crate::status_page::keep_notes(state, put);
+                let warning = crate::status_page::rare_checks(state, &put.declared);
+                prepared.warnings.extend(warning.map(|text| (put.key(), text)));
+            }
             Kind::Contact | Kind::Channel => {
                 let mut errors = normalize_phones(state, &mut put.declared);
                 errors.iter_mut().for_each(|error| locate(error, put));

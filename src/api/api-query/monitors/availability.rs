@@ -84,7 +84,7 @@ struct MonitorAvailability {
     id: String,
     title: String,
     project: String,
-    /// It was deleted, or has another address or project now.
+    /// It was deleted, or has another address now.
     removed: bool,
     /// None if it was not observed.
     availability: Option<f64>,

@@ -12,6 +12,7 @@ mod hosts;
 mod listener;
 mod proxied;
 mod query;
+mod record;
 mod scope;
 mod status;
 mod tenants;
