@@ -14,7 +14,10 @@ use crate::{
     receipt::{Receipt, State},
     record::{delivery::Delivery, episode::latest_episode, handling},
 };
-use std::{cell::LazyCell, collections::HashMap};
+use std::{
+    cell::{LazyCell, OnceCell},
+    collections::HashMap,
+};
 use watchkeep_channel::{
     alert::{Alert, Fingerprint, Status},
     message::NotificationKind,
@@ -51,6 +54,8 @@ impl Draft {
         let matching = LazyCell::new(|| Matching::of(tree.as_ref()?).ok());
         // Who is on call, and who has quiet hours, changes with the minute.
         let mut known: HashMap<(&str, u64), Vec<Destination>> = HashMap::new();
+        // By the second. A window may cover thousands of monitors, and a storm bring thousands of submissions.
+        let mut open: HashMap<u64, OnceCell<OpenWindows<'_>>> = HashMap::new();
         let restored = restored_at(rows)?;
         let mut draft = Self::default();
         for (submission, authority) in submissions {
@@ -62,7 +67,7 @@ impl Draft {
             let current = known.entry((receiver, now.0 / 60_000));
             let current = current.or_insert_with(|| recipients::destinations(state, receiver, now));
             let destinations = draft.destinations(state, submission, current);
-            let windows = LazyCell::new(|| OpenWindows::at(state, now));
+            let windows = &*open.entry(now.0 / 1_000).or_default();
             let input = PlanInput {
                 submission,
                 state,
@@ -82,7 +87,10 @@ impl Draft {
                         )
                         && !handling::is_held(rows, alert.fingerprint)
                 },
-                is_suppressed: &|alert| timing::is_suppressed(state, &windows, &alert.labels, now),
+                is_suppressed: &|alert| {
+                    let windows = windows.get_or_init(|| OpenWindows::at(state, now));
+                    timing::is_suppressed(state, windows, &alert.labels, now)
+                },
             };
             let plan = plan(input, &mut draft.episodes);
             draft.deliveries.extend(plan.deliveries);

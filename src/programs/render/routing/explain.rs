@@ -2,11 +2,13 @@
 //! intervals, inhibitions and silences for one label set at one instant.
 
 use super::{Branch, Matching, Timing, describe_matchers, equal};
+use std::{ops::Range, sync::OnceLock};
 use watchkeep_model::{
     Kind, Name, Resource, UnixMs,
     cluster::DeclaredState,
     label::Labels,
-    matcher::{Matcher, MatcherError, Op, all_hold},
+    matcher::{self, Matcher, MatcherError, Op, Test, all_hold},
+    re2::PatternError,
     spec::{Inhibition, Silence, TimeInterval},
     time_interval,
 };
@@ -189,25 +191,41 @@ fn matched_inhibition(resource: &Resource, inhibition: &Inhibition) -> MatchedIn
     MatchedInhibition { name: resource.name.clone(), title: inhibition.title.clone(), description }
 }
 
+/// Cached with the state, since every alert of a storm is tested against every silence.
+struct ParsedSilence {
+    period: Range<UnixMs>,
+    matchers: Vec<Matcher>,
+    /// Compiled on first use: most silences have expired.
+    tests: OnceLock<Result<Vec<Test>, PatternError>>,
+}
+
+impl ParsedSilence {
+    fn of(resource: &Resource) -> Option<Self> {
+        let silence: &Silence = resource.spec()?;
+        let matchers = silence
+            .matchers
+            .iter()
+            .map(|it| Matcher::new(&it.name, Op::of(it.is_equal, it.is_regex), &it.value));
+        Some(Self {
+            period: UnixMs::parse(&silence.starts_at).ok()?
+                ..UnixMs::parse(&silence.ends_at).ok()?,
+            matchers: matchers.collect(),
+            tests: OnceLock::new(),
+        })
+    }
+}
+
 fn silences(state: &DeclaredState, labels: &Labels, at: UnixMs) -> Result<Vec<Name>, MatcherError> {
+    let parsed = state.per_object(Kind::Silence, ParsedSilence::of);
     let mut found = Vec::new();
-    for resource in state.of(Kind::Silence) {
-        let Some(silence) = resource.spec::<Silence>() else { continue };
-        let time = |text: &str| UnixMs::parse(text).ok();
-        let is_active = time(&silence.starts_at).is_some_and(|start| start <= at)
-            && time(&silence.ends_at).is_some_and(|end| at < end);
-        // Compiling patterns for each alert of a storm is slow, so plain matchers come first.
-        let mut plain = silence.matchers.iter().filter(|it| !it.is_regex);
-        let label = |name: &str| labels.get(name).map_or("", String::as_str);
-        if !is_active || plain.any(|it| (it.value == label(&it.name)) != it.is_equal) {
+    for (name, silence) in &parsed.values {
+        let Some(silence) = &**silence else { continue };
+        if !silence.period.contains(&at) {
             continue;
         }
-        let matchers = silence.matchers.iter().map(|matcher| {
-            let op = Op::of(matcher.is_equal, matcher.is_regex);
-            Matcher::new(&matcher.name, op, &matcher.value).test()
-        });
-        if all_hold(&matchers.collect::<Result<Vec<_>, _>>()?, labels) {
-            found.push(resource.name.clone());
+        let tests = silence.tests.get_or_init(|| matcher::tests(&silence.matchers));
+        if all_hold(tests.as_deref().map_err(PatternError::clone)?, labels) {
+            found.push(name.clone());
         }
     }
     Ok(found)

@@ -127,6 +127,20 @@ fn what_holds_an_alert_back_is_named() {
 }
 
 #[test]
+fn an_edit_of_a_silence_applies_at_once() {
+    let mut state = site();
+    let (alert, at) = (labels(&[("host", "db-1")]), UnixMs::parse("2026-01-01T10:00:00Z").unwrap());
+    for (pattern, hour, expected) in
+        [("db-.*", 11, true), ("web-.*", 11, false), ("db-.*", 10, false)]
+    {
+        let spec = json!({"matchers": [{"name": "host", "value": pattern, "isRegex": true, "isEqual": true}],
+            "startsAt": "2026-01-01T09:00:00Z", "endsAt": format!("2026-01-01T{hour}:00:00Z"), "comment": "work"});
+        fixture::put(&mut state, Kind::Silence, "work", spec);
+        assert_eq!(is_silenced(&state, &alert, at), expected, "{pattern} until {hour}");
+    }
+}
+
+#[test]
 fn an_inhibition_is_explained_with_the_project_that_rendering_adds() {
     let mut state = site();
     let target = json!(["severity=\"info\""]);
