@@ -72,7 +72,7 @@ async fn a_job_that_fails_or_never_reports_alerts_and_a_restart_hides_neither() 
         site.put(name, spec).await;
     }
     assert!(cli(&site, "monitor job --name backup --project shop", &[]).await.status.success());
-    monitor_is(&site, "backup", "unknown", "Has not reported yet").await;
+    monitor_is(&site, "backup", "unknown", "Waiting for a report").await;
 
     let failed =
         cli(&site, "run --job backup -- sh -c", &["echo copying; echo no space >&2; exit 3"]).await;

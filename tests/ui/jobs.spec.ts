@@ -20,7 +20,7 @@ test("a job's page has its address, its last output, and why it is down", async 
   await save(page);
 
   const state = page.getByRole("region", { name: "State" });
-  await expect(state).toContainText("Has not reported yet");
+  await expect(state).toContainText("Waiting for a report");
   const line = page.getByText(/curl .*\/ping\//);
   await expect(line).toBeInViewport();
   const address = /https?:[^']+/.exec(await line.innerText())?.[0] ?? "";

@@ -105,7 +105,7 @@ async fn tick(store: &Store, started: UnixMs, sweeps: bool) -> anyhow::Result<()
         }
         None => Change::DeleteRow(Space::Job, ROW.into()),
     };
-    let mut changes = pause::skip_due_runs(store, now)?;
+    let mut changes = pause::skip_due_runs(store, &(clock.now..=now))?;
     changes.push(change);
     let unchanged = vec![Precondition::Row(Space::Job, ROW.into(), revision)];
     store.write(Command::new("system", "the clock of jobs", unchanged, changes)?, TICK).await?;

@@ -70,7 +70,7 @@ impl Job {
 
     fn pause(&mut self, from: u64, to: u64) {
         for now in (from..to).step_by(10) {
-            let change = skip(NAME, &self.state(now), at(now)).unwrap();
+            let change = skip(NAME, &self.state(now), &(at(now - 10)..=at(now))).unwrap();
             self.apply(change.into_iter().collect());
         }
     }
@@ -207,6 +207,16 @@ fn a_pause_skips_only_the_runs_that_fall_due_in_it() {
     assert_eq!([1_500, 2_020, 2_021].map(|it| job.status(it)), ["waiting", "waiting", "late"]);
     job.report(2_030, Event::End(0), "");
     assert_eq!(job.status(2_030), "up");
+}
+
+#[test]
+fn a_short_pause_does_not_hide_a_missed_run() {
+    for (from, to) in [(750, 780), (900, 930)] {
+        let mut job = Job::new();
+        job.report(100, Event::End(0), "");
+        job.pause(from, to);
+        assert_eq!(job.status(930), "late", "paused from {from}");
+    }
 }
 
 #[test]

@@ -150,7 +150,7 @@ async fn pushed_series_reach_both_replicas_in_their_project_and_silence_is_notif
     let site = Site::builder().nodes(2).programs(ALERTING).start_on_machines().await;
     let chat = Chat::open(&site).await;
     let (app, token) = (site.host("app", "10.0.0.11"), add_sender(&site, "k8s"));
-    monitor_is(&site, "k8s", "unknown: No push has been accepted yet").await;
+    monitor_is(&site, "k8s", "unknown: Waiting for a valid push").await;
     fs::write(app.home.join("token"), &token).unwrap();
     fs::write(app.home.join("agent.yml"), AGENT).unwrap();
     let agent = start_agent(&site, &app);

@@ -31,12 +31,10 @@ impl Status<'_> {
         let is_job = self.monitor_type() == MonitorType::Job;
         let is_sender = self.entry.monitor.label("job") == job::SENDER_POOL;
         let texts = match self.reason {
-            Reason::NotChecked if is_sender => {
-                ("No push has been accepted yet", "尚未收到有效的推送")
-            }
+            Reason::NotChecked if is_sender => ("Waiting for a valid push", "等待有效的推送"),
             Reason::ServerUnreachable if is_sender => ("Has not sent in time", "没有按时发送数据"),
             Reason::Responding if is_sender => ("Sends its metrics", "正在发送指标"),
-            Reason::NotChecked if is_job => ("Has not reported yet", "尚未报告"),
+            Reason::NotChecked if is_job => ("Waiting for a report", "等待报告"),
             Reason::ProberUnreachable if is_job || is_sender => {
                 ("Its reports cannot be read", "无法读取它的报告")
             }
