@@ -82,6 +82,12 @@ impl Paused {
         for poller in all.pollers().iter().filter(|it| !busy_pollers.contains(it.id.as_str())) {
             paused.insert(poller, state);
         }
+        // What a running relay has lost must not count as paused.
+        for monitor in all.iter().filter(|it| it.source.kind == Kind::Target) {
+            if !paused.contains(&monitor.id) && scrape_job(monitor, state).is_some_and(is_relay) {
+                paused.unnamed.remove(&(monitor.project().to_owned(), None));
+            }
+        }
         paused
     }
 
@@ -94,7 +100,7 @@ impl Paused {
                 .insert(monitor.address.clone());
             let Some(job) = scrape_job(monitor, state) else { return };
             let project = monitor.project().to_owned();
-            if job["honor_labels"] == true {
+            if is_relay(job) {
                 self.unnamed.insert((project, None));
             } else if relabels_instance(job) || !monitor.distinct.is_empty() {
                 self.unnamed.insert((project, Some(monitor.label("job").to_owned())));
@@ -139,6 +145,10 @@ fn scrape_job<'s>(monitor: &Monitor, state: &'s DeclaredState) -> Option<&'s Val
     Some(&*state.get(Kind::ScrapeJob, target.spec["job"].as_str()?)?.spec)
 }
 
+fn is_relay(job: &Value) -> bool {
+    job["honor_labels"] == true
+}
+
 /// A probe's job only puts the address back.
 fn relabels_instance(job: &Value) -> bool {
     let lists = ["relabel_configs", "metric_relabel_configs"].map(|it| job[it].as_array());
@@ -180,6 +190,9 @@ mod tests {
             let pairs = [("project", project), ("job", job), ("instance", "web")];
             let series = monitor::with(Labels::new(), pairs);
             assert_eq!(Paused::of(&state).may_be_source(&series), expected, "{spec} {series:?}");
+            let running = json!({"job": "app", "project": "shop", "targets": ["api:80"]});
+            put(&mut state, Kind::Target, "api", running);
+            assert_eq!(Paused::of(&state).may_be_source(&series), expected && !is_relay(&spec));
         }
     }
 }

@@ -10,10 +10,10 @@ pub const MAX_WAIT_MS: u64 = 50 * 60_000;
 /// What one replica's data says about a firing that has left. Where replicas differ, the later variant wins.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Verdict {
+    Paused,
     Gone,
     Wait,
     NoData,
-    Paused,
     Unmatched,
     Recovered,
     /// The next evaluation will have it again: a slow scrape lands after the evaluation that missed it.
@@ -103,10 +103,11 @@ impl Facts {
             _ if self.holds && may_wait => Verdict::Holds,
             Some(source) if source.is_own || !is_overdue => Verdict::NoData,
             Some(_) => Verdict::Gone,
-            None if self.is_paused => Verdict::Paused,
             None if may_wait && waits.iter().any(|&(applies, ms)| applies && waited_ms < ms) => {
                 Verdict::Wait
             }
+            // After the waits: the paused monitor may be a bystander, beside a series that is about to return.
+            None if self.is_paused => Verdict::Paused,
             None if self.is_empty => Verdict::Gone,
             None if self.is_unmatched => Verdict::Unmatched,
             None => Verdict::Recovered,
@@ -146,7 +147,7 @@ mod tests {
         assert_eq!(end(&dead(true), None), None);
         for (facts, expected) in [
             (dead(false), (50, Gone)),
-            (Facts { is_lost: true, is_paused: true, ..Facts::default() }, (0, Paused)),
+            (Facts { is_lost: true, is_paused: true, ..Facts::default() }, (5, Paused)),
             (Facts::unreadable(), (5, Gone)),
             (Facts { thin_ms: DAY_MS, ..Facts::default() }, (50, Recovered)),
             (Facts { recording_ms: DAY_MS, ..Facts::unreadable() }, (50, Gone)),
