@@ -16,6 +16,10 @@ use watchkeep_pack::MONITOR_KINDS;
 pub(crate) fn follow(state: &DeclaredState, request: &mut Request) {
     let deleted = request.deletes.iter().map(|it| it.key.clone());
     let keys: HashSet<Key> = request.puts.iter().map(Put::key).chain(deleted).collect();
+    if !request.partial {
+        let orphans = orphans(state, request).into_iter().filter(|key| !keys.contains(key));
+        request.deletes.extend(orphans.map(|key| Delete { key, expect: Expect::Any }));
+    }
     if state.of(Kind::Pause).next().is_none()
         || !keys.iter().any(|it| MONITOR_KINDS.contains(&it.kind))
     {
@@ -67,6 +71,21 @@ pub(crate) fn follow(state: &DeclaredState, request: &mut Request) {
             None => request.deletes.push(Delete { key, expect: Expect::Any }),
         }
     }
+}
+
+/// The pauses without a monitor in the projects that the request deletes. No page shows them, and they would block that.
+fn orphans(state: &DeclaredState, request: &Request) -> Vec<Key> {
+    let mut found = Vec::new();
+    for project in request.deletes.iter().filter(|it| it.key.kind == Kind::Project) {
+        let paused = Paused::of(state);
+        let is_orphan = |it: &Pause| {
+            it.project.as_deref() == Some(project.key.name.as_str())
+                && !paused.contains(&it.monitor)
+        };
+        let orphans = state.of(Kind::Pause).filter(|it| it.spec::<Pause>().is_some_and(is_orphan));
+        found.extend(orphans.map(|it| it.key()));
+    }
+    found
 }
 
 /// What the monitors of an object are after the change, by their old ids.

@@ -216,6 +216,11 @@ async fn a_target_that_returns_to_its_list_is_still_paused() {
     assert_eq!(site.store.state().of(Kind::Target).count(), 0);
     op.call(200, "PUT", path, list).await;
     assert_eq!(op.first_monitor().await["state"], "paused");
+
+    op.call(200, "PUT", path, json!({"items": []})).await;
+    let admin = Client::new(&site, "boss", RoleName::Admin, &[]).await;
+    admin.call(204, "DELETE", "/api/v1/projects/shop", Value::Null).await;
+    assert_eq!(site.store.state().of(Kind::Pause).count(), 0, "it goes with its project");
 }
 
 #[tokio::test]
