@@ -13,12 +13,13 @@ use axum::{
     response::{IntoResponse as _, Response},
 };
 use serde::Deserialize;
+use std::collections::BTreeSet;
 use watchkeep_access::{
     Identity, Policy,
     policy::{self, Ownership},
 };
-use watchkeep_admission::{FieldError, Request, sync_export::SourceRecord};
-use watchkeep_model::{Kind, spec::RoleName};
+use watchkeep_admission::{Expect, FieldError, Put, Request, sync_export::SourceRecord};
+use watchkeep_model::{Kind, resource::Key, spec::RoleName};
 use watchkeep_web::{
     change::{self, Author},
     context::INDEX,
@@ -75,6 +76,7 @@ async fn apply(
         batch.deletes.extend(pruned);
     }
     let batch = Request {
+        merged_pages: pages_without_revision(&batch.puts),
         puts: batch.puts,
         deletes: batch.deletes,
         choices: batch.choices,
@@ -83,6 +85,11 @@ async fn apply(
         ..author.request("applied")
     };
     apply_batch(&deps, &author, batch, parse_errors, dry_run).await
+}
+
+fn pages_without_revision(puts: &[Put]) -> BTreeSet<Key> {
+    let pages = puts.iter().filter(|put| put.declared.kind == Kind::StatusPage);
+    pages.filter(|put| put.expect == Expect::Any).map(Put::key).collect()
 }
 
 /// The records of lists that the client could have sent itself.

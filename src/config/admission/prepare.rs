@@ -6,7 +6,7 @@ use super::{
     plan::locate,
     request::Request,
     rules::confinement::{self, Narrowing},
-    settings,
+    settings, status_page,
     validate::normalize_phones,
 };
 use watchkeep_model::{Kind, cluster::DeclaredState, resource::Key};
@@ -43,9 +43,11 @@ pub(super) fn prepare(state: &DeclaredState, request: &mut Request) -> PreparedR
                 }
             },
             Kind::StatusPage => {
-                crate::status_page::keep_notes(state, put);
-                let warning = crate::status_page::rare_checks(state, &put.declared);
-                prepared.warnings.extend(warning.map(|text| (put.key(), text)));
+                let is_merged = request.merged_pages.contains(&put.key());
+                let kept = status_page::keep_notes(state, put, is_merged);
+                let warnings =
+                    kept.into_iter().chain(status_page::rare_checks(state, &put.declared));
+                prepared.warnings.extend(warnings.map(|text| (put.key(), text)));
             }
             Kind::Contact | Kind::Channel => {
                 let mut errors = normalize_phones(state, &mut put.declared);

@@ -61,6 +61,8 @@ pub struct Request {
     pub new_values: BTreeSet<Key>,
     /// Those of `puts` whose content comes from the product, not from the author, who needs no right for them.
     pub supplied: BTreeSet<Key>,
+    /// Status pages among `puts` whose notes are merged with the stored ones, which their author may not have seen.
+    pub merged_pages: BTreeSet<Key>,
     /// Accounts without a password, which do not count as a remaining admin. Filled in by
     /// [`super::Admission`].
     pub without_password: BTreeSet<Name>,

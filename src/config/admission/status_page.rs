@@ -18,33 +18,32 @@ use watchkeep_pack::MONITOR_KINDS;
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_render::scrape_timing::interval_ms;
 
-/// A file that is applied during an incident must not erase its notes. Only a write that names the page's revision has
-/// seen them all, and may remove some.
-pub(crate) fn keep_notes(state: &DeclaredState, put: &mut Put) {
-    let Some(stored) = state.get(Kind::StatusPage, put.declared.name.as_str()) else { return };
-    let is_blind = put.expect == Expect::Any;
-    if is_blind {
+/// A file that is applied during an incident must not erase its notes. A list that `is_merged` removes only those
+/// whose text it empties. Returns a warning if it lacks any.
+pub(crate) fn keep_notes(state: &DeclaredState, put: &mut Put, is_merged: bool) -> Option<String> {
+    let key = put.key();
+    let stored = state.get(key.kind, key.name.as_str())?;
+    if is_merged && put.expect == Expect::Any {
         put.expect = Expect::Revision(stored.revision);
     }
-    let (Some(kept), Some(spec)) =
-        (stored.spec["notes"].as_array(), put.declared.spec.as_object_mut())
-    else {
-        return;
-    };
-    let notes = spec.entry("notes").or_insert_with(|| kept.clone().into());
+    let (kept, spec) = (stored.spec["notes"].as_array()?, put.declared.spec.as_object_mut()?);
+    let notes = spec.entry("notes").or_insert_with(|| kept.clone().into()).as_array_mut()?;
     // Validation refuses too many notes, and those without a time.
-    let Some(notes) =
-        notes.as_array_mut().filter(|it| is_blind && it.len() <= StatusPage::MAX_NOTES)
-    else {
-        return;
-    };
+    if !is_merged || notes.len() > StatusPage::MAX_NOTES {
+        return None;
+    }
     let time = |note: &Value| UnixMs::deserialize(&note["at"]).unwrap_or(UnixMs(u64::MAX));
     let given: Vec<UnixMs> = notes.iter().map(time).collect();
-    notes.extend(kept.iter().filter(|it| !given.contains(&time(it))).cloned());
-    if notes.len() > given.len() {
-        notes.sort_by_key(|it| Reverse(time(it)));
-        notes.truncate(StatusPage::MAX_NOTES);
+    let omitted: Vec<Value> =
+        kept.iter().filter(|it| !given.contains(&time(it))).cloned().collect();
+    notes.retain(|it| !it["text"].as_str().is_some_and(str::is_empty));
+    if omitted.is_empty() {
+        return None;
     }
+    notes.extend(omitted);
+    notes.sort_by_key(|it| Reverse(time(it)));
+    notes.truncate(StatusPage::MAX_NOTES);
+    Some(format!(r#"{key}: notes that were left out are kept; `text: ""` removes a note"#))
 }
 
 /// A warning about the services that are checked too rarely to stay green.

@@ -146,6 +146,11 @@ async fn the_latest_notes_outlast_a_write_that_leaves_them_out() {
     let stored = site.bearer(&token, "GET", OBJECT, Value::Null).await.json();
     let notes = stored["spec"]["notes"].as_array().unwrap();
     assert_eq!((notes.len(), &notes[0]["text"]), (50, &json!("new")));
+    let mut emptied = json!({"spec": page(&["web"])});
+    emptied["spec"]["notes"] = json!([]);
+    assert_eq!(site.bearer(&token, "PUT", OBJECT, emptied).await.status, 200);
+    let stored = site.bearer(&token, "GET", OBJECT, Value::Null).await.json();
+    assert_eq!(stored["spec"]["notes"], json!([]));
 }
 
 #[tokio::test]
@@ -200,26 +205,33 @@ async fn a_developer_neither_reads_nor_takes_over_the_pages_of_others() {
 }
 
 #[tokio::test]
-async fn an_old_export_keeps_newer_notes_and_only_a_known_revision_removes_them() {
+async fn an_old_export_keeps_newer_notes_and_an_empty_text_or_a_known_revision_removes_them() {
     let (site, developer) = seeded().await;
     let admin = create_token(&site, "ci", RoleName::Admin, &[]).await;
     for token in [developer, admin] {
         let mut export = json!({"kind": "status-page", "name": "acme", "spec": page(&["web"])});
         export["spec"]["notes"] = json!([{"at": "2026-01-01T00:00:00Z", "text": "old"}]);
+        let stored = async || site.bearer(&token, "GET", OBJECT, Value::Null).await.json();
+        // The texts afterwards, and whether the response says that notes are kept.
         let apply = async |object: &Value| {
             let response = site.bearer(&token, "POST", "/api/v1/apply", json!([object])).await;
             assert_eq!(response.status, 200, "{}", response.json());
-            site.bearer(&token, "GET", OBJECT, Value::Null).await.json()
+            let after = stored().await;
+            let notes = after["spec"]["notes"].as_array().unwrap();
+            let texts: Value = notes.iter().map(|it| it["text"].clone()).collect();
+            (texts, response.json()["warnings"].to_string().contains("are kept"))
         };
-        apply(&export).await;
+        assert_eq!(apply(&export).await, (json!(["old"]), false));
         assert_eq!(site.bearer(&token, "POST", NOTES, json!({"text": "new"})).await.status, 204);
-        export["spec"]["notes"][0]["text"] = "corrected".into();
-        let stored = apply(&export).await;
-        let texts = [0, 1, 2].map(|at: usize| stored["spec"]["notes"][at]["text"].as_str());
-        assert_eq!(texts, [Some("new"), Some("corrected"), None]);
-        assert_eq!(apply(&export).await["revision"], stored["revision"]);
-        export["if_match"] = stored["revision"].clone();
-        assert_eq!(apply(&export).await["spec"]["notes"].as_array().unwrap().len(), 1);
+        for (text, texts) in [("corrected", json!(["new", "corrected"])), ("", json!(["new"]))] {
+            export["spec"]["notes"][0]["text"] = text.into();
+            assert_eq!(apply(&export).await, (texts, true));
+        }
+        let revision = stored().await["revision"].clone();
+        export["spec"]["notes"] = json!([]);
+        assert_eq!(apply(&export).await, (json!(["new"]), true));
+        export["if_match"] = revision;
+        assert_eq!(apply(&export).await, (json!([]), false));
     }
 }
 

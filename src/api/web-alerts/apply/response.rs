@@ -107,6 +107,7 @@ fn build(deps: &Deps, dry_run: bool, index: Option<String>, outcome: &Outcome) -
     let is_visible = |warning: &&String| {
         deps.visible.is_all()
             || warning.ends_with(&about_own_text)
+            || warning.starts_with("status-page/")
             || outcome.narrowings.iter().any(|it| it.warning == **warning)
     };
     let blocked = blocked::lines(deps, outcome);

@@ -21,7 +21,7 @@ pub struct StatusPage {
     pub logo: Option<String>,
     /// With 1 to 100 services in all.
     pub groups: Vec<StatusGroup>,
-    /// At most 50. Only a write with `If-Match` and this field removes stored notes.
+    /// At most 50. Kept if left out. `apply` without `if_match` removes only those whose `text` it empties.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<StatusNote>,
 }

@@ -101,11 +101,6 @@ impl Authorizer {
         let batch = Batch::new(self, &state, &mut request.puts)?;
         let mut invalid = Vec::new();
         for put in request.puts.iter_mut().filter(|put| !request.supplied.contains(&put.key())) {
-            // Once the put is pinned, it looks as if its author had named the revision.
-            let is_pinned = depends_on_owner(put.declared.kind, &self.identity);
-            if put.declared.kind == Kind::StatusPage && is_pinned && !request.is_undo {
-                status_page::keep_notes(&state, put);
-            }
             invalid.extend(batch.check_put(put)?);
         }
         if !invalid.is_empty() {
