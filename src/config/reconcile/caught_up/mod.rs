@@ -87,7 +87,10 @@ impl CaughtUp {
         let is_running =
             |it: &&ProcessStatus| matches!(it.state, ProcessState::Starting | ProcessState::Ready);
         let replicas = || programs.values().filter(|it| is_replica(&it.name)).filter(is_running);
-        if replicas().any(|it| !self.has(&it.name, it.pid)) {
+        // A Prometheus that outlived this node has seen the outbound hosts as down, and may not be adopted yet.
+        if *self.connected.borrow() > Some(now()) {
+            CatchUp::AfterCut
+        } else if replicas().any(|it| !self.has(&it.name, it.pid)) {
             CatchUp::AfterStart
         } else if replicas().any(|it| self.current(&it.name) == 0) {
             CatchUp::AfterCut
@@ -271,5 +274,20 @@ impl Task for QuorumWatch {
             self.connected.send_replace(since);
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_counts_as_cut_off_until_its_outbound_hosts_can_have_reconnected() {
+        let caught_up = CaughtUp::default();
+        let before_adoption = BTreeMap::new();
+        caught_up.connected.send_replace(Some(UnixMs(now().0 + 3_600_000)));
+        assert_eq!(caught_up.of_replicas(&before_adoption), CatchUp::AfterCut);
+        caught_up.connected.send_replace(Some(now()));
+        assert_eq!(caught_up.of_replicas(&before_adoption), CatchUp::Done);
     }
 }
