@@ -12,21 +12,52 @@ use watchkeep_model::{
     cluster::DeclaredState,
     monitor,
     resource::{Declared, Key},
-    spec::StatusPage,
+    spec::{StatusNote, StatusPage},
 };
 use watchkeep_pack::MONITOR_KINDS;
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_render::scrape_timing::interval_ms;
 
 /// A file that is applied during an incident must not erase its notes. A list that `is_merged` removes only those
-/// whose text it empties. Returns a warning if it lacks any.
-pub(crate) fn keep_notes(state: &DeclaredState, put: &mut Put, is_merged: bool) -> Option<String> {
+/// whose text it empties. Returns warnings for the signs of an outdated file.
+pub(crate) fn keep_notes(state: &DeclaredState, put: &mut Put, is_merged: bool) -> Vec<String> {
     let key = put.key();
-    let stored = state.get(key.kind, key.name.as_str())?;
+    let Some(stored) = state.get(key.kind, key.name.as_str()) else { return Vec::new() };
     if is_merged && put.expect == Expect::Any {
         put.expect = Expect::Revision(stored.revision);
     }
-    let (kept, spec) = (stored.spec["notes"].as_array()?, put.declared.spec.as_object_mut()?);
+    let mut warnings = Vec::new();
+    if is_merged {
+        warnings.extend(rewritten_notes(
+            &stored.spec["notes"],
+            stored.updated,
+            &put.declared.spec["notes"],
+        ));
+    }
+    warnings.extend(merge_notes(&stored.spec["notes"], &mut put.declared.spec, is_merged));
+    warnings.iter().map(|text| format!("{key}: {text}")).collect()
+}
+
+/// A warning for each note that may undo a correction or a removal.
+fn rewritten_notes(stored: &Value, updated: UnixMs, given: &Value) -> Vec<String> {
+    let [stored, given] =
+        [stored, given].map(|it| Vec::<StatusNote>::deserialize(it).unwrap_or_default());
+    let changed = given.iter().filter(|it| !it.text.is_empty() && !stored.contains(it));
+    let warnings = changed.filter_map(|note| {
+        let at = note.at;
+        if stored.iter().any(|it| it.at == at) {
+            return Some(format!("this changes the published note of {at}"));
+        }
+        (at < updated).then(|| {
+            format!("this adds a note of {at}, older than the page's last change; it may have been removed on purpose")
+        })
+    });
+    warnings.take(StatusPage::MAX_NOTES).collect()
+}
+
+/// Returns a warning if a list that `is_merged` lacks any stored note.
+fn merge_notes(stored: &Value, spec: &mut Value, is_merged: bool) -> Option<String> {
+    let (kept, spec) = (stored.as_array()?, spec.as_object_mut()?);
     let notes = spec.entry("notes").or_insert_with(|| kept.clone().into()).as_array_mut()?;
     // Validation refuses too many notes, and those without a time.
     if !is_merged || notes.len() > StatusPage::MAX_NOTES {
@@ -43,7 +74,7 @@ pub(crate) fn keep_notes(state: &DeclaredState, put: &mut Put, is_merged: bool) 
     notes.extend(omitted);
     notes.sort_by_key(|it| Reverse(time(it)));
     notes.truncate(StatusPage::MAX_NOTES);
-    Some(format!(r#"{key}: notes that were left out are kept; `text: ""` removes a note"#))
+    Some(r#"notes that were left out are kept; `text: ""` removes a note"#.to_owned())
 }
 
 /// A warning about the services that are checked too rarely to stay green.
@@ -120,5 +151,24 @@ pub(crate) fn follow(
             page.spec["groups"] = serde_json::json!(groups);
             request.puts.push(Put { expect: Expect::Revision(object.revision), ..Put::new(page) });
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn a_changed_or_backdated_note_is_warned_of() {
+        let notes = |at: u64, text: &str| json!([{"at": UnixMs(at), "text": text}]);
+        let stored = notes(2000, "corrected");
+        let warning = |at, text| rewritten_notes(&stored, UnixMs(3000), &notes(at, text)).concat();
+        assert!(warning(2000, "typo").contains("changes the published note"));
+        assert!(warning(1000, "removed").contains("older than"));
+        for (at, text) in [(2000, "corrected"), (2000, ""), (1000, ""), (4000, "new")] {
+            assert_eq!(warning(at, text), "");
+        }
+        assert_eq!(rewritten_notes(&Value::Null, UnixMs(3000), &stored).len(), 1);
     }
 }
