@@ -119,3 +119,17 @@ fn only_the_times_of_maintenance_of_published_services_are_shown() {
 fn a_missing_prometheus_is_queried_again_soon_but_only_at_first() {
     assert_eq!([0, 1, 10, 11].map(|n_missed| refresh_after(n_missed).as_secs()), [10, 1, 1, 10]);
 }
+
+#[test]
+fn an_incident_stays_above_the_services_until_it_is_resolved() {
+    let mut page = view(&site(), [Down, Up]);
+    for (status, stays) in [("info", true), ("monitoring", false), ("resolved", false)] {
+        let notes = json!([{"at": NOW, "status": status, "text": "Newer note"},
+            {"at": UnixMs(NOW.0 - 2 * DAY_MS), "status": "identified", "text": "Rolling back"}]);
+        page.notes = serde_json::from_value(notes).unwrap();
+        let html = render::html(&page, Words(En));
+        let (above, _) = html.split_once("<h2>Services</h2>").unwrap();
+        assert!(above.contains("Newer note"), "{status}");
+        assert_eq!(above.contains("Rolling back"), stays, "{status}");
+    }
+}

@@ -17,8 +17,8 @@ pub(crate) fn html(page: &Page, words: Words) -> String {
         || words.pick("No recent check", "暂无最近的检查结果").to_owned(),
         |at| format!("{} {}", words.pick("As of", "更新于"), words.time(at, &page.zone)),
     );
-    let (current, earlier) = page.notes.split_at(current_notes(page));
-    let mut sections = notes(words.pick("Updates", "最新动态"), current, page, words);
+    let (current, earlier) = split_notes(page);
+    let mut sections = notes(words.pick("Updates", "最新动态"), &current, page, words);
     sections += &maintenance(page, words);
     for group in &page.groups {
         let name = if group.name.is_empty() {
@@ -28,7 +28,7 @@ pub(crate) fn html(page: &Page, words: Words) -> String {
         };
         sections += &section(name, "ul", group.services.iter().map(|it| service(it, words)));
     }
-    sections += &notes(words.pick("History", "历史动态"), earlier, page, words);
+    sections += &notes(words.pick("History", "历史动态"), &earlier, page, words);
     let (other, other_name) = words.pick(("zh", "中文"), ("en", "English"));
     format!(
         r#"<!doctype html>
@@ -51,16 +51,13 @@ pub(crate) fn html(page: &Page, words: Words) -> String {
     )
 }
 
-/// How many notes come before the services: the latest, if it is of the last day or its incident goes on.
-/// More would push the services off the screen.
-fn current_notes(page: &Page) -> usize {
-    let is_open = matches!(page.state(), State::Down | State::Degraded)
-        && page
-            .notes
-            .first()
-            .is_some_and(|it| !matches!(it.status, NoteStatus::Resolved | NoteStatus::Info));
-    let is_recent = page.notes.first().is_some_and(|it| page.now.since(it.at) < DAY_MS);
-    usize::from(is_recent || is_open)
+/// The notes before the services, and the rest. Before them are the last update of an unresolved incident, and the
+/// latest note for a day. More would push the services off the screen.
+fn split_notes(page: &Page) -> (Vec<&StatusNote>, Vec<&StatusNote>) {
+    let last_update = page.notes.iter().find(|it| it.status != NoteStatus::Info);
+    let unresolved = last_update.filter(|it| it.status != NoteStatus::Resolved);
+    let recent = page.notes.first().filter(|it| page.now.since(it.at) < DAY_MS);
+    page.notes.iter().partition(|it| [unresolved, recent].contains(&Some(*it)))
 }
 
 /// Empty without items.
@@ -72,7 +69,7 @@ fn section(heading: &str, tag: &str, items: impl Iterator<Item = String>) -> Str
     format!(r#"<h2>{}</h2><{tag} class="card">{items}</{tag}>"#, escape(heading))
 }
 
-fn notes(heading: &str, notes: &[StatusNote], page: &Page, words: Words) -> String {
+fn notes(heading: &str, notes: &[&StatusNote], page: &Page, words: Words) -> String {
     let article = |note: &StatusNote| {
         format!(
             r#"<article><div class="row"><h3 class="state {}">{}</h3><span class="muted">{}</span></div><p>{}</p></article>"#,
@@ -82,7 +79,7 @@ fn notes(heading: &str, notes: &[StatusNote], page: &Page, words: Words) -> Stri
             escape(&note.text),
         )
     };
-    section(heading, "div", notes.iter().map(article))
+    section(heading, "div", notes.iter().copied().map(article))
 }
 
 fn maintenance(page: &Page, words: Words) -> String {
