@@ -11,6 +11,7 @@ import { FormButtons } from "../../parts/form/FormButtons";
 import { ObjectSelect } from "../../parts/form/inputs";
 import ChoiceField from "../recipients/ChoiceField";
 import { namesOf, PublishedWarning } from "./PublishedWarning";
+import { removalPlan } from "./removalPlan";
 
 export type Action = "move" | "notify" | "remove";
 
@@ -43,7 +44,9 @@ export default function ChangeDialog({ action, monitors, close, done }: ChangeDi
       warning={warning}
       // Only identifies the request: the plan comes from the server.
       documents={[{ kind: "monitors", name: action, spec: body }]}
-      foresee={() => planMonitorChange(body)}
+      foresee={() =>
+        planMonitorChange(body).then((plan) => (action === "remove" ? removalPlan(plan, monitors) : plan))
+      }
       write={(why) => changeMonitors(body, why)}
       said={t(`monitors.done.${action}`, { count: changed.length })}
       close={action === "remove" ? close : () => setSaving(false)}

@@ -159,9 +159,11 @@ function Availability({ monitor, month }: { monitor: Monitor; month: number | nu
       </dl>
       <DayBar monitor={monitor} large />
       <div className={style.axis}>
-        <span>
-          {t("monitors.last_check")} <Ago at={monitor.last_scrape} focusable />
-        </span>
+        {monitor.state === "paused" && !monitor.last_scrape ? null : (
+          <span>
+            {t("monitors.last_check")} <Ago at={monitor.last_scrape} focusable />
+          </span>
+        )}
         {monitor.state === "paused" ? null : (
           <Anchor
             component="button"

@@ -23,7 +23,7 @@ interface MonitorTableProps {
   size: number;
   total: number;
   busy: boolean;
-  selection?: MonitorSelection;
+  selection?: MonitorSelection | undefined;
   sorting?: Sorting;
 }
 

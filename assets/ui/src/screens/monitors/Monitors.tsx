@@ -6,6 +6,7 @@ import { getRouteApi, Link, Outlet } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
 import { type MonitorPage, monitorStates, monitors, monitorTypes } from "../../api/monitors";
 import { list } from "../../app/search";
+import { useSession } from "../../app/session";
 import { useScope } from "../../app/useScope";
 import { Card } from "../../parts/Card";
 import { Empty } from "../../parts/Empty";
@@ -25,6 +26,8 @@ import { useMonitorSelection } from "./useMonitorSelection";
 
 const route = getRouteApi("/monitors");
 const SIZE = 100;
+/** What can be changed for selected monitors. */
+const SELECTION_KINDS = ["pause", "silence", "maintenance", "threshold", "dependency", "target", "policy"];
 
 export function Monitors() {
   const { t } = useTranslation();
@@ -39,6 +42,7 @@ export function Monitors() {
   });
   const query = useQuery(page(0));
   const selection = useMonitorSelection(scope, { q, state, type, behind });
+  const maySelect = useSession().session?.changes.some((kind) => SELECTION_KINDS.includes(kind));
   const filter = (change: { q?: string; state?: string; type?: string; behind?: string; sort?: string }) =>
     void navigate({ to: ".", search: (before) => ({ ...before, ...change }), replace: true });
   /** Values that no monitor has are left out, unless they are the filter. */
@@ -114,7 +118,7 @@ export function Monitors() {
             size={SIZE}
             total={query.data.total}
             busy={query.isPlaceholderData}
-            selection={selection}
+            selection={maySelect ? selection : undefined}
             sorting={{
               value: sort ?? "state",
               change: (next) => filter({ sort: next === "state" ? "" : next }),

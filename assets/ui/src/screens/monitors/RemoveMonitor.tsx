@@ -3,7 +3,7 @@ import { useMutation, useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { useEffect } from "react";
 import { useTranslation } from "react-i18next";
-import { apply, type Declared, type Removed } from "../../api/changes";
+import { apply, type Declared, plan, type Removed } from "../../api/changes";
 import type { Monitor } from "../../api/monitors";
 import { foreseeStop, stopMonitoring } from "../../api/packs";
 import { target } from "../../api/queries";
@@ -12,6 +12,7 @@ import { Dialog } from "../../parts/Dialog";
 import { ProblemBox } from "../../parts/Problem";
 import { PublishedWarning } from "./PublishedWarning";
 import { RetireHost } from "./RetireHost";
+import { removalPlan } from "./removalPlan";
 
 interface RemoveMonitorProps {
   monitor: Monitor;
@@ -66,10 +67,13 @@ function RemoveSource({ monitor, setRemoving, onClose }: RemoveMonitorProps) {
   const how =
     document && "delete" in document && pack && service
       ? {
-          foresee: () => foreseeStop(pack, service),
+          foresee: async () => removalPlan(await foreseeStop(pack, service), [monitor]),
           write: (why: string) => stopMonitoring(pack, service, why),
         }
-      : { write: (why: string) => apply(document ? [document] : [], why) };
+      : {
+          foresee: async () => removalPlan(await plan(document ? [document] : []), [monitor]),
+          write: (why: string) => apply(document ? [document] : [], why),
+        };
   return (
     <>
       {prepare.error ? (
