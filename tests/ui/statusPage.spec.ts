@@ -103,6 +103,7 @@ test("a status page follows an incident, shows nothing else, and outlasts two no
     await visitWhenItSays("All systems operational");
     await page.getByRole("button", { name: "Pause", exact: true }).click();
     await visitWhenItSays("Monitoring of Shop is paused");
+    await expect(page.getByText("Last check: never")).toBeHidden();
     expect(JSON.parse(await body("status.json")).state).toBe("paused");
     expect(await body("icon.svg")).not.toContain("#12733f");
     await expect(await api.post("/api/v1/status-pages/acme/notes", { data: { text: "Mended.", status: "resolved" } })).toBeOK();
@@ -114,6 +115,25 @@ test("a status page follows an incident, shows nothing else, and outlasts two no
     await put(api, "maintenances/internal-patch", { title: "internal patch", monitors: covered, starts, duration: "1h" });
     await visitWhenItSays("Docs is under maintenance");
     await expect(visitor.getByText("In progress")).toBeVisible();
+  });
+
+  await test.step("a correction keeps a note that was written meanwhile", async () => {
+    await page.goto("/monitors");
+    await page.getByRole("button", { name: "Status page" }).click();
+    await dialog.getByRole("button", { name: "Edit" }).click();
+    await dialog.getByRole("button", { name: "Notes" }).click();
+    await dialog.getByRole("textbox", { name: "Resolved" }).fill("Repaired.");
+    await expect(await api.post("/api/v1/status-pages/acme/notes", { data: { text: "Meanwhile." } })).toBeOK();
+    await dialog.getByRole("button", { name: "Publish" }).click();
+    await visitWhenItSays("Repaired.");
+    await expect(visitor.getByRole("article")).toContainText(["Meanwhile.", "Repaired.", NOTE]);
+  });
+
+  await test.step("all actions of a selection fit on a phone", async () => {
+    await page.setViewportSize({ width: 375, height: 740 });
+    await page.goto("/monitors");
+    await page.getByRole("checkbox", { name: "internal-shop" }).check();
+    await expect(page.getByRole("region", { name: "Selected monitors" }).getByText("Silence")).toBeInViewport();
   });
 
   await test.step("the last node still serves it", async () => {

@@ -11,6 +11,12 @@ export interface ServiceGroup {
   services: { name: string; monitor: string }[];
 }
 
+export interface StatusNote {
+  at: string;
+  status?: (typeof noteStatuses)[number];
+  text: string;
+}
+
 export interface StoredStatusPage {
   name: string;
   labels: Labels;
@@ -20,7 +26,7 @@ export interface StoredStatusPage {
     project?: string | null;
     logo?: string | null;
     groups: ServiceGroup[];
-    notes?: { at: string; text: string }[];
+    notes?: StatusNote[];
   };
 }
 

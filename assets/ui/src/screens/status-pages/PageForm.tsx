@@ -1,16 +1,16 @@
 /** The form of a status page. */
-import { Group, Stack, Text } from "@mantine/core";
+import { Stack, Text } from "@mantine/core";
+import { useQueryClient } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { create, replace } from "../../api/changes";
 import type { Monitor } from "../../api/monitors";
-import type { ServiceGroup, StoredStatusPage } from "../../api/statusPages";
+import { type ServiceGroup, type StoredStatusPage, storedStatusPages } from "../../api/statusPages";
 import { useMayChangeShared, useSession } from "../../app/session";
-import { Fold } from "../../parts/Fold";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { ObjectSelect } from "../../parts/form/inputs";
 import { Row } from "../../parts/form/Row";
-import { AddRow, RemoveRow } from "../../parts/form/RowButtons";
+import { AddRow } from "../../parts/form/RowButtons";
 import { first, idOf, isName, ownerFault } from "../../parts/form/rules";
 import { TextField } from "../../parts/form/TextField";
 import { useFields } from "../../parts/form/useFields";
@@ -18,6 +18,8 @@ import { ProblemBox } from "../../parts/Problem";
 import { useSave } from "../../parts/useSave";
 import { GroupFields } from "./GroupFields";
 import { LogoField } from "./LogoField";
+import { NoteFields } from "./NoteFields";
+import { mergeNotes, type NoteEdits } from "./noteEdits";
 
 const MAX_SERVICES = 100;
 
@@ -28,6 +30,11 @@ interface PageFormProps {
   taken: string[];
   cancel: () => void;
   done: () => void;
+}
+
+/** The form can be taller than the window. */
+function reveal(element: HTMLElement | null) {
+  element?.scrollIntoView({ block: "center" });
 }
 
 const monitorsOf = (groups: ServiceGroup[]) =>
@@ -48,7 +55,7 @@ function draftOf(stored: StoredStatusPage | undefined, selected: Monitor[], proj
     title: spec?.title ?? "",
     project: spec?.project ?? (stored ? "" : project),
     logo: spec?.logo ?? "",
-    notes: spec?.notes ?? [],
+    edits: {} as NoteEdits,
     groups,
   };
 }
@@ -56,6 +63,7 @@ function draftOf(stored: StoredStatusPage | undefined, selected: Monitor[], proj
 export function PageForm({ stored, selected, taken, cancel, done }: PageFormProps) {
   const { t } = useTranslation();
   const { save, busy, error } = useSave();
+  const queries = useQueryClient();
   const mayShare = useMayChangeShared("status-page");
   const [isSubmitted, setSubmitted] = useState(false);
   const own = useSession().session?.projects ?? [];
@@ -68,7 +76,7 @@ export function PageForm({ stored, selected, taken, cancel, done }: PageFormProp
     project: ownerFault(it, mayShare),
   }));
   const { draft, set } = fields;
-  const { title, project, logo, groups, notes } = draft;
+  const { title, project, logo, groups, edits } = draft;
   const name = draft.name || idOf(title, "status", taken);
   const submit = (event: FormEvent) => {
     event.preventDefault();
@@ -76,10 +84,17 @@ export function PageForm({ stored, selected, taken, cancel, done }: PageFormProp
     const filled = groups.filter(({ services }) => services.length > 0);
     const isNamed = filled.every(({ services }) => services.every((it) => it.name.trim() !== ""));
     if (!fields.settle() || filled.length === 0 || !isNamed) return;
-    const spec = { title, project: project || undefined, logo: logo || undefined, groups: filled, notes };
-    const page = { kind: "status-page", name, labels: stored?.labels ?? {}, spec };
-    const write = () =>
-      stored ? replace("status-pages", page, stored.revision) : create("status-pages", page);
+    const spec = { title, project: project || undefined, logo: logo || undefined, groups: filled };
+    const page = { kind: "status-page", name, labels: {}, spec };
+    const write = async () => {
+      if (!stored) return create("status-pages", { ...page, spec: { ...spec, notes: [] } });
+      const { items } = await queries.fetchQuery({ ...storedStatusPages(), staleTime: 0 });
+      const latest = items.find((it) => it.name === name);
+      const notes = latest && mergeNotes(stored, latest, edits);
+      if (!latest || !notes) throw new Error(t("publish.conflict"));
+      const merged = { ...page, labels: latest.labels, spec: { ...spec, notes } };
+      return replace("status-pages", merged, latest.revision);
+    };
     void save(t("publish.saved"), write, done);
   };
   return (
@@ -117,22 +132,12 @@ export function PageForm({ stored, selected, taken, cancel, done }: PageFormProp
           />
         ))}
         <AddRow add={() => set({ groups: [...groups, { services: [] }] })}>{t("publish.add_group")}</AddRow>
-        {notes.length > 0 ? (
-          <Fold title={t("publish.notes")}>
-            {notes.map((note) => (
-              <Group key={note.at + note.text} justify="space-between" wrap="nowrap">
-                <Text size="sm" truncate>
-                  {note.text}
-                </Text>
-                <RemoveRow
-                  label={t("publish.remove", { name: note.text })}
-                  remove={() => set({ notes: notes.filter((it) => it !== note) })}
-                />
-              </Group>
-            ))}
-          </Fold>
+        <NoteFields notes={stored?.spec.notes ?? []} edits={edits} change={(next) => set({ edits: next })} />
+        {error ? (
+          <div ref={reveal}>
+            <ProblemBox error={error} />
+          </div>
         ) : null}
-        {error ? <ProblemBox error={error} /> : null}
         <FormButtons cancel={cancel} loading={busy}>
           {t("publish.publish")}
         </FormButtons>
