@@ -9,7 +9,7 @@ use watchkeep_model::{
     dependency,
     label::Labels,
     language::{Language, Text},
-    monitor::{self, Monitor, Monitors},
+    monitor::{self, Monitor, Monitors, Paused},
     promql,
     threshold::split,
 };
@@ -18,6 +18,7 @@ use watchkeep_pack::{CheckText, Packs, Translations};
 /// Cheap to make: its parts are cached with the state.
 pub struct AlertTexts {
     monitors: Arc<Monitors>,
+    paused: Arc<Paused>,
     translations: Arc<Translations>,
     packs: Arc<Packs>,
 }
@@ -33,12 +34,18 @@ impl AlertTexts {
             }
             translations
         });
-        Self { monitors: monitor::all(state), translations, packs: Packs::of(state) }
+        Self {
+            monitors: monitor::all(state),
+            paused: Paused::of(state),
+            translations,
+            packs: Packs::of(state),
+        }
     }
 
+    /// Of several monitors with the same labels, the first that is not paused.
     #[must_use]
     pub fn monitor(&self, labels: &Labels) -> Option<&Monitor> {
-        self.monitors.of_alert(labels).next()
+        self.monitors.of_alert(labels).min_by_key(|it| self.paused.contains(&it.id))
     }
 
     /// Without a `language`, each text keeps its own. Returns whether the summary is still the one that came with its rule.
@@ -190,6 +197,26 @@ mod tests {
             summary(node("HostCpuBusy"), "10.0.0.3:8422: CPU at 99%", Language::En),
             "vm3: CPU at 99%"
         );
+    }
+
+    #[test]
+    fn an_alert_belongs_to_the_duplicate_that_is_not_paused() {
+        let mut state = fixture::empty();
+        fixture::put(&mut state, Kind::Project, "shop", json!({}));
+        for name in ["cart", "cart-2"] {
+            let spec = json!({"job": "probes", "project": "shop", "targets": ["cart:80"]});
+            fixture::put(&mut state, Kind::Target, name, spec);
+        }
+        let all = monitor::all(&state);
+        let first = &all.shared()[0];
+        fixture::put(
+            &mut state,
+            Kind::Pause,
+            "cart",
+            json!({"project": "shop", "monitor": first.id}),
+        );
+        let texts = AlertTexts::of(&state);
+        assert_eq!(texts.monitor(&first.labels).unwrap().id, all.shared()[1].id);
     }
 
     #[test]

@@ -12,7 +12,7 @@ use watchkeep_model::{
     cluster::DeclaredState,
     fingerprint::Fingerprint,
     label::Labels,
-    monitor::{self, Monitor, Monitors, PausedAlerts},
+    monitor::{self, Monitor, Monitors, Paused, PausedAlerts},
 };
 use watchkeep_render::{scrape_timing, thresholds::Thresholds};
 
@@ -46,6 +46,7 @@ pub struct Definitions<'s> {
     state: &'s DeclaredState,
     removed: Option<&'s RemovedMonitors>,
     monitors: OnceCell<Arc<Monitors>>,
+    paused: OnceCell<Arc<Paused>>,
     by_id: OnceCell<HashMap<String, Arc<Monitor>>>,
     thresholds: OnceCell<Arc<Thresholds>>,
 }
@@ -53,8 +54,8 @@ pub struct Definitions<'s> {
 impl<'s> Definitions<'s> {
     #[must_use]
     pub fn new(state: &'s DeclaredState) -> Self {
-        let (monitors, by_id, thresholds) = Default::default();
-        Self { state, removed: None, monitors, by_id, thresholds }
+        let (monitors, paused, by_id, thresholds) = Default::default();
+        Self { state, removed: None, monitors, paused, by_id, thresholds }
     }
 
     #[must_use]
@@ -87,9 +88,16 @@ impl<'s> Definitions<'s> {
         self.monitors.get_or_init(|| monitor::all(self.state))
     }
 
-    /// The monitor that owns an alert with these labels.
+    /// The monitor that owns an alert with these labels. Of several, the first that is not paused.
     pub(super) fn owner(&self, labels: &Labels) -> Option<&Monitor> {
-        self.monitors().of_alert(labels).next()
+        let paused = self.paused.get_or_init(|| Paused::of(self.state));
+        self.monitors().of_alert(labels).min_by_key(|it| paused.contains(&it.id))
+    }
+
+    /// When a job was declared; `None` for other monitors.
+    pub(super) fn job_created(&self, monitor: &Monitor) -> Option<UnixMs> {
+        let job = self.state.get(Kind::Job, monitor.source.name.as_str())?;
+        (monitor.source.kind == Kind::Job).then_some(job.created)
     }
 
     /// The monitor with this id, or the one that checks the same address of its service from elsewhere now.

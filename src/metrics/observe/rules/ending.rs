@@ -257,6 +257,11 @@ impl Evidence<'_> {
             let is_changed = self.definitions.has_new_address(id);
             return end(if is_changed { EndReason::Changed } else { EndReason::Removed });
         }
+        // A job that was removed and declared again has no runs, which looks like a recovery.
+        let created = monitor.and_then(|it| self.definitions.job_created(it));
+        if created.is_some_and(|it| alert.since < it && it <= self.now) {
+            return end(EndReason::Removed);
+        }
         if !rules.iter().any(|rule| fits(rule, &alert.labels)) {
             let is_removed = self.definitions.expressions(&alert.group, &alert.labels).is_empty();
             return end(if is_removed { EndReason::Removed } else { EndReason::Changed });

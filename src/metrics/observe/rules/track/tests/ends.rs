@@ -147,6 +147,28 @@ fn the_data_decides_and_new_reasons_wait_for_level_7() {
 }
 
 #[test]
+fn a_job_that_was_removed_and_declared_again_has_not_recovered() {
+    for (created, reason) in [(50, "recovered"), (190, "removed"), (9_000, "recovered")] {
+        let mut site = Site::new();
+        site.state.meta.feature_level = 7;
+        fixture::put(
+            &mut site.state,
+            Kind::Job,
+            "backup",
+            json!({"project": "shop", "schedule": "1d"}),
+        );
+        let jobs = site.state.resources.entry(Kind::Job).or_default();
+        let mut job = watchkeep_model::Resource::clone(jobs.values().next().unwrap());
+        job.created = at(created);
+        jobs.insert(job.name.clone(), job.into());
+        let row = site.table.get_mut(&Fingerprint::of(&labels(json!({})))).unwrap();
+        row.labels = labels(json!({"job": "watchkeep:jobs", "instance": "backup"}));
+        (row.since, row.definition) = (at(100), None);
+        assert_eq!(site.round(false), reason, "{created}");
+    }
+}
+
+#[test]
 fn a_firing_without_data_continues_when_the_data_is_back() {
     let mut site = Site::new().with_data(Verdict::NoData);
     site.round(false);
