@@ -131,7 +131,7 @@ impl Observation {
                 scrape,
                 is_probe: up_metric.is_some_and(signals::is_probe) || self.is_exporter_down(entry),
                 needs_signal: up_metric.is_some() && !pack.is_some_and(has_down_alert),
-                signal,
+                signal: signal.filter(|it| !it.is_stale()),
                 is_recovering: firing.clone().any(|it| is_of_parent(&it)),
                 alert: firing.find(|it| !is_of_parent(it)),
                 alertmanager: alerts.is_some(),

@@ -34,6 +34,7 @@ impl Status<'_> {
             Reason::NotChecked if is_sender => ("Waiting for a valid push", "等待有效的推送"),
             Reason::ServerUnreachable if is_sender => ("Has not sent in time", "没有按时发送数据"),
             Reason::Responding if is_sender => ("Sends its metrics", "正在发送指标"),
+            Reason::ServerUnreachable if is_job => ("A run was late or failed", "运行迟到或失败"),
             Reason::NotChecked if is_job => ("Waiting for a report", "等待报告"),
             Reason::ProberUnreachable if is_job || is_sender => {
                 ("Its reports cannot be read", "无法读取它的报告")

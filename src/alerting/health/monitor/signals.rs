@@ -43,6 +43,15 @@ pub(super) struct Signal<'p> {
     pub(super) failure: Option<ProbeFailure>,
 }
 
+impl Signal<'_> {
+    /// A job is down only while it is late or has failed. Any other 0 is the last sample of a removed job with its
+    /// name: Prometheus writes no staleness markers when a whole scrape pool is removed.
+    pub(super) fn is_stale(&self) -> bool {
+        let is_job = self.pack.is_some_and(|it| it.monitor.up.as_deref() == Some(job::UP));
+        is_job && !self.is_up && self.failure.is_none()
+    }
+}
+
 impl Signals {
     /// Their latest values. Empty if Prometheus does not respond, which makes those monitors unknown.
     pub async fn current(replicas: &Replicas, state: &DeclaredState) -> Self {

@@ -13,6 +13,7 @@ fn catalog() -> Catalog {
         (Kind::Host, "db-1", json!({"agent": "a", "address": "10.0.0.1"})),
         (Kind::Exporter, "cache", json!({"program": "redis_exporter", "hosts": ["db-1"]})),
         (Kind::Exporter, "programs", json!({"program": "process_exporter", "hosts": ["db-1"]})),
+        (Kind::Job, "backup", json!({"project": "shop", "schedule": "1d"})),
         (Kind::Target, "site", target("probes", "shop", SITE, json!({}))),
         (Kind::Target, "their-site", target("probes", "bank", SITE, json!({}))),
         (Kind::Target, "www", target("probes", "shop", "ns:53", json!({"record": "www"}))),
@@ -41,7 +42,7 @@ impl Case<'_> {
             |name: &str| catalog.entries.iter().find(|it| is(it, name)).unwrap().labels().clone();
         let scrapes = catalog.entries.iter().map(|entry| {
             let pool = match entry.monitor.source.kind {
-                Kind::Target => entry.scrape_job.as_str(),
+                Kind::Target | Kind::Job => entry.scrape_job.as_str(),
                 _ => "watchkeep:hosts",
             };
             let fails = self.failed_scrapes.iter().any(|name| is(entry, name));
@@ -90,6 +91,15 @@ fn a_scrape_alone_shows_neither_a_website_nor_a_database_to_be_up() {
     assert_eq!(case.of("site"), "unknown website: Not checked: the prober does not respond");
     assert_eq!(case.of("cache"), "down database: Its metrics cannot be read");
     assert_eq!(case.of("db-1"), "up machine: Responds");
+}
+
+#[test]
+fn a_job_that_is_neither_late_nor_failed_is_not_down() {
+    let signals = [("backup", "watchkeep_job_up", "0"), ("backup", "watchkeep_job_late", "1")];
+    let late = Case { signals: &signals, ..Case::default() }.of("backup");
+    assert!(late.starts_with("down job"), "{late}");
+    let case = Case { signals: &signals[..1], ..Case::default() };
+    assert_eq!(case.of("backup"), "unknown job: Waiting for a report");
 }
 
 #[test]
