@@ -1453,7 +1453,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The outages and alerts of a monitor, the newest first. */
+        /** The outages, alerts and pauses of a monitor, the newest first. */
         get: operations["monitor_events"];
         put?: never;
         post?: never;
@@ -6436,7 +6436,7 @@ export interface components {
              */
             observed_seconds: number;
             project: string;
-            /** @description It was deleted, or has another address or project now. */
+            /** @description It was deleted, or has another address now. */
             removed: boolean;
             title: string;
         };
@@ -6506,9 +6506,9 @@ export interface components {
             reason: string;
             up: boolean;
         };
-        /** @description An outage, or another alert. */
+        /** @description An outage, another alert, or a pause. */
         MonitorEvent: {
-            /** @description For an outage its reason, in the language of the request. Otherwise the name of the alert. */
+            /** @description For an outage its reason, in the language of the request. Otherwise the name of the alert, or `paused`. */
             cause: string;
             /** @description The fingerprint of its alert; none if the outage raised none. */
             fingerprint?: string | null;
@@ -6518,6 +6518,8 @@ export interface components {
             handled_by?: string | null;
             /** @description The monitor was down. */
             outage: boolean;
+            /** @description The monitor was paused. */
+            paused: boolean;
             /** Format: int64 */
             seconds: number;
             /** @description RFC 3339; none while it lasts. */
@@ -12398,7 +12400,7 @@ export interface components {
             logo?: string | null;
             /** @description With 1 to 100 services in all. */
             groups: components["schemas"]["StatusGroup"][];
-            /** @description At most 50. A write that leaves this field out keeps the stored notes. */
+            /** @description At most 50. Kept if left out. `apply` without `if_match` removes only those whose `text` it empties. */
             notes?: components["schemas"]["StatusNote"][];
         };
         /** @description Part of [`StatusPage`]. */
