@@ -83,8 +83,10 @@ shared:
       rules:
         - alert: ElasticsearchDown
           # When a scrape on the nodes times out, the series has no collector. It is still the same alert.
+          # With the usual series as its default, its end is a recovery.
           expr: &elasticsearch_down >-
-            label_replace(elasticsearch_scrape_success{collector=~"cluster-info|"}, "collector", "cluster-info", "", "") == 0
+            label_replace(elasticsearch_scrape_success{collector=""} or elasticsearch_scrape_success{collector="cluster-info"},
+            "collector", "cluster-info", "", "") == 0
           for: 2m
           labels: {severity: critical}
           annotations:
@@ -227,6 +229,11 @@ updates:
           elasticsearch_cluster_health_status
         new: *elasticsearch_no_cluster
       - old: elasticsearch_scrape_success{collector="cluster-info"} == 0
+        new: *elasticsearch_down
+  - edition: 20
+    replaces:
+      - old: >-
+          label_replace(elasticsearch_scrape_success{collector=~"cluster-info|"}, "collector", "cluster-info", "", "") == 0
         new: *elasticsearch_down
 
 tests:

@@ -67,7 +67,9 @@ shared:
       title: {en: MongoDB, zh: MongoDB}
       rules:
         - alert: MongodbDown
-          expr: mongodb_up == 0
+          # The series has a role only while the exporter is connected. As a default, its return is a recovery.
+          expr: &mongodb_down >-
+            max without (cluster_role) (mongodb_up{cluster_role=""} or mongodb_up{cluster_role!=""}) == 0
           for: 2m
           labels: {severity: critical}
           annotations:
@@ -89,7 +91,7 @@ shared:
           expr: &mongodb_no_primary >-
             (count without (member_idx, member_state, rs_state) (mongodb_rs_members_health)
             unless on (project, instance, exporter) mongodb_rs_members_health{member_state="PRIMARY"} == 1
-            or max by (project, job, instance, exporter) (mongodb_up) * 0) != 0
+            or max by (project, job, instance, exporter) (mongodb_up{cluster_role=""} or mongodb_up{cluster_role!=""}) * 0) != 0
           for: 2m
           labels: {severity: critical}
           annotations:
@@ -220,6 +222,15 @@ updates:
       - old: >-
           mongodb_rs_members_health{rs_state="1"} == 0
         new: *mongodb_member_lost
+  - edition: 20
+    replaces:
+      - old: mongodb_up == 0
+        new: *mongodb_down
+      - old: >-
+          (count without (member_idx, member_state, rs_state) (mongodb_rs_members_health)
+          unless on (project, instance, exporter) mongodb_rs_members_health{member_state="PRIMARY"} == 1
+          or max by (project, job, instance, exporter) (mongodb_up) * 0) != 0
+        new: *mongodb_no_primary
 
 tests:
   - name: a healthy primary with an arbiter, and a server without replication
@@ -235,7 +246,9 @@ tests:
   - name: each rule fires
     interval: 1m
     input_series:
-      - {series: 'mongodb_up{instance="a"}', values: "0x20"}
+      - {series: 'mongodb_up{instance="a",cluster_role="mongod"}', values: "0x13 stale"}
+      # Then it refuses connections.
+      - {series: 'mongodb_up{instance="a"}', values: "_x14 0x6"}
       - {series: 'mongodb_up{job="mongodb_exporter",instance="b"}', values: "1x20"}
       - {series: 'mongodb_rs_members_health{instance="c",rs_nm="rs",rs_state="2",member_idx="a:1"}', values: "0x20"}
       - {series: 'mongodb_rs_members_health{instance="d",rs_state="1",member_idx="a:1"}', values: "0x20"}

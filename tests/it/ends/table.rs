@@ -10,6 +10,7 @@ use super::scenario::{
     Via::{Federation, Pushgateway, Sender},
     has, row,
 };
+use watchkeep_model::{fixture, language::Language};
 
 const GAUGE: &str = "x > 5";
 const SUM: &str = "sum(x) > 5";
@@ -47,6 +48,18 @@ fn histogram(quick: Values, all: Values) -> Source {
     has("x_bucket le=1", quick).and("x_bucket le=5", all).and("x_bucket le=+Inf", all)
 }
 
+fn pack_rule(pack: &str, alert: &str) -> &'static str {
+    let pack = watchkeep_pack::built_in::get(pack).unwrap();
+    let objects = pack.missing_alerts(&fixture::empty(), Language::En).unwrap();
+    let mut rules = objects.iter().filter_map(|it| it.spec["rules"].as_array()).flatten();
+    let rule = rules.find(|it| it["alert"] == alert).unwrap();
+    rule["expr"].as_str().unwrap().to_owned().leak()
+}
+
+fn mongodb_returns() -> Source {
+    has("mongodb_up", Vanishes(0)).and("mongodb_up cluster_role=mongod", Appears(1))
+}
+
 #[rustfmt::skip]
 pub fn scenarios() -> Vec<Scenario> {
     vec![
@@ -78,6 +91,15 @@ pub fn scenarios() -> Vec<Scenario> {
         row("database-dies", GAUGE, Open, [x(LOST).and("mysql_up", Steps(1, 0))]),
         row("dead-target-returns", "up == 0", AtOnce, [x(GOOD).down(-EVER..0)]),
         row("dead-target-deleted", "up == 0", Removed, [x(GOOD).down(-EVER..EVER).deleted()]),
+
+        row("mongodb-returns", pack_rule("mongodb", "MongodbDown"), AtOnce, [mongodb_returns()]),
+        row("mongodb-exporter-dies", pack_rule("mongodb", "MongodbDown"), Open, [has("mongodb_up", Is(0)).dies()]),
+        row("mongodb-elects", pack_rule("mongodb", "MongodbNoPrimary"), AtOnce, [mongodb_returns()
+            .and("mongodb_rs_members_health member_state=SECONDARY", Vanishes(1))
+            .and("mongodb_rs_members_health member_state=PRIMARY", Appears(1))]),
+        row("search-node-returns", pack_rule("elasticsearch", "ElasticsearchDown"), AtOnce,
+            [has("elasticsearch_scrape_success", Vanishes(0))
+                .and("elasticsearch_scrape_success collector=cluster-info", Appears(1))]),
 
         row("rate-mended", RATE, Recovered, [x(STOPS)]),
         row("rate-rarely-scraped", RATE, Recovered, [x(STOPS).every(12)]),

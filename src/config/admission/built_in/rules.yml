@@ -69,8 +69,8 @@ groups:
 
       - alert: WatchkeepTargetUnreadable
         # The scrape port gives this series instead of a failed scrape, for packs that set their own timeout.
-        # With a default, its end is a recovery.
-        expr: (watchkeep_target_unreadable or up{exporter!=""} * 0) != 0
+        # With a default, its end is a recovery. A device has `via` instead of `exporter`.
+        expr: (watchkeep_target_unreadable or up{exporter!=""} * 0 or up{via!=""} * 0) != 0
         for: 5m
         labels: {severity: warning}
         annotations:
