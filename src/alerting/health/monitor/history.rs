@@ -4,6 +4,7 @@ use super::{
     Catalog, MetricsError, Status,
     samples::{Evaluation, Parts, Samples},
     series::{Selection, Series, metrics},
+    uptime::instant,
 };
 use std::{collections::BTreeSet, ops::AddAssign, time::Duration};
 use watchkeep_model::{UnixMs, cluster::DeclaredState, maintenance::Window, matcher::Matcher};
@@ -167,46 +168,77 @@ fn results(series: &Series, range_ms: u64, until: UnixMs) -> String {
     format!("({is_up} and on () {is_past})[{range_ms}ms:{step_ms}ms]")
 }
 
+/// The checks of one metric in each bucket. A monitor whose labels have changed has several series.
+fn bucket_checks(series: &[(&str, &[(f64, f64)])], metric: &str, start: UnixMs) -> Vec<Checks> {
+    let mut buckets: Vec<Checks> = (0..BUCKETS).map(|_| Checks::default()).collect();
+    for &(part, points) in series {
+        let Some((function, _)) = part.split_once(':').filter(|it| it.1 == metric) else {
+            continue;
+        };
+        for &(seconds, value) in points {
+            // A point is at the end of its bucket.
+            let number = (instant(seconds).since(start) / BUCKET_MS).checked_sub(1);
+            let Some(at) = number.and_then(|it| usize::try_from(it).ok()) else { continue };
+            match buckets.get_mut(at) {
+                Some(checks) if function == "sum" => checks.up += value,
+                Some(checks) => checks.total += value,
+                None => {}
+            }
+        }
+    }
+    buckets
+}
+
 /// Shares are multiplied, since two series that are joined from replicas can differ in their numbers of samples.
 fn checks(
-    status: &Status<'_>,
+    (primary, secondary): (&str, Option<&str>),
     series: &[(&str, &[(f64, f64)])],
-    is_at: impl Fn(f64) -> bool,
-) -> Checks {
-    // A monitor whose labels have changed has several series.
-    let sum = |part: String| -> f64 {
-        let points = series.iter().filter(|(name, _)| *name == part).flat_map(|it| it.1);
-        points.filter(|(time, _)| is_at(*time)).map(|it| it.1).sum()
-    };
-    let of = |metric: &str| Checks {
-        up: sum(format!("sum:{metric}")),
-        total: sum(format!("count:{metric}")),
-    };
-    let (primary, secondary) = metrics(status);
-    let first = of(primary);
-    let second = secondary.filter(|_| first.up > 0.0).map_or(Some(1.0), |it| of(it).availability());
-    second.map(|share| Checks { up: first.up * share, ..first }).unwrap_or_default()
+    start: UnixMs,
+) -> Vec<Checks> {
+    let mut buckets = bucket_checks(series, primary, start);
+    let others = secondary.map(|it| bucket_checks(series, it, start)).unwrap_or_default();
+    for (first, second) in buckets.iter_mut().zip(others).filter(|(first, _)| first.up > 0.0) {
+        match second.availability() {
+            Some(share) => first.up *= share,
+            None => *first = Checks::default(),
+        }
+    }
+    buckets
 }
 
 fn day(status: &Status<'_>, samples: &Samples, start: UnixMs, windows: &[Vec<Window>]) -> Day {
     let series = samples.of(status.entry, status.labels());
     let mut sum = Checks::default();
-    let bucket = |number: u64| {
+    let bucket = |(number, checks): (u64, Checks)| {
         let from = UnixMs(start.0 + number * BUCKET_MS);
         let to = UnixMs(from.0 + BUCKET_MS);
-        let at = Duration::from_millis(to.0).as_secs_f64();
-        let checks = checks(status, &series, |time| (time - at).abs() < 1.0);
         sum += checks;
         let overlaps = |window: &Window| window.start < to && from < window.end;
         Bucket { start: from, checks, maintenance: own_windows(status, windows).any(overlaps) }
     };
-    let buckets = (0..BUCKETS).map(bucket).collect();
+    let buckets = (0..BUCKETS).zip(checks(metrics(status), &series, start)).map(bucket).collect();
     Day { availability: sum.availability(), buckets }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_bucket_adds_up_its_series_and_multiplies_its_metrics() {
+        let series: [(&str, &[(f64, f64)]); 5] = [
+            ("count:up", &[(0.0, 9.0), (1_800.0, 6.0), (3_600.0, 4.0), (86_400.0, 4.0)]),
+            ("count:up", &[(1_800.0, 2.0)]),
+            ("sum:up", &[(1_800.0, 4.0), (3_600.0, 4.0), (86_400.0, 0.0)]),
+            ("count:db:up", &[(1_800.0, 4.0)]),
+            ("sum:db:up", &[(1_800.0, 2.0)]),
+        ];
+        let found = checks(("up", Some("db:up")), &series, UnixMs(0));
+        assert_eq!(
+            [0, 1, 47].map(|at: usize| found[at].availability()),
+            [Some(0.25), None, Some(0.0)]
+        );
+    }
 
     #[test]
     fn a_count_metric_is_turned_into_up_or_down() {
