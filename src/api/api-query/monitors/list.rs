@@ -2,6 +2,7 @@
 
 use super::{
     behind::Behind,
+    figures::Figures,
     observe,
     order::Order,
     response::{self, Monitor, Monitors},
@@ -75,12 +76,23 @@ async fn list_monitors(
     let statuses = visible(&deps, &scope, observation.statuses(alerts, now()));
     let behind = Behind::among(&statuses, &deps.unconfined_state());
     let (statuses, facets) = filter(statuses, &behind, &query);
-    let values = Box::pin(order.values(&deps, &observation, &statuses)).await?;
-    let statuses = order.sorted(statuses, values, window.0.saturating_add(window.1));
-    let Page { items, total, next, .. } = Page::cut(statuses, window);
+    let figures = match observation.scrapes.as_of.and(order.measure()) {
+        Some(measure) => {
+            Some(Figures::load((&state, &deps), &observation, &statuses, measure).await?)
+        }
+        None => None,
+    };
+    let statuses = order.sorted(statuses, figures.as_deref(), window.0.saturating_add(window.1));
+    let Page { items: listed, total, next, .. } = Page::cut(statuses, window);
     let (known, language) =
         ((alerts.unwrap_or_default(), &behind), language::of_response(&headers));
-    let items = response::monitors(&deps, &observation, &items, known, language).await;
+    let mut items = response::monitors(&deps, &observation, &listed, known, language).await;
+    // The page's own figures are newer, and could contradict its order.
+    if let Some(figures) = figures {
+        for (item, status) in items.iter_mut().zip(&listed) {
+            item.set_figure(figures.of(&status.entry.monitor));
+        }
+    }
     let as_of = observation.scrapes.as_of.map(|at| at.to_string());
     Ok(Json(Monitors { page: Page { items, total, next, facets }, as_of }))
 }

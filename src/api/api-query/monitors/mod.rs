@@ -4,6 +4,7 @@ mod availability;
 mod behind;
 mod check;
 mod events;
+mod figures;
 mod held_back;
 mod list;
 mod order;

@@ -1,10 +1,12 @@
 //! The order of the list of monitors.
 
-use super::{list::natural, metrics_problem};
-use std::{cmp::Ordering, iter};
-use watchkeep_base::clock::now;
-use watchkeep_health::monitor::{Observation, Status, history::History, load::Usage};
-use watchkeep_web::{deps::Deps, error::Problem};
+use super::{
+    figures::{Figure, Figures, Measure},
+    list::natural,
+};
+use std::cmp::Ordering;
+use watchkeep_health::monitor::{Status, load::Usage};
+use watchkeep_web::error::Problem;
 
 #[derive(Clone, Copy)]
 enum Column {
@@ -42,39 +44,36 @@ impl Order {
         Ok(Self { column, is_reversed: text.starts_with('-') })
     }
 
-    /// The measured value of each monitor; empty for other columns, and while no Prometheus responds.
-    pub(super) async fn values(
-        &self,
-        deps: &Deps,
-        observation: &Observation,
-        statuses: &[Status<'_>],
-    ) -> Result<Vec<Option<f64>>, Problem> {
-        let (state, replicas) = (deps.unconfined_state(), deps.replicas());
-        let history = History { replicas: &replicas, state: &state, catalog: &observation.catalog };
-        let statuses: Vec<&Status<'_>> = statuses.iter().collect();
-        Ok(match observation.scrapes.as_of.and(Some(self.column)) {
-            Some(Column::Uptime) => {
-                let days = history.day(&statuses, now()).await.map_err(metrics_problem)?;
-                days.into_iter().map(|it| it.availability).collect()
-            }
-            Some(Column::Usage(read)) => {
-                let usage = history.usage(&statuses).await.map_err(metrics_problem)?;
-                usage.into_iter().map(|it| it.and_then(read)).collect()
-            }
-            _ => Vec::new(),
-        })
+    /// What has to be queried for this order.
+    pub(super) const fn measure(&self) -> Option<Measure> {
+        match self.column {
+            Column::Uptime => Some(Measure::Uptime),
+            Column::Usage(_) => Some(Measure::Usage),
+            _ => None,
+        }
+    }
+
+    fn value(&self, figure: Figure) -> Option<f64> {
+        match (self.column, figure) {
+            (Column::Uptime, Figure::Uptime(uptime)) => uptime,
+            (Column::Usage(read), Figure::Usage(usage)) => usage.and_then(read),
+            _ => None,
+        }
     }
 
     /// Only the first `count` are put in order.
     pub(super) fn sorted<'o>(
         &self,
         statuses: Vec<Status<'o>>,
-        values: Vec<Option<f64>>,
+        figures: Option<&Figures>,
         count: usize,
     ) -> Vec<Status<'o>> {
         type Row<'s> = (Status<'s>, Option<f64>);
-        let mut rows: Vec<Row<'o>> =
-            statuses.into_iter().zip(values.into_iter().chain(iter::repeat(None))).collect();
+        let row = |status: Status<'o>| {
+            let value = figures.and_then(|it| self.value(it.of(&status.entry.monitor)));
+            (status, value)
+        };
+        let mut rows: Vec<Row<'o>> = statuses.into_iter().map(row).collect();
         let compare = |(a, left): &Row<'o>, (b, right): &Row<'o>| {
             let (first, second) = (&a.entry.monitor, &b.entry.monitor);
             let order = match self.column {

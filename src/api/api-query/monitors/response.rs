@@ -2,6 +2,7 @@
 
 use super::{
     behind::Behind,
+    figures::Figure,
     held_back::{HeldBackBy, ParentAlerts},
     outages::{acknowledged_first, handlers},
 };
@@ -108,6 +109,15 @@ pub(super) struct Monitor {
     n_behind: usize,
 }
 
+impl Monitor {
+    pub(super) fn set_figure(&mut self, figure: Figure) {
+        match figure {
+            Figure::Uptime(uptime) => self.availability = uptime,
+            Figure::Usage(usage) => self.usage = usage.map(MonitorUsage::from),
+        }
+    }
+}
+
 /// A monitor that others depend on.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 struct MonitorParent {
@@ -162,6 +172,12 @@ struct MonitorUsage {
     memory: Option<f64>,
     /// Of the fullest file system.
     disk: Option<f64>,
+}
+
+impl From<Usage> for MonitorUsage {
+    fn from(Usage { cpu, memory, disk }: Usage) -> Self {
+        Self { cpu, memory, disk }
+    }
 }
 
 /// The maintenance that a monitor is in.
@@ -316,7 +332,7 @@ fn monitor(
         offered_alerts: Vec::new(),
         availability: day.availability,
         day: buckets.collect(),
-        usage: usage.map(|Usage { cpu, memory, disk }| MonitorUsage { cpu, memory, disk }),
+        usage: usage.map(MonitorUsage::from),
         maintenance: None,
         held_back: Vec::new(),
         behind: None,

@@ -3,6 +3,7 @@
 mod clients;
 mod dashboards;
 mod grafana;
+mod monitor_order;
 mod observed;
 mod overview;
 mod regions;

@@ -1,0 +1,59 @@
+//! The list of monitors, sorted by a measured figure.
+
+use crate::testing::site;
+use crate::tests::*;
+use serde_json::json;
+use watchkeep_base::clock::now;
+use watchkeep_model::{Kind, observed::ProcessState};
+use watchkeep_web::testing::site::*;
+
+/// Of four checks each of `a:1` and `a:2`, so many have succeeded.
+fn set_checks(site: &Site, [first, second]: [u8; 2]) {
+    let at = now().0 / 1_800_000 * 1_800;
+    let parts = [
+        ("a:1", "sum:up", first),
+        ("a:2", "sum:up", second),
+        ("a:1", "count:up", 4),
+        ("a:2", "count:up", 4),
+    ];
+    let result = parts.map(|(instance, part, value)| {
+        json!({"metric": {"project": "shop", "instance": instance, "watchkeep_part": part},
+               "values": [[at, value.to_string()]]})
+    });
+    let response = json!({"status": "success", "data": {"result": result}});
+    site.cluster.set_response(1, "prometheus", "/api/v1/query_range", &response);
+}
+
+/// The address and uptime of the first monitor.
+async fn first(site: &Site, cookie: &str, query: &str) -> Value {
+    let path = format!("/api/v1/monitors?limit=1&{query}");
+    let response = site.call(cookie, "GET", &path, Value::Null).await;
+    assert_eq!(response.status, StatusCode::OK, "{}", String::from_utf8_lossy(&response.body));
+    let page = response.json();
+    json!([page["items"][0]["address"], page["items"][0]["availability"]])
+}
+
+#[tokio::test]
+async fn a_long_list_is_sorted_by_shared_figures_and_shows_them() {
+    let site = site().await;
+    let addresses: Vec<String> = (1..=201).map(|port| format!("a:{port}")).collect();
+    let target = |project: &str| json!({"job": "app", "project": project, "targets": addresses});
+    site.put(Kind::Project, "shop", json!({})).await;
+    site.put(Kind::Project, "bank", json!({})).await;
+    site.put(Kind::Target, "web", target("shop")).await;
+    site.cluster.component(1, "prometheus", ProcessState::Ready, None);
+    let targets = json!({"status": "success", "data": {"activeTargets": []}});
+    site.cluster.set_response(1, "prometheus", "/api/v1/targets", &targets);
+    let vera = site.cookie("vera").await;
+
+    set_checks(&site, [3, 2]);
+    assert_eq!(first(&site, &vera, "sort=uptime").await, json!(["a:2", 0.5]));
+    set_checks(&site, [1, 4]);
+    assert_eq!(first(&site, &vera, "sort=-uptime").await, json!(["a:1", 0.75]));
+    let searched = first(&site, &vera, "sort=uptime&q=a:2").await;
+    assert_eq!(searched, json!(["a:2", 1.0]), "a short list is queried anew");
+
+    site.put(Kind::Target, "web", target("bank")).await;
+    let taken = first(&site, &vera, "sort=uptime").await;
+    assert_eq!(taken[1], Value::Null, "the figures are another project's");
+}
