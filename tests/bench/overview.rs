@@ -21,6 +21,7 @@ const TIMEOUT: Duration = Duration::from_secs(300);
 pub async fn overview() {
     let demo = Demo::start().await;
     declare(&demo).await;
+    eventually("the targets' alert to be switched off", TIMEOUT, || switch_off_alert(&demo)).await;
     for url in replicas(&demo).await {
         let url = url.replace("/api/v1/rules?", "/api/v1/targets?state=active&");
         eventually("all targets to be known", TIMEOUT, || knows_all(&demo, url.clone())).await;
@@ -54,16 +55,31 @@ pub async fn overview() {
     }
     // The targets have minutes of samples instead of a day, and only the demo's hosts have a CPU.
     for column in ["uptime", "cpu"] {
-        let (path, mut times) = (format!("/api/v1/monitors?limit=50&sort=-{column}"), Vec::new());
-        for _ in 0..SORTED_REQUESTS {
-            sleep(PAUSE).await;
-            times.push(request(&demo, &path, PROJECTS * TARGETS_A_PROJECT).await);
-        }
-        line(&format!("monitors_by_{column}_ms"), &mut times);
+        sorted(&demo, column).await;
     }
+    let alerts = demo.get(0, "/api/v1/alerts?limit=1").await.unwrap();
+    print(json!({"figure": "alerts_at_the_end", "value": alerts["total"]}));
 }
 
-/// Nothing listens at the targets: a refused scrape every five minutes is all they cost.
+async fn sorted(demo: &Demo, column: &str) {
+    let path = format!("/api/v1/monitors?limit=50&sort=-{column}");
+    // A search without results fills no cache.
+    let (status, response) =
+        demo.call(0, "GET", &format!("{path}&q=no-such-monitor"), None).await.unwrap();
+    if status == 400 {
+        eprintln!("this release cannot sort by {column}: {response}");
+        return;
+    }
+    let mut times = Vec::new();
+    for _ in 0..=SORTED_REQUESTS {
+        sleep(PAUSE).await;
+        times.push(request(demo, &path, PROJECTS * TARGETS_A_PROJECT).await);
+    }
+    line(&format!("monitors_by_{column}_cold_ms"), &mut times[..1]);
+    line(&format!("monitors_by_{column}_ms"), &mut times[1..]);
+}
+
+/// Nothing listens at the targets, so each is down from its first scrape, within five minutes.
 pub fn documents(n_projects: usize) -> Vec<Value> {
     let job = json!({"kind": "scrape-job", "name": "bench", "spec": {"scrape_interval": "5m", "scrape_timeout": "2s"}});
     let projects = (0..n_projects).map(|number| {
@@ -94,6 +110,14 @@ async fn declare(demo: &Demo) {
             demo.call(0, "POST", "/api/v1/apply", Some(json!(batch))).await.unwrap();
         assert!(status < 300, "{status} {response}");
     }
+}
+
+/// Otherwise each figure would be measured with more alerts than the one before, up to one for every target. The
+/// threshold is refused until the leader has added the rule.
+async fn switch_off_alert(demo: &Demo) -> Result<(), String> {
+    let spec = json!({"alert": "EndpointDown", "never": true});
+    let (status, response) = demo.put(0, "thresholds", "bench", "threshold", spec).await?;
+    if status < 300 { Ok(()) } else { Err(format!("{status} {response}")) }
 }
 
 async fn knows_all(demo: &Demo, url: String) -> Result<(), String> {
