@@ -42,10 +42,9 @@ impl AlertTexts {
         }
     }
 
-    /// Of several monitors with the same labels, the first that is not paused.
     #[must_use]
     pub fn monitor(&self, labels: &Labels) -> Option<&Monitor> {
-        self.monitors.of_alert(labels).min_by_key(|it| self.paused.contains(&it.id))
+        self.monitors.of_alert(labels, &self.paused)
     }
 
     /// Without a `language`, each text keeps its own. Returns whether the summary is still the one that came with its rule.

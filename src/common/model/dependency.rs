@@ -298,7 +298,7 @@ mod tests {
 
         let alert = json!({"project": "bank", "job": "blackbox_exporter", "instance": "office", "exporter": "ports"});
         let alert = serde_json::from_value(alert).unwrap();
-        assert_eq!(monitor::all(&state).of_alert(&alert).count(), 0);
+        assert_eq!(monitor::all(&state).of_alert(&alert, &monitor::Paused::default()), None);
         for (project, is_covered) in [(None, true), (Some("shop"), false)] {
             let spec = json!({"project": project, "monitors": ["office"], "starts": "2030-01-01T00:00", "duration": "1h"});
             fixture::put(&mut state, Kind::Maintenance, "reboot", spec);

@@ -67,8 +67,7 @@ pub fn of(
     writes.1.extend(sent.iter().filter_map(|receipt| change(receipt, act.at)));
     let monitors = watchkeep_model::monitor::all(state);
     let paused = watchkeep_model::monitor::Paused::of(state);
-    let owners = monitors.of_alert(&episode.alert.labels);
-    let monitor = owners.min_by_key(|it| paused.contains(&it.id)).map(|it| it.title.clone());
+    let monitor = monitors.of_alert(&episode.alert.labels, &paused).map(|it| it.title.clone());
     let mut lanes = BTreeSet::new();
     let needs_follow_up = |receipt: &&Receipt| {
         channel::takes_updates(&receipt.kind)

@@ -1,6 +1,6 @@
 //! Finds the monitors that a threshold, maintenance, dependency or alert refers to.
 
-use super::{Monitor, targets::TargetMonitors};
+use super::{Monitor, Paused, targets::TargetMonitors};
 use crate::label::Labels;
 use std::{
     collections::{BTreeSet, HashMap},
@@ -73,12 +73,14 @@ impl Monitors {
         names.iter().filter(is_unknown).map(String::as_str).collect()
     }
 
-    /// The monitors that own an alert with these labels.
-    pub fn of_alert<'m>(&'m self, alert: &Labels) -> impl Iterator<Item = &'m Monitor> {
-        self.owners(alert).filter(|at| self.is_listed(*at)).map(|at| self.at(at))
+    /// The monitor that an alert with these labels is about. Of duplicates, the first that is not paused, or else the first.
+    #[must_use]
+    pub fn of_alert(&self, alert: &Labels, paused: &Paused) -> Option<&Monitor> {
+        let listed = self.owners(alert).filter(|at| self.is_listed(*at));
+        listed.map(|at| self.at(at)).min_by_key(|it| paused.contains(&it.id))
     }
 
-    /// As [`Self::of_alert`], with the pollers.
+    /// The positions of all monitors and pollers that own an alert with these labels.
     pub(crate) fn owners(&self, alert: &Labels) -> impl Iterator<Item = usize> {
         let index = self.index(&self.by_instance, |it| vec![it.label("instance").to_owned()]);
         let candidates = index.get(alert.get("instance").map_or("", String::as_str));

@@ -79,7 +79,7 @@ fn monitors_that_share_an_address_are_selected_apart() {
     let all = all(&state);
     assert_eq!(names(all.covered(None, &["gw:9101".to_owned()])), "gw:9101");
     let [.., mail, www] = all.iter().collect::<Vec<_>>()[..] else { panic!("{all:?}") };
-    assert_eq!(all.of_alert(&www.labels).collect::<Vec<_>>(), [www]);
+    assert_eq!(all.of_alert(&www.labels, &Paused::default()), Some(www));
     assert_eq!(mail.distinct, ["record"]);
     assert!(mail.owns(&mail.labels) && !mail.owns(&www.labels));
     let tests = crate::matcher::tests(&matcher_sets([mail])[0]).unwrap();
@@ -108,4 +108,21 @@ fn a_title_is_shown_and_selects_nothing() {
     );
     assert_eq!(all.select(None, &["My Shop 商店".to_owned()]).len(), 0);
     assert_eq!(all.select(None, &["http://a/".to_owned()]).len(), 1);
+}
+
+#[test]
+fn an_alert_is_about_the_first_duplicate_that_is_not_paused() {
+    let mut state = empty();
+    put(&mut state, Kind::Project, "shop", json!({}));
+    for name in ["cart", "cart-2"] {
+        let spec = json!({"job": "probes", "project": "shop", "targets": ["cart:80"]});
+        put(&mut state, Kind::Target, name, spec);
+    }
+    let all = all(&state);
+    let (first, second) = (all.at(0), all.at(1));
+    assert_eq!(all.of_alert(&first.labels, &Paused::of(&state)), Some(first));
+    for (paused, expected) in [(first, second), (second, first)] {
+        put(&mut state, Kind::Pause, paused.source.name.as_str(), json!(paused.pause()));
+        assert_eq!(all.of_alert(&first.labels, &Paused::of(&state)), Some(expected));
+    }
 }

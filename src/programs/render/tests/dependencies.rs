@@ -47,7 +47,8 @@ fn labels(matchers: &str) -> Labels {
 /// The labels of the alert of the parent whose series has these.
 fn parent_alert(series: &str) -> Labels {
     let mut labels = labels(&format!(r#"{series},alertname="DependencyDown",severity="critical""#));
-    let id = monitor::all(&site()).of_alert(&labels).next().unwrap().id.clone();
+    let id =
+        monitor::all(&site()).of_alert(&labels, &monitor::Paused::default()).unwrap().id.clone();
     labels.insert("parent_monitor".to_owned(), id);
     labels
 }

@@ -148,3 +148,25 @@ async fn an_update_is_outdated_once_its_alert_has_ended() {
     decisions.post("resolved", 0, 3).await;
     assert!(is_outdated(&*decisions.0, &update));
 }
+
+#[tokio::test]
+async fn a_follow_up_has_the_title_of_the_duplicate_that_is_not_paused() {
+    let decisions = notified_alert().await;
+    let put = |kind: Kind, name: &str, spec: serde_json::Value| {
+        decisions.0.shared.declared.lock().unwrap().put(kind, name, spec);
+    };
+    put(Kind::Project, "shop", json!({}));
+    for (name, title) in [("cart", "Old cart"), ("cart-2", "New cart")] {
+        let spec = json!({"title": title, "job": "app", "project": "shop", "targets": ["cart:80"]});
+        put(Kind::Target, name, spec);
+    }
+    let monitors = watchkeep_model::monitor::all(&decisions.0.state());
+    let old = &monitors.shared()[0];
+    put(Kind::Pause, "cart", json!(old.pause()));
+    let mut episode = latest_episode(&*decisions.0, x()).unwrap().unwrap();
+    episode.alert.labels.extend(old.labels.clone());
+    let row = Change::PutRow(Space::Episode, episode_key(episode.item()), encode(&episode));
+    write(&decisions, (Vec::new(), vec![row])).await;
+    does(&decisions, &act("ann", 2, TAKE)).await;
+    assert_eq!(lines(&decisions, &over(&decisions, "mail")), ["ANN is handling New cart (X)"]);
+}
