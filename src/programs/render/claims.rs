@@ -245,22 +245,31 @@ mod tests {
         let config: Value = serde_saphyr::from_slice(config).unwrap();
         let jobs = config["scrape_configs"].as_array().unwrap();
         let names: Vec<_> = jobs.iter().map(|job| job["job_name"].as_str().unwrap()).collect();
-        assert_eq!(names, ["watchkeep", "node", "web@infra", "web@web"]);
+        assert_eq!(names, ["watchkeep", "watchkeep:jobs", "node", "web@infra", "web@web"]);
         let rules = |at: usize| jobs[at]["metric_relabel_configs"].as_array().unwrap().clone();
         assert_eq!(
-            rules(2)[1..],
+            rules(3)[1..],
             [
                 json!({"target_label": "project", "replacement": "infra"}),
                 json!({"action": "labeldrop", "regex": "owner|system|module|environment"}),
             ]
         );
-        assert_eq!(rules(3).last().unwrap()["regex"], "system|module");
+        assert_eq!(rules(4).last().unwrap()["regex"], "system|module");
         assert_eq!(
-            jobs[3]["relabel_configs"][0],
+            jobs[4]["relabel_configs"][0],
             json!({"target_label": "job", "replacement": "web"})
         );
         let files: Vec<_> = prometheus.live_files.keys().map(String::as_str).collect();
-        assert_eq!(files, ["node.json", "watchkeep.json", "web@infra.json", "web@web.json"]);
+        assert_eq!(
+            files,
+            [
+                "node.json",
+                "watchkeep.json",
+                "watchkeep:jobs.json",
+                "web@infra.json",
+                "web@web.json"
+            ]
+        );
         assert_eq!(job_of_pool("web@infra"), "web");
         assert_eq!(job_of_pool("web"), "web");
     }

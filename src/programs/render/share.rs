@@ -270,7 +270,7 @@ mod tests {
                 panic!("{config}")
             };
             assert_eq!(own.get("relabel_configs"), None);
-            for job in declared {
+            for job in declared.iter().filter(|it| it["job_name"] != watchkeep_model::job::POOL) {
                 let rules = job["relabel_configs"].as_array().unwrap();
                 assert_eq!(
                     (&rules[0]["action"], &rules[0]["modulus"]),

@@ -47,7 +47,7 @@ pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, Ren
     }
     for pool in [job::POOL, job::SENDER_POOL] {
         let jobs = jobs(context, pool);
-        if !jobs.is_empty() {
+        if pool == job::POOL || !jobs.is_empty() {
             files.extend([write(context, pool, jobs)?]);
         }
     }

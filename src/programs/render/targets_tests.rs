@@ -253,3 +253,16 @@ fn a_pause_takes_its_monitor_out_of_the_lists_until_it_is_deleted() {
     state.resources.remove(&Kind::Pause);
     assert_eq!(count(&state), all);
 }
+
+#[test]
+fn the_pool_of_jobs_stays_without_jobs() {
+    let mut state = fixture::cluster(1);
+    fixture::put(&mut state, Kind::Project, "shop", json!({}));
+    let without = render(&state, NodeId(1), &fixture::facts()).unwrap();
+    fixture::put(&mut state, Kind::Job, "backup", json!({"project": "shop", "schedule": "1d"}));
+    let with = render(&state, NodeId(1), &fixture::facts()).unwrap();
+    let (with, without) = (&with.components["prometheus"], &without.components["prometheus"]);
+    assert_eq!(with.files["prometheus.yml"].bytes, without.files["prometheus.yml"].bytes);
+    let targets = &without.live_files["watchkeep:jobs.json"].bytes;
+    assert_eq!(serde_json::from_slice::<Value>(targets).unwrap(), json!([]));
+}

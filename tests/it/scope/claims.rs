@@ -119,7 +119,7 @@ fn facts(home: &Path) -> NodeFacts {
     }
 }
 
-/// Writes the target files, and returns `prometheus.yml` without the job that scrapes our own nodes.
+/// Writes the target files, and returns `prometheus.yml` without the jobs that scrape our own nodes.
 fn rendered(state: &DeclaredState, home: &Path) -> String {
     let mut rendered = render::render(state, NodeId(1), &facts(home)).unwrap();
     let prometheus = rendered.components.remove("prometheus").unwrap();
@@ -134,7 +134,7 @@ fn rendered(state: &DeclaredState, home: &Path) -> String {
     fields.remove("rule_files");
     fields.remove("alerting");
     let jobs = fields["scrape_configs"].as_array_mut().unwrap();
-    jobs.retain(|job| job["job_name"] != render::OWN_JOB);
+    jobs.retain(|job| !job["job_name"].as_str().unwrap().starts_with(render::OWN_JOB));
     config.to_string()
 }
 

@@ -39,7 +39,8 @@ pub(super) fn jobs(
         }
     }
     configs.extend((shard == Shard::FIRST).then(|| central(context, live_dir)).flatten());
-    if shard == Shard::FIRST && context.state.of(Kind::Job).any(|it| !job::is_sender(&it.spec)) {
+    if shard == Shard::FIRST {
+        // Also without jobs: a removed pool gets no stale markers, and a restored job overwrites its state only once it reports.
         configs.push(Value::Object(own_job(context, job::POOL, live_dir)));
     }
     if takes_pushes(context, shard) {

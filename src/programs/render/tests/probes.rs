@@ -33,7 +33,8 @@ fn target_parameters(version: &str, prober: &str) -> BTreeMap<String, String> {
     install(prometheus);
     let file = prometheus.config_dir.join("prometheus.yml");
     let config: Value = serde_saphyr::from_slice(&std::fs::read(&file).unwrap()).unwrap();
-    let has_login = config["scrape_configs"][1]["basic_auth"].is_object();
+    let pools = config["scrape_configs"].as_array().unwrap();
+    let has_login = pools.iter().any(|it| it["job_name"] == "http" && it["basic_auth"].is_object());
     assert_eq!(has_login, prober == "blackbox_exporter", "{config}");
     let mut check = prometheus.checks[0].run_once(&prometheus.config_dir);
     // promtool always waits for the full timeout.
