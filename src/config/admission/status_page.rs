@@ -22,19 +22,20 @@ use watchkeep_render::scrape_timing::interval_ms;
 /// whose text it empties. Returns warnings for the signs of an outdated file.
 pub(crate) fn keep_notes(state: &DeclaredState, put: &mut Put, is_merged: bool) -> Vec<String> {
     let key = put.key();
-    let Some(stored) = state.get(key.kind, key.name.as_str()) else { return Vec::new() };
-    if is_merged && put.expect == Expect::Any {
-        put.expect = Expect::Revision(stored.revision);
-    }
+    let stored = state.get(key.kind, key.name.as_str());
     let mut warnings = Vec::new();
-    if is_merged {
+    if let Some(stored) = stored.filter(|_| is_merged) {
+        if put.expect == Expect::Any {
+            put.expect = Expect::Revision(stored.revision);
+        }
         warnings.extend(rewritten_notes(
             &stored.spec["notes"],
             stored.updated,
             &put.declared.spec["notes"],
         ));
     }
-    warnings.extend(merge_notes(&stored.spec["notes"], &mut put.declared.spec, is_merged));
+    let kept = stored.and_then(|it| it.spec["notes"].as_array());
+    warnings.extend(merge_notes(kept.map(Vec::as_slice), &mut put.declared.spec, is_merged));
     warnings.iter().map(|text| format!("{key}: {text}")).collect()
 }
 
@@ -56,9 +57,12 @@ fn rewritten_notes(stored: &Value, updated: UnixMs, given: &Value) -> Vec<String
 }
 
 /// Returns a warning if a list that `is_merged` lacks any stored note.
-fn merge_notes(stored: &Value, spec: &mut Value, is_merged: bool) -> Option<String> {
-    let (kept, spec) = (stored.as_array()?, spec.as_object_mut()?);
-    let notes = spec.entry("notes").or_insert_with(|| kept.clone().into()).as_array_mut()?;
+fn merge_notes(kept: Option<&[Value]>, spec: &mut Value, is_merged: bool) -> Option<String> {
+    let spec = spec.as_object_mut()?;
+    if let Some(kept) = kept {
+        spec.entry("notes").or_insert_with(|| kept.to_vec().into());
+    }
+    let notes = spec.get_mut("notes")?.as_array_mut()?;
     // Validation refuses too many notes, and those without a time.
     if !is_merged || notes.len() > StatusPage::MAX_NOTES {
         return None;
@@ -66,7 +70,7 @@ fn merge_notes(stored: &Value, spec: &mut Value, is_merged: bool) -> Option<Stri
     let time = |note: &Value| UnixMs::deserialize(&note["at"]).unwrap_or(UnixMs(u64::MAX));
     let given: Vec<UnixMs> = notes.iter().map(time).collect();
     let omitted: Vec<Value> =
-        kept.iter().filter(|it| !given.contains(&time(it))).cloned().collect();
+        kept.into_iter().flatten().filter(|it| !given.contains(&time(it))).cloned().collect();
     notes.retain(|it| !it["text"].as_str().is_some_and(str::is_empty));
     if omitted.is_empty() {
         return None;

@@ -245,3 +245,16 @@ async fn publishing_a_rarely_checked_monitor_is_warned_of() {
         assert_eq!(plan.to_string().contains("more often: <x>web"), is_warned, "{plan}");
     }
 }
+
+#[tokio::test]
+async fn a_file_that_removes_a_note_also_applies_to_a_page_that_is_new_or_has_none() {
+    let (site, token) = seeded().await;
+    for name in ["acme", "second"] {
+        let mut object = json!({"kind": "status-page", "name": name, "spec": page(&["web"])});
+        object["spec"]["notes"] = json!([{"at": "2026-01-01T00:00:00Z", "text": ""}]);
+        let response = site.bearer(&token, "POST", "/api/v1/apply", json!([object])).await;
+        assert_eq!(response.status, 200, "{}", response.json());
+        let state = site.store.state();
+        assert!(state.get(Kind::StatusPage, name).unwrap().spec["notes"][0].is_null());
+    }
+}
