@@ -306,9 +306,12 @@ async fn a_host_is_watched(wire: &Wire, dir: &Path, programs: &Path, nodes: &[Ma
     let before = exporter();
     agent.kill();
     fs::remove_file(host.home.join("host.token")).unwrap();
-    let _agent = host.start(programs, line.split(" --token-file").next().unwrap());
+    let killed = watchkeep_base::clock::now().0.div_ceil(1_000);
+    let scraped_since = format!("{up} and timestamp({up}) > {killed}");
+    let agent = host.start(programs, line.split(" --token-file").next().unwrap());
     eventually("the host to be scraped again", TIMEOUT, || async {
-        let responses = nodes.iter().map(|node| node.prometheus_query(up)).collect::<String>();
+        let responses =
+            nodes.iter().map(|node| node.prometheus_query(&scraped_since)).collect::<String>();
         if responses.matches("\"1\"]}]}}").count() == 2 {
             Ok(())
         } else {
@@ -317,6 +320,11 @@ async fn a_host_is_watched(wire: &Wire, dir: &Path, programs: &Path, nodes: &[Ma
     })
     .await;
     assert_eq!(exporter(), before);
+
+    // An agent that is stopped also stops the exporter that it has adopted.
+    drop(agent);
+    let left = host.processes();
+    assert!(!left.iter().any(|(_, path)| path.contains("exporter")), "{left:?}");
 }
 
 /// Applies every YAML sample, in the order of the pages. The last one also goes through the manual's `diff` commands.
