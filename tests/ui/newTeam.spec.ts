@@ -175,6 +175,15 @@ test("a developer's alert reaches the person on call, and then the manager", asy
     await developer.look("developer-notify-me");
   });
 
+  await test.step("the manager, a viewer, has no check boxes in the list of monitors", async () => {
+    for (const person of [developer, manager]) {
+      await person.own.goto("/monitors");
+      const row = person.own.getByRole("row").filter({ hasText: "Checkout" });
+      await expect(row).toBeVisible();
+      await expect(row.getByRole("checkbox")).toHaveCount(person === manager ? 0 : 1);
+    }
+  });
+
   console.log("clicks", clicks);
   for (const { own } of [developer, manager]) await own.context().close();
   expect(problems).toEqual([]);

@@ -21,13 +21,12 @@ import { StatusPagesButton } from "../status-pages/StatusPagesButton";
 import { AddMonitorLink } from "./AddMonitorLink";
 import { MonitorTable } from "./MonitorTable";
 import { SelectionBar } from "./SelectionBar";
+import { hasSelectionActions } from "./selectionActions";
 import { isMeasured, validSort } from "./sorting";
 import { useMonitorSelection } from "./useMonitorSelection";
 
 const route = getRouteApi("/monitors");
 const SIZE = 100;
-/** What can be changed for selected monitors. */
-const SELECTION_KINDS = ["pause", "silence", "maintenance", "threshold", "dependency", "target", "policy"];
 
 export function Monitors() {
   const { t } = useTranslation();
@@ -42,7 +41,7 @@ export function Monitors() {
   });
   const query = useQuery(page(0));
   const selection = useMonitorSelection(scope, { q, state, type, behind });
-  const maySelect = useSession().session?.changes.some((kind) => SELECTION_KINDS.includes(kind));
+  const maySelect = hasSelectionActions(useSession().session?.changes ?? []);
   const filter = (change: { q?: string; state?: string; type?: string; behind?: string; sort?: string }) =>
     void navigate({ to: ".", search: (before) => ({ ...before, ...change }), replace: true });
   /** Values that no monitor has are left out, unless they are the filter. */
