@@ -88,10 +88,10 @@ impl<'s> Definitions<'s> {
         self.monitors.get_or_init(|| monitor::all(self.state))
     }
 
-    /// The monitor that owns an alert with these labels. Of several, the first that is not paused.
+    /// The monitor that owns an alert with these labels.
     pub(super) fn owner(&self, labels: &Labels) -> Option<&Monitor> {
         let paused = self.paused.get_or_init(|| Paused::of(self.state));
-        self.monitors().of_alert(labels).min_by_key(|it| paused.contains(&it.id))
+        self.monitors().of_alert(labels, paused)
     }
 
     /// When a job was declared; `None` for other monitors.
