@@ -31,7 +31,8 @@ fn files(component: &Component) -> BTreeMap<PathBuf, Vec<u8>> {
     let mut files = BTreeMap::new();
     for (folder, of_folder) in [("config", &component.files), ("live", &component.live_files)] {
         for (path, file) in of_folder {
-            files.insert(Path::new(folder).join(path), file.bytes.to_vec());
+            // Git cannot check out a name with a colon on Windows.
+            files.insert(Path::new(folder).join(path.replace(':', "_")), file.bytes.to_vec());
         }
     }
     let mut process = serde_json::to_string_pretty(&component.process).unwrap();
