@@ -19,7 +19,7 @@ test("a status page follows an incident, shows nothing else, and outlasts two no
   const visitWhenItSays = async (text: string) => {
     await expect.poll(() => body("")).toContain(text);
     await visitor.goto(PATH);
-    for (const path of ["", "?lang=zh", "status.json", "feed.atom", "logo", "badge.svg?service=Shop"]) {
+    for (const path of ["", "?lang=zh", "status.json", "feed.atom", "logo", "icon.svg", "badge.svg?service=Shop"]) {
       const response = await visitor.request.get(PATH + path);
       expect(response.status(), path).toBe(200);
       const all = JSON.stringify(response.headers()) + (await response.text());
@@ -60,6 +60,10 @@ test("a status page follows an incident, shows nothing else, and outlasts two no
     expect((await visitor.request.get(PATH)).status()).toBe(404);
     await dialog.getByRole("button", { name: "Allow public pages" }).click();
     await visitWhenItSays("All systems operational");
+    for (const node of [2, 3]) {
+      const url = `http://${hostAt(node)}:8420${PATH}`;
+      await expect.poll(async () => (await visitor.request.get(url)).text()).toContain("All systems operational");
+    }
   });
 
   await test.step("moving or removing one names the consequences", async () => {
@@ -96,6 +100,12 @@ test("a status page follows an incident, shows nothing else, and outlasts two no
         await picture(visitor, `status-page-${colorScheme}-${width}`);
       }
     }
+    await visitor.setViewportSize({ width: 375, height: 900 });
+    await visitor.getByRole("link", { name: "中文" }).click();
+    await expect(visitor.locator("#summary")).toContainText("Shop 发生故障");
+    await expectNoSidewaysScroll(visitor);
+    await picture(visitor, "status-page-zh-375");
+    await visitor.setViewportSize({ width: 1280, height: 900 });
   });
 
   await test.step("it is mended; then one is paused, and one in maintenance", async () => {

@@ -133,3 +133,18 @@ fn an_incident_stays_above_the_services_until_it_is_resolved() {
         assert_eq!(above.contains("Rolling back"), stays, "{status}");
     }
 }
+
+#[test]
+fn a_page_says_how_old_its_state_is_and_has_no_script() {
+    let state = site();
+    let later = Page { now: UnixMs(NOW.0 + 120_000), ..view(&state, [Up, Up]) };
+    let page = PreparedPage::new(later, state.spec("acme").unwrap(), &state);
+    for at in [NOW.0 + 120_000, NOW.0 + DAY_MS].map(UnixMs) {
+        let text =
+            |file: &File| String::from_utf8_lossy(&page.get(file, at).unwrap().plain).into_owned();
+        let html = text(&File::Html(En));
+        assert!(html.contains("As of 15 Jan 2027, 08:00") && !html.contains("<script"), "{html}");
+        let document: serde_json::Value = serde_json::from_str(&text(&File::Json)).unwrap();
+        assert_eq!(document["as_of"], json!(NOW));
+    }
+}

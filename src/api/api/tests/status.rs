@@ -258,3 +258,27 @@ async fn a_file_that_removes_a_note_also_applies_to_a_page_that_is_new_or_has_no
         assert!(state.get(Kind::StatusPage, name).unwrap().spec["notes"][0].is_null());
     }
 }
+
+#[tokio::test]
+async fn each_page_has_its_own_services_and_visitors_cause_no_query() {
+    let (site, _) = seeded().await;
+    site.put(Kind::StatusPage, "second", page(&["api"])).await;
+    publish(&site).await;
+    let n_requests = || site.cluster.requests.lock().unwrap().len();
+    let before = n_requests();
+    assert!(before > 0);
+    assert_eq!(states(&get(&site.router, JSON).await), json!(["up", "down", "unknown"]));
+    assert_eq!(states(&get(&site.router, "/public/second/status.json").await), json!(["down"]));
+    for file in ["", "feed.atom", "icon.svg", "logo", "badge.svg?service=%3Cx%3Eweb"] {
+        assert_eq!(get(&site.router, &format!("{PAGE}{file}")).await.status, 200, "{file}");
+    }
+    assert_eq!(n_requests(), before);
+}
+
+#[tokio::test]
+async fn an_operator_cannot_allow_public_pages() {
+    let site = site().await;
+    let olga = site.cookie("olga").await;
+    let body = json!({"spec": {"public_status_pages": true}});
+    assert_eq!(site.call(&olga, "PUT", "/api/v1/settings/default", body).await.status, 403);
+}

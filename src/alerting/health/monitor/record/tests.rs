@@ -1,5 +1,5 @@
 use super::{
-    DAY_MS, HOUR_MS, KEPT_MS, Page, Span,
+    DAY_MS, HOUR_MS, Page, Span,
     page::MAX_BYTES,
     recorder::midnights,
     rows,
@@ -74,7 +74,7 @@ async fn only_changes_of_state_are_written_and_a_past_stays_in_its_project() {
     assert_eq!(past(&renamed), [up(0, 120), down(180, 300)]);
     assert_eq!(past(&target("web", "bank")), []);
 
-    let expiry = all.start.0 + 32 * DAY_MS + KEPT_MS;
+    let expiry = all.start.0 + (32 + 400) * DAY_MS;
     assert_eq!(rows::prune(&store, UnixMs(expiry - HOUR_MS)).unwrap().len(), 0);
     assert_eq!(rows::prune(&store, UnixMs(expiry)).unwrap().len(), 2);
     store.close().await.unwrap();

@@ -264,6 +264,29 @@ async fn monitors_of_two_projects_get_recipients_with_one_undo() {
 }
 
 #[tokio::test]
+async fn a_selection_is_moved_or_paused_with_one_undo() {
+    let site = cluster(false, &["shop", "bank"]).await;
+    for name in ["a", "b"] {
+        site.put(Kind::Job, name, json!({"project": "shop", "schedule": "1d"})).await;
+    }
+    let op = Client::new(&site, "op", RoleName::Operator, &[]).await;
+    let both = async |field: &str| {
+        let list = op.call(200, "GET", "/api/v1/monitors", Value::Null).await;
+        [list["items"][0][field].clone(), list["items"][1][field].clone()]
+    };
+    for (mut body, field, before, after) in [
+        (json!({"action": "move", "project": "bank"}), "project", "shop", "bank"),
+        (json!({"action": "pause"}), "state", "unknown", "paused"),
+    ] {
+        body["monitors"] = json!(["job:a", "job:b"]);
+        let applied = op.call(200, "POST", CHANGES, body).await;
+        assert_eq!(both(field).await, [after; 2]);
+        op.undo(&applied).await;
+        assert_eq!(both(field).await, [before; 2]);
+    }
+}
+
+#[tokio::test]
 async fn removed_hosts_take_along_only_what_runs_on_them() {
     let site = cluster(false, &[]).await;
     for n in ["1", "2"] {

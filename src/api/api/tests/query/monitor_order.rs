@@ -57,3 +57,30 @@ async fn a_long_list_is_sorted_by_shared_figures_and_shows_them() {
     let taken = first(&site, &vera, "sort=uptime").await;
     assert_eq!(taken[1], Value::Null, "the figures are another project's");
 }
+
+#[tokio::test]
+async fn machines_are_sorted_by_usage_and_those_without_it_come_last() {
+    let site = site().await;
+    site.put(Kind::Project, "shop", json!({})).await;
+    let target = json!({"job": "node", "project": "shop", "targets": ["a:1", "b:1", "c:1", "d:1"]});
+    site.put(Kind::Target, "machines", target).await;
+    site.cluster.component(1, "prometheus", ProcessState::Ready, None);
+    let targets = json!({"status": "success", "data": {"activeTargets": []}});
+    site.cluster.set_response(1, "prometheus", "/api/v1/targets", &targets);
+    let busiest = [("cpu", "b:1"), ("memory", "c:1"), ("disk", "d:1")];
+    let result = busiest.map(|(part, busy)| {
+        busiest.map(|(_, instance)| {
+            let free = if instance == busy { "0.25" } else { "0.5" };
+            json!({"metric": {"project": "shop", "instance": instance, "watchkeep_part": part},
+                   "value": [0, free]})
+        })
+    });
+    let response = json!({"status": "success", "data": {"result": result.concat()}});
+    site.cluster.set_response(1, "prometheus", "/api/v1/query", &response);
+    let vera = site.cookie("vera").await;
+
+    for (column, busy) in busiest {
+        assert_eq!(first(&site, &vera, &format!("sort=-{column}")).await[0], busy, "{column}");
+    }
+    assert_eq!(first(&site, &vera, "sort=cpu").await[0], "c:1");
+}
