@@ -91,7 +91,7 @@ test("a new project says what is left to do, and tells in a sentence when its ta
   try {
     await page.goto(`/projects/${name}`);
     await expect(page.getByRole("heading", { name: "Brand new", level: 1 })).toBeVisible();
-    await expect(page.getByRole("status").filter({ hasText: "Nothing is monitored yet" })).toBeVisible();
+    await expect(page.getByRole("status").filter({ hasText: "Nothing is monitored:" })).toBeVisible();
     const steps = page.getByRole("listitem").filter({ has: page.getByRole("img", { name: /^(Done|To do)$/ }) });
     await expect(steps).toHaveCount(3);
     const targets = steps.filter({ hasText: "Monitors" });
