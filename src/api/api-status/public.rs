@@ -8,6 +8,7 @@ use axum::{
     Router,
     extract::State,
     http::{HeaderMap, HeaderValue, StatusCode, Uri, header},
+    middleware::map_response,
     response::{IntoResponse as _, Response},
 };
 use data_encoding::BASE64;
@@ -51,7 +52,19 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 
 /// A server for the status pages and nothing else.
 pub fn router(state: &AppState) -> Router {
-    routes(GuardedRouter::new(state)).finish(|| async { not_found() }).router
+    let router = routes(GuardedRouter::new(state)).finish(|| async { not_found() }).router;
+    router.layer(map_response(|response: Response| std::future::ready(plain_not_found(response))))
+}
+
+/// The API's error refers to paths that this server does not have.
+fn plain_not_found(mut response: Response) -> Response {
+    if response.status() == StatusCode::NOT_FOUND {
+        *response.body_mut() = "404 Not Found\n".into();
+        let headers = response.headers_mut();
+        headers.remove(header::CONTENT_LENGTH);
+        headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("text/plain; charset=utf-8"));
+    }
+    response
 }
 
 fn not_found() -> Problem {
