@@ -7,10 +7,10 @@ use axum::{
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use watchkeep_access::{Identity, Policy};
-use watchkeep_admission::{Expect, Put, Request};
+use watchkeep_admission::{Expect, Put, Request, is_future_note};
 use watchkeep_base::clock::now;
 use watchkeep_model::{
-    Kind, monitor,
+    Kind, UnixMs, monitor,
     resource::Declared,
     spec::{NoteStatus, RoleName, StatusNote, StatusPage},
 };
@@ -111,7 +111,11 @@ async fn add_status_note(
     let mut notes = page.notes.clone();
     notes.sort_by_key(|it| Reverse(it.at));
     let (status, text) = (note.status.unwrap_or_default(), note.text.trim().to_owned());
-    notes.insert(0, StatusNote { at: now(), status, text });
+    // It must supersede a note from a clock that is a little ahead, too.
+    let written = now();
+    let latest = notes.iter().find(|it| !is_future_note(it, written));
+    let at = latest.map_or(written, |it| written.max(UnixMs(it.at.0 + 1)));
+    notes.insert(0, StatusNote { at, status, text });
     notes.truncate(StatusPage::MAX_NOTES);
     let mut spec = serde_json::Value::clone(&object.spec);
     spec["notes"] = serde_json::json!(notes);

@@ -9,6 +9,7 @@ use std::{
     cmp::Reverse,
     collections::{BTreeMap, HashMap, HashSet},
 };
+use watchkeep_admission::is_future_note;
 use watchkeep_health::monitor::State;
 use watchkeep_model::{
     Resource, UnixMs,
@@ -86,7 +87,9 @@ impl<'a> Inputs<'a> {
             (!names.is_empty()).then_some((*window, names))
         });
         let mut notes = spec.notes.clone();
-        notes.retain(|it| self.now.since(it.at) < u64::from(DAYS) * DAY_MS);
+        notes.retain(|it| {
+            !is_future_note(it, self.now) && self.now.since(it.at) < u64::from(DAYS) * DAY_MS
+        });
         notes.sort_by_key(|it| Reverse(it.at));
         Page {
             name: object.name.to_string(),

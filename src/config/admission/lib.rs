@@ -62,6 +62,7 @@ pub use code::Code;
 pub use field_error::FieldError;
 pub use plan::{Action, Conflict, ObjectPlan, Plan, no_role, plan};
 pub use project_hint::project_hint;
+pub use status_page::is_future_note;
 pub use validate::{check_storage, steers_scrape, template_may_query};
 
 pub use request::{Delete, Expect, Put, Request};

@@ -48,6 +48,11 @@ pub(super) fn prepare(state: &DeclaredState, request: &mut Request) -> PreparedR
                 let warnings =
                     kept.into_iter().chain(status_page::rare_checks(state, &put.declared));
                 prepared.warnings.extend(warnings.map(|text| (put.key(), text)));
+                let mut errors = status_page::future_notes(state, put, request.at);
+                errors.iter_mut().for_each(|error| locate(error, put));
+                let is_kept = errors.is_empty() || !partial;
+                prepared.errors.append(&mut errors);
+                return is_kept;
             }
             Kind::Contact | Kind::Channel => {
                 let mut errors = normalize_phones(state, &mut put.declared);

@@ -1,6 +1,9 @@
 //! Compares status pages with what a request changes. Pure.
 
-use crate::{Expect, Put, Request, pauses::successors, recipients::supposed, undo};
+use crate::{
+    Code, Expect, Put, Request, field_error::FieldError, pauses::successors, recipients::supposed,
+    undo,
+};
 use serde::Deserialize as _;
 use serde_json::Value;
 use std::{
@@ -17,6 +20,32 @@ use watchkeep_model::{
 use watchkeep_pack::MONITOR_KINDS;
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_render::scrape_timing::interval_ms;
+
+/// How far the clock of a note's author may be ahead.
+const MAX_CLOCK_SKEW_MS: u64 = 300_000;
+
+/// Whether a note is dated further ahead than a wrong clock explains. It would supersede those written until then.
+#[must_use]
+pub fn is_future_note(note: &StatusNote, now: UnixMs) -> bool {
+    note.at.since(now) >= MAX_CLOCK_SKEW_MS
+}
+
+/// An error for each added note of the future. Stored ones pass, so that their page stays editable.
+pub(crate) fn future_notes(state: &DeclaredState, put: &Put, now: UnixMs) -> Vec<FieldError> {
+    let stored = state.spec::<StatusPage>(put.declared.name.as_str());
+    let is_stored = |at: UnixMs| stored.is_some_and(|page| page.notes.iter().any(|it| it.at == at));
+    let notes = Vec::<StatusNote>::deserialize(&put.declared.spec["notes"]).unwrap_or_default();
+    // The path has no index, since merging reorders the notes.
+    let error = |note: &StatusNote| {
+        let message = format!(
+            "the note of {} is in the future: it is now {now}; `Z` means UTC, so write a local time with its offset, such as `+08:00`",
+            note.at
+        );
+        FieldError::new(format!("{}/spec/notes", put.key()), Code::BadValue, message)
+    };
+    let added = notes.iter().filter(|it| is_future_note(it, now) && !is_stored(it.at));
+    added.take(StatusPage::MAX_NOTES).map(error).collect()
+}
 
 /// A file that is applied during an incident must not erase its notes. A list that `is_merged` removes only those
 /// whose text it empties. Returns warnings for the signs of an outdated file.
@@ -112,12 +141,23 @@ pub(crate) fn foreign_monitors(state: &DeclaredState, declared: &Declared) -> Ve
             if !is_stored && page.monitor(service, &all).is_none() {
                 let path =
                     format!("status-page/{name}/spec/groups/{at}/services/{position}/monitor");
-                let message = "must name exactly one monitor of the page's project; `watchkeep monitor list` has them";
+                let message = unmatched_message(&page, &service.monitor, &all);
                 invalid.push(ProblemItem::new(path, "WK-1010", message));
             }
         }
     }
     invalid
+}
+
+/// A title is not resolved: applying the same file again would publish whichever monitor has it then.
+fn unmatched_message(page: &StatusPage, given: &str, all: &monitor::Monitors) -> String {
+    let own = all.iter().filter(|it| page.project.as_deref() == Some(it.project()));
+    let titled = own.filter(|it| it.title == given);
+    let ids: Vec<String> = titled.take(5).map(|it| format!("`{}`", it.id)).collect();
+    if ids.is_empty() {
+        return "must name exactly one monitor of the page's project; `watchkeep monitor list --wide` has the ids".to_owned();
+    }
+    format!("`{given}` is a display name, which can change; write the id {}", ids.join(" or "))
 }
 
 /// Keeps a service with its monitor when that gets another id. Only in pages that the author `may_write`, since it

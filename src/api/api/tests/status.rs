@@ -157,8 +157,13 @@ async fn the_latest_notes_outlast_a_write_that_leaves_them_out() {
 async fn the_separate_listener_serves_pages_and_nothing_else() {
     let (site, _) = seeded().await;
     let router = watchkeep_api_status::router(&site.state);
-    for path in ["/", "/api/v1/session", "/metrics", "/brand/manifest", "/public/", OBJECT] {
-        assert_eq!(get(&router, path).await.status, 404, "{path}");
+    for path in
+        ["/", "/api/v1/session", "/metrics", "/brand/manifest", "/public/", "/public/typo/", OBJECT]
+    {
+        let response = get(&router, path).await;
+        assert_eq!(response.status, 404, "{path}");
+        assert_eq!(response.header("content-type"), "text/plain; charset=utf-8");
+        assert_eq!(String::from_utf8_lossy(&response.body), "404 Not Found\n");
     }
     assert_eq!(get(&router, "/public/acme?lang=zh").await.header("location"), "./acme/?lang=zh");
     let with = |name: &str, value: &str| {
@@ -273,6 +278,46 @@ async fn each_page_has_its_own_services_and_visitors_cause_no_query() {
         assert_eq!(get(&site.router, &format!("{PAGE}{file}")).await.status, 200, "{file}");
     }
     assert_eq!(n_requests(), before);
+}
+
+#[tokio::test]
+async fn a_display_name_is_refused_with_the_id_to_write() {
+    let (site, token) = seeded().await;
+    for (name, project) in [("own", "private-shop"), ("foreign", "private-bank")] {
+        let spec = json!({"job": "app", "project": project, "targets": ["x:1"], "title": "Shop"});
+        site.put(Kind::Target, name, spec).await;
+    }
+    let put = async |monitor: &str| {
+        let mut spec = page(&["web"]);
+        spec["groups"][0]["services"][0]["monitor"] = json!(monitor);
+        site.bearer(&token, "PUT", OBJECT, json!({"spec": spec})).await
+    };
+    let errors = put("Shop").await.json()["errors"].to_string();
+    assert!(!errors.contains("foreign"), "{errors}");
+    let id = errors.split('`').find(|it| it.starts_with("target:own:")).unwrap();
+    assert_eq!(put(id).await.status, 200);
+}
+
+#[tokio::test]
+async fn a_note_that_is_dated_ahead_hides_no_incident() {
+    for (ahead_ms, status) in [(60_000, 200), (3_600_000, 422)] {
+        let (site, token) = seeded().await;
+        let mut spec = page(&["api"]);
+        let at = UnixMs(now().0 + ahead_ms);
+        spec["notes"] = json!([{"at": at, "status": "resolved", "text": "All is well"}]);
+        let batch = json!([{"kind": "status-page", "name": "acme", "spec": spec}]);
+        let response = site.bearer(&token, "POST", "/api/v1/apply", batch).await;
+        assert_eq!(response.status.as_u16(), status, "{}", response.json());
+
+        site.put(Kind::StatusPage, "acme", spec).await;
+        let note = json!({"status": "identified", "text": "Rolling back"});
+        assert_eq!(site.bearer(&token, "POST", NOTES, note).await.status, 204);
+        publish(&site).await;
+        let shown = get(&site.router, PAGE).await;
+        let html = String::from_utf8_lossy(&shown.body);
+        let (above, _) = html.split_once("<li class=\"service\">").unwrap();
+        assert!(above.contains("Rolling back") && !above.contains("All is well"), "{above}");
+    }
 }
 
 #[tokio::test]
