@@ -50,6 +50,8 @@ pub(super) struct Suspects {
     pub(super) since: UnixMs,
     /// `None` before the first search.
     pub(super) instances: Option<BTreeSet<String>>,
+    /// The orphans that were found last, each with the time of its last scrape.
+    confirmed: HashMap<Labels, UnixMs>,
 }
 
 /// By node and component. The leader keeps it between rounds.
@@ -144,20 +146,29 @@ impl Search {
 
 impl Orphans {
     /// `unscraped` is the result of [`Search::request`] without the recent scrapes. A listed target may be in it only because
-    /// its interval is long. Otherwise it was removed and added again.
-    pub(super) fn new(search: Search, unscraped: Vec<(Labels, UnixMs)>, list: TargetList) -> Self {
+    /// its interval is long. Otherwise it was removed and added again: it was an orphan before, or its scrape is overdue.
+    pub(super) fn new(
+        search: Search,
+        unscraped: Vec<(Labels, UnixMs)>,
+        list: TargetList,
+        suspects: &mut Suspects,
+    ) -> Self {
         let instance = |labels: &Labels| labels.get("instance").cloned().unwrap_or_default();
         let mut all: HashMap<String, Vec<(Labels, bool)>> = HashMap::new();
         for (labels, _) in &unscraped {
             all.entry(instance(labels)).or_default().push((labels.clone(), true));
         }
         let last_scrapes: HashMap<Labels, UnixMs> = unscraped.into_iter().collect();
+        let previous = std::mem::replace(&mut suspects.confirmed, last_scrapes.clone());
         for Target { labels, scrape_interval } in list.active_targets {
             let Some(targets) = all.get_mut(&instance(&labels)) else { continue };
             let idle_ms = |at: &UnixMs| search.evaluated_until().since(search.started.max(*at));
             let is_overdue = (last_scrapes.get(&labels).zip(duration_ms(&scrape_interval)))
                 .is_some_and(|(at, interval_ms)| idle_ms(at) > patience_ms(interval_ms));
-            if !is_overdue {
+            let is_still_orphan = (last_scrapes.get(&labels).zip(previous.get(&labels)))
+                .is_some_and(|(at, known)| at <= known);
+            if !is_overdue && !is_still_orphan {
+                suspects.confirmed.remove(&labels);
                 targets.push((labels, false));
             }
         }
@@ -220,6 +231,24 @@ mod tests {
     }
 
     #[test]
+    fn an_orphan_that_is_added_again_stays_one_until_it_is_scraped() {
+        let (started, now) = (UnixMs(10_000), UnixMs(65_000));
+        let search = Search { started, since: started, now, lag_ms: 16_000, interval_ms: 15_000 };
+        let (backup, mut suspects) = (labels("backup", &[]), Suspects::default());
+        let mut is_orphan = |is_listed: bool, last_scrape: u64| {
+            let target = Target { labels: backup.clone(), scrape_interval: "15s".into() };
+            let list =
+                TargetList { active_targets: is_listed.then_some(target).into_iter().collect() };
+            let unscraped = vec![(backup.clone(), UnixMs(last_scrape))];
+            Orphans::new(search, unscraped, list, &mut suspects).owns(&backup)
+        };
+        // Each state lasts two rounds, since a round remembers the one before.
+        let listed = [true, true, false, false, true, true];
+        assert_eq!(listed.map(|it| is_orphan(it, 1_000)), [false, false, true, true, true, true]);
+        assert!(!is_orphan(true, 45_000), "a failed scrape counts, too");
+    }
+
+    #[test]
     fn an_alert_is_an_orphans_only_if_no_listed_target_fits_as_well() {
         let (started, now) = (UnixMs(1_000), UnixMs(121_000));
         let search = Search { started, since: started, now, lag_ms: 0, interval_ms: 15_000 };
@@ -248,7 +277,7 @@ mod tests {
             [500, 80_000, 81_000].map(|at| search.is_recent(UnixMs(at))),
             [false, false, true]
         );
-        let orphans = Orphans::new(search, unscraped.into(), list);
+        let orphans = Orphans::new(search, unscraped.into(), list, &mut Suspects::default());
         let owns = |instance, more: &[&str]| {
             orphans.owns(&labels(instance, &[more, &["alertname"]].concat()))
         };

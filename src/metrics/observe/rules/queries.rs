@@ -102,7 +102,8 @@ impl<'a> RoundQueries<'a> {
             return None;
         }
         let request = QueryRequest::get("/api/v1/targets?state=active");
-        Some(Orphans::new(search, unscraped, self.query(replica, &request).await.ok()?))
+        let list = self.query(replica, &request).await.ok()?;
+        Some(Orphans::new(search, unscraped, list, suspects))
     }
 
     fn is_orphan(&self, replica: Replica, labels: &Labels) -> bool {
