@@ -11,7 +11,9 @@ use std::{collections::HashMap, fmt::Write as _};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::authorize::may_touch;
 use watchkeep_job::{JobState, Report};
-use watchkeep_model::{Kind, Name, Resource, cluster::DeclaredState, job::is_sender};
+use watchkeep_model::{
+    Kind, Name, Resource, cluster::DeclaredState, job::is_sender, monitor::Paused,
+};
 use watchkeep_notify::content::link::portal;
 use watchkeep_web::{
     deps::Deps,
@@ -42,6 +44,8 @@ struct JobStatus {
     deadline: String,
     /// A report is overdue.
     late: bool,
+    /// Its monitor is paused, so runs that fall due are skipped.
+    paused: bool,
     /// It has neither failed nor is it late, but an outage of the cluster may have lost its report.
     report_may_be_lost: bool,
     /// The start of the oldest run that has not ended.
@@ -100,6 +104,7 @@ async fn job_status(
         due: state.timing.due.to_string(),
         deadline: state.timing.deadline.to_string(),
         late: state.timing.is_late,
+        paused: Paused::of(&whole).contains(&format!("job:{}", job.name)),
         report_may_be_lost: state.is_unknown(),
         running_since: state.running_since.map(|at| at.to_string()),
         last: state.last.map(JobReport::from),

@@ -64,8 +64,8 @@ fn text(status: &Value) -> String {
     }
     let facts = [
         ("address", field("address")),
-        ("due", field("due").map(|due| due + late)),
-        ("late after", field("deadline")),
+        ("due", field("due").filter(|_| status["paused"] != true).map(|due| due + late)),
+        deadline_or_pause(status),
         ("unknown", (status["report_may_be_lost"] == true).then(|| lost.to_owned())),
         ("running since", field("running_since")),
         ("last run", Some(ended(last).unwrap_or_else(|| "none yet".to_owned()))),
@@ -80,6 +80,14 @@ fn text(status: &Value) -> String {
     lines.chain(output).collect::<Vec<_>>().join("\n")
 }
 
+fn deadline_or_pause(status: &Value) -> (&'static str, Option<String>) {
+    if status["paused"] == true {
+        ("state", Some("paused".to_owned()))
+    } else {
+        ("late after", status["deadline"].as_str().map(str::to_owned))
+    }
+}
+
 fn sender_text(status: &Value) -> String {
     let text = |pointer: &str| status.pointer(pointer)?.as_str().map(str::to_owned);
     let late = if status["late"] == true { " (late)" } else { "" };
@@ -88,7 +96,7 @@ fn sender_text(status: &Value) -> String {
         ("pushgateway", text("/address")),
         ("token", text("/token")),
         ("last push", Some(text("/last/at").unwrap_or_else(|| "none yet".to_owned()) + late)),
-        ("late after", text("/deadline")),
+        deadline_or_pause(status),
         (
             "last refusal",
             text("/log/at").zip(text("/log/output")).map(|(at, why)| format!("{at}: {why}")),
@@ -96,4 +104,24 @@ fn sender_text(status: &Value) -> String {
     ];
     let lines = facts.into_iter().filter_map(|(name, value)| Some(format!("{name:<14}{}", value?)));
     lines.collect::<Vec<_>>().join("\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::text;
+    use serde_json::json;
+
+    #[test]
+    fn a_pause_is_shown_instead_of_the_deadline() {
+        for (sender, paused) in [(false, false), (false, true), (true, false), (true, true)] {
+            let shown = text(
+                &json!({"sender": sender, "paused": paused, "due": "noon", "deadline": "noon"}),
+            );
+            assert_eq!(
+                (shown.contains("paused"), shown.contains("noon")),
+                (paused, !paused),
+                "{shown}"
+            );
+        }
+    }
 }

@@ -50,6 +50,10 @@ async fn reports_are_stored_for_the_right_address_and_only_writers_learn_it() {
         .await;
     assert_eq!(call("GET", "", Vec::new()).await, 404);
     assert_eq!(status(&vera).await["last"], failed["last"]);
+
+    assert_eq!(failed["paused"], false);
+    site.put(Kind::Pause, "backup", json!({"project": "shop", "monitor": "job:backup"})).await;
+    assert_eq!(status(&vera).await["paused"], true);
 }
 
 #[tokio::test]
