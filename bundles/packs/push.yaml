@@ -181,7 +181,7 @@ manual:
     ```
 
     The second line shows the addresses and the token, as does the sender's page. Every node takes them. Send the token as
-    a bearer token, or as the password of any user. The first sender restarts each Prometheus once.
+    a bearer token, or as the password of any user. Adding the first sender, or removing the last, restarts each Prometheus.
 
     Every series gets the label `sender` and the project's dimensions. Such a label with another value is renamed, as to
     `exported_project`. Names that begin with `ALERTS`, `watchkeep_` or `region:` and the job `watchkeep` are refused.
@@ -238,8 +238,11 @@ manual:
     | one remote write | version 1.0, 100,000 series, 16 MiB. Samples must be in order: one that is not costs its whole request. Those older than 55 minutes are refused alone. No native histograms; exemplars and metadata are dropped |
     | groups | 250 KiB each, 2 MiB together, 600 pushes a minute; no timestamps. They need a quorum |
 
-    Maintenance of a sender covers the alerts about itself. For its targets and your own rules, silence `sender="NAME"`. If the
-    token has become known, raise `generation` in the job.
+    A sender's state, maintenance and pause cover the alerts about itself. For its targets and your own rules, silence
+    `sender="NAME"`. Those alerts end five to ten minutes after a pause or removal stops their series, as `paused` or `gone`.
+    A pause does not stop remote write.
+
+    If the token has become known, raise `generation` in the job.
 
     Tested with Prometheus in agent mode and Python's `prometheus_client`. Tried once with a real Kubernetes API server,
     without kubelets; the Prometheus Operator is untested.
@@ -253,7 +256,7 @@ manual:
     watchkeep job k8s
     ```
 
-    第二行命令和发送方的页面都会显示地址和令牌，每个节点都可以接收。令牌可以作为 Bearer 令牌发送，也可以作为任意用户名的密码。添加第一个发送方后，每个 Prometheus 会重启一次。
+    第二行命令和发送方的页面都会显示地址和令牌，每个节点都可以接收。令牌可以作为 Bearer 令牌发送，也可以作为任意用户名的密码。添加第一个或移除最后一个发送方后，每个 Prometheus 会重启一次。
 
     每条序列都会加上 `sender` 标签和项目的维度。取值不同的同名标签会被改名，例如改为 `exported_project`。以 `ALERTS`、`watchkeep_` 或 `region:` 开头的指标，以及 `job` 为 `watchkeep` 的指标会被拒绝。
 
@@ -301,6 +304,6 @@ manual:
     | 一次 remote write | 1.0 版，100,000 条序列，16 MiB。样本必须按时间顺序，否则整个请求都会丢失。早于 55 分钟的样本会被单独拒绝。不支持原生直方图；exemplar 和元数据会被丢弃 |
     | 分组 | 每个 250 KiB，合计 2 MiB，每分钟 600 次推送；不能带时间戳。需要法定人数 |
 
-    发送方的维护只涵盖它自身的告警。对于它的目标和你自己的规则产生的告警，请静默 `sender="NAME"`。如果令牌已泄露，请增大任务的 `generation`。
+    发送方的状态、维护和暂停只涵盖它自身的告警。对于它的目标和你自己的规则产生的告警，请静默 `sender="NAME"`。序列因暂停或移除而停止五到十分钟后，这些告警以 `paused` 或 `gone` 结束。暂停不会停止 remote write。如果令牌已泄露，请增大任务的 `generation`。
 
     已用 agent 模式的 Prometheus 和 Python 的 `prometheus_client` 测试。用真实的 Kubernetes API 服务器（没有 kubelet）试过一次；Prometheus Operator 未经测试。
