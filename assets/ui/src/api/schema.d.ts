@@ -5975,6 +5975,8 @@ export interface components {
             /** @description A report is overdue. */
             late: boolean;
             log?: components["schemas"]["JobReport"] | null;
+            /** @description Its monitor is paused, so runs that fall due are skipped. */
+            paused: boolean;
             /** @description It has neither failed nor is it late, but an outage of the cluster may have lost its report. */
             report_may_be_lost: boolean;
             /** @description The start of the oldest run that has not ended. */

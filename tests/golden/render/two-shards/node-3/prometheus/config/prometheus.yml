@@ -56,6 +56,16 @@ scrape_configs:
     ca_file: /var/lib/watchkeep/tls/ca.crt
     cert_file: /var/lib/watchkeep/tls/component.crt
     key_file: /var/lib/watchkeep/tls/component.key
+- job_name: watchkeep:jobs
+  file_sd_configs:
+  - files:
+    - /var/lib/watchkeep/components/prometheus/targets/watchkeep:jobs.json
+    refresh_interval: 30s
+  scheme: https
+  tls_config:
+    ca_file: /var/lib/watchkeep/tls/ca.crt
+    cert_file: /var/lib/watchkeep/tls/component.crt
+    key_file: /var/lib/watchkeep/tls/component.key
 - job_name: node
   file_sd_configs:
   - files:
