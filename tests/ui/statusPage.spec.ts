@@ -19,6 +19,8 @@ test("a status page follows an incident, shows nothing else, and outlasts two no
   const visitWhenItSays = async (text: string) => {
     await expect.poll(() => body("")).toContain(text);
     await visitor.goto(PATH);
+    // Cancels the reload that the page schedules, which could interrupt the next visit.
+    await visitor.evaluate("window.stop()");
     for (const path of ["", "?lang=zh", "status.json", "feed.atom", "logo", "icon.svg", "badge.svg?service=Shop"]) {
       const response = await visitor.request.get(PATH + path);
       expect(response.status(), path).toBe(200);
