@@ -123,8 +123,14 @@ fn may_be_absent(line: &str) -> bool {
 }
 
 /// Releases, and the highest feature level that each of them can read.
-const RELEASES: &[(&str, u32)] =
-    &[("15dac02", FIRST_RELEASE), ("c4c2012", 3), ("2591dfb", 4), ("5aef0c9", 5), ("8f671f3", 6)];
+const RELEASES: &[(&str, u32)] = &[
+    ("15dac02", FIRST_RELEASE),
+    ("c4c2012", 3),
+    ("2591dfb", 4),
+    ("5aef0c9", 5),
+    ("8f671f3", 6),
+    ("b0dbd74", 7),
+];
 
 #[test]
 fn whatever_came_after_a_release_names_its_feature_level() {

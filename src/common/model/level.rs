@@ -9,7 +9,8 @@
 //! | 4 | sources, topologies, regions |
 //! | 5 | daily limits of channels, rule groups that read all projects, thresholds, maintenance, dependencies, website checks, flexible on-call shifts, scheduled reports and backups, downloads, rules across targets with shards, replacement of the keys, packs from files, jobs, outbound hosts, pushed metrics, the order in which members joined; release 0.3.0 |
 //! | 6 | titles of targets, the sentences of packs' checks, timeouts of probes; release 0.4.0 |
-//! | 7 | what came after 0.4.0 |
+//! | 7 | pauses, status pages, people and their subscriptions, the record of availability, services in containers; release 0.5.0 |
+//! | 8 | what came after 0.5.0 |
 //!
 //! Invariant: whatever came after a release names its level. Kinds and key spaces cannot be declared
 //! without one; fields and values of specs are listed in [`LATER`], and `tests/sources/levels.rs`
@@ -20,7 +21,7 @@ use serde_json::Value;
 use std::fmt;
 
 /// The highest level that this binary can apply. Unreleased features use it.
-pub const FEATURE_LEVEL: u32 = 7;
+pub const FEATURE_LEVEL: u32 = 8;
 /// The level of the first release. There is no older release to roll back to.
 pub const FIRST_RELEASE: u32 = 2;
 /// From this level on changes are audited.
