@@ -85,27 +85,12 @@ fn decompress(file: &File) -> io::Result<Box<dyn Read + '_>> {
     let first_byte = file.fill_buf()?.first().copied();
     Ok(match first_byte {
         Some(0xfd) => Box::new(XzReader::new_mem_limit(file, true, MAX_WINDOW_BYTES / 1024)),
-        Some(0x28) => Box::new(zstd(file)?),
+        Some(0x28) => Box::new(
+            StreamingDecoder::new_with_max_window_size(file, MAX_WINDOW_BYTES.into())
+                .map_err(|_| ErrorKind::InvalidData)?,
+        ),
         _ => Box::new(MultiGzDecoder::new(file)),
     })
-}
-
-/// The library limits no window of a first frame, and fills it before it returns a byte. See RFC 8878, 3.1.1.1.
-fn zstd(mut file: BufReader<&File>) -> io::Result<impl Read> {
-    const SINGLE_SEGMENT: u8 = 0x20;
-    let &[_, _, _, _, flags, window, ..] = file.fill_buf()? else {
-        return Err(ErrorKind::InvalidData.into());
-    };
-    let text = StreamingDecoder::new(file).map_err(|_| ErrorKind::InvalidData)?;
-    let window_bytes = if flags & SINGLE_SEGMENT == 0 {
-        (8 + u64::from(window % 8)) << (7 + window / 8)
-    } else {
-        text.decoder.content_size()
-    };
-    if window_bytes > u64::from(MAX_WINDOW_BYTES) {
-        return Err(ErrorKind::OutOfMemory.into());
-    }
-    Ok(text)
 }
 
 fn uncompressed_name(name: &str) -> Option<&str> {

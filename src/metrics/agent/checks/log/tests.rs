@@ -231,11 +231,42 @@ fn a_compressed_copy_cannot_demand_any_amount_of_memory() {
         ),
         (zstd(0x88), true),
         (zstd(0xa0), false),
+        // A single segment has no window but its length, here 1 GiB.
+        (b"\x28\xb5\x2f\xfd\xa0\0\0\0\x40\x31\0\0FATAL\n".to_vec(), false),
     ] {
         let mut file = tempfile::tempfile().unwrap();
         file.write_all(&bytes).unwrap();
         let copy = LogFile::new(file, "app.log.1.gz".to_owned(), None).unwrap();
         let text = copy.text_from(0).and_then(io::read_to_string).ok();
         assert_eq!(text.as_deref(), is_read.then_some("FATAL\n"), "{bytes:x?}");
+    }
+}
+
+/// A zstd frame with a window of 128 KiB: one byte, then a block with `n_matches` that repeat it 65,539 times each.
+/// See RFC 8878, 3.1.1.
+fn zstd_with_matches(n_matches: u8) -> Vec<u8> {
+    // No literals. All sequences have the same codes: literal length 0, offset 2, match length 52.
+    let mut block = vec![0, n_matches, 0x54, 0, 2, 52];
+    // These codes take 18 more bits for each sequence, here zeros. A set bit ends them.
+    let n_bits = 18 * usize::from(n_matches);
+    block.resize(block.len() + n_bits / 8, 0);
+    block.push(1 << (n_bits % 8));
+    let last_compressed_block = (block.len() << 3) | 0b101;
+
+    let mut frame = vec![0x28, 0xb5, 0x2f, 0xfd, 0, 0x38];
+    frame.extend([1 << 3, 0, 0, b'x']);
+    frame.extend(&last_compressed_block.to_le_bytes()[..3]);
+    frame.extend(block);
+    frame
+}
+
+#[test]
+fn a_zstd_block_cannot_expand_beyond_its_window() {
+    for (n_matches, length) in [(1, Some(65_540)), (100, None)] {
+        let mut file = tempfile::tempfile().unwrap();
+        file.write_all(&zstd_with_matches(n_matches)).unwrap();
+        let copy = LogFile::new(file, "app.log.1.zst".to_owned(), None).unwrap();
+        let text = copy.text_from(0).and_then(io::read_to_string).ok();
+        assert_eq!(text.map(|it| it.len()), length, "{n_matches} matches");
     }
 }
