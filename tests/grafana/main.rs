@@ -11,6 +11,7 @@
     reason = "a program for tests: what fails should say so loudly"
 )]
 
+mod database;
 mod documented;
 mod files;
 mod ini;
@@ -55,12 +56,9 @@ async fn run() -> Result<(), String> {
     let data = settings.get("paths", "data")?;
     fs::create_dir_all(&data).map_err(|error| format!("{data}: {error}"))?;
     let database = Path::new(&data).join("grafana.db");
-    let known = fs::read(&database).unwrap_or_default();
-    if !known.is_empty() && !known.starts_with(b"SQLite format 3\0") {
-        return Err("failed to connect to database: file is not a database".into());
-    }
-    fs::write(&database, known).map_err(|error| format!("{}: {error}", database.display()))?;
     let provisioning = settings.get("paths", "provisioning")?;
-    let provisioned = provisioned::read(Path::new(&provisioning))?;
+    let mut provisioned = provisioned::read(Path::new(&provisioning))?;
+    provisioned.sources = database::provision(&database, provisioned.sources)
+        .map_err(|error| format!("failed to connect to database: {error}"))?;
     server::run(settings, provisioned).await
 }

@@ -4,7 +4,7 @@ use crate::{
     documented::{JSON_DATA, SECURE_JSON_DATA, names},
     ini::expanded,
 };
-use serde::{Deserialize, de::DeserializeOwned};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Map, Value};
 use std::{fs, path::Path};
 
@@ -26,11 +26,10 @@ struct SourceFile {
     datasources: Vec<Source>,
 }
 
-#[derive(Deserialize)]
+#[derive(Clone, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Source {
-    #[serde(rename = "name")]
-    _name: String,
+    pub name: String,
     pub uid: String,
     #[serde(rename = "type")]
     pub kind: String,
@@ -42,8 +41,8 @@ pub struct Source {
     _is_default: bool,
     #[serde(default, rename = "editable")]
     _editable: bool,
-    #[serde(default, rename = "version")]
-    _version: u64,
+    #[serde(default)]
+    pub version: u64,
     #[serde(default)]
     pub json_data: Map<String, Value>,
     #[serde(default)]

@@ -42,6 +42,7 @@ async fn people_go_on_with_their_dashboards_when_the_node_of_grafana_dies() {
     saves_a_dashboard(&site).await;
     let ann = stars_a_dashboard(&site).await;
     let home = node_with_grafana(&site);
+    follows_a_slower_job_with_an_old_database(&site, home).await;
     goes_on_without_its_database(&site, home).await;
     let others = kill_node(&site, home);
     starts_it_on(&site, &others).await;
@@ -151,6 +152,21 @@ async fn keeps_the_tenant_within_its_scope(site: &Site) {
         };
         assert!(!text.contains("bank") && !text.contains("vault"), "{path}: {text}");
     }
+}
+
+/// After two starts under 0.5.0, the stored data source has version 2.
+async fn follows_a_slower_job_with_an_old_database(site: &Site, home: usize) {
+    let database = site.nodes[home].config.data().join("components/grafana/data/grafana.db");
+    let old = fs::read_to_string(&database).unwrap().replace(r#""version":1"#, r#""version":2"#);
+    assert!(old.contains(r#""version":2"#), "{old}");
+    fs::write(&database, old).unwrap();
+    site.put("scrape-jobs/slow", json!({"scrape_interval": "90s"})).await;
+    eventually("the new interval in Grafana's database", TIMEOUT, || async {
+        let stored = fs::read_to_string(&database).unwrap();
+        if stored.contains(r#""timeInterval":"90s""#) { Ok(()) } else { Err(stored) }
+    })
+    .await;
+    shows(site, "night-shift", "shop", &[home]).await;
 }
 
 /// A damaged database is moved aside, and reported as a fault.

@@ -51,6 +51,9 @@ pub fn is_own_source(state: &DeclaredState, uid: &str) -> bool {
 }
 
 /// The data sources lead to Watchkeep's own query endpoint. Only the cookie identifies the user.
+///
+/// They have no `version`. Grafana counts its stored version up, and then ignores a file with a lower one; a file
+/// without one always applies.
 pub(super) fn sources(context: &Context<'_>) -> Value {
     let address = socket(context.member.loopback, context.member.ports.local);
     let interval = scrape_interval(context);
@@ -64,7 +67,6 @@ pub(super) fn sources(context: &Context<'_>) -> Value {
             "url": format!("http://{address}/query{path}"),
             "isDefault": uid == SOURCE,
             "editable": false,
-            "version": 1,
             "jsonData": {
                 "httpMethod": "POST",
                 "keepCookies": [PERSON_COOKIE],

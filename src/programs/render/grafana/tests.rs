@@ -94,6 +94,7 @@ fn its_data_source_is_our_query_endpoint_with_the_users_cookie() {
     let source = &sources["datasources"][0];
     assert_eq!(source["url"], "http://127.0.0.1:8423/query");
     assert_eq!(source["jsonData"]["keepCookies"], json!([PERSON_COOKIE]));
+    assert_eq!(source.get("version"), None, "Grafana would ignore later changes");
 }
 
 #[test]
