@@ -1,5 +1,7 @@
 /** Mantine's theme. Its default blue, red and dimmed grey miss AA contrast; these do not. */
 import { type CSSVariablesResolver, createTheme, Tooltip } from "@mantine/core";
+import type { KeyboardEvent } from "react";
+import { pickers, pickOnEnter } from "./pickers";
 
 export const theme = createTheme({
   primaryColor: "blue",
@@ -38,13 +40,22 @@ export const theme = createTheme({
   components: {
     // Beside its field: what lies outside a dialog does not exist for a screen reader in it.
     Combobox: { defaultProps: { withinPortal: false, floatingStrategy: "fixed" } },
-    // A list that opens because the Tab key passed by hides what comes next.
     ...Object.fromEntries(
-      ["Select", "MultiSelect", "Autocomplete", "TagsInput"].map((name) => [
+      pickers.map((name) => [
         name,
-        { defaultProps: { openOnFocus: false } },
+        {
+          defaultProps: {
+            // A list that opens because the Tab key passed by hides what comes next.
+            openOnFocus: false,
+            onKeyDownCapture: (event: KeyboardEvent<HTMLInputElement>) => pickOnEnter(name, event),
+          },
+        },
       ]),
     ),
+    // Some browsers submit the form on Enter in a closed native list.
+    NativeSelect: {
+      defaultProps: { onKeyDown: (event: KeyboardEvent) => event.key === "Enter" && event.preventDefault() },
+    },
     Tooltip: Tooltip.extend({
       defaultProps: { withArrow: true, openDelay: 250, events: { hover: true, focus: true, touch: true } },
     }),
