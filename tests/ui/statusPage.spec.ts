@@ -55,10 +55,14 @@ test("a status page follows an incident, shows nothing else, and outlasts two no
       await expect(field).toHaveValue("");
       await field.fill(name);
     }
+    await dialog.getByRole("group", { name: "internal-docs" }).getByLabel("Show as degraded").check();
     await expectAccessible(page);
     await picture(page, "status-page-form");
     await dialog.getByRole("button", { name: "Publish" }).click();
     await expect(dialog.getByRole("link", { name: "Acme" })).toHaveAttribute("href", origin + PATH);
+    const { spec } = await (await api.get("/api/v1/status-pages/acme")).json();
+    expect(spec.groups[0].services).toContainEqual({ name: "Shop", monitor: idOf("internal-shop") });
+    expect(spec.groups[0].services).toContainEqual({ name: "Docs", monitor: idOf("internal-docs"), degraded_by_alerts: true });
     expect((await visitor.request.get(PATH)).status()).toBe(404);
     await dialog.getByRole("button", { name: "Allow public pages" }).click();
     await visitWhenItSays("All systems operational");

@@ -9,8 +9,9 @@ use std::{collections::HashSet, error::Error, sync::Arc, time::Duration};
 use tokio::task::spawn_blocking;
 use watchkeep_base::{clock::now, timings::Timings};
 use watchkeep_health::{
+    alert::KnownAlert,
     alertmanagers,
-    monitor::{State, Status, history::History},
+    monitor::{Reason, State, Status, history::History},
 };
 use watchkeep_model::{Kind, Resource, UnixMs, cluster::DeclaredState, monitor, spec::StatusPage};
 use watchkeep_task::{RoundResult, Task, async_trait};
@@ -72,12 +73,11 @@ impl Publisher {
 
     async fn read(&self, previous: Arc<Reading>) -> Result<Reading, Box<dyn Error + Send + Sync>> {
         let replicas = self.deps.replicas();
-        let (observation, alerts) =
-            tokio::join!(observe(&self.state, &self.deps), alertmanagers::gather(&replicas));
+        let (observation, alerts) = tokio::join!(observe(&self.state, &self.deps), self.alerts());
         let observation = observation.map_err(|problem| problem.detail)?;
-        let alerts = alerts.ok().map(|(alerts, _)| alerts);
         let (declared, now) = (self.deps.store.state(), now());
-        let statuses = observation.statuses(alerts.as_deref(), now);
+        let statuses = observation.statuses(None, now);
+        let alerting = alerts.map(|it| alerting_monitors(&observation.statuses(Some(&it), now)));
         let shown = published_monitors(&declared, &statuses);
         let source =
             History { replicas: &replicas, state: &declared, catalog: &observation.catalog };
@@ -92,9 +92,23 @@ impl Publisher {
             as_of: observation.scrapes.as_of.or(previous.as_of),
             n_missed: observation.scrapes.as_of.map_or(previous.n_missed.saturating_add(1), |_| 0),
             states: states.collect(),
+            alerting: alerting.unwrap_or_default(),
             days,
             days_key,
         })
+    }
+
+    /// `None` if no page counts alerts, or no Alertmanager responds.
+    async fn alerts(&self) -> Option<Vec<KnownAlert>> {
+        let declared = self.deps.store.state();
+        let is_wanted = declared
+            .specs::<StatusPage>()
+            .flat_map(StatusPage::services)
+            .any(|it| it.degraded_by_alerts);
+        if !is_wanted {
+            return None;
+        }
+        alertmanagers::gather(&self.deps.replicas()).await.ok().map(|(alerts, _)| alerts)
     }
 
     async fn publish(&self, reading: Arc<Reading>) -> RoundResult {
@@ -146,6 +160,15 @@ fn published_monitors<'s, 'o>(
         );
     }
     statuses.iter().filter(|it| ids.contains(it.entry.monitor.id.as_str())).collect()
+}
+
+/// A parent that has recovered is not among them: its alert only lasts for the sake of the monitors behind it.
+fn alerting_monitors(statuses: &[Status<'_>]) -> HashSet<String> {
+    statuses
+        .iter()
+        .filter(|it| it.state() == State::Degraded && matches!(it.reason, Reason::Alert(_)))
+        .map(|it| it.entry.monitor.id.clone())
+        .collect()
 }
 
 /// A Prometheus that has stopped scraping still reports its last results.

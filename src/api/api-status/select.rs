@@ -30,9 +30,21 @@ pub struct Reading {
     pub(crate) as_of: Option<UnixMs>,
     /// Rounds in a row in which no Prometheus has responded.
     pub(crate) n_missed: u32,
+    /// By their checks alone.
     pub(crate) states: HashMap<String, State>,
+    /// The monitors that an alert makes degraded in the portal.
+    pub(crate) alerting: HashSet<String>,
     pub(crate) days: Days,
     pub(crate) days_key: CacheKey,
+}
+
+impl Reading {
+    fn state(&self, service: &StatusService, id: &str) -> Option<State> {
+        if service.degraded_by_alerts && self.alerting.contains(id) {
+            return Some(State::Degraded);
+        }
+        self.states.get(id).copied()
+    }
 }
 
 /// What all pages are made from.
@@ -64,14 +76,14 @@ impl<'a> Inputs<'a> {
         let all = monitor::all(self.declared);
         let service = |service: &StatusService| {
             let monitor = spec.monitor(service, &all);
-            let state = monitor.and_then(|it| self.reading.states.get(&it.id));
+            let state = monitor.and_then(|it| self.reading.state(service, &it.id));
             let days = monitor.and_then(|it| self.reading.days.get(&it.id));
             let day = |date: &Date| {
                 (*date, days.and_then(|it| it.get(date)).copied().unwrap_or_default())
             };
             Service {
                 name: service.name.clone(),
-                state: state.copied().unwrap_or(State::Unknown),
+                state: state.unwrap_or(State::Unknown),
                 days: self.dates.iter().map(day).collect(),
             }
         };

@@ -164,6 +164,7 @@ pub const LATER: &[Later] = &[
     Later { since: 7, kind: Kind::Channel, path: "(type=pagerduty)/severity" },
     Later { since: 7, kind: Kind::Channel, path: "(type=pagerduty)/severity_label" },
     Later { since: 7, kind: Kind::Source, path: "imported" },
+    Later { since: 8, kind: Kind::StatusPage, path: "groups/*/services/*/degraded_by_alerts" },
 ];
 
 impl fmt::Display for Later {

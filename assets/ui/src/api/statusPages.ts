@@ -8,7 +8,7 @@ export const noteStatuses = ["investigating", "identified", "monitoring", "resol
 
 export interface ServiceGroup {
   name?: string;
-  services: { name: string; monitor: string }[];
+  services: { name: string; monitor: string; degraded_by_alerts?: boolean | undefined }[];
 }
 
 export interface StatusNote {

@@ -95,6 +95,32 @@ async fn visitors_get_states_and_notes_as_text_and_nothing_private() {
 }
 
 #[tokio::test]
+async fn an_alert_counts_only_where_the_publisher_chooses_so() {
+    for (name, degraded_by_alerts, expected) in [
+        ("CertificateExpires", false, ["up", "down", "unknown"]),
+        ("CertificateExpires", true, ["degraded", "down", "unknown"]),
+        (watchkeep_model::dependency::ALERT, true, ["up", "down", "unknown"]),
+    ] {
+        let (site, token) = seeded().await;
+        let alerts = ["web", "api", "old"].iter().enumerate().map(|(n, monitor)| {
+            json!({"fingerprint": format!("{n:016x}"), "startsAt": now(), "annotations": {},
+                "updatedAt": now(), "endsAt": now(), "receivers": [],
+                "status": {"state": "active", "silencedBy": [], "inhibitedBy": []},
+                "labels": {"alertname": name, "severity": "warning", "job": "app",
+                    "project": "private-shop", "instance": format!("private-{monitor}:1")}})
+        });
+        site.cluster.component(1, "alertmanager", ProcessState::Ready, None);
+        site.cluster.set_response(1, "alertmanager", "/api/v2/alerts", &Value::from_iter(alerts));
+        let mut spec = page(&["web", "api", "old"]);
+        spec["groups"][0]["services"][0]["degraded_by_alerts"] = degraded_by_alerts.into();
+        spec["groups"][0]["services"][1]["degraded_by_alerts"] = true.into();
+        assert_eq!(site.bearer(&token, "PUT", OBJECT, json!({"spec": spec})).await.status, 200);
+        publish(&site).await;
+        assert_eq!(states(&get(&site.router, JSON).await), json!(expected), "{name}");
+    }
+}
+
+#[tokio::test]
 async fn withdrawals_do_not_wait_for_the_publisher() {
     let (site, token) = seeded().await;
     put_target(&site, "web", "private-bank").await;

@@ -45,6 +45,9 @@ pub struct StatusService {
     pub name: String,
     /// The monitor's id, or a name or address that only one monitor has. It is never shown.
     pub monitor: String,
+    /// Shows it as degraded while a warning or critical alert about it fires. Otherwise only its checks count.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub degraded_by_alerts: bool,
 }
 
 /// A message to the visitors of a page.

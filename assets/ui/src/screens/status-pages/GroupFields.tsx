@@ -1,5 +1,5 @@
 /** One group of a status page: its monitors under their public names. */
-import { Fieldset, Group, Select, Stack, TextInput } from "@mantine/core";
+import { Checkbox, Fieldset, Group, Select, Stack, TextInput } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
@@ -43,9 +43,7 @@ export function GroupFields({ group, number, project, published, showsErrors, ch
             key={service.monitor}
             service={service}
             showsErrors={showsErrors}
-            rename={(name) =>
-              setServices(group.services.map((it) => (it === service ? { ...it, name } : it)))
-            }
+            change={(next) => setServices(group.services.map((it) => (it === service ? next : it)))}
             remove={() => setServices(group.services.filter((it) => it !== service))}
           />
         ))}
@@ -73,11 +71,11 @@ export function GroupFields({ group, number, project, published, showsErrors, ch
 interface ServiceFieldProps {
   service: ServiceGroup["services"][number];
   showsErrors: boolean;
-  rename: (name: string) => void;
+  change: (service: ServiceGroup["services"][number]) => void;
   remove: () => void;
 }
 
-function ServiceField({ service, showsErrors, rename, remove }: ServiceFieldProps) {
+function ServiceField({ service, showsErrors, change, remove }: ServiceFieldProps) {
   const { t } = useTranslation();
   // With a key of its own, a hundred titles are not requested again at each alert.
   const { data, isPending } = useQuery({
@@ -87,18 +85,29 @@ function ServiceField({ service, showsErrors, rename, remove }: ServiceFieldProp
   });
   const name = data?.title ?? (isPending ? "…" : service.monitor);
   return (
-    <Group align="flex-end" gap="xs" wrap="nowrap">
-      <TextInput
-        label={t("publish.public_name", { name })}
-        flex={1}
-        maxLength={80}
-        withAsterisk
-        value={service.name}
-        error={showsErrors && service.name.trim() === "" && t("form.invalid.required")}
-        inputWrapperOrder={["label", "error", "input"]}
-        onChange={({ currentTarget: { value } }) => rename(value)}
+    <Stack gap={6} role="group" aria-label={name}>
+      <Group align="flex-end" gap="xs" wrap="nowrap">
+        <TextInput
+          label={t("publish.public_name", { name })}
+          flex={1}
+          maxLength={80}
+          withAsterisk
+          value={service.name}
+          error={showsErrors && service.name.trim() === "" && t("form.invalid.required")}
+          inputWrapperOrder={["label", "error", "input"]}
+          onChange={({ currentTarget: { value } }) => change({ ...service, name: value })}
+        />
+        <RemoveRow label={t("publish.remove", { name })} size={36} remove={remove} />
+      </Group>
+      <Checkbox
+        size="xs"
+        label={t("publish.degraded_by_alerts")}
+        checked={service.degraded_by_alerts ?? false}
+        // Left out rather than false, since a cluster in an upgrade does not know the field yet.
+        onChange={({ currentTarget: { checked } }) =>
+          change({ ...service, degraded_by_alerts: checked || undefined })
+        }
       />
-      <RemoveRow label={t("publish.remove", { name })} size={36} remove={remove} />
-    </Group>
+    </Stack>
   );
 }
