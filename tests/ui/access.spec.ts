@@ -28,8 +28,11 @@ test("a person is invited, their account is changed and deleted, and each of it 
   await dialog.getByRole("textbox", { name: "Name", exact: true }).fill(stem);
   await dialog.getByLabel("Create a sign-in").check();
   await expect(dialog.getByRole("textbox", { name: "Username" })).toHaveValue(stem);
+  await dialog.getByRole("button", { name: "Save" }).click();
+  await expect(dialog.getByText("Choose projects, or tick “All projects”.")).toBeVisible();
   await dialog.getByRole("combobox", { name: "Projects" }).fill(stem);
-  await page.getByRole("option", { name: stem, exact: true }).click();
+  await expect(page.getByRole("option", { name: stem, exact: true })).toBeVisible();
+  await page.keyboard.press("Enter");
   // The list stays open for more.
   await dialog.getByRole("combobox", { name: "Projects" }).press("Tab");
   await expect(dialog.getByText(`Selects 1 project: ${stem}`)).toBeVisible();
@@ -38,6 +41,8 @@ test("a person is invited, their account is changed and deleted, and each of it 
   await dialog.getByRole("button", { name: "Save" }).click();
   const password = await dialog.locator("code").innerText();
   expect(password.length).toBeGreaterThan(15);
+  await expect(dialog).toContainText(`Role: Viewer. Scope: ${stem}.`);
+  await picture(page, "user-created");
   await dialog.getByRole("button", { name: "Done" }).click();
 
   const made = await (await api.get(`/api/v1/users/${stem}`)).json();
@@ -85,7 +90,9 @@ test("a token is made, shown once and revoked", LONG, async ({ page }) => {
   await page.getByRole("button", { name: "Create a token" }).click();
   const dialog = page.getByRole("dialog", { name: "New API token" });
   await dialog.getByRole("textbox", { name: "Name", exact: true }).fill(stem);
+  await dialog.getByRole("checkbox", { name: "All projects" }).check();
   await dialog.getByRole("button", { name: "Create a token" }).click();
+  await expect(dialog).toContainText("Role: Viewer. Scope: All projects.");
   await expect(dialog.locator("code")).toContainText(`.${stem}.`);
   await expectAccessible(page);
   await dialog.getByRole("button", { name: "Done" }).click();

@@ -7,7 +7,7 @@ import style from "./OneTimeSecret.module.css";
 
 interface ShownProps {
   text: string;
-  /** Before the text, where more than one thing is to be copied. */
+  /** Shown before the text. */
   first?: ReactNode;
   secret: string;
   /** What to do with it. */

@@ -6,6 +6,7 @@ export type Fault =
   | "name"
   | "built_in"
   | "somewhere"
+  | "projects"
   | "directory"
   | "matcher"
   | "duration"

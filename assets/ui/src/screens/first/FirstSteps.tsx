@@ -30,9 +30,7 @@ const forms = {
   admin: lazy(async () => {
     const [{ NewHolder }] = await Promise.all([import("../users/NewHolder"), texts("users")]);
     return {
-      default: ({ close }: { close: () => void }) => (
-        <NewHolder what="user" firstRole="admin" close={close} />
-      ),
+      default: ({ close }: { close: () => void }) => <NewHolder what="user" forAdmin close={close} />,
     };
   }),
 };

@@ -12,15 +12,18 @@ import { FormButtons } from "../../parts/form/FormButtons";
 import { ReadOnly } from "../../parts/form/ReadOnly";
 import { useEditConflict } from "../../parts/form/useEditConflict";
 import { useFields } from "../../parts/form/useFields";
+import type { RoleAndScope } from "../users/Granted";
 import { AddressFields } from "./AddressFields";
 import { ChannelFields } from "./ChannelFields";
 import { accountOf, contactOf, type Draft, draftOf, faultsOf, type Stored } from "./personDraft";
 import { SignInFields } from "./SignInFields";
 
+export type NewAccount = MadePassword & RoleAndScope;
+
 interface PersonFormProps extends Stored {
   everyone: readonly Person[];
   /** Called instead of `close` when an account was created. */
-  created: (password: MadePassword | undefined) => void;
+  created: (account: NewAccount | undefined) => void;
   close: () => void;
 }
 
@@ -32,7 +35,7 @@ export function PersonForm({ everyone, created, close, ...stored }: PersonFormPr
   const { contact, user } = stored;
   const [may, isAdmin] = [useMayChange("contact"), useMayChange("user")];
   const [dialog, setDialog] = useState<"save" | "delete" | null>(null);
-  const fields = useFields<Draft>(draftOf(stored), (draft) => faultsOf(draft, !contact && !user));
+  const fields = useFields<Draft>(draftOf(stored), (draft) => faultsOf(draft, stored));
   const { draft } = fields;
   const person = useEditConflict(contact, contactOf(draft, stored, everyone));
   const account = useEditConflict(user, accountOf(draft, stored));
@@ -50,7 +53,8 @@ export function PersonForm({ everyone, created, close, ...stored }: PersonFormPr
     // Unlike a batch, this never replaces an account that was added meanwhile.
     await create("users", account.document, why);
     await apply(documents, why);
-    created(await setPassword(username, {}));
+    const password = await setPassword(username, {});
+    created(password && { ...password, role: draft.role, scope: draft.scope });
     // Undo cannot delete an account.
     return { revision: undefined };
   };

@@ -14,8 +14,9 @@ import { Panel } from "../../parts/Panel";
 import { Stale } from "../../parts/Stale";
 import { UpcomingShifts } from "../../parts/UpcomingShifts";
 import { SessionTable } from "../account/SessionTable";
+import { Granted } from "../users/Granted";
 import { UserActions } from "../users/UserActions";
-import { PersonForm } from "./PersonForm";
+import { type NewAccount, PersonForm } from "./PersonForm";
 
 interface PersonPanelProps {
   by: "contact" | "user";
@@ -26,7 +27,7 @@ interface PersonPanelProps {
 
 export function PersonPanel({ by, name, close }: PersonPanelProps) {
   const { t } = useTranslation();
-  const [created, setCreated] = useState<{ user: string; password: string }>();
+  const [created, setCreated] = useState<NewAccount>();
   const list = useQuery(people());
   const everyone = list.data?.items ?? [];
   const person = name === undefined ? undefined : everyone.find((it) => it[by] === name);
@@ -55,6 +56,7 @@ export function PersonPanel({ by, name, close }: PersonPanelProps) {
     <Panel title={person?.title ?? name ?? t("people.new.person")} close={close} size={760}>
       {created ? (
         <OneTimeSecret
+          first={<Granted role={created.role} scope={created.scope} />}
           text={t("users.made", { name: created.user })}
           secret={created.password}
           note={t("users.once")}

@@ -55,6 +55,7 @@ export function SignInFields({ fields, everyone, isTaken, contact, user }: SignI
         <Grant
           role={draft.role}
           scope={draft.scope}
+          allProjects={draft.allProjects}
           change={set}
           field={field("scope", t("users.scope_help"))}
         />

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { contactOf, draftOf } from "./personDraft";
+import type { User } from "../../api/types";
+import { contactOf, draftOf, faultsOf } from "./personDraft";
 
 const li = { ...draftOf({}), title: "李娜", mail: "li@example.org" };
 
@@ -12,4 +13,19 @@ it("joins a new contact to an account only on request", () => {
 it("names the new account if another contact has its name", () => {
   const contact = contactOf({ ...li, addsAccount: true }, {}, [{ title: "Li Wei", contact: "li" }]);
   expect(contact).toMatchObject({ name: "li-2", spec: { user: "li" } });
+});
+
+it("gives a new account all projects only by choice", () => {
+  expect(faultsOf(li, {}).scope).toBeUndefined();
+  expect(faultsOf({ ...li, addsAccount: true }, {}).scope).toBe("projects");
+  expect(faultsOf({ ...li, addsAccount: true, allProjects: true }, {}).scope).toBeUndefined();
+});
+
+it("does not widen an account whose last project is removed", () => {
+  const withoutProjects = (scope: string[]) => {
+    const user = { name: "viewer", spec: { role: "viewer", scope } } as User;
+    return faultsOf({ ...draftOf({ user }), scope: [] }, { user }).scope;
+  };
+  expect(withoutProjects(['project="shop"'])).toBe("projects");
+  expect(withoutProjects([])).toBeUndefined();
 });

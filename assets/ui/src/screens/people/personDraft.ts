@@ -7,7 +7,7 @@ import { filled } from "../../parts/form/filled";
 import { first, idOf, isMail, isName, slug } from "../../parts/form/rules";
 import type { Faults } from "../../parts/form/useFields";
 import { ownZone } from "../../parts/zones";
-import { isReadable } from "../users/draft";
+import { isReadable, scopeFault } from "../users/draft";
 
 export interface Stored {
   contact?: Objects["contact"] | undefined;
@@ -33,6 +33,7 @@ export function draftOf({ contact, user }: Stored) {
     username: user?.name ?? contact?.name,
     role: user?.spec.role ?? "viewer",
     scope: user?.spec.scope ?? [],
+    allProjects: user !== undefined && !user.spec.scope?.length,
     also: (user?.spec.also ?? []).map((grant, row) => ({ row, ...grant })),
     disabled: user?.spec.disabled ?? false,
   };
@@ -44,7 +45,8 @@ export type Draft = ReturnType<typeof draftOf>;
 export const usernameOf = ({ username, title, mail }: Draft) =>
   username ?? (slug(title) || slug(mail.split("@")[0] ?? ""));
 
-export function faultsOf(draft: Draft, isNew: boolean): Faults<Draft> {
+export function faultsOf(draft: Draft, { contact, user }: Stored): Faults<Draft> {
+  const isNew = !contact && !user;
   const { title, mail, from, to, scope, also } = draft;
   return {
     title: first([!isNew || title.trim() !== "", "required"]),
@@ -52,7 +54,7 @@ export function faultsOf(draft: Draft, isNew: boolean): Faults<Draft> {
     from: first([from !== "" || to === "", "required"]),
     to: first([to !== "" || from === "", "required"]),
     username: first([!draft.addsAccount || isName(usernameOf(draft)), "name"]),
-    scope: first([isReadable(scope), "matcher"]),
+    scope: user || draft.addsAccount ? scopeFault(scope, draft.allProjects) : undefined,
     also: first(
       [also.every((grant) => grant.scope.length > 0), "somewhere"],
       [also.every((grant) => isReadable(grant.scope)), "matcher"],

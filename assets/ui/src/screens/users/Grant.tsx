@@ -1,5 +1,5 @@
 /** What somebody may do, and where: a role, matchers, and the projects that they select now. */
-import { Text } from "@mantine/core";
+import { Checkbox, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { projects } from "../../api/queries";
@@ -11,15 +11,22 @@ import { selected } from "./selected";
 interface GrantProps {
   role: string;
   scope: string[];
-  change: (grant: { role?: string; scope?: string[] }) => void;
+  allProjects: boolean;
+  change: (grant: { role?: string; scope?: string[]; allProjects?: boolean }) => void;
   field: FieldProps;
 }
 
-export function Grant({ role, scope, change, field }: GrantProps) {
+export function Grant({ role, scope, allProjects, change, field }: GrantProps) {
+  const { t } = useTranslation();
   return (
     <>
       <RoleSelect value={role} change={(role) => change({ role })} />
-      <ScopeInput value={scope} change={(scope) => change({ scope })} field={field} everywhere />
+      <Checkbox
+        label={t("users.all_projects")}
+        checked={allProjects}
+        onChange={({ currentTarget: { checked } }) => change({ allProjects: checked, scope: [] })}
+      />
+      {allProjects ? null : <ScopeInput value={scope} change={(scope) => change({ scope })} field={field} />}
       <Selected scope={scope} />
     </>
   );
@@ -28,16 +35,14 @@ export function Grant({ role, scope, change, field }: GrantProps) {
 function Selected({ scope }: { scope: readonly string[] }) {
   const { t } = useTranslation();
   const { data } = useQuery(projects());
-  if (data === undefined) return null;
+  if (data === undefined || scope.length === 0) return null;
   const names = selected(data.items, scope);
   const text =
-    scope.length === 0
-      ? t("users.everywhere")
-      : names === undefined
-        ? t("users.unreadable")
-        : names.length === 0
-          ? t("users.selects_none")
-          : t("users.selects", { count: names.length, names: names.join(", ") });
+    names === undefined
+      ? t("users.unreadable")
+      : names.length === 0
+        ? t("users.selects_none")
+        : t("users.selects", { count: names.length, names: names.join(", ") });
   return (
     <Text size="sm" c="dimmed" role="status" mt={-6}>
       {text}

@@ -13,6 +13,7 @@ import { OneTimeSecret } from "../../parts/OneTimeSecret";
 import { ProblemBox } from "../../parts/Problem";
 import { check, nothing } from "./draft";
 import { Grant } from "./Grant";
+import { Granted } from "./Granted";
 
 const DAY_MS = 86_400_000;
 /** Days; 0 = it never ends. */
@@ -41,16 +42,17 @@ const words = {
 
 interface NewHolderProps {
   what: "user" | "token";
-  /** To begin with. */
-  firstRole?: string;
+  /** The form begins as that of an administrator of the whole site. */
+  forAdmin?: boolean;
   close: () => void;
 }
 
-export function NewHolder({ what, firstRole = nothing.role, close }: NewHolderProps) {
+export function NewHolder({ what, forAdmin = false, close }: NewHolderProps) {
   const { t } = useTranslation();
   const queries = useQueryClient();
   const [life, setLife] = useState<Life>("quarter");
-  const { draft, set, field, settle } = useFields({ ...nothing, role: firstRole }, check);
+  const start = forAdmin ? { ...nothing, role: "admin", allProjects: true } : nothing;
+  const { draft, set, field, settle } = useFields(start, check);
   const { name, role, scope } = draft;
   const text = words[what];
   const add = useMutation({
@@ -71,6 +73,7 @@ export function NewHolder({ what, firstRole = nothing.role, close }: NewHolderPr
     <Dialog opened title={t(text.title)} close={close} size={560}>
       {add.data ? (
         <OneTimeSecret
+          first={<Granted role={role} scope={scope} />}
           text={t(text.made, { name })}
           secret={add.data}
           note={t(what === "user" ? "users.once" : "users.token.once")}
@@ -95,7 +98,13 @@ export function NewHolder({ what, firstRole = nothing.role, close }: NewHolderPr
               value={draft.title}
               onChange={({ currentTarget: { value } }) => set({ title: value })}
             />
-            <Grant role={role} scope={scope} change={set} field={field("scope", t("users.scope_help"))} />
+            <Grant
+              role={role}
+              scope={scope}
+              allProjects={draft.allProjects}
+              change={set}
+              field={field("scope", t("users.scope_help"))}
+            />
             {what === "token" ? <Life value={life} change={setLife} /> : null}
             <FormButtons
               cancel={close}

@@ -8,15 +8,20 @@ export interface Draft {
   title: string;
   role: string;
   scope: string[];
+  /** An empty scope gives all projects, so it needs this choice. */
+  allProjects: boolean;
 }
 
-export const nothing: Draft = { name: "", title: "", role: "viewer", scope: [] };
+export const nothing: Draft = { name: "", title: "", role: "viewer", scope: [], allProjects: false };
 
 export const isReadable = (scope: readonly string[]) => scope.every((text) => testOf(text) !== undefined);
 
-export function check({ name, scope }: Draft): Faults<Draft> {
+export const scopeFault = (scope: readonly string[], allProjects: boolean) =>
+  first([allProjects || scope.length > 0, "projects"], [isReadable(scope), "matcher"]);
+
+export function check({ name, scope, allProjects }: Draft): Faults<Draft> {
   return {
     name: first([name !== "", "required"], [isName(name), "name"]),
-    scope: first([isReadable(scope), "matcher"]),
+    scope: scopeFault(scope, allProjects),
   };
 }
