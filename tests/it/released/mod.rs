@@ -38,7 +38,7 @@ struct Release {
 }
 
 /// Oldest first.
-const RELEASES: [Release; 4] = [
+const RELEASES: [Release; 5] = [
     Release { commit: "15dac02", level: 2, n_receipts: 3, alerts: &[] },
     Release { commit: "2591dfb", level: 4, n_receipts: 3, alerts: &[] },
     Release { commit: "5aef0c9", level: 5, n_receipts: 5, alerts: &[] },
@@ -47,6 +47,16 @@ const RELEASES: [Release; 4] = [
         level: 6,
         n_receipts: 5,
         alerts: &[("875cf4a25197f6e4", "firing", true), ("c873f67f75eacf7a", "pending", false)],
+    },
+    Release {
+        commit: "b0dbd74",
+        level: 7,
+        n_receipts: 29,
+        alerts: &[
+            ("875cf4a25197f6e4", "firing", true),
+            ("d2f3656b7fd427f7", "firing", false),
+            ("80216aea496f0fff", "pending", false),
+        ],
     },
 ];
 
@@ -140,7 +150,7 @@ async fn opens_data_directory(release: &Release) {
     has_what_was_exported(&node, &release.file("export-of-node.yaml")).await;
     let audit = node.config.cli(&["audit", "verify"]).unwrap();
     assert!(audit.contains("verified, from 1;"), "{audit}");
-    let receipts = json(&node.config, &["receipts"]).unwrap();
+    let receipts = json(&node.config, &["receipts", "--limit", "200"]).unwrap();
     // Deliveries that waited in the data have expired by now, and their failures cause new notices.
     let is_stored = |it: &&Value| UnixMs::parse(it["at"].as_str().unwrap()).unwrap() < started;
     let receipts = receipts["items"].as_array().unwrap().iter().filter(is_stored).count();
