@@ -6,13 +6,15 @@
 //!
 //! Lanes that lead to one robot or account share its rate limit. When more is due there than can go singly in this
 //! minute, it goes as digests, the worst first; the last few messages of a minute are kept for them. What has waited
-//! for the end of a person's quiet hours goes as a digest, too.
+//! for the end of a person's quiet hours goes as a digest, too. Bulk deliveries get what urgent ones leave of the limit.
 
 mod budget;
 mod choice;
 mod lane;
+mod priority;
 
 pub(crate) use lane::{LaneKey, lane_of};
+pub(crate) use priority::Priority;
 
 use super::schedule::Tuning;
 use crate::record::delivery::{Delivery, DeliveryId};
@@ -36,6 +38,7 @@ struct Entry {
     busy: bool,
     /// The severity of its worst alert.
     severity: Severity,
+    priority: Priority,
     /// See [`Queue::gather`].
     gathers: bool,
     /// The earlier episodes' deliveries that it has let go first since its last attempt.
@@ -50,6 +53,8 @@ pub(crate) struct Queue {
     budgets: HashMap<BudgetKey, Budget>,
     /// By channel; only of those with a rate limit.
     accounts: HashMap<String, Account>,
+    /// The urgent digests that are being merged, each with the budget that it will need.
+    urgent_merges: HashMap<DeliveryId, BudgetKey>,
     /// Messages that were started.
     n_served: u64,
     busy: usize,
@@ -143,10 +148,18 @@ impl Queue {
                 revision,
                 busy: false,
                 severity,
+                priority: Priority::Urgent,
                 gathers: false,
                 yielded_to: Vec::new(),
             },
         );
+    }
+
+    /// A delivery that was just put is urgent.
+    pub(crate) fn set_priority(&mut self, id: DeliveryId, priority: Priority) {
+        if let Some(entry) = self.entries.get_mut(&id) {
+            entry.priority = priority;
+        }
     }
 
     /// Holds a delivery back. When it is due, it takes along the others of its lane that are held back like this.
@@ -181,9 +194,11 @@ impl Queue {
             return None;
         }
         let waiting = self.lanes.iter().filter(|(_, lane)| !lane.due.is_empty());
-        let mut lanes: Vec<_> = waiting.map(|(key, lane)| (lane.served, key.clone())).collect();
+        let mut lanes: Vec<_> = waiting
+            .map(|(key, lane)| (self.priority(lane, now), lane.served, key.clone()))
+            .collect();
         lanes.sort_unstable();
-        lanes.iter().find_map(|(_, lane)| self.take_from(lane, now, tuning))
+        lanes.iter().find_map(|(.., lane)| self.take_from(lane, now, tuning))
     }
 
     /// Whether a new delivery would go at once, with `ahead` others before it in its lane. Never for a rate-limited
@@ -221,6 +236,7 @@ impl Queue {
         let Some(entry) = self.entries.get_mut(&id).filter(|entry| entry.busy) else { return };
         entry.busy = false;
         self.busy -= 1;
+        self.urgent_merges.remove(&id);
         let (key, items) = (lane_of(&entry.delivery), entry.delivery.items.clone());
         if let Some(lane) = self.lanes.get_mut(&key) {
             lane.busy -= 1;

@@ -1,8 +1,13 @@
 //! The sender's state during one term of leadership: the in-memory queue, and the attempts that were begun.
 
 use super::{
-    daily_limit::DailyCounts, dead_host::SharedHosts, group_commit::GroupCommit, queue::Queue,
-    related_deliveries::FailoverLock, schedule::Tuning, sender::Sender,
+    daily_limit::DailyCounts,
+    dead_host::SharedHosts,
+    group_commit::GroupCommit,
+    queue::{Priority, Queue},
+    related_deliveries::FailoverLock,
+    schedule::Tuning,
+    sender::Sender,
 };
 use crate::content::describe::Describer;
 use crate::{
@@ -134,15 +139,18 @@ impl SendingTerm {
 
     fn enqueue(&self, delivery: Delivery, revision: Revision) -> Result<(), StoreError> {
         let mut worst = None;
-        // Account and severity matter only where messages compete for a rate limit.
+        let mut priority = Priority::Urgent;
+        // Account, severity and priority matter only where messages compete for a rate limit.
         if channel::rate_limit(&delivery.kind).is_some() {
             self.note_account(&delivery.channel);
             let episodes = episodes(&*self.cluster, &delivery)?;
             worst = episodes.iter().map(|episode| Severity::of(&episode.alert.labels)).min();
+            priority = Priority::of(&delivery, &episodes);
         }
         let (id, gathers_until) = (delivery.id, self.gathers_until(&delivery)?);
         let mut queue = self.queue();
         queue.put(delivery, revision, worst.unwrap_or(Severity::Warning));
+        queue.set_priority(id, priority);
         if let Some(until) = gathers_until {
             queue.gather(id, until);
         }

@@ -1,10 +1,13 @@
 //! Messages of programs are sent once, despite repeated pushes and crashes.
 
 use crate::{
-    flow_tests::{Node, declared, within},
+    flow_tests::{Node, declared, tuning, within},
     receipt::State,
-    sending::push::{Push, PushError},
-    testing::Shared,
+    sending::{
+        push::{Push, PushError, Pushes},
+        schedule::Tuning,
+    },
+    testing::{Memory, Shared},
 };
 use serde_json::json;
 use std::sync::Arc;
@@ -81,4 +84,23 @@ async fn a_message_without_recipients_is_refused() {
         let push = Push { receiver: receiver.into(), ..push(None) };
         assert_eq!(node.notify.pushes.push(&push).await, Err(wanted));
     }
+}
+
+#[tokio::test]
+async fn a_new_leader_sends_a_critical_message_before_routine_ones() {
+    let inbox = Inbox::start("127.0.0.1:0".parse().unwrap()).await.unwrap();
+    let url = format!("{}/hook/ops", inbox.url());
+    let mut declared = declared(&[("limited", url.clone())]);
+    declared.put(Kind::Channel, "limited", json!({"type": "ntfy", "topic": "ops", "url": url}));
+    let shared = Shared::new(declared);
+    let pushes = Pushes::new(Memory::node(&shared, 1), Arc::default());
+    for _ in 0..5 {
+        pushes.push(&push(None)).await.unwrap();
+    }
+    let urgent = Push { title: "Backup failed".into(), severity: "critical", ..push(None) };
+    pushes.push(&urgent).await.unwrap();
+    let _node = Node::start_with(&shared, 1, Tuning { per_channel: 1, ..tuning() }).await;
+    within("the first message", inbox.arrived(1)).await;
+    let first = inbox.messages(0)[0].body.to_string();
+    assert!(first.contains("Backup failed"), "{first}");
 }

@@ -1,6 +1,6 @@
 //! Chooses a lane's next task: one message, or a digest of several.
 
-use super::{Entry, Lane, LaneKey, Queue, Task};
+use super::{Entry, Lane, LaneKey, Priority, Queue, Task};
 use crate::{
     audience::admins::ADMINS,
     record::{
@@ -38,6 +38,11 @@ impl Queue {
         }
         let quota = self.quota;
         let lane = self.lanes.get(key)?;
+        let priority = self.priority(lane, now);
+        // A digest is sent only after its merge is stored. Bulk must not use up the limit in between.
+        if priority == Priority::Bulk && self.urgent_merges.values().any(|it| *it == lane.budget) {
+            return None;
+        }
         let budget = self.budgets.entry(lane.budget.clone()).or_default();
         // A failing channel is tried with one message at a time.
         let is_full = lane.busy >= tuning.per_channel || lane.failing && lane.busy > 0;
@@ -46,8 +51,11 @@ impl Queue {
         }
         let rate_limit = budget.rate_limit.map(|whole| quota.of(whole));
         let left = rate_limit.map(|rate_limit| (rate_limit, budget.sent.left(rate_limit, now)));
-        let chosen = self.choose(lane, left, now, tuning);
+        let chosen = self.choose(lane, priority, left, now, tuning);
         if chosen.len() > 1 {
+            if priority == Priority::Urgent {
+                self.urgent_merges.insert(chosen[0], lane.budget.clone());
+            }
             return Some(Task::Merge(chosen.into_iter().filter_map(|id| self.start(id)).collect()));
         }
         let next = self.in_order(key, *chosen.first()?)?;
@@ -59,6 +67,25 @@ impl Queue {
             budget.count(rate_limit, now, tuning);
         }
         Some(Task::Send(Box::new(delivery), revision))
+    }
+
+    /// A lane is urgent while an urgent delivery is due in it.
+    pub(super) fn priority(&self, lane: &Lane, now: UnixMs) -> Priority {
+        if self.due(lane, Priority::Urgent, now).next().is_some() {
+            Priority::Urgent
+        } else {
+            Priority::Bulk
+        }
+    }
+
+    fn due(
+        &self,
+        lane: &Lane,
+        priority: Priority,
+        now: UnixMs,
+    ) -> impl Iterator<Item = DeliveryId> {
+        let due = lane.due.iter().take_while(move |(at, _)| *at <= now).map(|(_, id)| *id);
+        due.filter(move |id| self.entries.get(id).is_some_and(|it| it.priority == priority))
     }
 
     /// `id`, or first a delivery with an earlier episode of one of its alerts, due or not. That gets one attempt, so a
@@ -78,11 +105,12 @@ impl Queue {
     fn choose(
         &self,
         lane: &Lane,
+        priority: Priority,
         left: Option<(RateLimit, usize)>,
         now: UnixMs,
         tuning: &Tuning,
     ) -> Vec<DeliveryId> {
-        let due = || lane.due.iter().take_while(|(at, _)| *at <= now).map(|(_, id)| *id);
+        let due = || self.due(lane, priority, now);
         let room = left.map_or(MAX_ITEMS, |(rate_limit, _)| rate_limit.alerts_at_once);
         // This scans all due deliveries, so do it only if some were delayed.
         if lane.n_delayed > 1 {

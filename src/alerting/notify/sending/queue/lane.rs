@@ -18,7 +18,7 @@ pub(super) struct Lane {
     pub(super) held: HashMap<Fingerprint, usize>,
     pub(super) failing: bool,
     pub(super) budget: BudgetKey,
-    /// Number of the queue's last message that was one of this lane. Lanes of one budget are served in this order.
+    /// Number of the queue's last message that was one of this lane. Lanes of equal priority are served in this order.
     pub(super) served: u64,
 }
 

@@ -1,5 +1,6 @@
 //! The order and timing in which the queue releases deliveries.
 
+mod priorities;
 mod rate_limited;
 
 use super::*;
