@@ -27,10 +27,11 @@ fn read(path: &Path) -> io::Result<Vec<Source>> {
 
 /// Grafana's rule since 10.2. An update stores the file's version plus one, and is silently skipped if the file has a
 /// version below the stored one.
-fn updated(stored: &[Source], file: Source) -> Source {
-    match stored.iter().find(|it| it.name == file.name) {
-        None => Source { version: 1, ..file },
-        Some(old) if file.version != 0 && file.version < old.version => old.clone(),
-        Some(_) => Source { version: file.version + 1, ..file },
-    }
+fn updated(stored: &[Source], mut file: Source) -> Source {
+    file.version = match stored.iter().find(|it| it.name == file.name) {
+        None => 1,
+        Some(old) if file.version != 0 && file.version < old.version => return old.clone(),
+        Some(_) => file.version + 1,
+    };
+    file
 }
