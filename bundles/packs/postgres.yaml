@@ -103,10 +103,17 @@ shared:
           # A replica that gets nothing any more has no lag: only the server that it copied knows. Workers of
           # subscriptions come and go.
           # A replica returns under another pid, and `last_over_time` needs no new sample of the old one.
+          # A base backup replays nothing, so its value is NaN.
+          # From 0.20 on, the exporter writes an address with its mask. A replica is present in either spelling; changing
+          # the label instead would make a new alert of each one that fires.
           expr: &postgres_replica_lost >-
             max without (server, slot_name, state, pid)
-            (last_over_time(pg_stat_replication_pg_wal_lsn_diff{application_name!~"pg_.+_sync_.+"}[1h]))
-            unless max without (server, slot_name, state, pid) (pg_stat_replication_pg_wal_lsn_diff)
+            (last_over_time(pg_stat_replication_pg_wal_lsn_diff{application_name!~"pg_.+_sync_.+"}[1h]) > -Inf)
+            unless max without (server, slot_name, state, pid) (pg_stat_replication_pg_wal_lsn_diff
+            or label_replace(pg_stat_replication_pg_wal_lsn_diff, "client_addr", "$1/32", "client_addr", "(.+)")
+            or label_replace(pg_stat_replication_pg_wal_lsn_diff, "client_addr", "$1/128", "client_addr", "(.+)"))
+            unless max without (server, slot_name, state, pid) (label_replace(
+            pg_stat_replication_pg_wal_lsn_diff{client_addr=~"[^:]+/32|.*:.*/128"}, "client_addr", "$1", "client_addr", "(.+)/.+"))
             and on (project, instance, exporter) pg_up == 1
           for: 5m
           labels: {severity: critical}
@@ -293,6 +300,14 @@ updates:
           max without (server, usename, application_name, backend_type, wait_event_type, wait_event)
           (pg_stat_activity_max_tx_duration{state="idle in transaction"}) > 600
         new: *postgres_idle_in_transaction
+  - edition: 21
+    replaces:
+      - old: >-
+          max without (server, slot_name, state, pid)
+          (last_over_time(pg_stat_replication_pg_wal_lsn_diff{application_name!~"pg_.+_sync_.+"}[1h]))
+          unless max without (server, slot_name, state, pid) (pg_stat_replication_pg_wal_lsn_diff)
+          and on (project, instance, exporter) pg_up == 1
+        new: *postgres_replica_lost
 
 tests:
   - name: nothing fires where all is well
@@ -369,6 +384,31 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: db-6}
             exp_annotations: {summary: "PostgreSQL on db-6 cannot archive its WAL"}
+  - name: a base backup is no lost replica
+    interval: 1m
+    input_series:
+      - {series: 'pg_up{instance="db-1"}', values: "1x30"}
+      - {series: 'pg_stat_replication_pg_wal_lsn_diff{instance="db-1",application_name="pg_basebackup",client_addr="10.0.1.9",state="backup"}', values: "NaN NaN stale"}
+      - {series: 'pg_stat_replication_pg_wal_lsn_diff{instance="db-1",application_name="pg_basebackup",client_addr="10.0.1.9",state="streaming"}', values: "NaN NaN stale"}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 20m, exp_samples: []}
+  - name: another build of the exporter loses no replica, and a lost one keeps its labels
+    interval: 1m
+    input_series:
+      - {series: 'pg_up{instance="db-1"}', values: "1x30"}
+      - {series: 'pg_stat_replication_pg_wal_lsn_diff{instance="db-1",application_name="walreceiver",client_addr="10.0.1.1",state="streaming"}', values: "0x4 stale"}
+      - {series: 'pg_stat_replication_pg_wal_lsn_diff{instance="db-1",application_name="walreceiver",client_addr="10.0.1.1/32",state="streaming"}', values: "_x5 0x25"}
+      - {series: 'pg_stat_replication_pg_wal_lsn_diff{instance="db-1",application_name="walreceiver",client_addr="10.0.1.2/32",state="streaming"}', values: "0x4 stale"}
+      - {series: 'pg_stat_replication_pg_wal_lsn_diff{instance="db-1",application_name="walreceiver",client_addr="10.0.1.2",state="streaming"}', values: "_x5 0x25"}
+      - {series: 'pg_stat_replication_pg_wal_lsn_diff{instance="db-1",application_name="walreceiver",client_addr="fd00::1",state="streaming"}', values: "0x4 stale"}
+      - {series: 'pg_stat_replication_pg_wal_lsn_diff{instance="db-1",application_name="walreceiver",client_addr="fd00::1/128",state="streaming"}', values: "_x5 0x25"}
+      - {series: 'pg_stat_replication_pg_wal_lsn_diff{instance="db-1",application_name="walreceiver",client_addr="fd00::2/128",state="streaming"}', values: "0x4 stale"}
+      - {series: 'pg_stat_replication_pg_wal_lsn_diff{instance="db-1",application_name="walreceiver",client_addr="fd00::2",state="streaming"}', values: "_x5 0x25"}
+      - {series: 'pg_stat_replication_pg_wal_lsn_diff{instance="db-1",application_name="walreceiver",client_addr="10.0.1.3/32",state="streaming"}', values: "0x4 stale"}
+    promql_expr_test:
+      - expr: count by (client_addr) (ALERTS)
+        eval_time: 20m
+        exp_samples: [{labels: '{client_addr="10.0.1.3/32"}', value: 1}]
 
 manual:
   en: |
@@ -398,6 +438,7 @@ manual:
     | --- | --- |
     | `no pg_hba.conf entry for host` | add a line such as `host all exporter 127.0.0.1/32 scram-sha-256` to `pg_hba.conf` and reload the server |
     | `SSL is not enabled on the server` | set `tls` to `disable`, which does no harm on the same machine |
+    | scrapes fail with status 500 | exporter 0.20.1 cannot tell two replicas from one address apart. Give each its own `cluster_name`, or import 0.19.1 and run `watchkeep bundle back postgres_exporter` |
 
     With `--central` instead of `--host`, the exporter runs [on the nodes](hosts.md), and nothing is installed.
   zh: |
@@ -426,5 +467,6 @@ manual:
     | --- | --- |
     | `no pg_hba.conf entry for host` | 在 `pg_hba.conf` 中加入一行，例如 `host all exporter 127.0.0.1/32 scram-sha-256`，然后让数据库重新加载配置 |
     | `SSL is not enabled on the server` | 将 `tls` 设为 `disable`；在同一台机器上这样做没有风险 |
+    | 采集失败，状态码为 500 | 0.20.1 版采集器无法区分来自同一地址的两个从库。请为它们设置不同的 `cluster_name`，或导入 0.19.1 后运行 `watchkeep bundle back postgres_exporter` |
 
     用 `--central` 代替 `--host`，采集器就[在节点上运行](hosts.md)，无需安装任何程序。
