@@ -15,13 +15,19 @@ own:
         - alert: EndpointDown
           # Jobs of the built-in packs, exporters and pushed series are left out by name. Other rules for the same outage
           # are known by their alerts, which are pending from the same scrape on. One that fires already goes on.
-          expr: >-
+          # As in DeviceDown, nothing is known of a target while the exporter that polls it is down.
+          expr: &endpoint_down >-
             up{job!~"watchkeep(:.+)?|node|node_exporter|windows|java|haproxy|rabbitmq|snmp_exporter|blackbox_exporter|blackbox-(http|tcp|icmp|dns|certificate)",
             exporter="", sender=""} == 0
             unless on (project, job, instance) (
             ALERTS{alertname=~".+Down", alertname!~"EndpointDown|DependencyDown"}
             unless on (project, job, instance) ALERTS{alertname="EndpointDown", alertstate="firing"}
             )
+            unless on (project, host, via) label_replace(label_replace(
+            max by (project, instance, exporter) (up{exporter!=""}) == 0, "via", "$1", "exporter", "(.+)"), "host", "$1", "instance", "(.+)")
+            unless on (project, host, via) (
+            label_replace(up{exporter!="",via=""} == 0, "via", "$1", "exporter", "(.+)")
+            and label_replace(up{exporter!="",via=""}, "via", "$1", "instance", "(.+)"))
           for: 2m
           labels: {severity: critical}
           annotations:
@@ -46,6 +52,16 @@ updates:
     replaces:
       - old: "The check of {{ $labels.instance }} fails"
         new: "The probe of {{ $labels.instance }} fails"
+  - edition: 21
+    replaces:
+      - old: >-
+          up{job!~"watchkeep(:.+)?|node|node_exporter|windows|java|haproxy|rabbitmq|snmp_exporter|blackbox_exporter|blackbox-(http|tcp|icmp|dns|certificate)",
+          exporter="", sender=""} == 0
+          unless on (project, job, instance) (
+          ALERTS{alertname=~".+Down", alertname!~"EndpointDown|DependencyDown"}
+          unless on (project, job, instance) ALERTS{alertname="EndpointDown", alertstate="firing"}
+          )
+        new: *endpoint_down
 
 tests:
   - name: an endpoint is reported once, by this rule or by a more specific one
@@ -79,6 +95,25 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: blackbox_exporter, instance: "http://intranet.example", via: office}
             exp_annotations: {summary: "The probe of http://intranet.example fails"}
+  - name: a dead exporter takes down nothing that it polls, and hides nothing that another one polls
+    interval: 1m
+    input_series:
+      # Dead on the nodes, and alive on a host.
+      - {series: 'up{job="ipmi_exporter",instance="core",exporter="core"}', values: "0x10"}
+      - {series: 'up{job="ipmi_exporter",instance="unknown-1",via="core"}', values: "0x10"}
+      - {series: 'up{job="ipmi_exporter",instance="ops-1",exporter="core"}', values: "1x10"}
+      - {series: 'up{job="ipmi_exporter",instance="down-1",via="core",host="ops-1"}', values: "0x10"}
+      # The other way round.
+      - {series: 'up{job="ipmi_exporter",instance="edge",exporter="edge"}', values: "1x10"}
+      - {series: 'up{job="ipmi_exporter",instance="down-2",via="edge"}', values: "0x10"}
+      - {series: 'up{job="ipmi_exporter",instance="ops-1",exporter="edge"}', values: "0x10"}
+      - {series: 'up{job="ipmi_exporter",instance="unknown-2",via="edge",host="ops-1"}', values: "0x10"}
+      # Another project.
+      - {series: 'up{job="ipmi_exporter",instance="edge",exporter="edge",project="bank"}', values: "0x10"}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="EndpointDown"})
+        eval_time: 8m
+        exp_samples: [{labels: '{instance="down-1"}', value: 1}, {labels: '{instance="down-2"}', value: 1}]
 
 manual:
   en: |

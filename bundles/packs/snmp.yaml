@@ -90,10 +90,14 @@ shared:
       rules:
         - alert: DeviceDown
           # Nothing is known of a device while the exporter that polls it is down, which has an alert of its own.
+          # On the nodes, the exporter's instance is its name, and its devices have no host.
           expr: &device_down >-
             up{job="snmp_exporter",via!=""} == 0 unless on (project, host, via)
             label_replace(label_replace(up{job="snmp_exporter",exporter!=""} == 0,
             "via", "$1", "exporter", "(.+)"), "host", "$1", "instance", "(.+)")
+            unless on (project, host, via) (
+            label_replace(up{job="snmp_exporter",exporter!="",via=""} == 0, "via", "$1", "exporter", "(.+)")
+            and label_replace(up{job="snmp_exporter",exporter!="",via=""}, "via", "$1", "instance", "(.+)"))
           for: 5m
           labels: {severity: critical}
           annotations:
@@ -319,6 +323,13 @@ updates:
           en: "Port {{ $labels.ifName }} of {{ $labels.instance }} went down{{ with $labels.ifAlias }} ({{ . }}){{ end }}"
           zh: "{{ $labels.instance }} 的端口 {{ $labels.ifName }}{{ with $labels.ifAlias }}（{{ . }}）{{ end }}已断开"
         new: *port_went_down_summary
+  - edition: 21
+    replaces:
+      - old: >-
+          up{job="snmp_exporter",via!=""} == 0 unless on (project, host, via)
+          label_replace(label_replace(up{job="snmp_exporter",exporter!=""} == 0,
+          "via", "$1", "exporter", "(.+)"), "host", "$1", "instance", "(.+)")
+        new: *device_down
 
 tests:
   - name: nothing fires where all is well
@@ -473,6 +484,25 @@ tests:
           - {labels: 'device_temperature_celsius{instance="10.0.9.1",entity="2"}', value: 38}
           - {labels: 'device_temperature_celsius{instance="10.0.9.1",entity="3"}', value: 40}
           - {labels: 'device_temperature_celsius{instance="10.0.9.3",sensor="1"}', value: 50}
+  - name: a dead exporter takes down nothing that it polls, and hides nothing that another one polls
+    interval: 1m
+    input_series:
+      # Dead on the nodes, and alive on a host.
+      - {series: 'up{job="snmp_exporter",instance="core",exporter="core"}', values: "0x10"}
+      - {series: 'up{job="snmp_exporter",instance="unknown-1",via="core"}', values: "0x10"}
+      - {series: 'up{job="snmp_exporter",instance="ops-1",exporter="core"}', values: "1x10"}
+      - {series: 'up{job="snmp_exporter",instance="down-1",via="core",host="ops-1"}', values: "0x10"}
+      # The other way round.
+      - {series: 'up{job="snmp_exporter",instance="edge",exporter="edge"}', values: "1x10"}
+      - {series: 'up{job="snmp_exporter",instance="down-2",via="edge"}', values: "0x10"}
+      - {series: 'up{job="snmp_exporter",instance="ops-1",exporter="edge"}', values: "0x10"}
+      - {series: 'up{job="snmp_exporter",instance="unknown-2",via="edge",host="ops-1"}', values: "0x10"}
+      # Another project.
+      - {series: 'up{job="snmp_exporter",instance="edge",exporter="edge",project="bank"}', values: "0x10"}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="DeviceDown"})
+        eval_time: 8m
+        exp_samples: [{labels: '{instance="down-1"}', value: 1}, {labels: '{instance="down-2"}', value: 1}]
 
 manual:
   en: |
