@@ -82,7 +82,7 @@ shared:
       title: {en: Elasticsearch and OpenSearch, zh: Elasticsearch 和 OpenSearch}
       rules:
         - alert: ElasticsearchDown
-          # When a scrape on the nodes times out, the series has no collector. It is still the same alert.
+          # When a scrape times out, the series has no collector. It is still the same alert.
           # With the usual series as its default, its end is a recovery.
           expr: &elasticsearch_down >-
             label_replace(elasticsearch_scrape_success{collector=""} or elasticsearch_scrape_success{collector="cluster-info"},

@@ -244,7 +244,7 @@ manual:
     | --- | --- |
     | the cluster has no `kafka_exporter` | Debian's packages lack it: `watchkeep bundle build --from upstream --only kafka_exporter` |
     | the exporter keeps ending | it starts only if it reaches the broker of the form; its log is on the host's page |
-    | it runs, but cannot be read | a read takes more than 55 seconds: the cluster is large, or a broker hangs or drops packets. For more time, up to 4m, add `labels: {__scrape_interval__: 3m, __scrape_timeout__: 3m}` to the `spec` of its `exporter` |
+    | it runs, but cannot be read | a read takes more than 55 seconds: the cluster is large, or a broker hangs or drops packets; if that is the broker of the form, Kafka is down. For more time, up to 4m, add `labels: {__scrape_interval__: 3m, __scrape_timeout__: 3m}` to the `spec` of its `exporter` |
     | a group that nobody uses alerts | delete the group, or switch `KafkaConsumerLag` off for it with a [threshold](thresholds.md) |
 
     Untested with the real kafka_exporter, and so are SASL and TLS. Tested with two brokers of Kafka 4.1 and a stand-in
@@ -270,7 +270,7 @@ manual:
     | --- | --- |
     | 集群中没有 `kafka_exporter` | Debian 的软件包不含它：`watchkeep bundle build --from upstream --only kafka_exporter` |
     | 采集器反复退出 | 只有连得上表单中的 Broker 时它才能启动；日志见主机页面 |
-    | 正在运行，但无法读取 | 一次读取超过了 55 秒：集群很大，或有 Broker 卡住、丢弃数据包。如需更多时间（最长 4m），请在它的 `exporter` 的 `spec` 中加上 `labels: {__scrape_interval__: 3m, __scrape_timeout__: 3m}` |
+    | 正在运行，但无法读取 | 一次读取超过了 55 秒：集群很大，或有 Broker 卡住、丢弃数据包；如果是表单中的那个 Broker，则视为中断。如需更多时间（最长 4m），请在它的 `exporter` 的 `spec` 中加上 `labels: {__scrape_interval__: 3m, __scrape_timeout__: 3m}` |
     | 已无人使用的消费组触发告警 | 删除该消费组，或用[阈值](thresholds.md)为它关闭 `KafkaConsumerLag` |
 
     尚未用真实的 kafka_exporter 测试，SASL 和 TLS 也未测试。已用两个 Kafka 4.1 Broker 和一个替身程序测试，替身的指标名称与 kafka_exporter 1.9 相同。

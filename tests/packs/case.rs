@@ -34,6 +34,9 @@ pub struct Case {
     /// For a pack with a timing of its own.
     #[serde(default)]
     pub slow: Option<Slow>,
+    /// The processes of the first monitor's server, as arguments of `kill`. They are frozen for a while.
+    #[serde(default)]
+    pub processes: Option<String>,
     /// In this order. The last one stops the server of the first monitor.
     pub faults: Vec<Fault>,
     /// Alerts that nothing real can fire here, with the reason: promtool's tests of the pack prove them.

@@ -119,6 +119,7 @@ impl<'s> Watch<'s> {
         self.scrape_often();
         self.answers().await;
         self.objects("rule-group").into_iter().for_each(|group| self.shorten(group));
+        self.a_frozen_server_is_down().await;
         let (last, earlier) = self.case.faults.split_last().unwrap();
         for fault in earlier {
             self.fire(fault, async {}).await;
@@ -137,6 +138,24 @@ impl<'s> Watch<'s> {
             let empty = empty_panels(self.site, &dashboard["spec"]);
             assert!(empty.is_empty(), "{}: panels without data: {empty:?}", self.pack.name);
         }
+    }
+
+    async fn a_frozen_server_is_down(&self) {
+        let Some(processes) = &self.case.processes else {
+            let is_covered = !self.pack.offers_central() || self.case.slow.is_some();
+            assert!(is_covered, "{}: its case needs `processes`", self.pack.name);
+            return;
+        };
+        Views::once_up(self.site, self.pack).await;
+        let fault = Fault {
+            fires: vec![self.pack.monitor.alert.clone()],
+            reason: None,
+            script: format!("echo {processes} >frozen; kill -STOP $(cat frozen)"),
+            despite: None,
+            undo: Some("kill -CONT $(cat frozen)".to_owned()),
+        };
+        self.fire(&fault, async {}).await;
+        println!("{}: a frozen server is down", self.pack.name);
     }
 
     async fn outage_is_notified(&self, fault: &Fault, alert: &str, views: &Views<'_>) {

@@ -9,7 +9,7 @@ use super::{
     refused_login,
     rewrite::{Rewrite, Rewriter},
     tls::{Identity, TlsError},
-    unreadable,
+    unreadable::{self, Deadline},
 };
 use axum::{
     Router,
@@ -231,12 +231,14 @@ async fn exporter(
     }
     let rewriter = shared.rewriter.get().filter(|it| it.exporter == name);
     let accepts_gzip = rewriter.is_some() && Rewriter::prepare(&mut request);
-    let may_be_unreadable = unreadable::is_requested(&request);
-    let (limit, late) = unreadable::deadline(&request).unzip();
-    let scrape = timeout(limit.unwrap_or(Duration::MAX), scrape(target, &name, request));
-    let Ok(response) = scrape.await else { return late.unwrap_or_default() };
+    let deadline = Deadline::of(&request);
+    let response = tokio::select! {
+        biased;
+        response = scrape(target, &name, request) => response,
+        late = deadline.passed() => return late,
+    };
     if response.status() == StatusCode::INTERNAL_SERVER_ERROR {
-        return explain(response, &name, may_be_unreadable).await;
+        return explain(response, &name, deadline.may_be_unreadable()).await;
     }
     if response.status().is_success() {
         shared.note_scrape(name);

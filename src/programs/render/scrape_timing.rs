@@ -8,10 +8,15 @@ use watchkeep_model::{
     Kind, Resource,
     cluster::DeclaredState,
     duration::duration_ms,
+    host::CONTAINER_DOMAIN,
     label::Labels,
-    monitor::{self, Monitor, UNREADABLE_PARAMETER, UP_METRIC_PARAMETER},
+    monitor::{
+        self, Monitor, SERVER_METRIC_PARAMETER, SERVER_PARAMETER, UNREADABLE_PARAMETER,
+        UP_METRIC_PARAMETER,
+    },
+    spec::AGENT_PROGRAMS,
 };
-use watchkeep_pack::{PACK, Packs};
+use watchkeep_pack::{PACK, Pack, Packs, SERVICE};
 
 const INTERVAL: &str = "__scrape_interval__";
 const TIMEOUT: &str = "__scrape_timeout__";
@@ -65,22 +70,44 @@ pub(super) fn exporter_intervals_ms(state: &DeclaredState) -> impl Iterator<Item
     state.of(Kind::Exporter).map(|it| Timing::of(state, it).interval)
 }
 
-/// The label that makes a timeout an outage, for a pack's exporter on the nodes. Most exporters wait longer for a
-/// machine that is switched off than a scrape may take, and no host's alert stands in for theirs.
-pub(super) fn down_on_timeout(
+/// The labels that make a server that hangs an outage. Most exporters wait longer for it than a scrape may take, which
+/// would look like a fault of the exporter.
+fn down_on_timeout(
     state: &DeclaredState,
     exporter: &Resource,
-) -> Option<(String, String)> {
+    may_be_slow: bool,
+) -> Option<Labels> {
     let packs = Packs::of(state);
-    let monitor = &packs.get(exporter.labels.get(PACK)?)?.monitor;
-    let metric = monitor
-        .up
-        .clone()
-        .filter(|_| monitor.scrape.is_none() && exporter.spec["asks"].is_null())?;
-    Some((format!("__param_{UP_METRIC_PARAMETER}"), metric))
+    let program = exporter.spec["program"].as_str()?;
+    let pack = packs.of_job(program)?;
+    // Probes and the agent's own checks have their own time limits, and counting processes waits for no server.
+    let reads_server = exporter.spec["asks"].is_null()
+        && !AGENT_PROGRAMS.contains(&program)
+        && pack.monitor.program_label.is_none();
+    let metric = pack.monitor.up.clone().filter(|_| reads_server)?;
+    if !may_be_slow {
+        return Some(Labels::from([(parameter(UP_METRIC_PARAMETER), metric)]));
+    }
+    Some(Labels::from([
+        (parameter(SERVER_PARAMETER), server_address(pack, exporter)?),
+        (parameter(SERVER_METRIC_PARAMETER), metric),
+    ]))
 }
 
-/// The labels that give the monitors of an exporter their timing, where it is not that of the settings.
+/// Only a plain `host:port`: a URL may hold a password, and no name server knows a container.
+fn server_address(pack: &Pack, exporter: &Resource) -> Option<String> {
+    let form = pack.stored_form(exporter.labels.get(SERVICE)?, &[exporter]);
+    let address = pack.address(&form.values)?;
+    let is_plain = address.chars().all(|c| c.is_ascii_alphanumeric() || ".-_:[]".contains(c));
+    (is_plain && !monitor::host_of(&address).ends_with(CONTAINER_DOMAIN)).then_some(address)
+}
+
+fn parameter(name: &str) -> String {
+    format!("__param_{name}")
+}
+
+/// The labels that give the monitors of an exporter their timing, where it is not that of the settings, and that say what
+/// a timeout means.
 pub(super) fn labels(state: &DeclaredState, exporter: &Resource) -> Labels {
     let Timing { interval, timeout, outlasts_exporter } = Timing::of(state, exporter);
     let settings = &state.settings().prometheus;
@@ -94,8 +121,9 @@ pub(super) fn labels(state: &DeclaredState, exporter: &Resource) -> Labels {
         );
     }
     if outlasts_exporter {
-        labels.insert(format!("__param_{UNREADABLE_PARAMETER}"), "1".to_owned());
+        labels.insert(parameter(UNREADABLE_PARAMETER), "1".to_owned());
     }
+    labels.extend(down_on_timeout(state, exporter, outlasts_exporter).unwrap_or_default());
     labels
 }
 
@@ -111,7 +139,7 @@ mod tests {
             &mut state,
             Kind::Exporter,
             "x",
-            json!({"program": "kafka_exporter", "labels": own}),
+            json!({"program": format!("{pack}_exporter"), "labels": own}),
         );
         let mut exporter = state.get(Kind::Exporter, "x").unwrap().clone();
         exporter.labels.insert(PACK.to_owned(), pack.to_owned());
@@ -121,12 +149,12 @@ mod tests {
     #[test]
     fn a_pack_times_its_own_exporters_and_their_labels_win() {
         assert_eq!(timing("kafka", json!({})), "1 60000ms 55000ms");
-        assert_eq!(timing("redis", json!({})), "");
+        assert_eq!(timing("redis", json!({})), "redis_up");
         assert_eq!(timing("kafka", json!({INTERVAL: "2m", TIMEOUT: "2m"})), "1 120000ms 120000ms");
     }
 
     #[test]
     fn with_less_time_than_the_pack_needs_a_timeout_is_an_outage() {
-        assert_eq!(timing("kafka", json!({INTERVAL: "20s"})), "20000ms 20000ms");
+        assert_eq!(timing("kafka", json!({INTERVAL: "20s"})), "kafka_brokers 20000ms 20000ms");
     }
 }

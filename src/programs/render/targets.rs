@@ -225,8 +225,7 @@ fn central(context: &Context<'_>, projects: &mut Projects<'_>) -> Result<Vec<Ent
             .map(|(label, value)| (label.to_owned(), value.to_owned()));
         let timing = scrape_timing::labels(context.state, resource);
         let own_timing = timing.clone().into_iter().filter(|_| exporter.asks.is_none());
-        let on_timeout = scrape_timing::down_on_timeout(context.state, resource);
-        add(name, own_timing.chain(itself).chain(on_timeout).collect());
+        add(name, own_timing.chain(itself).collect());
         for address in exporter.asks.iter().flat_map(|remote| &remote.targets) {
             let labels = remote_labels(context, (name, exporter), series_host, address).into_iter();
             add(&RemoteTargets::place(name), labels.chain(timing.clone()).collect());

@@ -1,6 +1,7 @@
 use crate::{fixture, render};
 use serde_json::{Value, json};
-use watchkeep_model::{Kind, NodeId};
+use watchkeep_model::{Kind, NodeId, language::Language};
+use watchkeep_pack::{Pack, built_in};
 
 #[test]
 fn each_host_is_scraped_for_the_exporters_it_should_run() {
@@ -34,7 +35,7 @@ fn each_host_is_scraped_for_the_exporters_it_should_run() {
     let labels = json!({
         "__metrics_path__": "/exporters/mysql/metrics", "environment": "production",
         "exporter": "mysql", "instance": "db-1", "job": "mysqld_exporter", "project": "shop",
-        "tier": "back",
+        "tier": "back", "__param_watchkeep_up_metric": "mysql_up",
     });
     let owned = [json!({"targets": ["10.0.1.1:8422"], "labels": labels})];
     assert_eq!(entries("watchkeep:exporters.json"), owned);
@@ -265,4 +266,55 @@ fn the_pool_of_jobs_stays_without_jobs() {
     assert_eq!(with.files["prometheus.yml"].bytes, without.files["prometheus.yml"].bytes);
     let targets = &without.live_files["watchkeep:jobs.json"].bytes;
     assert_eq!(serde_json::from_slice::<Value>(targets).unwrap(), json!([]));
+}
+
+/// The parameters for the scrape port in the scrape of a pack's exporter, or of its device.
+fn timeout_parameters(pack: &Pack, is_central: bool, machine: &str) -> String {
+    let mut state = fixture::cluster(1);
+    let host = json!({"agent": "0".repeat(32), "address": "10.0.1.1"});
+    fixture::put(&mut state, Kind::Host, "db-1", host);
+    let declared = pack.declare(&pack.name, pack.example(false).unwrap(), Language::En).unwrap();
+    let Some(mut exporter) = declared.own.into_iter().find(|it| it.kind == Kind::Exporter) else {
+        return String::new();
+    };
+    exporter.spec = exporter.spec.to_string().replace("127.0.0.1", machine).parse().unwrap();
+    exporter.spec["hosts"] = if is_central { json!([]) } else { json!(["db-1"]) };
+    exporter.spec["central"] = is_central.into();
+    state.suppose(&exporter);
+    let rendered = render(&state, NodeId(1), &fixture::facts()).unwrap();
+    let files = rendered.components["prometheus"].live_files.values();
+    let entries = files.flat_map(|it| serde_json::from_slice::<Vec<Value>>(&it.bytes).unwrap());
+    let labels = entries.flat_map(|it| it["labels"].as_object().unwrap().clone());
+    let parameters = labels.filter_map(|(name, value)| {
+        Some(format!("{}={}", name.strip_prefix("__param_watchkeep_")?, value.as_str()?))
+    });
+    parameters.collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn a_server_that_hangs_is_down_in_every_pack_and_place() {
+    for pack in built_in::all() {
+        let expected = match pack.name.as_str() {
+            // Prometheus scrapes the server itself, so `up` is 0.
+            "endpoint" | "haproxy" | "java" | "node" | "rabbitmq" | "windows" => String::new(),
+            // The prober or the agent gives up first.
+            "application" | "certificate" | "check" | "containers" | "dns" | "http" | "icmp"
+            | "tcp" => String::new(),
+            // No server is monitored.
+            "job" | "process" | "push" | "systemd" => String::new(),
+            // The exporter gives up first.
+            "snmp" => "unreadable=1".to_owned(),
+            "kafka" => "server=db:9092 server_metric=kafka_brokers unreadable=1".to_owned(),
+            _ => format!("up_metric={}", pack.monitor.up.as_ref().unwrap()),
+        };
+        assert_eq!(timeout_parameters(pack, false, "db"), expected, "{}", pack.name);
+        if pack.offers_central() {
+            assert_eq!(timeout_parameters(pack, true, "db"), expected, "{}", pack.name);
+        }
+        if pack.monitor.scrape.is_none() {
+            assert_eq!(timeout_parameters(pack, false, "db.container"), expected, "{}", pack.name);
+        }
+    }
+    let kafka = built_in::get("kafka").unwrap();
+    assert_eq!(timeout_parameters(kafka, false, "user:secret@db"), "unreadable=1");
 }

@@ -25,6 +25,7 @@ start: |
   run apache2 -f "$PWD/apache.conf" -DFOREGROUND
 found: {}
 monitor: [{}]
+processes: $(cat pid) $(pgrep -P "$(cat pid)")
 faults:
   # Each has begun to ask for a page.
   - fires: [ApacheWorkersBusy]

@@ -6,6 +6,7 @@ monitor:
   - {set: {targets: "${host}", query: www.shop.example}}
 edits:
   DnsSlow: ["> 0.5", "> 0.3"]
+processes: $(cat pid)
 faults:
   # It gets a turn about once in a second.
   - fires: [DnsSlow]

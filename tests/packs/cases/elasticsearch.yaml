@@ -49,6 +49,7 @@ busy: |
   . ./env
   send POST orders/_doc '{"price": 7}'
   send GET orders/_search '{"size": 1, "aggs": {"prices": {"terms": {"field": "price"}}}}' >/dev/null
+processes: $(cat pid)
 faults:
   - fires: [ElasticsearchYellow]
     do: |

@@ -28,6 +28,7 @@ start: |
 found: {targets: "${host}:8405"}
 monitor: [{}]
 busy: for _ in 1 2 3; do { printf 'GET / HTTP/1.0\r\n\r\n' >&3; cat <&3; } 3<>/dev/tcp/127.0.0.1/80; done
+processes: $(cat pid)
 faults:
   - fires: [HaproxySessionsHigh]
     do: for _ in {1..9}; do sleep 8 >/dev/tcp/127.0.0.1/80 & done

@@ -30,6 +30,7 @@ monitor:
   - {set: {targets: "https://${host}/page"}}
 edits:
   WebsiteSlow: ["> 3", "> 0.5"]
+processes: $(cat pid) $(pgrep -P "$(cat pid)")
 faults:
   - fires: [WebsiteCertificateEnds]
     do: cp 5.pem used.pem; cp 5.key used.key; kill -HUP "$(cat pid)"

@@ -24,6 +24,7 @@ busy: . ./env; get orders
 edits:
   # The span has to hold the last scrape of one process and the first of the next.
   JavaRestarts: ["[20s]) > 2", "[90s]) > 0"]
+processes: $(cat pid)
 faults:
   - fires: [JavaRequestsFail]
     do: . ./env; get break

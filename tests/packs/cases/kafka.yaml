@@ -32,6 +32,7 @@ start: |
 found: {address: "127.0.0.1:9092"}
 monitor: [{}]
 busy: . ./env; seq 50 | $kcat -P -t orders
+processes: $(cat 1.pid 2.pid)
 faults:
   - fires: [KafkaConsumerLag]
     # A group has a lag once it has committed an offset.

@@ -36,6 +36,7 @@ busy: |
   mongo 27017 'while client.shop.orders.insert_one({}) and client.shop.orders.find_one(): time.sleep(0.3)'
 edits:
   MongodbReplicationLag: ["> 60", "> 8"]
+processes: $(cat 27017.pid)
 faults:
   - fires: [MongodbNotRead]
     do: . ./env; mongo 27017 'command("revokeRolesFromUser", "exporter", roles=["clusterMonitor"])'

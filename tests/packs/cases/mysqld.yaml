@@ -23,6 +23,7 @@ monitor:
 busy: mariadb --no-defaults -uroot -S 1.sock -e "SELECT * FROM shop.t; INSERT INTO shop.t VALUES (1)"
 edits:
   MysqlReplicationLag: ["> 300", "> 3"]
+processes: $(cat 1.pid)
 faults:
   - fires: [MysqlConnectionsHigh]
     do: for _ in {1..10}; do mariadb --no-defaults -uroot -S 1.sock -e "SELECT sleep(8)" & done

@@ -13,6 +13,7 @@ start: |
   run nginx -p "$PWD" -c "$PWD/nginx.conf"
 found: {}
 monitor: [{}]
+processes: $(cat pid) $(pgrep -P "$(cat pid)")
 faults:
   # Each has begun to ask for a page.
   - fires: [NginxDropsConnections]

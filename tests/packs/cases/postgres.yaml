@@ -27,6 +27,7 @@ busy: psql -h 127.0.0.1 -U postgres -c "UPDATE t SET n = n WHERE n = 3"
 edits:
   PostgresReplicationLag: ["> 300", "> 3"]
   PostgresIdleInTransaction: ["> 600", "> 3"]
+processes: $(head -1 a/postmaster.pid) $(pgrep -P "$(head -1 a/postmaster.pid)")
 faults:
   - fires: [PostgresArchivingFails]
     do: |

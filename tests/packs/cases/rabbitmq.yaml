@@ -28,6 +28,7 @@ busy: |
   sleep 1
 edits:
   RabbitmqMessagesWait: ["> 1000", "> 100"]
+processes: $(cat pid)
 faults:
   - fires: [RabbitmqMessagesLost]
     do: bash send /exchange/amq.direct/nobody 20

@@ -1,7 +1,7 @@
 packages: [redis-server, redis-tools]
 start: |
   mkdir a b
-  run redis-server --port 6379 --bind 127.0.0.1 --dir "$PWD/a" --maxmemory 20mb --maxclients 20
+  run redis-server --port 6379 --bind 127.0.0.1 --dir "$PWD/a" --maxmemory 20mb --maxclients 20 --pidfile "$PWD/pid"
   run redis-server --port 6380 --bind 127.0.0.1 --dir "$PWD/b" --replicaof 127.0.0.1 6379
 found: {address: "redis://127.0.0.1:6379"}
 monitor:
@@ -9,6 +9,7 @@ monitor:
   - {name: copy, set: {address: "redis://127.0.0.1:6380"}}
 busy: |
   redis-cli set visits 1; redis-cli get visits; redis-cli get nothing
+processes: $(cat pid)
 faults:
   - fires: [RedisSaveFailed]
     # Something is in the way.

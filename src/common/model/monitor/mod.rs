@@ -56,6 +56,10 @@ pub const UNREADABLE: &str = "watchkeep_target_unreadable";
 pub const UNREADABLE_PARAMETER: &str = "watchkeep_unreadable";
 /// The parameter that names a metric, which the scrape port gives as 0 if the exporter does not respond in time.
 pub const UP_METRIC_PARAMETER: &str = "watchkeep_up_metric";
+/// Beside [`UNREADABLE_PARAMETER`]: the `host:port` at which the scrape port finds out whether the server hangs.
+pub const SERVER_PARAMETER: &str = "watchkeep_server";
+/// The metric that is 0 if it does. Agents of earlier releases would apply [`UP_METRIC_PARAMETER`] to a slow server, too.
+pub const SERVER_METRIC_PARAMETER: &str = "watchkeep_server_metric";
 
 /// The kinds that monitors are made from.
 pub(crate) const SOURCES: [Kind; 6] =
