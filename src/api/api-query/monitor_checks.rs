@@ -238,6 +238,7 @@ impl CheckWording {
         let (en, zh) = match alert {
             "WatchkeepExporterDown" => ("Exporter is down", "采集器不可用"),
             "WatchkeepTargetUnreadable" => ("Metrics cannot be read", "无法读取指标"),
+            "WatchkeepNodeCannotRead" => ("One node cannot read it", "有节点无法读取"),
             _ => return None,
         };
         let text = if language == Language::Zh { zh } else { en };

@@ -149,6 +149,8 @@ fn revoke(common: &Common, name: &str) -> Outcome {
     Ok(Exit::Done)
 }
 
+pub(crate) const NEW_NODE_NOTE: &str = "If databases or devices are monitored from the nodes, allow the new node's address in their accounts and firewalls.";
+
 fn new_join_token(common: &Common, role: &str, args: &NewArgs) -> Outcome {
     if args.name.is_some() {
         return Err(Stop::Usage("a node token cannot have a --name: it gets an ID".into()));
@@ -175,6 +177,9 @@ fn new_join_token(common: &Common, role: &str, args: &NewArgs) -> Outcome {
         addresses => format!(" at {}", addresses.join(", ")),
     };
     output::note(&format!("{role} token {id}, valid for {uses} machine(s){only} until {ends}"));
+    if role == NODE_ROLE {
+        output::note(NEW_NODE_NOTE);
+    }
     show(common, token)
 }
 

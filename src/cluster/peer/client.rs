@@ -18,7 +18,7 @@ use futures_util::{
     future::BoxFuture,
     stream::{self, BoxStream},
 };
-use http::{HeaderValue, Method, Request, Response, StatusCode, Uri};
+use http::{HeaderMap, HeaderValue, Method, Request, Response, StatusCode, Uri};
 use hyper::body::Incoming;
 use rustls::ClientConfig;
 use std::{
@@ -148,6 +148,22 @@ impl PeerClient {
             let name = cert::host_name(host, &self.inner.cluster_id);
             lane::dial(Target { address, name, tls }).await.map(drop).map_err(ProbeError)
         })
+    }
+
+    /// Sends a `GET` to a member's scrape port; `None` if that does not respond.
+    pub(super) async fn scrape(
+        &self,
+        member: &Member,
+        path: &str,
+        headers: HeaderMap,
+    ) -> Option<Response<Body>> {
+        let tls = self.inner.tls.read().unwrap_or_else(PoisonError::into_inner).clone();
+        let name = cert::node_name(member.id, &self.inner.cluster_id);
+        let address = SocketAddr::new(member.address, member.ports.scrape);
+        let mut request = Request::get(format!("https://{name}{path}")).body(Body::empty()).ok()?;
+        *request.headers_mut() = headers;
+        let mut sender = lane::dial(Target { address, name, tls }).await.ok()?;
+        Some(sender.send_request(request).await.ok()?.map(Body::new))
     }
 
     /// See [`super::cluster::Cluster::grpc`].

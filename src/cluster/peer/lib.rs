@@ -15,6 +15,7 @@ pub mod cluster;
 mod connection;
 mod connection_error;
 pub mod data_key;
+pub mod fallback;
 pub mod formation;
 pub mod forward;
 mod grpc;

@@ -15,7 +15,7 @@ use std::{
 };
 use tokio::{sync::Mutex, task::spawn_blocking, time::timeout};
 
-const MAX_BYTES: usize = 256 << 20;
+pub(super) const MAX_BYTES: usize = 256 << 20;
 /// After this time the metrics are passed on unchanged.
 const TIMEOUT: Duration = Duration::from_secs(3);
 

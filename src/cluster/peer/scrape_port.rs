@@ -5,6 +5,7 @@
 use super::{
     cert::Holder,
     connection::serve_http,
+    fallback::Fallback,
     local_http::LocalTarget,
     refused_login,
     rewrite::{Rewrite, Rewriter},
@@ -73,6 +74,7 @@ struct Shared {
     own: OwnMetrics,
     inner: InnerExporters,
     rewriter: OnceLock<Rewriter>,
+    fallback: OnceLock<Fallback>,
 }
 
 impl ScrapePort {
@@ -93,6 +95,7 @@ impl ScrapePort {
             own,
             inner,
             rewriter: OnceLock::new(),
+            fallback: OnceLock::new(),
         });
         let router = Router::new()
             .route("/components/{name}/metrics", get(component))
@@ -111,6 +114,11 @@ impl ScrapePort {
     /// Passes the metrics of one exporter through `rewrite`. Only the first call counts.
     pub fn rewrite(&self, exporter: &'static str, rewrite: Rewrite) {
         self.shared.rewriter.get_or_init(|| Rewriter::new(exporter, rewrite));
+    }
+
+    /// For a node's port. Only the first call counts.
+    pub fn set_fallback(&self, fallback: Fallback) {
+        self.shared.fallback.get_or_init(|| fallback);
     }
 
     /// Replaces what can be scraped.
@@ -217,8 +225,16 @@ async fn component(
 async fn exporter(
     State(shared): State<Arc<Shared>>,
     Path(name): Path<String>,
-    mut request: Request,
+    request: Request,
 ) -> Response {
+    let own = |request| own_exporter(&shared, name.clone(), request);
+    match shared.fallback.get() {
+        Some(fallback) => fallback.scrape(&name, request, own).await,
+        None => own(request).await,
+    }
+}
+
+async fn own_exporter(shared: &Shared, name: String, mut request: Request) -> Response {
     let target = {
         let table = shared.table.read().unwrap_or_else(PoisonError::into_inner);
         table.exporters.get(&name).cloned()

@@ -31,6 +31,8 @@ const NEED_THANOS: [&str; 3] =
     ["WatchkeepUploadsFailing", "WatchkeepCompactFailing", "WatchkeepCompactHalted"];
 /// Needs a slow device, which the pack case `snmp` has.
 const NEEDS_A_DEVICE: &str = "WatchkeepTargetUnreadable";
+/// `hosts::central` locks the account of one node.
+const NEEDS_A_DATABASE: &str = "WatchkeepNodeCannotRead";
 /// `systemd::logins` blocks a port.
 const NEEDS_A_FIREWALL: &str = "WatchkeepPortBlocked";
 /// Only a bug triggers this one. `app::task_tests` shows the metric in a real node, and promtool tests the rule.
@@ -142,7 +144,8 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
     let is_shown = |rule: &&String| {
         fired.contains(*rule)
             || NEED_THANOS.contains(&rule.as_str())
-            || [NEEDS_A_BUG, NEEDS_A_DEVICE, NEEDS_A_FIREWALL].contains(&rule.as_str())
+            || [NEEDS_A_BUG, NEEDS_A_DATABASE, NEEDS_A_DEVICE, NEEDS_A_FIREWALL]
+                .contains(&rule.as_str())
     };
     let silent: Vec<_> = rules.names.iter().filter(|rule| !is_shown(rule)).collect();
     assert!(silent.is_empty(), "rules that never fired: {silent:?}");

@@ -18,6 +18,9 @@ const START_REDIS: &str =
 const SQL: &str = "mariadb --no-defaults -uroot -S /run/db.sock";
 const DOWN: &str = "down: The exporter cannot connect or log in to the server";
 const REFUSED: &str = "dial tcp 10.0.0.11:6379: connect: connection refused";
+const CANNOT_READ: &str = "WatchkeepNodeCannotRead";
+const WARNINGS: [&str; 2] =
+    ["WatchkeepNodeCannotRead orders firing", "WatchkeepNodeCannotRead orders resolved"];
 
 #[tokio::test(flavor = "multi_thread")]
 async fn three_nodes_read_a_mariadb_and_a_redis_through_wrong_accounts_outages_and_a_dead_node() {
@@ -41,12 +44,19 @@ async fn three_nodes_read_a_mariadb_and_a_redis_through_wrong_accounts_outages_a
     let of_redis = ["RedisDown cache firing", "RedisDown cache resolved"];
     chat.receives("RedisDown", &of_redis).await;
 
+    let locked = one_node_without_an_account_is_a_warning(&site, &db, &chat).await;
+
     // A server that hangs is like a machine that is switched off: nothing refuses the connection.
     site.run(&db, "kill -STOP $(cat db.pid)");
     chat.receives("MysqlDown", &["MysqlDown orders firing"]).await;
     site.run(&db, "kill -CONT $(cat db.pid)");
     let mut of_mysql = vec!["MysqlDown orders firing", "MysqlDown orders resolved"];
     chat.receives("MysqlDown", &of_mysql).await;
+
+    // The outage has not ended the warning. Only the account does.
+    chat.receives(CANNOT_READ, &WARNINGS[..1]).await;
+    site.run(&db, &format!("{SQL} -e \"ALTER USER {locked} ACCOUNT UNLOCK\""));
+    chat.receives(CANNOT_READ, &WARNINGS).await;
 
     a_dead_node_pages_nobody(&site, &chat).await;
     site.run(
@@ -94,6 +104,28 @@ async fn a_wrong_account_is_not_saved(site: &MachineSite, db: &Machine) {
     let saved = site.on_node(&format!("{MYSQL} 2>&1 && {REDIS} 2>&1"));
     assert_eq!(saved.matches("can read the server").count(), 4, "{saved}");
     replicas_have(site, "sum(mysql_up) + sum(redis_up)", "2").await;
+}
+
+/// Returns the account that it has locked.
+async fn one_node_without_an_account_is_a_warning(
+    site: &MachineSite,
+    db: &Machine,
+    chat: &Chat,
+) -> String {
+    // Longer than `MysqlDown` waits here.
+    site.on_node(&format!(
+        "watchkeep get rule-group watchkeep | sed '/alert: {CANNOT_READ}/,/for:/s/for: 5m/for: 25s/' | watchkeep apply -f -"
+    ));
+    let reader = site.nodes().iter().position(|it| value(it, "mysql_up").is_ok()).unwrap();
+    let address = format!("10.0.0.{}", reader + 1);
+    let account = format!("exporter@'{address}'");
+    site.run(db, &format!("{SQL} -e \"ALTER USER {account} ACCOUNT LOCK\""));
+    chat.receives(CANNOT_READ, &WARNINGS[..1]).await;
+    let messages = json!(chat.alerts()).to_string();
+    assert!(messages.contains(&format!("check the account for {address}")), "{messages}");
+    chat.receives("MysqlDown", &[]).await;
+    replicas_have(site, "min_over_time(mysql_up[20s])", "1").await;
+    account
 }
 
 /// To the machine and back, while its alert is open.

@@ -8,9 +8,11 @@ use std::{
     sync::Arc,
 };
 use tokio::net::TcpListener;
+use watchkeep_agent::service::fallback_route;
 use watchkeep_garage as garage;
 use watchkeep_model::cluster::Member;
 use watchkeep_peer::{
+    fallback::Fallback,
     identity::write_for,
     local_http::LocalTarget,
     local_port::{self, LocalPort},
@@ -99,6 +101,12 @@ impl Node {
             outbound_hosts.merge(all_regions.router()),
             self.shutdown.clone(),
         )?;
+        let store = self.store.clone();
+        let me = self.me.id;
+        port.set_fallback(Fallback {
+            client: self.client.clone(),
+            routes: Box::new(move |name| fallback_route(&store.state(), me, name)),
+        });
         let singletons = known::ALL.iter().filter(|known| known.is_singleton);
         port.set_table(ScrapeTable {
             components: component_targets(&self.me, "/metrics", &self.login),

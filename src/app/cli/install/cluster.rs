@@ -13,6 +13,7 @@ use crate::{
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
     ssh::{Logins, OwnBinary, targets},
+    token::NEW_NODE_NOTE,
 };
 use anyhow::anyhow;
 use futures_util::future::join_all;
@@ -168,6 +169,9 @@ async fn install_on(
             given => given,
         };
         start(&others, setup, token).await?;
+        if !members.is_empty() {
+            output::note(NEW_NODE_NOTE);
+        }
     }
     let states = wait_until_ready(&nodes, is_complete).await?;
     if !is_complete {

@@ -79,6 +79,17 @@ groups:
             Its other alerts have no data. {{ if eq $value 504.0 }}Reading it takes longer than the timeout; the page of
             its pack says how to raise that.{{ else }}The exporter repeats a series; the agent's log names it.{{ end }}
 
+      - alert: WatchkeepNodeCannotRead
+        # The scrape port adds this series for exporters on the nodes. It is 0 if the metrics are from the other node.
+        expr: watchkeep_node_reads_target == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.reader }} cannot read {{ $labels.instance }}: check the account for {{ $labels.reader_address }}"
+          description: >-
+            Another node reads it, so it is still monitored, but would count as down without that node. Allow this
+            address in the server's account and firewall. If they allow it, see the exporter's log on this node.
+
       - alert: WatchkeepTaskStuck
         # A task that crashes again and again looks well for a moment after each start.
         expr: max by (job, node, project) (max_over_time(watchkeep_task_stuck{job="watchkeep"}[1m])) == 1

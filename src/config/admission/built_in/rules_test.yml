@@ -328,3 +328,14 @@ tests:
         eval_time: 6m
         exp_samples:
           - {labels: '{alertname="WatchkeepRulesFailing",alertstate="firing",job="watchkeep",severity="critical",rule_group="cart",project="shop",owner="ann"}', value: 1}
+
+  - name: a node that needs its partner to read a server is a warning, unless that passes
+    interval: 1m
+    input_series:
+      - {series: 'watchkeep_node_reads_target{instance="orders",project="shop",reader="b"}', values: 0x10}
+      - {series: 'watchkeep_node_reads_target{instance="cache",project="shop",reader="b"}', values: 1x5 0x4}
+    promql_expr_test:
+      - expr: count without (alertstate) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="WatchkeepNodeCannotRead",severity="warning",instance="orders",project="shop",reader="b"}', value: 1}

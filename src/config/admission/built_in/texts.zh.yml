@@ -17,6 +17,9 @@ WatchkeepExporterDown:
 WatchkeepTargetUnreadable:
   summary: "{{ $labels.instance }} 正在运行，但 {{ $labels.job }} 无法读取它"
   description: "它的其他告警没有数据。{{ if eq $value 504.0 }}读取时间超过了超时限制；监控包的手册页说明了如何调高。{{ else }}采集器输出了重复的序列；详见 agent 的日志。{{ end }}"
+WatchkeepNodeCannotRead:
+  summary: "节点 {{ $labels.reader }} 无法读取 {{ $labels.instance }}：请检查 {{ $labels.reader_address }} 的账号"
+  description: "另一个节点可以读取它，因此监控仍在继续；但失去那个节点后，它会被视为中断。请在服务器的账号和防火墙中允许这个地址。如果已经允许，请查看本节点上采集器的日志。"
 WatchkeepTaskStuck:
   summary: "节点 {{ $labels.node }} 的后台任务卡住了"
   description: "该任务反复崩溃、卡住或持续失败，节点的部分工作因此没有完成。`watchkeep status` 会显示是哪个任务及其错误。"

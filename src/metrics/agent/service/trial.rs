@@ -24,6 +24,7 @@ use watchkeep_model::{
     rpc::{Lane, Refusal, Service, Transport},
     trial::{RunTrial, Trial, TrialResult},
 };
+use watchkeep_peer::fallback::is_up;
 
 pub const METHOD: &str = "exporter/trial";
 /// Below the node's data directory. It exists only during a trial.
@@ -214,23 +215,5 @@ async fn scrape(
     match &request.up_metric {
         Some(metric) if !is_up(&body, metric) => bail!("the exporter cannot connect or log in"),
         _ => Ok(()),
-    }
-}
-
-/// Whether the metric has series, and all are above 0.
-fn is_up(metrics: &str, metric: &str) -> bool {
-    let series = metrics.lines().filter_map(|it| it.strip_prefix(metric)?.strip_prefix([' ', '{']));
-    let values = series.filter_map(|it| it.rsplit(' ').next()?.parse::<f64>().ok());
-    values.reduce(f64::min).is_some_and(|lowest| lowest > 0.0)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_the_named_metric_decides() {
-        assert!(is_up("x_up 1\nx_uptime 0", "x_up") && is_up("x_up{a=\"b c\"} 3", "x_up"));
-        assert!(!is_up("x_up 0\nx_uptime 9", "x_up") && !is_up("x_uptime 9", "x_up"));
     }
 }
