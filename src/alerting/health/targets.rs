@@ -63,7 +63,8 @@ impl ObservedScrapes {
                 let matches = |scrape: &&ObservedScrape| {
                     declared.iter().all(|(name, value)| scrape.labels.get(name) == Some(value))
                 };
-                several.iter().find(matches)
+                // Another target of this address may have the same labels, and more.
+                several.iter().filter(matches).min_by_key(|it| it.labels.len())
             }
         }
     }

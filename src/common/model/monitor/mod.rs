@@ -18,6 +18,7 @@ mod exporter;
 mod matchers;
 mod paused;
 mod paused_alerts;
+mod plain_probes;
 mod select;
 mod targets;
 #[cfg(test)]
@@ -26,6 +27,7 @@ mod tests;
 pub use matchers::matcher_sets;
 pub use paused::Paused;
 pub use paused_alerts::PausedAlerts;
+pub use plain_probes::PlainProbes;
 pub use select::{Monitors, host_of};
 
 use crate::{
@@ -180,6 +182,7 @@ fn read(state: &DeclaredState, targets: &TargetMonitors) -> Monitors {
         }
     }
     listed.extend(state.of(Kind::Job).map(|it| Arc::new(of_job(it, state))));
+    PlainProbes::of(state).label_monitors(&mut listed);
     distinguish(&mut listed);
     let mut monitors: Monitors = listed.into_iter().collect();
     monitors.pollers = pollers;

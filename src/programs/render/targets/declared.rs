@@ -9,7 +9,12 @@ use crate::{
     share, website_checks,
 };
 use std::collections::BTreeMap;
-use watchkeep_model::{Kind, Resource, label::Labels, monitor::Paused, spec::Target};
+use watchkeep_model::{
+    Kind, Resource,
+    label::Labels,
+    monitor::{Paused, PlainProbes},
+    spec::Target,
+};
 
 const SOURCES: [Kind; 5] =
     [Kind::Target, Kind::ScrapeJob, Kind::Project, Kind::Settings, Kind::Pause];
@@ -32,24 +37,14 @@ struct Lines {
     bytes: Vec<u8>,
 }
 
-/// For each address with website checks: their targets.
-type Checked = BTreeMap<String, Vec<Target>>;
-
 /// One file for each pool, also without targets.
 pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, RenderError> {
     let (state, prober) = (context.state, context.facts.builds.get(BLACKBOX_EXPORTER.build));
     let has_same_prober = |lists: &Lists| lists.prober.as_ref() == prober;
     let render = |outdated: Option<&Lists>| {
-        let (mut checked, mut projects) = (Checked::new(), Projects::of(state));
+        let mut projects = Projects::of(state);
         let paused = Paused::of(state);
-        for website in website_checks::all(state) {
-            let skipped = paused.addresses(&website.object.name);
-            let is_active = |address: &&String| skipped.is_none_or(|it| !it.contains(*address));
-            for address in website.target.targets.iter().filter(is_active) {
-                let target = Target { targets: Vec::new(), ..website.target.clone() };
-                checked.entry(address.clone()).or_default().push(target);
-            }
-        }
+        let plain = PlainProbes::of(state);
         let outdated = outdated.filter(|it| has_same_prober(it)).map(|it| &it.targets);
         // The lines of a target that has a pause or a check, or shares an address with a check, depend on other objects.
         let is_valid = |target: &Resource, it: &Lines| {
@@ -57,24 +52,19 @@ pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, Ren
                 || paused.addresses(&target.name).is_some()
                 || it.has_check
                 || it.is_checked_elsewhere
-                || is_checked(target, &checked))
+                || plain.addresses(&target.name).is_some())
         };
-        let make = |target: &Resource| of_target(context, target, &checked, &paused, &mut projects);
+        let make = |target: &Resource| of_target(context, target, &plain, &paused, &mut projects);
         let targets = Parts::of(state, Kind::Target, outdated, is_valid, make)?;
         Ok(Lists { prober: prober.cloned(), files: join(context, &targets), targets })
     };
     Ok(state.cached_if(&SOURCES, has_same_prober, render)?.files.clone())
 }
 
-fn is_checked(target: &Resource, checked: &Checked) -> bool {
-    let mut addresses = target.spec["targets"].as_array().into_iter().flatten();
-    addresses.any(|address| address.as_str().is_some_and(|it| checked.contains_key(it)))
-}
-
 fn of_target(
     context: &Context<'_>,
     resource: &Resource,
-    checked: &Checked,
+    plain: &PlainProbes,
     paused: &Paused,
     projects: &mut Projects<'_>,
 ) -> Result<Lines, RenderError> {
@@ -85,20 +75,25 @@ fn of_target(
     targets.retain(|address| skipped.is_none_or(|it| !it.contains(address)));
     if let Some(check) = &check {
         labels.extend(website_checks::labels(context, resource.name.as_str(), &job, check));
-    } else {
-        // A plain probe would write to the same series as the check of its address.
-        let is_same = |it: &Target| it.job == job && it.project == project && it.labels == labels;
-        targets.retain(|it| !checked.get(it).is_some_and(|all| all.iter().any(is_same)));
     }
     labels.extend(projects.labels(&project).clone());
     labels.extend(shard.map(|shard| (share::PINNED.to_owned(), shard.to_string())));
-    let bytes = lines(&job, &entries(context, targets, labels))?;
+    let checked_elsewhere = plain.addresses(&resource.name);
+    let mut all = Vec::new();
+    if let Some(addresses) = checked_elsewhere {
+        let mut labels = labels.clone();
+        PlainProbes::add_label(&mut labels);
+        let shared = targets.extract_if(.., |it| addresses.contains(it.as_str())).collect();
+        all = entries(context, shared, labels);
+    }
+    all.extend(entries(context, targets, labels));
+    let bytes = lines(&job, &all)?;
     Ok(Lines {
         job,
         project,
         has_check: check.is_some(),
         has_pause: skipped.is_some(),
-        is_checked_elsewhere: is_checked(resource, checked),
+        is_checked_elsewhere: checked_elsewhere.is_some(),
         bytes,
     })
 }

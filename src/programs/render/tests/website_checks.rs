@@ -192,17 +192,46 @@ fn a_check_is_scraped_in_its_job_and_nothing_else_can_name_its_module() {
         let kept = targets.iter().filter(|it| it["labels"]["job"].is_string());
         kept.map(|it| json!(fields.map(|name| &it["labels"][name]))).collect()
     };
-    let (plain, checks) = thread::scope(|scope| {
+    let (mut plain, checks) = thread::scope(|scope| {
         let plain = scope.spawn(|| discover("http"));
         let checks = discover("http@:checks");
         (plain.join().unwrap(), checks)
     });
     assert_eq!(checks, [json!(["http", "shop", "http://own/", "check:own", "5s"])]);
-    assert_eq!(plain, [json!(["http", "bank", "http://own/", null, "15s"])]);
+    plain.sort_by_key(Value::to_string);
+    assert_eq!(plain, ["bank", "shop"].map(|it| json!(["http", it, "http://own/", null, "15s"])));
     let config: Value =
         serde_saphyr::from_slice(&prometheus.files["prometheus.yml"].bytes).unwrap();
     let jobs = config["scrape_configs"].as_array().unwrap().iter();
     let with_password: Vec<_> =
         jobs.filter(|it| it["basic_auth"].is_object()).map(|it| &it["job_name"]).collect();
     assert_eq!(with_password, ["http", "http@:checks"]);
+}
+
+#[test]
+fn a_plain_probe_and_a_check_of_one_address_each_have_their_own_series() {
+    let mut state = site();
+    let list = json!({"job": "http", "project": "shop", "targets": ["http://a/", "http://b/"]});
+    put(&mut state, Kind::Target, "list", list);
+    let scraped = |state: &DeclaredState| {
+        let rendered = render(state, NodeId(1), &fixture::facts()).unwrap();
+        let files = rendered.components["prometheus"].live_files.iter();
+        let files = files.filter(|(name, _)| name.starts_with("http"));
+        let entries =
+            files.flat_map(|(_, it)| serde_json::from_slice::<Vec<Value>>(&it.bytes).unwrap());
+        entries.map(|it| json!([it["targets"], it["labels"]["probe"]])).collect::<Value>()
+    };
+    let alone = scraped(&state);
+    put_check(&mut state, "text", "http://a/", &json!({"contains": "Cart"}));
+    assert_eq!(
+        scraped(&state),
+        json!([[["http://a/"], "plain"], [["http://b/"], null], [["http://a/"], null]])
+    );
+    let monitors = watchkeep_model::monitor::all(&state);
+    assert_eq!(monitors.iter().map(|it| it.label("probe")).collect::<Vec<_>>(), ["plain", "", ""]);
+    for monitor in monitors.iter() {
+        assert_eq!(monitors.iter().filter(|it| it.owns(&monitor.labels)).count(), 1);
+    }
+    let text = state.get(Kind::Target, "text").unwrap().key();
+    assert_eq!(scraped(&state.without(&[text])), alone);
 }
