@@ -15,6 +15,7 @@ mod monitor_changes;
 mod pack_add;
 mod pack_alerts;
 mod pack_edit;
+mod pack_jobs;
 mod pack_list;
 mod pack_remove;
 mod pack_trial;

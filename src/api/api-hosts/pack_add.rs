@@ -1,7 +1,7 @@
 //! `POST /api/v1/packs/{pack}/services`: declares the objects of a new service.
 
 use super::{
-    default_project, pack_trial,
+    default_project, pack_jobs, pack_trial,
     packs::{
         MonitorOutcome, MonitorQuery, choices, find, invalid_fields, respond, secret_rows,
         unknown_hosts,
@@ -104,6 +104,7 @@ async fn monitor(
     let (recipients, try_login) = (form.recipients.take(), form.try_login);
     let (service, mut declaration) = declared(&deps.unconfined_state(), pack, form, language)?;
     authorize_exporter(&declaration.own, identity)?;
+    pack_jobs::use_plain_jobs(&deps.unconfined_state(), &mut declaration);
     // With the pack's label, the definition is removed with the last service, like all shared objects.
     let labels = [(PACK.to_owned(), pack.name.to_string())].into();
     let definition = offered.undeclared(pack.name.as_str()).cloned();

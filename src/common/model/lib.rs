@@ -44,6 +44,7 @@ pub mod spec;
 pub mod standing;
 pub mod threshold;
 pub mod time_interval;
+pub mod title;
 pub mod trial;
 pub mod version_rollout;
 pub mod wall_clock;

@@ -3,7 +3,7 @@
 use super::Reader;
 use serde::{Deserialize, Serialize};
 use watchkeep_model::{
-    Revision,
+    Kind, Revision,
     audit::{Ending, Hash, Record, Verb, hex},
 };
 use watchkeep_store::Store;
@@ -77,6 +77,7 @@ pub(super) fn line(
         .into_iter()
         .map(|it| AuditObject { kind: it.kind, name: it.name, before: it.before, after: it.after })
         .collect();
+    let n_changed = n_objects;
     if !reader.is_admin {
         let all = objects.len();
         confine(store, reader, index, &mut objects);
@@ -88,6 +89,8 @@ pub(super) fn line(
         }
     }
     let shows_details = reader.is_admin || own;
+    // The reason may name a monitor among the objects that are hidden.
+    let shows_reason = own || n_objects == n_changed || reader.visibility.sees_all(Kind::Target);
     Some(AuditLine {
         seq,
         at: note.at.to_string(),
@@ -106,7 +109,7 @@ pub(super) fn line(
         // The path could name an object that the reader may not see.
         route: note.route.filter(|_| shows_details),
         about: note.about.filter(|_| shows_details),
-        why: note.why,
+        why: if shows_reason { note.why } else { String::new() },
         revision: (n_objects > 0).then(|| index.to_string()),
         objects,
         n_objects,

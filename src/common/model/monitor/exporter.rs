@@ -58,7 +58,10 @@ pub(super) fn remote_monitors<'a>(
         Monitor {
             id: format!("{}:{}", place.id, hash(address)),
             name: address.clone(),
-            title: title(Some(&own), host.filter(|_| places.len() > 1), address),
+            title: match host.filter(|_| places.len() > 1) {
+                Some(host) => format!("{own} ({host})"),
+                None => own,
+            },
             source: object.key(),
             address: address.clone(),
             machine: None,

@@ -38,6 +38,7 @@ use crate::{
     label::Labels,
     resource::Key,
     spec::{Exporter, HOST_EXPORTER, Host, Target},
+    title::{MAX_ADDRESS_CHARS, MAX_CHARS, printable},
 };
 use std::{
     collections::{BTreeSet, HashMap},
@@ -268,10 +269,10 @@ pub fn of_job(object: &Resource, state: &DeclaredState) -> Monitor {
 
 /// `part` tells apart the monitors of one object.
 fn title(own: Option<&str>, part: Option<&str>, name: &str) -> String {
-    match (own, part) {
+    match (own.map(|it| printable(it, MAX_CHARS)), part) {
         (Some(title), Some(part)) => format!("{title} ({part})"),
-        (Some(title), None) => title.to_owned(),
-        (None, _) => name.to_owned(),
+        (Some(title), None) => title,
+        (None, _) => printable(name, MAX_ADDRESS_CHARS),
     }
 }
 

@@ -20,7 +20,8 @@ use watchkeep_pack::built_in;
 use watchkeep_protocol::problem::ProblemItem;
 
 /// Whether a scrape job has no settings, apart from the spelling of metric names that an import gives to every job.
-fn is_plain(job: &Value) -> bool {
+#[must_use]
+pub fn is_plain(job: &Value) -> bool {
     job.as_object().is_some_and(Map::is_empty)
         || *job
             == json!({"metric_name_validation_scheme": "legacy", "metric_name_escaping_scheme": "underscores"})
@@ -35,6 +36,12 @@ pub(super) fn is_open(state: &DeclaredState, name: &str) -> bool {
             .is_some_and(|it| stored.is_none_or(|job| without_timing(job) == without_timing(it)))
     };
     stored.is_some_and(is_plain) || (state.settings().developers_edit_targets && is_as_built_in())
+}
+
+/// Whether a built-in pack needs this name for its probes. A plain job there would block them in all projects.
+fn is_reserved(name: &str) -> bool {
+    let mut jobs = built_in::all().iter().filter_map(|pack| pack.scrape_job(name));
+    jobs.any(|job| job["relabel_configs"].is_array())
 }
 
 fn without_timing(job: &Value) -> BTreeMap<&String, &Value> {
@@ -66,7 +73,7 @@ pub(super) fn taken(job: &str) -> String {
 /// part of the state that the author sees.
 ///
 /// # Errors
-/// The targets whose job has settings and is not visible.
+/// The targets whose job has settings and is not visible, or has a reserved name.
 pub(super) fn find(
     state: &DeclaredState,
     visible: &DeclaredState,
@@ -84,6 +91,14 @@ pub(super) fn find(
         let targets = users.get(key.name.as_str()).filter(|_| is_plain(&put.declared.spec));
         let Some(targets) = targets else { continue };
         let stored = state.get(Kind::ScrapeJob, key.name.as_str());
+        if stored.is_none() && is_reserved(key.name.as_str()) {
+            let message = format!("the name {} is reserved for a pack: choose another", key.name);
+            let item = |target: &Key| {
+                ProblemItem::new(format!("{target}/spec/job"), "WK-1010", message.clone())
+            };
+            refused.extend(targets.iter().map(item));
+            continue;
+        }
         if stored.is_some_and(|stored| !is_plain(&stored.spec)) {
             if visible.get(Kind::ScrapeJob, key.name.as_str()).is_some() {
                 // The author is removing its settings, which the usual rights check decides.

@@ -6,7 +6,7 @@ use super::{
         field_error::FieldError,
         project_hint,
         request::{Delete, Put, Request},
-        validate::validate,
+        validate::{new_title, validate},
     },
     ownership,
 };
@@ -50,7 +50,7 @@ impl<'a> Selection<'a> {
         };
         selection.drop_repeated();
         selection.candidate = candidate(state, &selection, request);
-        selection.drop_invalid(&request.newer_promql);
+        selection.drop_invalid(state, request);
         let requested: BTreeSet<Key> = request.puts.iter().map(Put::key).collect();
         loop {
             selection.candidate = candidate(state, &selection, request);
@@ -101,14 +101,15 @@ impl<'a> Selection<'a> {
         self.deletes.retain(|delete| first(delete.key.clone(), None));
     }
 
-    fn drop_invalid(&mut self, newer_promql: &BTreeSet<String>) {
+    fn drop_invalid(&mut self, state: &DeclaredState, request: &Request) {
         let candidate = &self.candidate;
         let errors = &mut self.errors;
         self.puts.retain(|put| {
             let mut found = validate(&put.declared, candidate);
+            found.extend(new_title(put, state).filter(|_| !request.is_undo));
             found.retain(|error| {
                 let expr = (error.code == Code::PromQl).then(|| expression(put, error)).flatten();
-                expr.is_none_or(|expr| !newer_promql.contains(expr))
+                expr.is_none_or(|expr| !request.newer_promql.contains(expr))
             });
             for error in &mut found {
                 locate(error, put);

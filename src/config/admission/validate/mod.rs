@@ -31,6 +31,7 @@ mod storage;
 mod target;
 mod template;
 mod threshold;
+mod titles;
 
 pub(super) use monitor_sets::unmatched_monitors;
 pub(super) use phones::normalize_phones;
@@ -45,6 +46,8 @@ pub use target::steers_scrape;
 pub use template::may_query as template_may_query;
 pub(super) use template::prints_value;
 pub(super) use threshold::unknown_monitors as unknown_threshold_monitors;
+pub(super) use titles::new_title;
+pub use titles::title;
 
 use super::{Code, FieldError, field_error::Findings};
 use watchkeep_model::{

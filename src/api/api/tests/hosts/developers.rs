@@ -7,34 +7,34 @@ use watchkeep_admission::pack_alerts::Keeper;
 use watchkeep_model::{Kind, spec::RoleName};
 use watchkeep_web::testing::site::*;
 
-const WEBSITES: &str = "/api/v1/packs/http/services";
-const APPLY: &str = "/api/v1/apply";
-const CHANGES: &str = "/api/v1/monitor-changes";
+pub(super) const WEBSITES: &str = "/api/v1/packs/http/services";
+pub(super) const APPLY: &str = "/api/v1/apply";
+pub(super) const CHANGES: &str = "/api/v1/monitor-changes";
 const TRIAL: &str = "/api/v1/websites/trial";
 
-struct Client<'s> {
+pub(super) struct Client<'s> {
     site: &'s Site,
     token: String,
 }
 
 impl<'s> Client<'s> {
-    async fn new(site: &'s Site, name: &str, role: RoleName, scope: &[&str]) -> Self {
+    pub(super) async fn new(site: &'s Site, name: &str, role: RoleName, scope: &[&str]) -> Self {
         Self { site, token: create_token(site, name, role, scope).await }
     }
 
-    async fn call(&self, status: u16, method: &str, path: &str, body: Value) -> Value {
+    pub(super) async fn call(&self, status: u16, method: &str, path: &str, body: Value) -> Value {
         let response = self.site.bearer(&self.token, method, path, body).await;
         let text = String::from_utf8_lossy(&response.body);
         assert_eq!(response.status, status, "{method} {path}: {text}");
         serde_json::from_str(&text).unwrap_or_default()
     }
 
-    async fn undo(&self, applied: &Value) {
+    pub(super) async fn undo(&self, applied: &Value) {
         let path = format!("/api/v1/history/{}/revert", applied["index"].as_str().unwrap());
         self.call(200, "POST", &path, Value::Null).await;
     }
 
-    async fn first_monitor(&self) -> Value {
+    pub(super) async fn first_monitor(&self) -> Value {
         self.call(200, "GET", "/api/v1/monitors", Value::Null).await["items"][0].clone()
     }
 
@@ -45,7 +45,7 @@ impl<'s> Client<'s> {
     }
 }
 
-async fn cluster(is_on: bool, projects: &[&str]) -> Site {
+pub(super) async fn cluster(is_on: bool, projects: &[&str]) -> Site {
     let site = site().await;
     site.put(Kind::Settings, "default", json!({"developers_edit_targets": is_on})).await;
     for project in projects {

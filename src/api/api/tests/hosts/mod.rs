@@ -5,6 +5,7 @@ mod deployments;
 mod developers;
 mod jobs;
 mod machines;
+mod names;
 mod pack_alerts;
 mod packs;
 mod push;
