@@ -101,7 +101,7 @@ manual:
 
     A service is named like its container, or `PROJECT-SERVICE` in Compose, and keeps its monitor through deployments
     and reboots. It alerts after two minutes without a running container. Ten minutes after the container is removed,
-    its monitor and password are deleted, unless it is in `must_run`, its systemd unit has failed, or it vanished in a reboot.
+    its monitor becomes dormant, unless it is in `must_run`, its systemd unit has failed, or it vanished in a reboot.
 
     | case | what to do |
     | --- | --- |
@@ -134,7 +134,7 @@ manual:
     watchkeep monitor redis --host app-1 --set address=redis://shop-cache.container:6379
     ```
 
-    服务以容器命名，在 Compose 中为 `PROJECT-SERVICE`，部署和重启后监控项保持不变。连续两分钟没有运行中的容器时告警。容器删除十分钟后，监控项和密码随之删除，除非它列在 `must_run` 中、其 systemd 单元已失败，或它是在重启时消失的。
+    服务以容器命名，在 Compose 中为 `PROJECT-SERVICE`，部署和重启后监控项保持不变。连续两分钟没有运行中的容器时告警。容器删除十分钟后，监控项进入休眠，除非它列在 `must_run` 中、其 systemd 单元已失败，或它是在重启时消失的。
 
     | 情况 | 处理方法 |
     | --- | --- |

@@ -1,16 +1,16 @@
 //! Automatically monitors services detected on hosts, if the settings list their pack or their container has labels for
 //! it. This happens once: if a user removes the monitoring, it stays removed until the host is deleted. The monitors of
-//! removed containers are deleted.
+//! removed containers become dormant.
 
 use super::{
-    orphans::{self, Orphan},
+    orphans::{self, Dormant, Orphan, Step},
     refused::{Basis, RefusalCache, why},
     writes::{DEADLINE, Failure, begin, write},
 };
 use bytes::Bytes;
 use std::{collections::BTreeMap, time::Instant};
 use watchkeep_admission::{Admission, Expect, Put, Request, pack_alerts};
-use watchkeep_base::timings::Timings;
+use watchkeep_base::{clock::now, timings::Timings};
 use watchkeep_model::{
     Kind, Name, Resource,
     cluster::DeclaredState,
@@ -61,9 +61,12 @@ struct Findings {
     orphans: Vec<(Resource, Orphan)>,
 }
 
+/// Without the dormant ones, which have a limit of their own.
 fn application_count(state: &DeclaredState, host: &Name) -> usize {
-    let exporters = state.specs::<Exporter>();
-    exporters.filter(|it| it.program == APPLICATION_PROGRAM && it.hosts == [host.as_str()]).count()
+    let counts = |it: &&Exporter| it.program == APPLICATION_PROGRAM && it.hosts == [host.as_str()];
+    let dormant = orphans::dormant_by_host(state).remove(host.as_str()).unwrap_or_default();
+    let dormant = dormant.iter().filter_map(|it| it.exporter.spec::<Exporter>());
+    state.specs::<Exporter>().filter(counts).count().saturating_sub(dormant.filter(counts).count())
 }
 
 #[async_trait]
@@ -85,6 +88,7 @@ impl Finder {
         let settings = self.store.state().settings().clone();
         let language = settings.language.unwrap_or_default();
         self.remove_stale_markers().await?;
+        self.resume_changed().await?;
         let (me, packs) = (self.clone(), settings.monitor);
         let Findings { missing, orphans } =
             tokio::task::spawn_blocking(move || me.read_reports(&packs)).await??;
@@ -93,7 +97,7 @@ impl Finder {
             orphans.iter().map(|(host, it)| container_key(&host.name, &it.pack, &it.container));
         refused.retain(&wanted.chain(unwanted).collect());
         for (host, orphan) in orphans {
-            self.remove(&host, orphan, refused).await?;
+            self.follow_container(&host, orphan, refused).await?;
         }
         for (host, found) in missing {
             self.monitor(&host, found, language, refused).await?;
@@ -126,6 +130,22 @@ impl Finder {
         }
     }
 
+    /// Resumes the dormant monitors that have got another address.
+    async fn resume_changed(&self) -> Result<(), Failure> {
+        let state = self.store.state();
+        let outdated = move || -> Vec<_> {
+            let dormant = orphans::dormant_by_host(&state);
+            dormant.values().flatten().filter_map(Dormant::outdated_pause).collect()
+        };
+        let deletes = tokio::task::spawn_blocking(outdated).await?;
+        if !deletes.is_empty() {
+            let (request, note) = begin("a dormant monitor has another address".to_owned());
+            let rows = vec![(&note).into()];
+            self.admission.submit(Request { deletes, rows, ..request }, DEADLINE).await?;
+        }
+        Ok(())
+    }
+
     /// Keys of all marker rows.
     fn marker_keys(&self) -> Result<Vec<Bytes>, Failure> {
         let rows =
@@ -140,12 +160,14 @@ impl Finder {
     fn read_reports(&self, packs: &[String]) -> Result<Findings, Failure> {
         let state = self.store.state();
         let monitored = Coverage::of(state.clone(), Packs::of(&state));
+        let dormant = orphans::dormant_by_host(&state);
         let mut findings = Findings::default();
         for host in state.of(Kind::Host) {
             let Some(Host { agent, .. }) = host.spec::<Host>() else { continue };
             let Some((_, row)) = self.store.row(Space::Host, agent.as_bytes())? else { continue };
             let Ok(stored) = serde_json::from_slice::<StoredHost>(&row) else { continue };
-            let orphans = orphans::of_host(&state, host, &stored).into_iter();
+            let dormant = dormant.get(host.name.as_str()).map_or(&[][..], Vec::as_slice);
+            let orphans = orphans::of_host(&state, host, &stored, dormant, now()).into_iter();
             findings.orphans.extend(orphans.map(|it| (host.clone(), it)));
             if packs.is_empty()
                 && !stored.report.containers.services.iter().any(|it| it.is_application)
@@ -169,27 +191,40 @@ impl Finder {
         Ok(findings)
     }
 
-    /// The marker goes too, so that a container that returns is monitored again.
-    async fn remove(
+    /// The marker goes with the container, so that one which returns after its monitor was deleted is found again.
+    async fn follow_container(
         &self,
         host: &Resource,
         orphan: Orphan,
         refused: &mut RefusalCache,
     ) -> Result<(), Failure> {
-        let Orphan { pack, container, deletes } = orphan;
+        let Orphan { pack, container, step } = orphan;
         let key = container_key(&host.name, &pack, &container);
         let basis = Basis::of(&self.store.state(), host, &[]);
         if !refused.is_due(&key, &basis, Instant::now()) {
             return Ok(());
         }
-        let (request, note) =
-            begin(format!("container {container} was removed from {}", host.name));
-        let rows = vec![(&note).into(), Change::DeleteRow(Space::Discovery, key.clone().into())];
-        let outcome = self.admission.submit(Request { deletes, rows, ..request }, DEADLINE).await?;
+        let event = match step {
+            Step::Pause(_) => "was removed from",
+            Step::Resume(_) => "has returned to",
+            Step::Remove(_) => "has not returned to",
+        };
+        let (mut request, note) = begin(format!("container {container} {event} {}", host.name));
+        let mut marker = Change::DeleteRow(Space::Discovery, key.clone().into());
+        match step {
+            Step::Pause(pause) => request.puts.push(pause),
+            Step::Resume(pause) => {
+                request.deletes.push(pause);
+                marker = Change::PutRow(Space::Discovery, key.clone().into(), "{}".into());
+            }
+            Step::Remove(deletes) => request.deletes = deletes,
+        }
+        request.rows = vec![(&note).into(), marker];
+        let outcome = self.admission.submit(request, DEADLINE).await?;
         let refusal = outcome
             .written
             .is_none()
-            .then(|| format!("the monitor of {container} cannot be removed: {}", why(&outcome)));
+            .then(|| format!("the monitor of {container} cannot be changed: {}", why(&outcome)));
         refused.record_attempt(key, &host.name, basis, refusal, Instant::now());
         Ok(())
     }

@@ -1,32 +1,157 @@
-//! Decides which monitors go with a removed container.
+//! Decides when the monitor of a removed container becomes dormant, resumes, or is deleted. Pure.
 
-use std::collections::BTreeSet;
-use watchkeep_admission::{Delete, Expect};
+use serde_json::json;
+use std::{
+    cmp::Reverse,
+    collections::{BTreeSet, HashMap},
+};
+use watchkeep_admission::{Delete, Expect, Put};
+use watchkeep_base::timings::Timings;
 use watchkeep_model::{
-    Kind, Resource, cluster::DeclaredState, host::StoredHost, reference::references, resource::Key,
-    spec::Exporter,
+    Kind, Resource, UnixMs,
+    cluster::DeclaredState,
+    dependency::Graph,
+    host::{StoredHost, dormant},
+    maintenance::DeclaredMaintenance,
+    monitor::{self, Monitor, Paused},
+    reference::references,
+    resource::{Declared, Key},
+    spec::{APPLICATION_PROGRAM, Exporter},
 };
 use watchkeep_pack::{PACK, SERVICE};
 
-/// A monitor whose container has had no successor.
+const DORMANT_MS: u64 = dormant::DAYS * 86_400_000;
+/// Per host, which must not be able to fill the store. The oldest go first.
+const MAX_DORMANT: usize = 100;
+
+/// What is to happen to the monitor of a container.
 pub(super) struct Orphan {
     pub(super) pack: String,
     pub(super) container: String,
-    pub(super) deletes: Vec<Delete>,
+    pub(super) step: Step,
 }
 
-/// A report is untrusted: it can remove only what a pack has declared for a container of that one host.
-pub(super) fn of_host(state: &DeclaredState, host: &Resource, stored: &StoredHost) -> Vec<Orphan> {
-    let orphan = |name: &String| {
-        // An older report may be about an earlier exporter of this name.
-        let object = state.get(Kind::Exporter, name).filter(|it| it.updated <= stored.at)?;
-        let spec = object
-            .spec::<Exporter>()
-            .filter(|it| it.has_one_place() && it.hosts == [host.name.as_str()])?;
-        let pack = object.labels.get(PACK).filter(|_| object.labels.contains_key(SERVICE))?.clone();
-        Some(Orphan { pack, container: spec.container()?, deletes: deletes(state, object) })
+pub(super) enum Step {
+    Pause(Put),
+    Resume(Delete),
+    Remove(Vec<Delete>),
+}
+
+pub(super) struct Dormant<'s> {
+    monitor: Monitor,
+    pub(super) exporter: &'s Resource,
+    pause: &'s Resource,
+}
+
+/// The newest first. The key is empty for an exporter that has moved to the nodes.
+pub(super) fn dormant_by_host(state: &DeclaredState) -> HashMap<String, Vec<Dormant<'_>>> {
+    let pauses = dormant::pauses(state);
+    let mut by_host: HashMap<String, Vec<Dormant<'_>>> = HashMap::new();
+    for monitor in Paused::of(state).monitors().filter(|it| it.source.kind == Kind::Exporter) {
+        let Some(&pause) = pauses.get(monitor.id.as_str()) else { continue };
+        let Some(exporter) = state.get(Kind::Exporter, monitor.source.name.as_str()) else {
+            continue;
+        };
+        let host = monitor.machine.clone().unwrap_or_default();
+        by_host.entry(host).or_default().push(Dormant {
+            monitor: monitor.clone(),
+            exporter,
+            pause,
+        });
+    }
+    for of_host in by_host.values_mut() {
+        of_host.sort_by_key(|it| Reverse(it.pause.created));
+    }
+    by_host
+}
+
+impl Dormant<'_> {
+    /// The pause, if the monitor was changed to read something other than the awaited container.
+    pub(super) fn outdated_pause(&self) -> Option<Delete> {
+        let container = self.exporter.spec::<Exporter>().and_then(Exporter::container);
+        (container.as_ref() != self.pause.labels.get(dormant::LABEL)).then(|| delete(self.pause))
+    }
+}
+
+/// A report is untrusted: it affects only what a pack has declared for a container of that one host.
+pub(super) fn of_host(
+    state: &DeclaredState,
+    host: &Resource,
+    stored: &StoredHost,
+    dormant: &[Dormant<'_>],
+    now: UnixMs,
+) -> Vec<Orphan> {
+    let is_own = |exporter: &Resource| {
+        exporter.labels.contains_key(SERVICE)
+            && exporter
+                .spec::<Exporter>()
+                .is_some_and(|it| it.has_one_place() && it.hosts == [host.name.as_str()])
     };
-    stored.report.containers.orphans.iter().filter_map(orphan).collect()
+    let mut found = Vec::new();
+    for (position, Dormant { monitor, exporter, pause }) in dormant.iter().enumerate() {
+        let is_expired = now.since(pause.created) >= DORMANT_MS || position >= MAX_DORMANT;
+        if is_running(exporter, stored) {
+            found.extend(orphan(exporter, Step::Resume(delete(pause))));
+        } else if is_expired && is_own(exporter) && !is_in_maintenance(state, monitor, now) {
+            let mut deletes = deletes(state, exporter);
+            deletes.push(delete(pause));
+            found.extend(orphan(exporter, Step::Remove(deletes)));
+        }
+    }
+    for name in &stored.report.containers.orphans {
+        // An older report may be about an earlier exporter of this name.
+        let exporter = state.get(Kind::Exporter, name).filter(|it| it.updated <= stored.at);
+        let Some(exporter) = exporter.filter(|it| is_own(it) && !is_running(it, stored)) else {
+            continue;
+        };
+        if dormant.iter().all(|it| it.exporter.name != exporter.name) {
+            found.extend(
+                pause(state, exporter, now).and_then(|it| orphan(exporter, Step::Pause(it))),
+            );
+        }
+    }
+    found
+}
+
+fn orphan(exporter: &Resource, step: Step) -> Option<Orphan> {
+    let container = exporter.spec::<Exporter>()?.container()?;
+    Some(Orphan { pack: exporter.labels.get(PACK)?.clone(), container, step })
+}
+
+fn is_running(exporter: &Resource, stored: &StoredHost) -> bool {
+    let Some(spec) = exporter.spec::<Exporter>() else { return false };
+    let Some(name) = spec.container() else { return false };
+    stored.report.containers.services.iter().any(|it| {
+        (it.name == name || it.aliases.contains(&name))
+            && (it.is_application || spec.program != APPLICATION_PROGRAM)
+    })
+}
+
+/// `None` during a maintenance.
+fn pause(state: &DeclaredState, exporter: &Resource, now: UnixMs) -> Option<Put> {
+    let monitor = monitor::of_source(state, &exporter.key()).pop();
+    let monitor = monitor.filter(|it| !is_in_maintenance(state, it, now))?;
+    let container = exporter.spec::<Exporter>()?.container()?;
+    let declared = Declared {
+        kind: Kind::Pause,
+        name: format!("dormant.{:.200}.{}", exporter.name.as_str(), state.index).parse().ok()?,
+        labels: [(dormant::LABEL.to_owned(), container)].into(),
+        spec: json!(monitor.pause()),
+    };
+    Some(Put { expect: Expect::Absent, ..Put::new(declared) })
+}
+
+/// The wait for a container starts anew at the end of a window, so that one which does not return alerts first.
+fn is_in_maintenance(state: &DeclaredState, monitor: &Monitor, now: UnixMs) -> bool {
+    let wait_ms = Timings::get().container_removed.as_secs() * 1000;
+    let since = UnixMs(now.0.saturating_sub(wait_ms));
+    DeclaredMaintenance::all(state)
+        .filter(|it| it.schedule.windows(since, now).next().is_some())
+        .any(|it| it.covered(&Graph::of(state)).iter().any(|covered| covered.id == monitor.id))
+}
+
+fn delete(object: &Resource) -> Delete {
+    Delete { key: object.key(), expect: Expect::Revision(object.revision) }
 }
 
 /// The objects of an exporter's service, except those that others use.
@@ -46,5 +171,5 @@ fn deletes(state: &DeclaredState, exporter: &Resource) -> Vec<Delete> {
         .filter_map(|it| it.key())
         .collect();
     let unused = own.into_iter().filter(|it| !used.contains(&it.key()));
-    unused.map(|it| Delete { key: it.key(), expect: Expect::Revision(it.revision) }).collect()
+    unused.map(delete).collect()
 }

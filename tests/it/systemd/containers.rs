@@ -137,14 +137,17 @@ async fn services_keep_their_series_through_a_deployment_and_a_reboot_and_go_wit
     host.succeeds("kill -9 $(podman inspect -f '{{.State.Pid}}' nginx)");
     prints(&host, "systemctl is-active nginx", "failed").await;
     host.succeeds("systemctl stop web");
-    prints(node, "watchkeep get exporter application-app-web || echo no-monitor", "no-monitor")
+    let paused = "watchkeep monitor list --wide --state paused";
+    prints(node, &format!("{paused} | grep -q application-app-web && echo dormant"), "dormant")
         .await;
-    node.succeeds("watchkeep get exporter nginx-app-nginx");
+    node.succeeds(&format!("test $({paused} | grep -c nginx-app-nginx) = 0"));
     let end = eventually("the alert's end", 2 * TIMEOUT, || async {
         let is_end =
             |it: &Value| it["labels"]["alertname"] == "OpenOrders" && it["status"] == "resolved";
         alerts(&inbox).into_iter().find(is_end).ok_or_else(|| inbox.all())
     })
     .await;
-    assert_eq!(end["endReason"], "removed", "{end}");
+    assert_eq!(end["endReason"], "paused", "{end}");
+    host.succeeds("systemctl start web nginx");
+    are_read().await;
 }

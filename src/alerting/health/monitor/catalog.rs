@@ -2,11 +2,15 @@
 
 use crate::targets::ObservedScrape;
 use serde::Deserialize as _;
-use std::{collections::HashMap, sync::Arc};
+use std::{
+    collections::{HashMap, HashSet},
+    sync::Arc,
+};
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
     dependency::Graph,
+    host::dormant,
     label::Labels,
     maintenance::{Schedule, Window},
     monitor::{self, IDENTITY, Monitor, Paused},
@@ -47,6 +51,8 @@ pub struct Catalog {
     positions: HashMap<String, usize>,
     schedules: Vec<NamedSchedule>,
     paused: Arc<Paused>,
+    /// Ids of monitors.
+    pub(super) dormant: HashSet<String>,
     pub(super) packs: Arc<Packs>,
 }
 
@@ -114,7 +120,8 @@ impl Catalog {
             }
         };
         let entries = monitors.shared().iter().cloned().map(entry).collect();
-        Self { schedules, paused: Paused::of(state), packs, ..Self::default() }
+        let dormant = dormant::pauses(state).into_keys().map(str::to_owned).collect();
+        Self { schedules, dormant, paused: Paused::of(state), packs, ..Self::default() }
             .with_entries(entries)
     }
 

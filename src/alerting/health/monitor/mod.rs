@@ -109,7 +109,9 @@ impl Observation {
                 any_signal.is_some_and(|it| it.pack.is_none()) || entry.is_probed_by_exporter();
             let up_metric = of_pack.or_else(|| is_probed.then_some(PROBE_SUCCESS));
             if self.catalog.is_paused(&entry.monitor.id) {
-                let (alerts, reason) = (Vec::new(), Reason::Paused);
+                let alerts = Vec::new();
+                let is_dormant = self.catalog.dormant.contains(&entry.monitor.id);
+                let reason = if is_dormant { Reason::Dormant } else { Reason::Paused };
                 return Status {
                     entry,
                     pack,

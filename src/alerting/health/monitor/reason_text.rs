@@ -64,6 +64,10 @@ impl Status<'_> {
             Reason::Paused => {
                 ("No checks or alerts until it is resumed", "恢复之前不检查，也不告警")
             }
+            Reason::Dormant => (
+                "Dormant: its container was removed. It resumes if that returns within 30 days",
+                "休眠中：容器已删除，30 天内重新出现则自动恢复",
+            ),
             Reason::NoPrometheus => ("No Prometheus is responding", "没有可用的 Prometheus"),
             Reason::NotChecked => ("Not checked yet", "尚未检查"),
             Reason::ProberUnreachable

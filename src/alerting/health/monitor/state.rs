@@ -53,6 +53,8 @@ pub enum ProbeFailure {
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Reason<'o> {
     Paused,
+    /// Paused until its container returns.
+    Dormant,
     NoPrometheus,
     NotChecked,
     ProberUnreachable,
@@ -72,7 +74,7 @@ impl Reason<'_> {
     #[must_use]
     pub const fn state(&self) -> State {
         match self {
-            Self::Paused => State::Paused,
+            Self::Paused | Self::Dormant => State::Paused,
             Self::NoPrometheus
             | Self::NotChecked
             | Self::ProberUnreachable

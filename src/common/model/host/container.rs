@@ -30,6 +30,9 @@ pub struct ContainerReport {
 #[serde(default)]
 pub struct ContainerService {
     pub name: String,
+    /// The names of its containers, where they differ. An exporter may use one of these instead.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub aliases: Vec<String>,
     /// Without registry, path and tag: `postgres`.
     pub image: String,
     /// The ports of the host that lead to it.
@@ -47,6 +50,8 @@ impl ContainerReport {
         self.services.truncate(MAX_SERVICES);
         for it in &mut self.services {
             it.image = truncate_text(&it.image, TEXT_MAX);
+            it.aliases.retain(|name| name.parse::<Name>().is_ok());
+            it.aliases.truncate(ITEMS_MAX);
             it.published.truncate(ITEMS_MAX);
             it.problem = it.problem.as_deref().map(|text| truncate_text(text, ERROR_MAX));
         }

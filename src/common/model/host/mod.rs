@@ -6,6 +6,7 @@
 mod choice;
 mod container;
 pub mod dimensions;
+pub mod dormant;
 mod exporter;
 mod fit;
 pub mod retirement;

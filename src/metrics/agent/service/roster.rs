@@ -14,7 +14,7 @@ use tokio::sync::{mpsc, watch};
 use watchkeep_model::{
     HostId, Kind, Name, Resource,
     cluster::DeclaredState,
-    host::Choice,
+    host::{Choice, dormant},
     monitor::Paused,
     spec::{AGENT_PROGRAMS, Exporter, Host},
     version_rollout::VersionRollout,
@@ -57,11 +57,13 @@ fn of(state: &DeclaredState, rollouts: &Rollouts, open: &OpenSecret) -> HostTabl
         Some((resource.name.to_string(), Choice::of(spec), assignment))
     });
     let exporters: Vec<_> = exporters.collect();
-    // An exporter idles without scrapes, but the agent runs its own checks on a schedule.
+    // An exporter idles without scrapes, but the agent runs its own checks on a schedule. Dormant exporters
+    // stop too, or they would pile up on a host whose containers change their names.
+    let dormant = dormant::pauses(state);
     let paused = Paused::of(state);
-    let checks = paused
-        .monitors()
-        .filter(|it| it.source.kind == Kind::Exporter && AGENT_PROGRAMS.contains(&it.label("job")));
+    let checks = paused.monitors().filter(|it| it.source.kind == Kind::Exporter).filter(|it| {
+        AGENT_PROGRAMS.contains(&it.label("job")) || dormant.contains_key(it.id.as_str())
+    });
     let paused_checks: BTreeSet<(&str, &str)> =
         checks.filter_map(|it| Some((it.source.name.as_str(), it.machine.as_deref()?))).collect();
     let entry = |resource: &Resource| {

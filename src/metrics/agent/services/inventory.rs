@@ -3,7 +3,7 @@
 use super::container::Container;
 use crate::checks::containers::engine::Engine;
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     net::{IpAddr, Ipv4Addr},
     sync::Arc,
 };
@@ -80,10 +80,15 @@ impl Inventory {
 
     pub(super) fn services(&self) -> Vec<ContainerService> {
         let running = self.containers.values().filter(|it| it.is_running() && !it.is_transient());
+        let mut aliases: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+        for container in running.clone().filter(|it| it.name() != it.service()) {
+            aliases.entry(container.service()).or_default().insert(container.name());
+        }
         let by_name: BTreeMap<_, _> = running.map(|it| (it.service(), it)).collect();
         let service = |(name, it): (String, &Container)| {
             let wrong_label = it.endpoint().err().filter(|_| it.is_application());
             ContainerService {
+                aliases: aliases.remove(&name).into_iter().flatten().collect(),
                 name,
                 image: it.image().to_owned(),
                 published: it.published(),

@@ -10,13 +10,14 @@ use watchkeep_model::{
         ContainerReport, ContainerService, ExporterReport, ExporterState, Listening, Package,
         Report, StoredHost,
     },
+    monitor,
     process::RunOnce,
 };
 use watchkeep_store::command::{Change, Space};
 use watchkeep_web::testing::site::*;
 
 /// Declares a host, and stores its agent's report.
-async fn host(site: &Site, name: &str, id: u128, report: Report) {
+pub(super) async fn host(site: &Site, name: &str, id: u128, report: Report) {
     let spec = json!({"agent": HostId(id).to_string(), "address": "10.0.0.7"});
     site.put(Kind::Host, name, spec).await;
     let stored =
@@ -198,11 +199,11 @@ async fn packs_in_the_settings_monitor_found_services_until_a_user_removes_them(
     assert_eq!(exporters().await.len(), 1);
 }
 
-fn container(name: &str, image: &str) -> ContainerService {
+pub(super) fn container(name: &str, image: &str) -> ContainerService {
     ContainerService { name: name.into(), image: image.into(), ..ContainerService::default() }
 }
 
-fn with_containers(services: Vec<ContainerService>, orphans: &[&str]) -> Report {
+pub(super) fn with_containers(services: Vec<ContainerService>, orphans: &[&str]) -> Report {
     let orphans = orphans.iter().map(|it| (*it).to_owned()).collect();
     Report {
         containers: ContainerReport { services, orphans, needs_permission: false },
@@ -247,7 +248,7 @@ async fn each_container_is_offered_once_until_it_is_monitored_by_name_or_publish
 }
 
 #[tokio::test]
-async fn monitors_come_and_go_with_containers_and_a_host_removes_no_others() {
+async fn monitors_come_and_go_with_containers_and_a_host_pauses_no_others() {
     let site = site().await;
     let admin = site.cookie("admin").await;
     let admission = site.state.deps().unwrap().admission.clone();
@@ -255,7 +256,11 @@ async fn monitors_come_and_go_with_containers_and_a_host_removes_no_others() {
     let exporters_after = async |report: Report| {
         host(&site, "app", 1, report).await;
         finder.declare_detected(&mut RefusalCache::default()).await.unwrap();
-        site.store.state().of(Kind::Exporter).map(|it| it.name.to_string()).collect::<Vec<_>>()
+        let state = site.store.state();
+        let paused = monitor::Paused::of(&state);
+        let active =
+            monitor::all(&state).filtered(|it| !it.is_machine() && !paused.contains(&it.id));
+        active.iter().map(|it| it.name.clone()).collect::<Vec<_>>()
     };
     let web = ContainerService { is_application: true, ..container("web", "shop") };
     let refused =
@@ -281,8 +286,7 @@ async fn monitors_come_and_go_with_containers_and_a_host_removes_no_others() {
         exporters_after(with_containers(Vec::new(), &all)).await,
         ["redis-app", "redis-other-cache"]
     );
-    assert!(site.store.state().get(Kind::Secret, "redis-app-cache").is_none());
-    assert_eq!(exporters_after(running).await[0], "application-app-web");
+    assert_eq!(exporters_after(running).await, all);
 }
 
 #[tokio::test]

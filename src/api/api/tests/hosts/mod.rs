@@ -3,6 +3,7 @@
 mod consul;
 mod deployments;
 mod developers;
+mod dormant;
 mod jobs;
 mod machines;
 mod names;
