@@ -222,6 +222,18 @@ mod tests {
     }
 
     #[test]
+    fn a_target_is_not_taken_for_another_with_one_more_label() {
+        let all = [Labels::from([("probe".to_owned(), "plain".to_owned())]), Labels::new()];
+        let observed =
+            all.clone().map(|labels| ObservedScrape { labels, ..ObservedScrape::default() });
+        let mut scrapes = ObservedScrapes::default();
+        scrapes.by_address.entry("http".into()).or_default().insert("a".into(), observed.into());
+        for labels in all {
+            assert_eq!(scrapes.find("http", "a", || labels.clone()).unwrap().labels, labels);
+        }
+    }
+
+    #[test]
     fn a_response_is_indexed_by_job_and_address() {
         let text = r#"{"status":"success","data":{"activeTargets":[
           {"discoveredLabels":{"__address__":"127.0.0.11:9100"},"labels":{"job":"node","instance":"127.0.0.11:9100"},

@@ -6,7 +6,9 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use watchkeep_access::{Identity, Policy, Visibility};
 use watchkeep_admission::undo;
-use watchkeep_model::{Kind, Resource, Revision, resource::Key, spec::RoleName};
+use watchkeep_model::{
+    Kind, Resource, Revision, address_login::masked_spec, resource::Key, spec::RoleName,
+};
 use watchkeep_store::HistoryEntry;
 use watchkeep_web::{
     deps::Deps,
@@ -159,7 +161,10 @@ fn mentions(entry: &HistoryEntry, text: &str, deps: &Deps) -> bool {
     has(&entry.key.to_string())
         || has(&entry.actor)
         || has(reason(entry, deps))
-        || [&entry.before, &entry.after].into_iter().flatten().any(|it| has(&it.spec.to_string()))
+        || [&entry.before, &entry.after]
+            .into_iter()
+            .flatten()
+            .any(|it| has(&masked_spec(it.kind, &it.spec).to_string()))
 }
 
 fn revision(text: &str) -> Result<Revision, Problem> {
@@ -275,5 +280,7 @@ pub(crate) fn diff(before: Option<&Resource>, after: Option<&Resource>) -> Strin
 
 /// An object as a user would write it.
 fn yaml(object: &Resource) -> String {
-    watchkeep_render::yaml::text(&undo::declared(object)).unwrap_or_default()
+    let mut shown = undo::declared(object);
+    shown.spec = masked_spec(shown.kind, &shown.spec);
+    watchkeep_render::yaml::text(&shown).unwrap_or_default()
 }

@@ -10,6 +10,7 @@ use watchkeep_base::redact::Secret;
 use watchkeep_egress::outgoing::{ConnectError, Guard};
 use watchkeep_model::{
     Kind, Name,
+    address_login::Login,
     shard::Shard,
     spec::{Exporter, RemoteTargets},
     trial::{Trial, TrialResult},
@@ -79,11 +80,13 @@ fn trial(
     exporter: &Exporter,
     new_secrets: &[(Name, Secret<String>)],
 ) -> Trial {
-    let secrets = exporter.secrets.iter().filter_map(|it| {
-        let new = new_secrets.iter().find(|(name, _)| name.as_str() == it.secret);
+    let in_addresses = exporter.settings().flat_map(Login::all).filter_map(|it| it.secret());
+    let names = exporter.secrets.iter().map(|it| it.secret.clone());
+    let secrets = names.chain(in_addresses.map(|it| it.to_string())).filter_map(|secret| {
+        let new = new_secrets.iter().find(|(name, _)| name.as_str() == secret);
         let value =
-            new.map(|(_, value)| value.clone()).or_else(|| (deps.secret_value)(&it.secret).ok())?;
-        Some((it.secret.clone(), value))
+            new.map(|(_, value)| value.clone()).or_else(|| (deps.secret_value)(&secret).ok())?;
+        Some((secret, value))
     });
     Trial {
         exporter: exporter.clone(),

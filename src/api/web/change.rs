@@ -14,7 +14,7 @@ use watchkeep_access::{
 };
 use watchkeep_admission::{
     Action, Code, Conflict, Delete, Expect, FieldError, ObjectPlan, Outcome, Request, SubmitError,
-    attempt_ids,
+    address_passwords, attempt_ids,
     authorize::{Authorizer, has_credential},
     packs, recipients,
 };
@@ -120,7 +120,8 @@ pub async fn submit(
     author: &Author,
     mut request: Request,
 ) -> Result<Outcome, Problem> {
-    let notes = add_pack_upgrades(deps, author, &mut request).await?;
+    let mut notes = add_pack_upgrades(deps, author, &mut request).await?;
+    let request = Box::pin(move_passwords(deps, request, &mut notes)).await?;
     let request = Box::pin(add_choices(deps, request)).await?;
     let authorizer = deps.authorizer(&author.identity);
     if authorizer.needs_current_state(&request) {
@@ -147,6 +148,27 @@ async fn add_pack_upgrades(
     author.identity.must_change(Kind::PackDefinition, "changing the definition of a pack")?;
     deps.store.barrier(WRITE_DEADLINE).await?;
     packs::add_upgrades(&deps.unconfined_state(), request).map_err(|error| refused(&[error]))
+}
+
+async fn move_passwords(
+    deps: &Deps,
+    mut request: Request,
+    notes: &mut Vec<String>,
+) -> Result<Request, Problem> {
+    if !address_passwords::applies(&request) {
+        return Ok(request);
+    }
+    deps.store.barrier(WRITE_DEADLINE).await?;
+    let state = deps.unconfined_state();
+    let vault = deps.vault();
+    let giver = request.actor.clone();
+    let work = move || {
+        address_passwords::move_to_secrets(&state, &vault, &giver, &mut request)
+            .map(|warnings| (request, warnings))
+    };
+    let (request, warnings) = off_runtime(work).await?.map_err(Problem::internal)?;
+    notes.extend(warnings);
+    Ok(request)
 }
 
 async fn add_choices(deps: &Deps, mut request: Request) -> Result<Request, Problem> {
@@ -229,7 +251,8 @@ pub async fn dry_run(
     author: &Author,
     mut request: Request,
 ) -> Result<Outcome, Problem> {
-    let notes = add_pack_upgrades(deps, author, &mut request).await?;
+    let mut notes = add_pack_upgrades(deps, author, &mut request).await?;
+    let request = Box::pin(move_passwords(deps, request, &mut notes)).await?;
     let request = Box::pin(add_choices(deps, request)).await?;
     let (request, unseen) = authorize(deps.authorizer(&author.identity), request).await?;
     let own = own_keys(&request);

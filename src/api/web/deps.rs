@@ -5,7 +5,11 @@ use super::error::Problem;
 use futures_util::future::BoxFuture;
 use std::{any::Any, sync::Arc};
 use watchkeep_access::{self as access, Identity, Visibility};
-use watchkeep_admission::{Admission, authorize::Authorizer};
+use watchkeep_admission::{
+    Admission,
+    address_passwords::{SealSecret, Vault},
+    authorize::Authorizer,
+};
 use watchkeep_backup::{copies::Copies, job::BackupDeps};
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
 use watchkeep_model::{NodeId, audit, cluster::DeclaredState, trial::RunTrial};
@@ -87,6 +91,8 @@ pub struct Deps {
     pub data_key: DataKey,
     /// Decrypts a declared secret. Its error is shown to users.
     pub secret_value: SecretValue,
+    /// Encrypts the value of a new secret.
+    pub seal_secret: SealSecret,
     /// Tries an exporter's login from a node.
     pub run_trial: RunTrial,
     /// Downloads for new hosts.
@@ -138,6 +144,12 @@ impl Deps {
     #[must_use]
     pub fn authorizer(&self, identity: &Identity) -> Authorizer {
         Authorizer::new(self.store.clone(), self.scope_cache.clone(), identity.clone())
+    }
+
+    /// Access to the values of secrets.
+    #[must_use]
+    pub fn vault(&self) -> Vault {
+        Vault { open: self.secret_value.clone(), seal: self.seal_secret.clone() }
     }
 
     /// The parts that making a backup needs.

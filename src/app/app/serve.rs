@@ -316,6 +316,7 @@ impl Node {
             .with_facts(Arc::new(metadata.clone()));
         let current = self.current.subscribe();
         let upgrades = self.intake();
+        let secrets = self.notify.secrets.clone();
         Deps {
             node: self.me.id,
             store: self.store.clone(),
@@ -331,6 +332,9 @@ impl Node {
             }),
             data_key: self.formed.data_key.clone(),
             secret_value: self.notify.secrets.source(),
+            seal_secret: Arc::new(move |secret, created, value, actor| {
+                secrets.first(secret, created, value, actor).map_err(|error| error.to_string())
+            }),
             run_trial: self.trials().on_any_node(Arc::clone(&self.transport)),
             installer: Arc::new(OwnProgram::new(
                 Arc::clone(&self.public),

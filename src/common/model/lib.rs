@@ -1,5 +1,6 @@
 //! The types that all other crates share. Pure data and pure functions: no I/O, no clock, no randomness.
 
+pub mod address_login;
 pub mod api_token;
 pub mod audit;
 pub mod body;

@@ -1,6 +1,11 @@
 //! Finds the references from each declared object to others.
 
-use super::{Kind, resource::Key, spec::RoleName};
+use super::{
+    Kind,
+    address_login::{EXPORTER_SETTINGS, Login},
+    resource::Key,
+    spec::RoleName,
+};
 use serde_json::Value;
 
 /// One field that names another object.
@@ -129,6 +134,27 @@ pub fn references(kind: Kind, spec: &Value) -> Vec<Reference> {
             references.push(Reference { path: path.to_owned(), kind: *to, name: name.to_owned() });
         };
         follow(spec, pattern, &mut String::new(), &mut add);
+    }
+    if kind == Kind::Exporter {
+        references.extend(secrets_in_addresses(spec));
+    }
+    references
+}
+
+/// The secrets that stand for passwords in an exporter's flags and variables.
+fn secrets_in_addresses(exporter: &Value) -> Vec<Reference> {
+    let mut references = Vec::new();
+    let mut add = |path: &str, text: &str| {
+        for name in Login::all(text).filter_map(|it| it.secret()) {
+            references.push(Reference {
+                path: path.to_owned(),
+                kind: Kind::Secret,
+                name: name.to_string(),
+            });
+        }
+    };
+    for field in EXPORTER_SETTINGS {
+        follow(&exporter[field], "*", &mut field.to_owned(), &mut add);
     }
     references
 }

@@ -3,7 +3,7 @@
 use serde::Serialize;
 use serde_json::Value;
 use watchkeep_base::diff;
-use watchkeep_model::{Kind, label::Labels, resource::Key};
+use watchkeep_model::{Kind, address_login::masked_spec, label::Labels, resource::Key};
 use watchkeep_render::yaml;
 
 #[derive(Serialize)]
@@ -31,6 +31,7 @@ pub(super) fn unified(key: &Key, before: Side<'_>, after: Side<'_>) -> String {
 
 fn text(key: &Key, side: Side<'_>) -> String {
     let Some((labels, spec)) = side else { return String::new() };
+    let spec = &masked_spec(key.kind, spec);
     let shown = ObjectView {
         kind: key.kind,
         name: key.name.as_str(),

@@ -11,6 +11,7 @@
 //! Called by the API and, for offline checks, by `cli`. Before that, `authorize` decides who may
 //! change what.
 
+pub mod address_passwords;
 pub mod admit;
 pub mod affected;
 pub mod authorize;

@@ -10,7 +10,10 @@ use std::{
     time::Duration,
 };
 use watchkeep_bundle::Installed;
-use watchkeep_model::process::{Probe, ProcessSpec, RunAs};
+use watchkeep_model::{
+    address_login::Login,
+    process::{Probe, ProcessSpec, RunAs},
+};
 use watchkeep_render::{
     node_exporter::{self, Sources, TEXTFILE_DIRECTORY},
     snmp_exporter::{self, CONFIG_FLAG, UPSTREAM_FILE},
@@ -22,6 +25,7 @@ const DECLARED_MEMORY: u64 = 256 << 20;
 /// Ports are searched upwards from here, below the ephemeral range.
 pub(super) const FIRST_PORT: u16 = 9100;
 const LAST_PORT: u16 = 9999;
+const APACHE_FLAG: &str = "scrape_uri";
 
 /// Uses the system D-Bus, which rejects users without a passwd entry, such as ours.
 const DBUS_EXPORTER: &str = "systemd_exporter";
@@ -97,9 +101,14 @@ pub(super) fn declared(
         value => format!("--{flag}={value}"),
     };
     let files = secret_files(secrets, &name, assignment, Some(installed));
-    let named = files.iter().map(|(flag, file, _)| format!("--{flag}={}", file.display()));
+    let is_in_file = |flag: &str| flag == APACHE_FLAG && apache_login(assignment).is_some();
+    let named = files.iter().flat_map(|(flag, file, _)| match is_in_file(flag) {
+        true => vec![format!("--{flag}"), format!("@{}", file.display())],
+        false => vec![format!("--{flag}={}", file.display())],
+    });
+    let public = assignment.parameters.iter().filter(|(flag, _)| !is_in_file(flag));
     let listen = format!("--web.listen-address={}", address(port));
-    let args = [listen].into_iter().chain(assignment.parameters.iter().map(flag)).chain(named);
+    let args = [listen].into_iter().chain(public.map(flag)).chain(named);
     let mut env = assignment.environment.clone();
     env.insert("GOMEMLIMIT".to_owned(), (DECLARED_MEMORY / 10 * 9).to_string());
     env.extend(assignment.variables.iter().map(|(name, it)| (name.clone(), it.0.expose().clone())));
@@ -130,7 +139,16 @@ pub(super) fn secret_files<'o>(
     let files = files.map(|(flag, it)| (flag.as_str(), file(flag), it.0.expose().as_str()));
     let modules =
         snmp_modules(assignment, installed).map(|text| (CONFIG_FLAG, file("modules"), text));
-    files.chain(modules).collect()
+    let login = apache_login(assignment).map(|it| (APACHE_FLAG, file(APACHE_FLAG), it));
+    files.chain(modules).chain(login).collect()
+}
+
+/// The address of `apache_exporter`, if it has a password. Before 1.1 the exporter reads no variables, but it replaces an
+/// argument `@FILE` with that file's content.
+fn apache_login(assignment: &Assignment) -> Option<&str> {
+    let address = assignment.parameters.get(APACHE_FLAG)?;
+    (assignment.program == "apache_exporter" && Login::in_clear(address).is_some())
+        .then_some(address)
 }
 
 /// None for an exporter that is given no file: the flag would replace its default.
@@ -265,6 +283,21 @@ mod tests {
         assert_eq!(has_if_mib(Some("snmp.yml")), Some(true));
         watchkeep_base::atomic_file::write(&dir.path().join("snmp.yml"), b"", 0o644).unwrap();
         assert_eq!(has_if_mib(Some("snmp.yml")), Some(false));
+    }
+
+    #[test]
+    fn apache_exporter_reads_an_address_with_a_password_from_a_file() {
+        let address = "http://app:hunter2@web/server-status?auto";
+        let assignment = Assignment {
+            program: "apache_exporter".into(),
+            parameters: [(APACHE_FLAG.to_owned(), address.to_owned())].into(),
+            ..Assignment::default()
+        };
+        let dir = Path::new("/m");
+        let spec =
+            declared("web", &assignment, &installed("apache_exporter"), 9117, None, dir).unwrap();
+        assert_eq!(spec.args[1..], ["--scrape_uri", "@/m/exporter-web.scrape_uri"]);
+        assert_eq!(secret_files(dir, &spec.name, &assignment, None)[0].2, address);
     }
 
     #[test]

@@ -9,6 +9,7 @@ use serde_json::{Map, Value};
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{
     Kind, Name,
+    address_login::without_login,
     host::ContainerAddress,
     label::Labels,
     language::Language,
@@ -165,7 +166,8 @@ fn write_switches(exporter: &mut Value) {
 
 /// A host or an address as a part of a name.
 fn name_part(place: &str) -> String {
-    let place = place.split_once("://").map_or(place, |(_, rest)| rest).to_lowercase();
+    let place = without_login(place);
+    let place = place.split_once("://").map_or(place.as_str(), |(_, rest)| rest).to_lowercase();
     let fits = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_');
     let place: String =
         place.chars().map(|c| if fits(c) { c } else { '-' }).take(MAX_NAME_PART).collect();

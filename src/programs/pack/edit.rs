@@ -52,6 +52,10 @@ impl Pack {
         if change.values.get(ADDRESS) != stored.values.get(ADDRESS) {
             self.complete_address(&mut change.values);
         }
+        // A stored login is left to admission, which keeps the way that it is sent.
+        if self.address(&change.values) != self.address(&stored.values) {
+            self.move_login(&mut change.values, &mut change.secrets);
+        }
         let touched: BTreeSet<&String> =
             change.values.keys().chain(change.secrets.keys()).collect();
         let untouched = self.own.iter().filter_map(|template| {

@@ -283,9 +283,10 @@ impl Pack {
     /// Every field that is missing, unknown or invalid.
     pub fn form_values(
         &self,
-        values: BTreeMap<String, InputValue>,
-        secrets: BTreeMap<String, Secret<String>>,
+        mut values: BTreeMap<String, InputValue>,
+        mut secrets: BTreeMap<String, Secret<String>>,
     ) -> Result<FormValues, Vec<FieldError>> {
+        self.move_login(&mut values, &mut secrets);
         let (form_values, errors) = self.read_form(values, secrets);
         if errors.is_empty() { Ok(form_values) } else { Err(errors) }
     }

@@ -20,6 +20,7 @@
 //!
 //! Pure. The API declares objects with it, and `cli` prints its pages.
 
+mod address_login;
 mod alerts;
 pub mod built_in;
 mod check;

@@ -157,9 +157,7 @@ pub(super) fn module(check: &HttpCheck) -> Value {
 
 fn http(check: &HttpCheck) -> Map<String, Value> {
     let codes: Vec<u16> = check.status.iter().filter_map(|it| status_codes(it)).flatten().collect();
-    let expects_redirect = codes.iter().any(|code| (300..400).contains(code));
     let pattern = |text: &Option<String>| text.as_deref().map(|text| [re2::quote(text)]);
-    let reads_body = check.contains.is_some() || check.excludes.is_some() || check.json.is_some();
     let mut tls = json!({"insecure_skip_verify": check.insecure_skip_verify});
     if let Some(ca) = &check.ca {
         tls["ca"] = json!(ca);
@@ -170,20 +168,31 @@ fn http(check: &HttpCheck) -> Map<String, Value> {
         "fail_if_body_not_matches_regexp": pattern(&check.contains),
         "fail_if_body_matches_regexp": pattern(&check.excludes),
         "fail_if_body_json_not_matches_cel": check.json.as_ref().map(cel),
-        "body_size_limit": reads_body.then_some(BODY_LIMIT),
+        "body_size_limit": reads_body(check).then_some(BODY_LIMIT),
         "method": check.method,
         "body": check.body,
         "headers": check.headers,
         "basic_auth": check.basic_auth,
         "authorization": check.authorization,
-        // The exporter follows all redirects or none, and would take login, headers and body along. A condition on
-        // the body would reveal whatever a redirect leads to, such as another project's exporter.
-        "follow_redirects": is_plain_request(check) && !expects_redirect && !reads_body,
+        "follow_redirects": follows_redirects(check),
         "tls_config": tls,
     });
     let Value::Object(mut fields) = fields else { return Map::new() };
     fields.retain(|_, value| !value.is_null());
     fields
+}
+
+/// The exporter follows all redirects or none, and would take login, headers and body along. A condition on the body
+/// would reveal whatever a redirect leads to, such as another project's exporter.
+#[must_use]
+pub fn follows_redirects(check: &HttpCheck) -> bool {
+    let mut codes = check.status.iter().filter_map(|it| status_codes(it)).flatten();
+    let expects_redirect = codes.any(|code| (300..400).contains(&code));
+    is_plain_request(check) && !expects_redirect && !reads_body(check)
+}
+
+const fn reads_body(check: &HttpCheck) -> bool {
+    check.contains.is_some() || check.excludes.is_some() || check.json.is_some()
 }
 
 fn is_plain_request(check: &HttpCheck) -> bool {

@@ -5,6 +5,7 @@ use axum::response::{IntoResponse as _, Response};
 use serde::{Deserialize, Serialize};
 use watchkeep_access::Identity;
 use watchkeep_admission::{
+    address_passwords::undo_across_move,
     authorize::{may_change, may_touch},
     undo,
 };
@@ -77,7 +78,8 @@ pub(super) async fn revert(
         reason = format!("revert of {text} in {key}");
     }
     keep_supplied(&mut entries, &deps.unconfined_state(), &author.identity);
-    let request = undo::request(&entries, force, author.request_to(Verb::Revert, &reason));
+    let mut request = undo::request(&entries, force, author.request_to(Verb::Revert, &reason));
+    undo_across_move(&deps.store, &mut request)?;
     let outcome = if dry_run {
         change::dry_run(&deps, &author, request).await?
     } else {

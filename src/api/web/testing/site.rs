@@ -127,6 +127,16 @@ pub async fn site_with(
                 Ok(Secret::new(sealed.chars().rev().collect()))
             }
         }),
+        seal_secret: Arc::new(|secret, created, value, actor| {
+            let sealed: String = value.expose().chars().rev().collect();
+            let row = serde_json::json!({"v": 1, "created": created, "sealed": sealed, "actor": actor,
+                "project": secret.spec["project"]});
+            Ok(Change::PutRow(
+                Space::Secret,
+                secret.name.to_string().into(),
+                row.to_string().into(),
+            ))
+        }),
         run_trial: Arc::new(fake_trial),
         installer: Arc::new(FakeInstaller),
         upgrades: watchkeep_upgrade::testing::intake(dir.path()),

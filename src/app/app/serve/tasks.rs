@@ -14,7 +14,7 @@ use watchkeep_access::{
     audit::{refusals::RefusalWriter, repeats::RepeatDetector},
     housekeeping::Housekeeping,
 };
-use watchkeep_admission::{built_in, pack_alerts};
+use watchkeep_admission::{address_passwords::PasswordMover, built_in, pack_alerts};
 use watchkeep_agent::service::{Deployments, Roster, VersionRollouts};
 use watchkeep_api_status::Publisher;
 use watchkeep_discovery::{Finder, Puller};
@@ -211,6 +211,10 @@ impl Node {
         );
         runner
             .spawn(leader("detected-services"), Finder { store: store(), admission: admission() });
+        runner.spawn(
+            leader("address-passwords"),
+            PasswordMover { admission: admission(), vault: deps.vault() },
+        );
         let safety = Safety { store: store(), admission: admission(), checkers, fleet: view() };
         runner.serve(every_node("safety"), move |stop| safety.clone().run(stop));
     }

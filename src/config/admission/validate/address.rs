@@ -1,13 +1,14 @@
 //! `host:port`, without scheme and path.
 
 use std::net::Ipv6Addr;
+use watchkeep_model::address_login::masked;
 
 /// Checks one target address.
 pub(super) fn check(text: &str) -> Result<(), String> {
     if valid(text) {
         return Ok(());
     }
-    let shown: String = text.chars().take(80).collect();
+    let shown: String = masked(text).chars().take(80).collect();
     let hint = if text.contains("://") || text.contains('/') {
         "scheme and path belong to the scrape job"
     } else if text.parse::<Ipv6Addr>().is_ok() {

@@ -3,6 +3,7 @@
 use super::{Code, Findings, address, http_check, labels, matcher};
 use std::collections::BTreeSet;
 use watchkeep_model::{
+    address_login::{Login, may_name_secrets},
     cluster::DeclaredState,
     label::is_label_name,
     name::Name,
@@ -68,13 +69,15 @@ pub(super) fn check(name: &str, it: &Exporter, state: &DeclaredState, findings: 
     // A flag may be both a parameter and a secret: programs that read several files take it more than once.
     let mut given = BTreeSet::new();
     for (name, value) in &it.parameters {
-        let outcome =
-            parameter(name).and_then(|()| check_not_secret(name)).and_then(|()| one_line(value));
+        let outcome = parameter(name)
+            .and_then(|()| check_not_secret(name))
+            .and_then(|()| setting(value, state));
         findings.check(format_args!("parameters/{name}"), Code::BadValue, outcome);
     }
     for (name, value) in &it.environment {
-        let outcome =
-            variable(name).and_then(|()| check_not_secret(name)).and_then(|()| one_line(value));
+        let outcome = variable(name)
+            .and_then(|()| check_not_secret(name))
+            .and_then(|()| setting(value, state));
         findings.check(format_args!("environment/{name}"), Code::BadValue, outcome);
         given.insert(name.clone());
     }
@@ -241,7 +244,12 @@ fn check_not_secret(name: &str) -> Result<(), String> {
     Ok(())
 }
 
-fn one_line(value: &str) -> Result<(), String> {
+fn setting(value: &str, state: &DeclaredState) -> Result<(), String> {
+    if !may_name_secrets(state) && Login::all(value).any(|it| it.secret().is_some()) {
+        return Err(
+            "an address can name a secret once the cluster's upgrade is finished".to_owned()
+        );
+    }
     match value.contains(['\0', '\n', '\r']) {
         true => Err("must be one line".to_owned()),
         false => Ok(()),

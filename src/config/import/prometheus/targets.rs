@@ -8,7 +8,13 @@ use std::{
     rc::Rc,
 };
 use watchkeep_admission::code::Code;
-use watchkeep_model::{Kind, Name, Resource, cluster::DeclaredState, spec::Target};
+use watchkeep_model::{
+    Kind, Name, Resource,
+    address_login::{Login, masked, without_login},
+    cluster::DeclaredState,
+    spec::Target,
+};
+use watchkeep_render::website_checks::is_website_job;
 
 /// Labels that a job's relabelling can set only if a target declares them, too.
 const DIMENSIONS: [&str; 5] = ["department", "owner", "system", "module", "environment"];
@@ -19,8 +25,11 @@ impl Reader<'_> {
         &mut self,
         job: &Name,
         settings: &Map<String, Value>,
-        groups: Vec<TargetGroup>,
+        mut groups: Vec<TargetGroup>,
     ) -> Vec<Name> {
+        if is_website_job(&json!(settings)) {
+            separate_logins(&mut groups);
+        }
         let stored = StoredTargets::of(&self.state, job, &self.options.upload);
         let (mut names, mut numbers) = (Vec::new(), names::Numbers::default());
         for group in groups.into_iter().filter(|group| !group.targets.is_empty()) {
@@ -48,6 +57,7 @@ impl Reader<'_> {
                     if let Some(more) = same.targets.iter().find(|it| !seen.contains(*it))
                         && self.options.upload.has_prometheus()
                     {
+                        let more = masked(more);
                         let note = format!(
                             "target/{name} exists with further addresses, such as {more}: they stay"
                         );
@@ -57,7 +67,7 @@ impl Reader<'_> {
                     name
                 }
                 None => {
-                    let first = target.targets[0].replace(['.', ':'], "-");
+                    let first = without_login(&target.targets[0]).replace(['.', ':'], "-");
                     let candidates = [first.clone(), format!("{}-{first}", target.job)];
                     numbers.free(&candidates.map(|text| names::slug(&text)), |text| {
                         self.options.is_free(&self.state, Kind::Target, text)
@@ -89,6 +99,22 @@ impl Reader<'_> {
     }
 }
 
+/// Gives each address with a login a group of its own. Admission would split the target, and the plan not show it.
+fn separate_logins(groups: &mut Vec<TargetGroup>) {
+    let mut separate = Vec::new();
+    for TargetGroup { targets, labels, line, check } in groups.iter_mut() {
+        for address in targets.extract_if(.., |it| Login::in_clear(it).is_some()) {
+            separate.push(TargetGroup {
+                targets: vec![address],
+                labels: labels.clone(),
+                line: *line,
+                check: check.clone(),
+            });
+        }
+    }
+    groups.append(&mut separate);
+}
+
 /// The targets that a job has already, by address.
 struct StoredTargets {
     by_address: BTreeMap<String, Vec<Rc<(Name, Target)>>>,
@@ -116,6 +142,20 @@ impl StoredTargets {
         Self { by_address, own }
     }
 
+    /// The stored target in which the login of this address has become that of its check.
+    fn with_moved_login(&self, new: &Target, taken: &BTreeSet<Name>) -> Option<(&Name, &Target)> {
+        let login = Login::in_clear(new.targets.first()?)?;
+        self.by_address.get(&login.address())?.iter().map(|it| (&it.0, &it.1)).find(
+            |(name, stored)| {
+                let moved = stored.check.as_ref().and_then(|it| it.basic_auth.as_ref());
+                moved.is_some_and(|it| it.username == login.user())
+                    && stored.project == new.project
+                    && (self.own.contains(*name) || stored.targets.len() == 1)
+                    && !taken.contains(*name)
+            },
+        )
+    }
+
     /// The stored target that corresponds to `new`, with its new spec. Only one of this set-up can lose addresses.
     fn counterpart(&self, new: &Target, taken: &BTreeSet<Name>) -> Option<(Name, Target)> {
         let addresses: HashSet<&String> = new.targets.iter().collect();
@@ -138,9 +178,12 @@ impl StoredTargets {
         let free = of_project().filter(|(name, _)| !taken.contains(**name));
         let changeable =
             free.filter(|(name, stored)| self.own.contains(**name) || has_no_other(stored));
-        let (name, stored) = changeable.min_by_key(|(_, stored)| stored.labels != new.labels)?;
+        let (name, stored) = changeable
+            .min_by_key(|(_, stored)| stored.labels != new.labels)
+            .map(|(name, stored)| (*name, *stored))
+            .or_else(|| self.with_moved_login(new, taken))?;
         Some((
-            (*name).clone(),
+            name.clone(),
             Target { title: stored.title.clone(), shard: stored.shard, ..new.clone() },
         ))
     }

@@ -1,10 +1,12 @@
 //! Turns a declared exporter into a host's assignment.
 
+use super::address_secrets;
 use crate::plan::Assignment;
 use std::sync::Arc;
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{
     Kind, Resource,
+    address_login::Login,
     cluster::DeclaredState,
     secret::ReadSecretError,
     spec::{Exporter, ExporterSecret},
@@ -66,6 +68,11 @@ pub(super) fn with_secrets(
             }
             Err(reason) => assignment.error = Some(reason),
         }
+    }
+    // While nodes of an earlier release also send plans, they must be the same, or the exporter would keep restarting.
+    if spec.settings().flat_map(Login::all).any(|it| it.secret().is_some()) {
+        address_secrets::fill_in(&mut assignment, open);
+        address_secrets::move_out_of_flags(&mut assignment);
     }
     assignment
 }

@@ -1,5 +1,6 @@
 //! A node's services for hosts: enrolment, plans and program downloads.
 
+mod address_secrets;
 mod assignments;
 mod central;
 pub mod deploy;

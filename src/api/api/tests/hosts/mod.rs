@@ -1,5 +1,6 @@
 //! The routes of `watchkeep-api-hosts`.
 
+mod address_passwords;
 mod consul;
 mod deployments;
 mod developers;

@@ -1,0 +1,155 @@
+//! Moves passwords out of the addresses in a request, into secrets that are written with it.
+//!
+//! | address of | becomes |
+//! | --- | --- |
+//! | an exporter's flag or variable | `redis://user:$(SECRET)@host`, which the node fills in for the exporter |
+//! | a website | the address alone, since it is a label of the series; the check gets `basic_auth` |
+//!
+//! This runs before authorization and before recipients are chosen, so that both see the final objects.
+
+mod mentions;
+mod secrets;
+mod stored;
+mod websites;
+
+pub use stored::{PasswordMover, undo_across_move};
+
+use crate::{
+    Put, Request,
+    recipients::{Subject, supposed},
+};
+use secrets::{NewSecrets, Reuse};
+use serde_json::Value;
+use std::sync::Arc;
+use watchkeep_base::redact::Secret;
+use watchkeep_egress::outgoing::SecretValue;
+use watchkeep_model::{
+    Kind, UnixMs,
+    address_login::{EXPORTER_SETTINGS, Login, may_name_secrets, replace_passwords},
+    cluster::DeclaredState,
+    monitor::check_of,
+    resource::Declared,
+};
+use watchkeep_store::command::Change;
+
+/// Makes the row with the value of a secret, from its time of creation and the account that gave the value.
+pub type SealSecret =
+    Arc<dyn Fn(&Declared, UnixMs, &Secret<String>, &str) -> Result<Change, String> + Send + Sync>;
+
+/// Access to the values of secrets.
+#[derive(Clone)]
+pub struct Vault {
+    pub open: SecretValue,
+    pub seal: SealSecret,
+}
+
+/// Whether [`move_to_secrets`] may have anything to do.
+#[must_use]
+pub fn applies(request: &Request) -> bool {
+    request.puts.iter().any(|Put { declared, .. }| {
+        addresses(declared.kind, &declared.spec).any(|it| Login::all(it).next().is_some())
+            || check_of(&declared.spec)["basic_auth"].is_object()
+    })
+}
+
+/// `giver` is the account that knows the passwords. Returns warnings.
+///
+/// # Errors
+/// A password cannot be sealed.
+pub fn move_to_secrets(
+    state: &DeclaredState,
+    vault: &Vault,
+    giver: &str,
+    request: &mut Request,
+) -> Result<Vec<String>, String> {
+    let mut after = supposed(state, request);
+    let mut warnings = Vec::new();
+    let mut old_addresses = Vec::new();
+    let mut secrets = NewSecrets::new(state, vault, giver, request);
+    for put in std::mem::take(&mut request.puts) {
+        // A source would take the result for somebody's edit, and no longer update the address.
+        if request.is_discovery || !has_password(&put.declared) {
+            request.puts.push(put);
+            continue;
+        }
+        let key = put.key();
+        for mut part in websites::split(&after, put) {
+            if part.key() != key {
+                warnings.push(format!(
+                    "{} is split from {key} for its own login: check who is notified of it",
+                    part.key()
+                ));
+                // The file does not list this object, so `prune` would delete it.
+                request.deletes.retain(|it| it.key != part.key());
+                let chosen =
+                    request.choices.iter().find(|(subject, _)| subject.key == key).cloned();
+                request.choices.extend(chosen.map(|(_, it)| (Subject::of(part.key()), it)));
+            }
+            let moved = rewrite(state, &after, &part.declared, &mut secrets);
+            if has_password(&moved) {
+                warnings.push(format!("{} has a password in an address, which its viewers can read: see `watchkeep manual monitor`", part.key()));
+            } else if moved != part.declared && !is_stored(state, &moved) {
+                warnings
+                    .push(format!("the password was taken out of the address of {}", part.key()));
+            }
+            let probed = websites::probed(&part.declared.spec);
+            if probed != websites::probed(&moved.spec) {
+                old_addresses.extend(probed.iter().filter_map(Value::as_str).map(str::to_owned));
+            }
+            after.suppose(&moved);
+            part.declared = moved;
+            request.puts.push(part);
+        }
+    }
+    mentions::remove_logins(&mut request.puts, &old_addresses);
+    secrets.add_to(request)?;
+    Ok(warnings)
+}
+
+fn rewrite(
+    before: &DeclaredState,
+    after: &DeclaredState,
+    object: &Declared,
+    secrets: &mut NewSecrets<'_>,
+) -> Declared {
+    let mut attempt = |reuse: Reuse| {
+        let mut moved = object.clone();
+        let mut secret_for = |login: &Login<'_>| secrets.name_for(object, login.password(), reuse);
+        websites::move_login(after, &mut moved, &mut secret_for);
+        if object.kind == Kind::Exporter && may_name_secrets(before) {
+            name_secrets(&mut moved.spec, &mut secret_for);
+        }
+        moved
+    };
+    let same = attempt(Reuse::Only);
+    if !has_password(&same) && is_stored(before, &same) { same } else { attempt(Reuse::IfOwn) }
+}
+
+fn name_secrets(exporter: &mut Value, secret_for: &mut impl FnMut(&Login<'_>) -> Option<String>) {
+    for field in EXPORTER_SETTINGS {
+        let settings = exporter.get_mut(field).and_then(Value::as_object_mut);
+        for (_, value) in settings.into_iter().flatten() {
+            let Value::String(text) = value else { continue };
+            *text = replace_passwords(text, |login| match login.secret() {
+                Some(_) => None,
+                None => secret_for(login).map(|name| format!("$({name})")),
+            });
+        }
+    }
+}
+
+fn is_stored(state: &DeclaredState, object: &Declared) -> bool {
+    state.get(object.kind, object.name.as_str()).is_some_and(|it| *it.spec == object.spec)
+}
+
+fn has_password(object: &Declared) -> bool {
+    addresses(object.kind, &object.spec).any(|it| Login::in_clear(it).is_some())
+}
+
+/// The texts of a target or an exporter that may be addresses. The spec has not been validated yet.
+fn addresses(kind: Kind, spec: &Value) -> impl Iterator<Item = &str> {
+    let settings = EXPORTER_SETTINGS.into_iter().filter_map(|field| spec[field].as_object());
+    let settings = settings.flat_map(|it| it.values());
+    let all = websites::probed(spec).iter().chain(settings).filter_map(Value::as_str);
+    all.filter(move |_| matches!(kind, Kind::Target | Kind::Exporter))
+}
