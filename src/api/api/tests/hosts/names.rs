@@ -1,6 +1,6 @@
 //! The names that one project chooses neither block nor reach another.
 
-use super::developers::{APPLY, Client, WEBSITES, cluster};
+use super::developers::{APPLY, Client, cluster};
 use crate::tests::tenants::MATCHER;
 use serde_json::{Value, json};
 use watchkeep_model::{Kind, spec::RoleName};
@@ -34,8 +34,8 @@ async fn the_audit_names_no_monitor_of_another_project() {
     let operator = Client::new(&site, "ops", RoleName::Operator, &[]).await;
     for (name, project) in [("vault", "bank"), ("cart", "shop")] {
         let form =
-            json!({"name": name, "values": {"targets": "https://a.example/", "project": project}});
-        operator.call(200, "POST", WEBSITES, form).await;
+            json!({"name": name, "values": {"targets": "a.example:8404", "project": project}});
+        operator.call(200, "POST", "/api/v1/packs/haproxy/services", form).await;
     }
     let audit = viewer.call(200, "GET", "/api/v1/audit", Value::Null).await.to_string();
     assert!(audit.contains("dashboard") && audit.contains("monitors cart"), "{audit}");
