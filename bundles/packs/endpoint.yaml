@@ -40,12 +40,31 @@ own:
           labels: {severity: critical}
           annotations:
             summary: {en: "The probe of {{ $labels.instance }} fails", zh: "对 {{ $labels.instance }} 的检查失败"}
+        - alert: ScrapedServerDown
+          # An exporter that is scraped as a plain target does not bring its pack. This yields as EndpointDown does.
+          expr: >-
+            (redis_up{exporter="", sender=""} == 0 or mysql_up{exporter="", sender=""} == 0
+            or pg_up{exporter="", sender=""} == 0 or nginx_up{exporter="", sender=""} == 0
+            or apache_up{exporter="", sender=""} == 0 or kafka_brokers{exporter="", sender=""} == 0
+            or max without (cluster_role) (mongodb_up{exporter="", sender=""}) == 0
+            or max without (collector) (elasticsearch_scrape_success{exporter="", sender=""}) == 0)
+            unless on (project, job, instance) (
+            ALERTS{alertname=~".+Down", alertname!~"ScrapedServerDown|DependencyDown"}
+            unless on (project, job, instance) ALERTS{alertname="ScrapedServerDown", alertstate="firing"}
+            )
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary:
+              en: "{{ $labels.job }} on {{ $labels.instance }} cannot reach its server"
+              zh: "{{ $labels.instance }} 上的 {{ $labels.job }} 无法访问其服务"
 
 dashboard: prometheus
 
 checks:
   EndpointDown: {text: {en: Cannot be scraped, zh: 无法抓取}}
   ProbeFails: {text: {en: Probe fails, zh: 探测失败}}
+  ScrapedServerDown: {text: {en: Cannot reach its server, zh: 无法访问其服务}}
 
 updates:
   - edition: 12
@@ -95,6 +114,20 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: blackbox_exporter, instance: "http://intranet.example", via: office}
             exp_annotations: {summary: "The probe of http://intranet.example fails"}
+  - name: a server behind an imported exporter is reported once
+    interval: 1m
+    input_series:
+      - {series: 'redis_up{job="cache",instance="a:9121",project="shop"}', values: "1x5 0x10"}
+      - {series: 'pg_up{job="db",instance="b:9187",project="shop"}', values: "1x5 0x10"}
+      - {series: 'ALERTS{alertname="PostgresDown",alertstate="pending",job="db",instance="b:9187",project="shop"}', values: "_x6 1x10"}
+      - {series: 'redis_up{job="redis_exporter",instance="c",exporter="cache"}', values: "0x16"}
+    alert_rule_test:
+      - {eval_time: 7m, alertname: ScrapedServerDown, exp_alerts: []}
+      - eval_time: 9m
+        alertname: ScrapedServerDown
+        exp_alerts:
+          - exp_labels: {severity: critical, job: cache, instance: "a:9121", project: shop}
+            exp_annotations: {summary: "cache on a:9121 cannot reach its server"}
   - name: a dead exporter takes down nothing that it polls, and hides nothing that another one polls
     interval: 1m
     input_series:
@@ -132,8 +165,9 @@ manual:
     | --- | --- |
     | `EndpointDown` | a target cannot be scraped |
     | `ProbeFails` | a probe fails, in a scrape job of your own or in an `exporter` with modules of your own |
+    | `ScrapedServerDown` | a target is the exporter of a database, web server or Kafka that has a pack, and cannot reach it |
 
-    `EndpointDown` leaves a target to any other alert about it whose name ends in `Down`, such as `HostDown` or your own
+    `EndpointDown` and `ScrapedServerDown` leave a target to any other alert about it whose name ends in `Down`, such as `HostDown` or your own
     `InstanceDown`, so that an outage is notified once.
   zh: |
     # 指标端点和自定义探测
@@ -150,5 +184,6 @@ manual:
     | --- | --- |
     | `EndpointDown` | 无法采集某个目标 |
     | `ProbeFails` | 自定义采集任务中的探测，或使用自定义模块的 `exporter` 的探测失败 |
+    | `ScrapedServerDown` | 目标是已有监控包的数据库、Web 服务器或 Kafka 的采集器，但无法访问该服务 |
 
-    如果同一目标已有名称以 `Down` 结尾的其他告警（例如 `HostDown` 或你自己的 `InstanceDown`），`EndpointDown` 不会触发，因此一次故障只通知一次。
+    如果同一目标已有名称以 `Down` 结尾的其他告警（例如 `HostDown` 或你自己的 `InstanceDown`），`EndpointDown` 和 `ScrapedServerDown` 不会触发，因此一次故障只通知一次。

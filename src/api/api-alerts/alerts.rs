@@ -308,6 +308,7 @@ async fn alert(
     let title = titles.pop().flatten().or_else(|| {
         monitors.past_title(&alert.labels, None).filter(|_| alert.annotations.is_empty())
     });
+    let monitor = monitors.of_linked_alert(&deps, &alert).await?;
     let receipts = notifier::alert_receipts(&deps, wanted, None, MAX_RECEIPTS)?;
     let receipts: Vec<_> = receipts.into_iter().map(|it| it.masked(&deps.visible)).collect();
     let silences = DeclaredSilence::all(&deps.state());
@@ -332,6 +333,7 @@ async fn alert(
         receipts,
         timeline,
         generator_url,
+        monitor,
         ..Alert::titled(alert, title, &monitors)
     }))
 }

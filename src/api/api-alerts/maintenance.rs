@@ -8,13 +8,13 @@ use watchkeep_access::{
     Identity, Policy,
     policy::{self, Ownership},
 };
-use watchkeep_admission::{Expect, Put};
+use watchkeep_admission::{Expect, Put, authorize::may_touch, undo};
 use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
     dependency::{Coverage, Graph},
-    maintenance::{DeclaredMaintenance, KEPT_MS, Schedule, Window},
+    maintenance::{COPIED_FROM, DeclaredMaintenance, KEPT_MS, Schedule, Window},
     monitor::{self, Monitor, Monitors},
     resource::Declared,
     spec::{Maintenance, RoleName},
@@ -326,18 +326,27 @@ async fn end_maintenance(
     let author = Author::of(identity, &parts)?;
     let (name, state, now) = (parse_name(Kind::Maintenance, &name)?, deps.state(), now());
     let found = state.get(Kind::Maintenance, name.as_str()).and_then(DeclaredMaintenance::of);
-    let DeclaredMaintenance { object, spec, schedule } =
-        found.ok_or_else(|| Problem::missing(format!("maintenance {name}")))?;
-    if !schedule.next(now).is_some_and(|window| window.contains(now)) {
+    let found = found.ok_or_else(|| Problem::missing(format!("maintenance {name}")))?;
+    let Some(window) = found.schedule.next(now).filter(|window| window.contains(now)) else {
         return Ok(StatusCode::NO_CONTENT);
-    }
-    let mut spec = spec.clone();
-    spec.ended_early.retain(|at| UnixMs::parse(at).is_ok_and(|at| now.since(at) < KEPT_MS));
-    spec.ended_early.push(now.to_string());
-    let spec = serde_json::to_value(spec).map_err(|error| Problem::internal(error.to_string()))?;
-    let declared = Declared { kind: Kind::Maintenance, name, labels: object.labels.clone(), spec };
-    let put = Put { expect: Expect::Revision(object.revision), ..Put::new(declared) };
-    let request = watchkeep_admission::Request { puts: vec![put], ..author.request("ended") };
+    };
+    // Monitors that have left its project during this window took a copy along.
+    let copies = DeclaredMaintenance::all(&state).filter(|it| {
+        it.object.labels.get(COPIED_FROM).is_some_and(|original| original == name.as_str())
+            && it.object.name != name
+            && window.contains(it.object.created)
+            && it.schedule.next(now) == Some(window)
+            && may_touch(&deps.unconfined_state(), &it.object.key(), &author.identity).is_ok()
+    });
+    let ended = |DeclaredMaintenance { object, spec, .. }| {
+        let mut spec = spec.clone();
+        spec.ended_early.retain(|at| UnixMs::parse(at).is_ok_and(|at| now.since(at) < KEPT_MS));
+        spec.ended_early.push(now.to_string());
+        let declared = Declared { spec: serde_json::json!(spec), ..undo::declared(object) };
+        Put { expect: Expect::Revision(object.revision), ..Put::new(declared) }
+    };
+    let puts = copies.chain([found]).map(ended).collect();
+    let request = watchkeep_admission::Request { puts, ..author.request("ended") };
     change::submit(&deps, &author, request).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -205,6 +205,7 @@ async fn import(
     let partial = flag("partial", query.partial.as_deref())?;
     let may_share = identity.access.is_everywhere(RoleName::Operator);
     let options = ImportOptions {
+        with_websites: true,
         project: query.project.filter(|text| !text.is_empty()),
         job: query.job.filter(|text| !text.is_empty()),
         port: query.port,
@@ -304,7 +305,12 @@ impl ImportPlan {
         let state = deps.state();
         let files = (0..self.files.len()).map(|at| self.file(at, &state)).collect();
         // Warnings name metrics and objects of all projects.
-        let warnings = self.warnings.iter().filter(|_| deps.visible.is_all()).cloned().collect();
+        let warnings = self
+            .warnings
+            .iter()
+            .filter(|it| deps.visible.is_all() || watchkeep_admission::Code::is_for_any_author(it))
+            .cloned()
+            .collect();
         Imported { dry_run, plan, index, files, warnings, comparison: self.comparison.clone() }
     }
 

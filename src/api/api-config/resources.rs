@@ -12,7 +12,7 @@ use watchkeep_web::{
     route::by_hand,
     router::GuardedRouter,
 };
-use watchkeep_web_alerts::silenced;
+use watchkeep_web_alerts::{silenced, unalerted};
 
 use axum::{
     extract::{FromRequest as _, Request, State},
@@ -177,7 +177,8 @@ async fn put_object(
     let key = Key { kind, name };
     let (object, index) = as_written(&deps, &key, &outcome)?;
     let headers = [(header::ETAG, etag(&object)), (INDEX, index.to_string())];
-    Ok((status, headers, axum::Json(&*object)).into_response())
+    let warnings = unalerted::headers(&deps, outcome).await?;
+    Ok((status, headers, warnings, axum::Json(&*object)).into_response())
 }
 
 /// The object as this write left it, and the write's index. Not its current state: with the ETag of a later write by
@@ -228,8 +229,12 @@ async fn delete_object(
         return Err(Problem::malformed("If-None-Match cannot be used with DELETE"));
     }
     let key = Key { kind, name: parse_name(kind, &name)? };
-    let written = change::delete(&deps, &author, key, expect).await?;
-    Ok((StatusCode::NO_CONTENT, [(INDEX, written.index.to_string())]).into_response())
+    let change::Deleted { written, outcome } = change::delete(&deps, &author, key, expect).await?;
+    let warnings = match outcome {
+        Some(outcome) => Some(unalerted::headers(&deps, outcome).await?),
+        None => None,
+    };
+    Ok((StatusCode::NO_CONTENT, warnings, [(INDEX, written.index.to_string())]).into_response())
 }
 
 /// The ETag of an object: its revision, quoted.

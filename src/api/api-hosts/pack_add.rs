@@ -130,16 +130,10 @@ async fn monitor(
         change::dry_run(&deps, &author, batch).await?;
         return Err(Problem::invalid(unknown));
     }
-    let mut outcome = match dry_run {
+    let outcome = match dry_run {
         true => change::dry_run(&deps, &author, batch).await?,
         false => change::submit(&deps, &author, batch).await?,
     };
-    outcome.warnings.extend(has_no_alerts.then(|| {
-        let pack = &pack.name;
-        format!(
-            "the alerts of {pack} are not set up: `watchkeep monitor {pack} --add-alerts` adds them"
-        )
-    }));
     let logins = match dry_run && try_login {
         true => pack_trial::run(&deps, (pack, &service), &outcome, &declaration.values).await,
         false => None,
@@ -255,6 +249,10 @@ fn shared(
             continue;
         };
         if existing.labels.get(PACK).map(String::as_str) != Some(pack.name.as_str()) {
+            // Another team's object must not block the pack. The leader adds the alerts under a free name.
+            if matches!(key.kind, Kind::RuleGroup | Kind::Inhibition | Kind::Dashboard) {
+                continue;
+            }
             let detail = format!(
                 "{key} is there already and is not the pack's: delete it or, to use it as it is, give it \
                  the label {PACK}={}",

@@ -17,7 +17,7 @@ use watchkeep_admission::{
 use watchkeep_model::{
     Kind, Resource, cluster::DeclaredState, reference::references, resource::Key,
 };
-use watchkeep_pack::{MONITOR_KINDS, PACK, Pack, Packs, SERVICE};
+use watchkeep_pack::{PACK, Pack, PacksInUse, SERVICE};
 use watchkeep_store::command::Change;
 use watchkeep_web::{
     change::{self, Author},
@@ -28,7 +28,10 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
-use watchkeep_web_alerts::apply::{self, Applied};
+use watchkeep_web_alerts::{
+    apply::{self, Applied},
+    unalerted,
+};
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::WriteSome, routes!(stop_monitoring))
@@ -70,7 +73,7 @@ async fn stop_monitoring(
     };
     let state = deps.unconfined_state();
     let mut removed: BTreeSet<Key> = own.iter().cloned().collect();
-    let record = add_shared(&state, (&offered.packs, pack), &author.identity, &mut removed);
+    let record = add_shared(&state, pack, &author.identity, &mut removed);
     let deletes = removed.into_iter().map(|key| Delete { key, expect: Expect::Any }).collect();
     let why = format!("no longer monitors {service}");
     let mut request = Request { deletes, ..author.request(&why) };
@@ -81,42 +84,26 @@ async fn stop_monitoring(
         return Ok(axum::Json(applied).into_response());
     }
     let outcome = change::submit(&deps, &author, request).await?;
-    Ok(match outcome.written {
-        Some(written) => {
-            (StatusCode::NO_CONTENT, [(INDEX, written.index.to_string())]).into_response()
-        }
-        None => StatusCode::NO_CONTENT.into_response(),
-    })
+    let index = outcome.written.as_ref().map(|it| [(INDEX, it.index.to_string())]);
+    Ok((StatusCode::NO_CONTENT, index, unalerted::headers(&deps, outcome).await?).into_response())
 }
 
 /// Adds the pack's shared objects if its last services are `removed`. Returns the row to write with that.
 pub(super) fn add_shared(
     state: &DeclaredState,
-    (packs, pack): (&Packs, &Pack),
+    pack: &Pack,
     identity: &Identity,
     removed: &mut BTreeSet<Key>,
 ) -> Option<Change> {
     let of_pack = services(state).remove(pack.name.as_str()).unwrap_or_default();
     let ends_all = of_pack.values().all(|keys| keys.iter().any(|key| removed.contains(key)));
-    let is_last = !has_other_monitors(state, packs, pack, removed);
+    let is_last = !PacksInUse::of(&state.without(&*removed)).0.contains_key(pack.name.as_str());
     if ends_all && (is_last || pack.is_single()) {
         let left = unused(state, pack, removed);
         removed.extend(left.into_iter().filter(|key| may_touch(state, key, identity).is_ok()));
     }
     let removes_rules = removed.iter().any(|key| key.kind == Kind::RuleGroup);
     (is_last && removes_rules).then(|| Record::remove(pack))
-}
-
-/// Whether the pack has monitors other than `removed`, however they were declared.
-fn has_other_monitors(
-    state: &DeclaredState,
-    packs: &Packs,
-    pack: &Pack,
-    removed: &BTreeSet<Key>,
-) -> bool {
-    let objects = MONITOR_KINDS.into_iter().flat_map(|kind| state.of(kind));
-    let staying = objects.filter(|object| !removed.contains(&object.key()));
-    packs.in_use(staying.map(|it| (it.kind, &*it.spec))).contains_key(pack.name.as_str())
 }
 
 /// The pack's shared objects that nothing refers to once `removed` are gone.

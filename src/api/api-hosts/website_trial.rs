@@ -32,7 +32,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Write(Kind::Target), routes!(try_website))
 }
 
-/// A plain GET, without a login.
+/// A plain GET, with no login but that in the address.
 #[derive(Debug, Default, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields, default)]
 struct WebsiteTrial {
@@ -91,7 +91,12 @@ async fn try_website(
     let visible = deps.state();
     let first_project = || visible.of(Kind::Project).next().map(|it| it.name.to_string());
     let project = Some(trial.project.clone()).filter(|it| !it.is_empty()).or_else(first_project);
-    let spec = json!({"job": "blackbox-http", "project": project.unwrap_or_default(), "targets": [trial.address], "check": {}});
+    // The same parser as for the request decides where the login ends.
+    let mut anonymous = url.clone();
+    let has_login = url.password().is_some()
+        && anonymous.set_password(None).and(anonymous.set_username("")).is_ok();
+    let address = if has_login { anonymous.as_str() } else { &trial.address };
+    let spec = json!({"job": "blackbox-http", "project": project.unwrap_or_default(), "targets": [address], "check": {}});
     let name = format!("trial-{:x}", watchkeep_base::unguessable::id128()).parse();
     let name = name.map_err(|error| Problem::internal(format!("{error}")))?;
     let put = Put::new(Declared { kind: Kind::Target, name, labels: Labels::new(), spec });

@@ -17,6 +17,7 @@ use watchkeep_model::{
 };
 use watchkeep_observe::prometheus::{self, QueryRequest};
 use watchkeep_pack::{CheckText, PACK, Pack, Packs};
+use watchkeep_render::exemptions::Exemptions;
 use watchkeep_render::thresholds::{AlertRule, Override, Thresholds};
 use watchkeep_scope::{Projects, promql};
 use watchkeep_web::{
@@ -182,6 +183,7 @@ fn checks(
     let source = state.get(monitor.source.kind, monitor.source.name.as_str());
     let pack = source.and_then(|it| it.labels.get(PACK)).map(String::as_str);
     let pack = pack.or(monitor.is_machine().then_some(MACHINE_PACK));
+    let exemptions = Exemptions::of(state);
     let mut checks = Vec::new();
     for object in state.of(Kind::RuleGroup) {
         let Some(group) = object.spec::<RuleGroup>() else { continue };
@@ -189,7 +191,10 @@ fn checks(
         let is_of_pack = pack.is_some() && object.labels.get(PACK).map(String::as_str) == pack;
         for rule in group.rules.iter().filter(|rule| !rule.disabled) {
             let Some(parsed) = AlertRule::new(state, group, rule) else { continue };
-            if parsed.watches(monitor, &|name| is_of_pack || metrics.contains(name)) {
+            let alert = rule.alert.as_deref().unwrap_or_default();
+            if exemptions.find(object.name.as_str(), alert, &monitor.labels).is_none()
+                && parsed.watches(monitor, &|name| is_of_pack || metrics.contains(name))
+            {
                 let mut check = MonitorCheck::new(object, group, rule, &parsed);
                 check.for_ = thresholds.delay(&parsed, monitor).map(str::to_owned).or(check.for_);
                 check.add(thresholds.of_monitor(&parsed, monitor), visible);

@@ -11,4 +11,5 @@ pub mod observation;
 pub mod silenced;
 #[cfg(feature = "test-util")]
 pub mod testing;
+pub mod unalerted;
 pub mod unrouted;

@@ -152,7 +152,7 @@ impl Notify for FakeNotify {
         }
         let project = secret.spec["project"].as_str().map(str::to_owned);
         let giver = Giver { actor: by.to_owned(), project };
-        let row = secret::row(at, format!("sealed {}", value.expose()), giver);
+        let row = secret::row(at, value.expose().chars().rev().collect(), giver);
         Ok(Change::PutRow(Space::Secret, secret.name.to_string().into(), row))
     }
 }

@@ -88,6 +88,29 @@ impl Author {
     }
 }
 
+/// Warnings for a response whose body has no place for them, percent-encoded. Proxies limit the size of headers.
+pub fn warning_headers(warnings: &[String]) -> HeaderMap {
+    const MAX_BYTES: usize = 3_000;
+    const ENCODED: &percent_encoding::AsciiSet = &percent_encoding::CONTROLS.add(b'%').add(b',');
+    let mut headers = HeaderMap::new();
+    let mut n_bytes = 0;
+    for warning in warnings {
+        // A character takes at most twelve bytes, so the first warning always fits.
+        let short: String = warning
+            .chars()
+            .take(if warning.is_ascii() { MAX_BYTES / 3 } else { MAX_BYTES / 12 })
+            .collect();
+        let encoded = percent_encoding::utf8_percent_encode(&short, ENCODED).to_string();
+        n_bytes += encoded.len();
+        if n_bytes <= MAX_BYTES
+            && let Ok(value) = encoded.parse()
+        {
+            headers.append("x-wk-warning", value);
+        }
+    }
+    headers
+}
+
 /// Strips control characters from a reason and truncates it.
 pub fn reason(text: &str) -> String {
     text.chars().filter(|c| !c.is_control()).take(REASON_MAX_CHARS).collect()
@@ -115,14 +138,9 @@ pub fn request_id(parts: &[&str]) -> u128 {
 ///
 /// # Errors
 /// Any refusal. With `partial`, invalid objects are an error only if no object is valid.
-pub async fn submit(
-    deps: &Deps,
-    author: &Author,
-    mut request: Request,
-) -> Result<Outcome, Problem> {
-    let mut notes = add_pack_upgrades(deps, author, &mut request).await?;
-    let request = Box::pin(move_passwords(deps, request, &mut notes)).await?;
-    let request = Box::pin(add_choices(deps, request)).await?;
+pub async fn submit(deps: &Deps, author: &Author, request: Request) -> Result<Outcome, Problem> {
+    let mut notes = Vec::new();
+    let request = Box::pin(complete(deps, author, request, &mut notes)).await?;
     let authorizer = deps.authorizer(&author.identity);
     if authorizer.needs_current_state(&request) {
         deps.store.barrier(WRITE_DEADLINE).await?;
@@ -132,6 +150,23 @@ pub async fn submit(
     outcome.plan.objects.extend(unseen.into_iter().map(already_absent));
     outcome.warnings.extend(notes);
     Ok(outcome)
+}
+
+/// Adds what follows from a request, before it is authorised.
+async fn complete(
+    deps: &Deps,
+    author: &Author,
+    mut request: Request,
+    notes: &mut Vec<String>,
+) -> Result<Request, Problem> {
+    notes.extend(add_pack_upgrades(deps, author, &mut request).await?);
+    if request.puts.iter().any(|it| matches!(it.declared.kind, Kind::ScrapeJob | Kind::Dashboard)) {
+        request
+            .supplied
+            .extend(packs::supplied_with_targets(&deps.unconfined_state(), &request.puts));
+    }
+    let request = move_passwords(deps, request, notes).await?;
+    add_choices(deps, request).await
 }
 
 /// Needs the right to change pack definitions, since the added objects and notes name services of all projects.
@@ -246,14 +281,9 @@ pub fn confine_errors(deps: &Deps, own: &BTreeSet<String>, errors: &mut [FieldEr
 }
 
 /// A dry run of [`submit`]. Validation errors are part of the outcome; a conflict is an `Err`.
-pub async fn dry_run(
-    deps: &Deps,
-    author: &Author,
-    mut request: Request,
-) -> Result<Outcome, Problem> {
-    let mut notes = add_pack_upgrades(deps, author, &mut request).await?;
-    let request = Box::pin(move_passwords(deps, request, &mut notes)).await?;
-    let request = Box::pin(add_choices(deps, request)).await?;
+pub async fn dry_run(deps: &Deps, author: &Author, request: Request) -> Result<Outcome, Problem> {
+    let mut notes = Vec::new();
+    let request = Box::pin(complete(deps, author, request, &mut notes)).await?;
     let (request, unseen) = authorize(deps.authorizer(&author.identity), request).await?;
     let own = own_keys(&request);
     let mut outcome = deps.admission.dry_run(request).await.map_err(submit_problem)?;
@@ -279,13 +309,21 @@ async fn earlier_write(deps: &Deps, author: &Author) -> Result<Option<Written>, 
     Ok(None)
 }
 
+/// The result of [`delete`].
+pub struct Deleted {
+    pub written: Written,
+    /// `None` for a repeated request, and for users and tokens.
+    pub outcome: Option<Outcome>,
+}
+
 /// Deletes one object; users and tokens together with their secrets, in one command.
 pub async fn delete(
     deps: &Deps,
     author: &Author,
     key: Key,
     expect: Expect,
-) -> Result<Written, Problem> {
+) -> Result<Deleted, Problem> {
+    let plain = |written| Deleted { written, outcome: None };
     let missing = || Problem::missing(key.to_string());
     let exists = || deps.state().get(key.kind, key.name.as_str()).is_some();
     if !exists() {
@@ -293,14 +331,14 @@ pub async fn delete(
         deps.store.barrier(WRITE_DEADLINE).await?;
     }
     if !exists() {
-        return earlier_write(deps, author).await?.ok_or_else(missing);
+        return earlier_write(deps, author).await?.map(plain).ok_or_else(missing);
     }
     if has_credential(&key) {
-        return delete_with_secret(deps, author, key, expect).await;
+        return delete_with_secret(deps, author, key, expect).await.map(plain);
     }
     let deletes = vec![Delete { key: key.clone(), expect }];
     let outcome = submit(deps, author, Request { deletes, ..author.request("deleted") }).await?;
-    outcome.written.ok_or_else(missing)
+    Ok(Deleted { written: outcome.written.clone().ok_or_else(missing)?, outcome: Some(outcome) })
 }
 
 async fn delete_with_secret(

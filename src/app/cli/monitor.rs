@@ -1,6 +1,7 @@
 //! `watchkeep monitor`: its flags, and which action they ask for.
 
 mod central;
+mod change;
 mod edit;
 mod endpoint;
 mod form;
@@ -22,6 +23,8 @@ use super::{
 use clap::{Args, Subcommand};
 use packs::{PACKS, find, service_id};
 use service::{add_alerts, add_service, remove_service, windows_line};
+
+pub(super) const MISSING_ALERTS: &str = "/api/v1/missing-alerts";
 
 /// Flags of `monitor`.
 #[derive(Debug, Default, Args)]
@@ -76,8 +79,8 @@ pub(super) struct MonitorArgs {
     #[arg(long, value_name = "NAME", requires = "pack")]
     #[arg(conflicts_with_all = ["addresses", "host", "project", "set", "secret_file", "name", "edit"])]
     remove: Option<String>,
-    /// Add the missing alerts for what is monitored already
-    #[arg(long, requires = "pack")]
+    /// Add the missing alerts for what is monitored already [without PACK: wherever an outage alert is missing]
+    #[arg(long)]
     #[arg(conflicts_with_all = ["addresses", "host", "project", "set", "secret_file", "name", "edit", "remove"])]
     add_alerts: bool,
 }
@@ -88,6 +91,8 @@ enum MonitorCommand {
     List(list::ListArgs),
     /// Monitor all services that were found on a host
     Found(found::FoundArgs),
+    /// Rename, readdress or move one monitor
+    Edit(change::ChangeArgs),
     /// Stop the checks and alerts of monitors until they are resumed
     Pause(pause::PauseArgs),
     /// Check paused monitors again
@@ -101,8 +106,12 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
         Some(MonitorCommand::Found(args)) => {
             found::run(common, args, &client, &packs::fetch(&client)?)
         }
+        Some(MonitorCommand::Edit(args)) => change::run(common, args, &client),
         Some(MonitorCommand::Pause(args)) => pause::run(common, args, &client, "pause"),
         Some(MonitorCommand::Resume(args)) => pause::run(common, args, &client, "resume"),
+        None if args.add_alerts && args.pack.is_none() => {
+            add_alerts(common, args, &client, MISSING_ALERTS)
+        }
         None => run_pack(common, args, &client),
     }
 }

@@ -5,6 +5,7 @@ use super::{
     client::{self, Client, Refused},
     cluster::{print_audit_head, print_level, rows, text},
     exit::{Exit, Outcome, Stop},
+    monitor::MISSING_ALERTS,
     output::{self, Format},
     remote_storages, system, table,
 };
@@ -30,12 +31,15 @@ pub(super) struct StatusArgs {}
 pub(super) fn run(common: &Common) -> Outcome {
     let (client, mut status) = read_when_started(common)?;
     let storages = remote_storages::read(&client);
+    // An older node does not have this route.
+    let missing = client::run(client.get(MISSING_ALERTS, &[])).unwrap_or_default();
     let is_healthy = status["cluster"]["quorum"] == true
         && status["faults"][0].is_null()
         && status["cluster"]["starting"] != true;
     let exit = if is_healthy { Exit::Done } else { Exit::Problems };
     if common.output == Format::Json {
         status["remote_storages"] = storages;
+        status["missing_alerts"] = missing;
         output::json(&status)?;
         return Ok(exit);
     }
@@ -44,6 +48,16 @@ pub(super) fn run(common: &Common) -> Outcome {
     } else {
         output::line(&summary(&status, now()))?;
         print_level(&client)?;
+    }
+    if let Some(count @ 1..) = missing["monitors"].as_u64() {
+        let monitors = if count == 1 { "monitor has" } else { "monitors have" };
+        let remedy = match missing["packs"][0].is_string() {
+            true => "an operator adds them with `watchkeep monitor --add-alerts`",
+            false => "write a rule for each",
+        };
+        output::line(&format!(
+            "\n{count} {monitors} no outage alert. `watchkeep monitor list` shows which; {remedy}."
+        ))?;
     }
     print_downloads(&status)?;
     if let Some(table) = remote_storages::table(&storages) {

@@ -229,7 +229,7 @@ async fn exporter(
 ) -> Response {
     let own = |request| own_exporter(&shared, name.clone(), request);
     match shared.fallback.get() {
-        Some(fallback) => fallback.scrape(&name, request, own).await,
+        Some(fallback) => Box::pin(Box::pin(fallback.scrape(&name, request, own))).await,
         None => own(request).await,
     }
 }

@@ -26,6 +26,8 @@ pub const FEATURE_LEVEL: u32 = 8;
 pub const FIRST_RELEASE: u32 = 2;
 /// From this level on changes are audited.
 pub const AUDIT_LEVEL: u32 = 2;
+/// From this level on monitors keep their ids, and a pack's alerts are decided for each monitor.
+pub const MONITOR_LEVEL: u32 = 8;
 
 /// A field of a spec, or a value of one, that not every release knows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -164,6 +166,12 @@ pub const LATER: &[Later] = &[
     Later { since: 7, kind: Kind::Channel, path: "(type=pagerduty)/severity" },
     Later { since: 7, kind: Kind::Channel, path: "(type=pagerduty)/severity_label" },
     Later { since: 7, kind: Kind::Source, path: "imported" },
+    Later { since: 8, kind: Kind::Target, path: "ids" },
+    Later { since: 8, kind: Kind::Target, path: "titles" },
+    Later { since: 8, kind: Kind::Exporter, path: "ids" },
+    Later { since: 8, kind: Kind::Exporter, path: "titles" },
+    Later { since: 8, kind: Kind::RuleGroup, path: "fallback" },
+    Later { since: 8, kind: Kind::RuleGroup, path: "replaces_packs" },
     Later { since: 8, kind: Kind::StatusPage, path: "groups/*/services/*/degraded_by_alerts" },
 ];
 

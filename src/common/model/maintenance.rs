@@ -26,6 +26,9 @@ const MAX_DURATION_MS: u64 = 366 * DAY_MS;
 /// Every recurrence has a window within this time.
 const LONGEST_GAP_MS: u64 = 62 * DAY_MS;
 
+/// On the copy that follows some of a maintenance's monitors to another project: the name of the original.
+pub const COPIED_FROM: &str = "copied_from";
+
 /// From `start` up to, and not including, `end`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Window {
@@ -142,6 +145,17 @@ impl<'s> DeclaredMaintenance<'s> {
     #[must_use]
     pub fn title(&self) -> &str {
         if self.spec.title.is_empty() { self.object.name.as_str() } else { &self.spec.title }
+    }
+
+    /// When its windows were declared. Earlier outages are not excused.
+    #[must_use]
+    pub fn declared_at(&self, state: &DeclaredState) -> UnixMs {
+        let original =
+            self.object.labels.get(COPIED_FROM).and_then(|it| state.get(Kind::Maintenance, it));
+        let original = original.and_then(DeclaredMaintenance::of);
+        let windows = |it: &Schedule| Schedule { ended_early: Vec::new(), ..it.clone() };
+        let same = original.filter(|it| windows(&it.schedule) == windows(&self.schedule));
+        same.map_or(self.object.created, |it| it.object.created.min(self.object.created))
     }
 
     /// The window that is open at `at`; of several, the one that ends last. None was before the object's creation.

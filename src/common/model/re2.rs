@@ -2,8 +2,8 @@
 //! translated for the `regex` crate. Its dialect is nearly the same, but there `\d`, `\w`, `\s` and `\b` are Unicode,
 //! classes nest, and other things are errors.
 //!
-//! Pure. It lets us predict what Alertmanager or Prometheus would match. Groups become non-capturing, since only matches of
-//! a whole text are needed.
+//! Pure. It lets us predict what Alertmanager or Prometheus would match. Groups keep their numbers, and lose
+//! their names.
 
 mod class;
 mod escape;
@@ -32,6 +32,14 @@ impl Pattern {
     #[must_use]
     pub fn matches(&self, text: &str) -> bool {
         self.0.is_match(text.as_bytes())
+    }
+
+    /// `template` with the groups of the match in place of `$1` and `${2}`; `None` if `text` does not match.
+    #[must_use]
+    pub fn expand(&self, text: &str, template: &str) -> Option<String> {
+        let mut expanded = Vec::new();
+        self.0.captures(text.as_bytes())?.expand(template.as_bytes(), &mut expanded);
+        String::from_utf8(expanded).ok()
     }
 }
 

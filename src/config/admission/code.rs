@@ -63,9 +63,20 @@ pub enum Code {
     Choice,
     /// An import would not do what the imported configuration did.
     Differs,
+    /// Something that belonged to a monitor does not follow its change: a warning.
+    Detached,
+    /// A monitor has no alert for its outage: a warning.
+    NoOutageAlert,
 }
 
 impl Code {
+    /// Whether a warning ends with a code that names only what its request's author sees.
+    #[must_use]
+    pub fn is_for_any_author(warning: &str) -> bool {
+        let codes = [Self::ValueInLabel, Self::Detached, Self::NoOutageAlert];
+        codes.iter().any(|it| warning.ends_with(&format!(" ({})", it.as_str())))
+    }
+
     /// The code as shown to users.
     #[must_use]
     pub const fn as_str(self) -> &'static str {
@@ -99,6 +110,8 @@ impl Code {
             Self::NotSupported => "WK-1050",
             Self::Choice => "WK-1051",
             Self::Differs => "WK-1052",
+            Self::Detached => "WK-1060",
+            Self::NoOutageAlert => "WK-1061",
         }
     }
 }

@@ -10,9 +10,9 @@ use super::{
     plan::{Action, ObjectPlan, plan},
     preexisting_errors,
     prepare::{PreparedRequest, prepare},
-    recipients,
+    recipients, references,
     request::{Put, Request},
-    rule_checks, settings, shards, site_storage,
+    rule_checks, settings, shards, site_storage, succession,
 };
 use std::{collections::BTreeSet, sync::Arc};
 use watchkeep_model::{
@@ -147,10 +147,13 @@ impl Admission {
                     // The candidate inherits this cache; its own is dropped with it.
                     crate::rules::lint::recorded(&state);
                 }
-                crate::pauses::follow(&state, &mut request);
+                let succession = succession::keep_ids(&state, &mut request);
+                let followed = references::follow(&state, &mut request, &succession);
                 recipients::follow(&state, &mut request);
-                let plan = plan(&state, &request);
+                let mut plan = plan(&state, &request);
+                plan.objects.retain(|it| !followed.hidden.contains(&it.key));
                 let mut warnings = rule_checks::warnings(&plan, &*facts);
+                warnings.extend(followed.warnings.into_iter().filter(|_| plan.command.is_some()));
                 warnings.extend(recipients::detached(&state, &plan));
                 warnings.extend(missing_hosts::warnings(&state, &plan));
                 (plan, warnings)

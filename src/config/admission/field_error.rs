@@ -43,6 +43,18 @@ impl fmt::Display for FieldError {
     }
 }
 
+/// The first few names of a list, and how many follow.
+#[must_use]
+pub fn some_of(names: &[&str]) -> String {
+    const MAX_NAMED: usize = 10;
+    match names.split_at_checked(MAX_NAMED) {
+        Some((first, rest)) if !rest.is_empty() => {
+            format!("{} and {} more", first.join(", "), rest.len())
+        }
+        _ => names.join(", "),
+    }
+}
+
 /// Gathers the errors of one object; paths are given relative to its spec.
 pub(super) struct Findings {
     base: String,

@@ -28,6 +28,7 @@ pub mod plan;
 pub mod programs;
 mod project_hint;
 pub mod recipients;
+pub mod references;
 pub mod request;
 pub mod rules;
 #[cfg(any(test, feature = "test-util"))]
@@ -42,7 +43,6 @@ mod diff;
 mod evaluate;
 mod missing_hosts;
 mod newer_promql;
-mod pauses;
 mod preexisting_errors;
 mod prepare;
 mod rule_checks;
@@ -51,6 +51,7 @@ mod shadowed;
 mod shards;
 mod site_storage;
 mod status_page;
+mod succession;
 pub mod validate;
 
 #[cfg(test)]
@@ -64,6 +65,7 @@ pub use field_error::FieldError;
 pub use plan::{Action, Conflict, ObjectPlan, Plan, no_role, plan};
 pub use project_hint::project_hint;
 pub use status_page::is_future_note;
+pub use succession::supply_ids;
 pub use validate::{check_storage, steers_scrape, template_may_query};
 
 pub use request::{Delete, Expect, Put, Request};

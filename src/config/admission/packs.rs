@@ -5,7 +5,11 @@
 
 use crate::{Code, Delete, Expect, FieldError, Put, Request, document, programs::announced};
 use serde_json::Value;
-use std::{cmp::Ordering, collections::BTreeMap, sync::Arc};
+use std::{
+    cmp::Ordering,
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 use watchkeep_bundle::version;
 use watchkeep_model::{
     Kind,
@@ -105,11 +109,7 @@ pub fn add_upgrades(
         let upgrade = old.upgrade(&new, state);
         let upgrade = upgrade
             .map_err(|error| FieldError::new(key.to_string(), Code::BadName, error.to_string()))?;
-        let expect = |key: &Key| {
-            state
-                .get(key.kind, key.name.as_str())
-                .map_or(Expect::Absent, |it| Expect::Revision(it.revision))
-        };
+        let expect = |key: &Key| Expect::current(state, key);
         for put in upgrade.puts.into_iter().map(Put::new) {
             if !names(request, &put.key()) {
                 request.puts.push(Put { expect: expect(&put.key()), ..put });
@@ -143,4 +143,25 @@ fn refuse_with_services(
         pack.name
     );
     Err(FieldError::new(key.to_string(), Code::StillReferenced, message))
+}
+
+/// Those of `puts` that a built-in pack shares among its monitors, exactly as it ships them. They come with a first
+/// target of that pack, whoever may add that.
+#[must_use]
+pub fn supplied_with_targets(state: &DeclaredState, puts: &[Put]) -> BTreeSet<Key> {
+    let targets = puts.iter().map(|it| &it.declared).filter(|it| it.kind == Kind::Target);
+    let jobs: BTreeSet<&str> = targets.filter_map(|it| it.spec["job"].as_str()).collect();
+    let settings = state.settings();
+    let packs = built_in::all().iter().filter(|it| it.job().is_some_and(|job| jobs.contains(job)));
+    let packs = packs.filter(|it| {
+        settings.developers_edit_targets
+            && state.get(Kind::PackDefinition, it.name.as_str()).is_none()
+    });
+    let mut shipped: Vec<Declared> =
+        packs.flat_map(|it| it.shared(settings.language.unwrap_or_default())).flatten().collect();
+    shipped
+        .retain(|it| it.kind != Kind::RuleGroup && state.get(it.kind, it.name.as_str()).is_none());
+    let (same, others): (Vec<_>, Vec<_>) =
+        puts.iter().partition(|it| shipped.contains(&it.declared));
+    same.into_iter().map(Put::key).filter(|key| others.iter().all(|it| it.key() != *key)).collect()
 }

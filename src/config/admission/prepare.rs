@@ -3,13 +3,16 @@
 use super::{
     contacts,
     field_error::FieldError,
+    pack_alerts,
     plan::locate,
     request::Request,
     rules::confinement::{self, Narrowing},
     settings, status_page,
     validate::normalize_phones,
 };
-use watchkeep_model::{Kind, cluster::DeclaredState, resource::Key};
+use serde_json::Value;
+use std::collections::HashSet;
+use watchkeep_model::{Kind, cluster::DeclaredState, monitor, resource::Key};
 
 /// The findings from preparing a request.
 #[derive(Default)]
@@ -24,8 +27,10 @@ pub(super) struct PreparedRequest {
 pub(super) fn prepare(state: &DeclaredState, request: &mut Request) -> PreparedRequest {
     let mut prepared = PreparedRequest::default();
     if request.is_undo {
+        pack_alerts::keep_shared(state, request);
         return prepared;
     }
+    request.puts.iter_mut().for_each(|put| pack_alerts::keep_omitted(state, &mut put.declared));
     contacts::complete(state, request);
     let (partial, newer) = (request.partial, &request.newer_promql);
     request.puts.retain_mut(|put| {
@@ -61,9 +66,25 @@ pub(super) fn prepare(state: &DeclaredState, request: &mut Request) -> PreparedR
                 prepared.errors.append(&mut errors);
                 return is_kept;
             }
+            Kind::Target | Kind::Exporter => tidy_titles(&mut put.declared.spec),
             _ => {}
         }
         true
     });
     prepared
+}
+
+/// Drops the titles of addresses that are gone. That of the only one becomes the object's, which its form edits.
+fn tidy_titles(spec: &mut Value) {
+    let Some(mut titles) = spec["titles"].as_object().cloned() else { return };
+    let list = spec.pointer(monitor::addresses_pointer(spec)).and_then(Value::as_array);
+    let addresses: HashSet<&str> = list.into_iter().flatten().filter_map(Value::as_str).collect();
+    titles.retain(|address, _| addresses.contains(address.as_str()));
+    let is_list = addresses.len() > 1;
+    if is_list && !titles.is_empty() {
+        spec["titles"] = titles.into();
+    } else if let Some(fields) = spec.as_object_mut() {
+        fields.retain(|name, _| name != "titles");
+        fields.extend(titles.into_values().map(|title| ("title".to_owned(), title)));
+    }
 }

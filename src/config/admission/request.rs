@@ -6,8 +6,10 @@ use super::{
     sync_export::SourceRecord,
 };
 use std::collections::BTreeSet;
+use watchkeep_access::Identity;
 use watchkeep_model::{
     Kind, Name, Revision, UnixMs,
+    cluster::DeclaredState,
     resource::{Declared, Key},
 };
 use watchkeep_scope::Projects;
@@ -23,6 +25,16 @@ pub enum Expect {
     Absent,
     /// It last changed at this revision (`If-Match`).
     Revision(Revision),
+}
+
+impl Expect {
+    /// The object is still as in `state`.
+    #[must_use]
+    pub fn current(state: &DeclaredState, key: &Key) -> Self {
+        state
+            .get(key.kind, key.name.as_str())
+            .map_or(Self::Absent, |it| Self::Revision(it.revision))
+    }
 }
 
 /// One object to create or replace.
@@ -77,6 +89,8 @@ pub struct Request {
     pub is_discovery: bool,
     /// Its author may change the settings. Filled in by [`super::authorize`].
     pub by_admin: bool,
+    /// Whose rights limit what follows from it; `None` for the cluster's own writes. Filled in by [`super::authorize`].
+    pub author: Option<Identity>,
     /// The projects that errors may name: those that its author sees. Filled in by [`super::authorize`].
     pub visible_projects: Option<Projects>,
     /// Account, `system`, or `node/ID`.

@@ -1,23 +1,16 @@
 //! Compares status pages with what a request changes. Pure.
 
-use crate::{
-    Code, Expect, Put, Request, field_error::FieldError, pauses::successors, recipients::supposed,
-    undo,
-};
+use crate::{Code, Expect, Put, field_error::FieldError};
 use serde::Deserialize as _;
 use serde_json::Value;
-use std::{
-    cmp::Reverse,
-    collections::{HashMap, HashSet},
-};
+use std::cmp::Reverse;
 use watchkeep_model::{
-    Kind, UnixMs,
+    UnixMs,
     cluster::DeclaredState,
     monitor,
-    resource::{Declared, Key},
+    resource::Declared,
     spec::{StatusNote, StatusPage},
 };
-use watchkeep_pack::MONITOR_KINDS;
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_render::scrape_timing::interval_ms;
 
@@ -158,44 +151,6 @@ fn unmatched_message(page: &StatusPage, given: &str, all: &monitor::Monitors) ->
         return "must name exactly one monitor of the page's project; `watchkeep monitor list --wide` has the ids".to_owned();
     }
     format!("`{given}` is a display name, which can change; write the id {}", ids.join(" or "))
-}
-
-/// Keeps a service with its monitor when that gets another id. Only in pages that the author `may_write`, since it
-/// publishes another address, and the response shows the page.
-pub(crate) fn follow(
-    state: &DeclaredState,
-    request: &mut Request,
-    may_write: impl Fn(&Key) -> bool,
-) {
-    let has_monitor = request.puts.iter().any(|it| MONITOR_KINDS.contains(&it.declared.kind));
-    // A partial request may leave the monitor as it is.
-    if !has_monitor || request.partial || state.of(Kind::StatusPage).next().is_none() {
-        return;
-    }
-    let deleted = request.deletes.iter().map(|it| it.key.clone());
-    let keys: HashSet<Key> = request.puts.iter().map(Put::key).chain(deleted).collect();
-    let (all, after) = (monitor::all(state), supposed(state, request));
-    let mut by_source = HashMap::new();
-    let mut new_id = |old: &monitor::Monitor| {
-        let source = keys.get(&old.source)?;
-        let next = by_source.entry(source).or_insert_with(|| successors(state, &after, source));
-        next.get(&old.id).filter(|it| it.id != old.id).map(|it| it.id.clone())
-    };
-    for object in state.of(Kind::StatusPage) {
-        let may_follow = !keys.contains(&object.key()) && may_write(&object.key());
-        let Some(stored) = object.spec::<StatusPage>().filter(|_| may_follow) else { continue };
-        let mut groups = stored.groups.clone();
-        for service in groups.iter_mut().flat_map(|it| &mut it.services) {
-            if let Some(id) = stored.monitor(service, &all).and_then(&mut new_id) {
-                service.monitor = id;
-            }
-        }
-        if groups != stored.groups {
-            let mut page = undo::declared(object);
-            page.spec["groups"] = serde_json::json!(groups);
-            request.puts.push(Put { expect: Expect::Revision(object.revision), ..Put::new(page) });
-        }
-    }
 }
 
 #[cfg(test)]

@@ -99,6 +99,8 @@ pub struct ImportOptions {
     pub encoding: Option<String>,
     /// Scrape names where a list has names and addresses.
     pub by_name: bool,
+    /// In a list without a job, a URL that does not lead to metrics is a website.
+    pub with_websites: bool,
     /// The machine that `localhost` means in a `prometheus.yml`.
     pub old_host: Option<String>,
     /// The files are those of a Prometheus 3, not 2.

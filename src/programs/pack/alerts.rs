@@ -1,11 +1,21 @@
 //! A pack's alerts, independent of its form: which monitors they are for, and which of them a cluster lacks.
 
-use super::{PACK, Pack, Packs, SERVICE};
-use serde_json::Value;
-use std::{collections::BTreeMap, sync::Arc};
+use super::{MonitorType, PACK, Pack, Packs, SERVICE};
+use serde_json::{Value, json};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 use watchkeep_model::{
-    Kind, Resource, cluster::DeclaredState, job, language::Language, name::NameError,
-    resource::Declared, spec::HOST_EXPORTER,
+    Kind, Resource,
+    cluster::DeclaredState,
+    job,
+    language::Language,
+    level::MONITOR_LEVEL,
+    monitor::job_label,
+    name::NameError,
+    resource::Declared,
+    spec::{Fallback, HOST_EXPORTER},
 };
 
 /// The pack for targets and probes whose job belongs to no other.
@@ -36,6 +46,21 @@ impl Packs {
         self.of_job(job).or_else(|| self.get(ENDPOINT).filter(|_| is_endpoint))
     }
 
+    fn of_target_job(&self, job: &str) -> Option<&Arc<Pack>> {
+        self.of_job(job).or_else(|| self.get(ENDPOINT))
+    }
+
+    /// Whether the alerts of `pack` are meant for the monitors that an object declares, as in [`PacksInUse`].
+    #[must_use]
+    pub fn is_meant_for(&self, pack: &Pack, object: &Resource, state: &DeclaredState) -> bool {
+        let job = object.spec["job"].as_str().filter(|_| object.kind == Kind::Target);
+        let by_label = job.and_then(|it| self.of_target_job(&job_label(state, it)));
+        self.of_object(object.kind, &object.spec)
+            .into_iter()
+            .chain(by_label)
+            .any(|it| it.name == pack.name)
+    }
+
     /// By name, the packs that any of these objects declares a monitor of.
     pub fn in_use<'o>(
         &self,
@@ -56,12 +81,25 @@ pub struct PacksInUse(pub BTreeMap<String, Arc<Pack>>);
 impl PacksInUse {
     #[must_use]
     pub fn of(state: &DeclaredState) -> Arc<Self> {
-        state.cached(&[&MONITOR_KINDS[..], &[Kind::PackDefinition]].concat(), |_| {
-            let objects = MONITOR_KINDS.into_iter().flat_map(|kind| state.of(kind));
-            let packs = Packs::of(state);
-            let in_use = packs.in_use(objects.map(|it| (it.kind, &*it.spec))).into_iter();
-            Self(in_use.map(|(name, pack)| (name.to_owned(), Arc::clone(pack))).collect())
-        })
+        state.cached(
+            &[&MONITOR_KINDS[..], &[Kind::PackDefinition, Kind::ScrapeJob]].concat(),
+            |_| {
+                let objects = MONITOR_KINDS.into_iter().flat_map(|kind| state.of(kind));
+                let packs = Packs::of(state);
+                let by_name = packs.in_use(objects.map(|it| (it.kind, &*it.spec))).into_values();
+                // Rules select by the label, which a scrape job can set to something else than its name.
+                let jobs: BTreeSet<&str> =
+                    state.of(Kind::Target).filter_map(|it| it.spec["job"].as_str()).collect();
+                let by_label =
+                    jobs.into_iter().filter_map(|it| packs.of_target_job(&job_label(state, it)));
+                Self(
+                    by_name
+                        .chain(by_label)
+                        .map(|pack| (pack.name.to_string(), Arc::clone(pack)))
+                        .collect(),
+                )
+            },
+        )
     }
 }
 
@@ -83,7 +121,27 @@ fn rules_of(spec: &Value) -> impl Iterator<Item = &Value> {
     spec["rules"].as_array().into_iter().flatten()
 }
 
+/// Lets a pack's new rule group yield to people's own rules, if all nodes can.
+pub fn set_fallback(object: &mut Declared, fallback: Fallback, state: &DeclaredState) {
+    if object.kind == Kind::RuleGroup && state.meta.feature_level >= MONITOR_LEVEL {
+        object.spec["fallback"] = json!(fallback);
+    }
+}
+
 impl Pack {
+    /// Whether one of its alerts says that a monitor is down. Endpoints and jobs have several ways to be, and no other alerts.
+    #[must_use]
+    pub fn is_outage_alert(&self, alert: &str) -> bool {
+        alert == self.monitor.alert
+            || self.name.as_str() == ENDPOINT
+            || self.monitor.monitor_type == MonitorType::Job
+    }
+
+    /// The names of the alerts that it ships.
+    pub fn alert_names(&self) -> impl Iterator<Item = &str> {
+        self.rules().filter_map(|it| it["alert"].as_str())
+    }
+
     fn absent_alerts(&self, state: &DeclaredState) -> Vec<String> {
         let present: Vec<&Value> =
             self.rule_groups(state).flat_map(|it| rules_of(&it.spec)).collect();
@@ -124,7 +182,7 @@ impl Pack {
         Ok(objects)
     }
 
-    /// The objects to write so that its alerts run. In a group that exists, only the rules that report an outage are
+    /// The objects to write so that its alerts run for all its monitors. In a group that exists, only the rules that report an outage are
     /// restored: the critical ones, and the pack's `monitor.alert`.
     ///
     /// # Errors
@@ -137,7 +195,7 @@ impl Pack {
         let mut missing = Vec::new();
         for mut wanted in self.alerts(language)? {
             // An imported rule file may have taken the name.
-            if state.get(wanted.kind, wanted.name.as_str()).is_some_and(|it| !self.owns(it)) {
+            while state.get(wanted.kind, wanted.name.as_str()).is_some_and(|it| !self.owns(it)) {
                 wanted.name = format!("{}-alerts", wanted.name).parse()?;
             }
             let renamed = || {
@@ -145,7 +203,10 @@ impl Pack {
                 self.rule_groups(state).next().filter(|_| is_named_by_form)
             };
             match state.get(wanted.kind, wanted.name.as_str()).or_else(renamed) {
-                None => missing.push(wanted),
+                None => {
+                    set_fallback(&mut wanted, Fallback::default(), state);
+                    missing.push(wanted);
+                }
                 Some(stored) if self.owns(stored) => missing.extend(self.restored(stored, &wanted)),
                 Some(_) => {}
             }
@@ -155,6 +216,9 @@ impl Pack {
 
     fn restored(&self, stored: &Resource, wanted: &Declared) -> Option<Declared> {
         let mut spec = (*stored.spec).clone();
+        if spec["fallback"].is_object() {
+            spec["fallback"] = json!(Fallback::default());
+        }
         let rules = spec.get_mut("rules")?.as_array_mut()?;
         let reports_outage = |rule: &&Value| {
             rule["alert"] == *self.monitor.alert || rule["labels"]["severity"] == "critical"

@@ -118,7 +118,10 @@ impl Pack {
     }
 
     /// The objects that its services share.
-    pub(crate) fn shared(&self, language: Language) -> Result<Vec<Declared>, NameError> {
+    ///
+    /// # Errors
+    /// One has an invalid name.
+    pub fn shared(&self, language: Language) -> Result<Vec<Declared>, NameError> {
         let declare = |Template { kind, name, spec, .. }: &Template| {
             let (labels, spec) = (self.labels(None), language.localized(spec));
             Ok(Declared { kind: *kind, name: name.parse()?, labels, spec })

@@ -16,6 +16,7 @@ use watchkeep_model::{
     job,
     label::{DIMENSIONS, Labels},
     monitor::IDENTITY,
+    promql,
 };
 
 const UP: &str = "up";
@@ -126,6 +127,58 @@ impl MonitorSeries<'_> {
     }
 }
 
+/// The selectors for which a rule fires whenever one of their series is 0, with that series' labels, and never while it
+/// is 1. Joins, conditions and aggregations leave a doubt, and give none.
+#[must_use]
+pub fn surely_reported(rule: &Expr) -> Vec<VectorSelector> {
+    match rule {
+        Expr::Paren(paren) => surely_reported(&paren.expr),
+        Expr::Binary(it)
+            if it.op.id() == T_LOR
+                && it.modifier.as_ref().is_none_or(|it| it.matching.is_none()) =>
+        {
+            [surely_reported(&it.lhs), surely_reported(&it.rhs)].concat()
+        }
+        _ => {
+            only_selector(rule).filter(|it| fires_at_zero(rule, it)).into_iter().cloned().collect()
+        }
+    }
+}
+
+/// The selector of an expression that does nothing but calculate with each of its series.
+fn only_selector(expr: &Expr) -> Option<&VectorSelector> {
+    match expr {
+        Expr::VectorSelector(it) | Expr::MatrixSelector(MatrixSelector { vs: it, .. }) => {
+            (it.offset.is_none() && it.at.is_none() && it.matchers.or_matchers.is_empty())
+                .then_some(it)
+        }
+        Expr::Paren(paren) => only_selector(&paren.expr),
+        Expr::Call(call) if call.func.name.ends_with("_over_time") => {
+            only_selector(call.args.args.last()?)
+        }
+        Expr::Binary(binary) => match (&*binary.lhs, &*binary.rhs) {
+            (series, Expr::NumberLiteral(_)) | (Expr::NumberLiteral(_), series) => {
+                only_selector(series)
+            }
+            _ => None,
+        },
+        _ => None,
+    }
+}
+
+fn fires_at_zero(rule: &Expr, selector: &VectorSelector) -> bool {
+    let mut for_any_series = rule.clone();
+    promql::visit(&mut for_any_series, &mut |node| {
+        if let Some(it) = promql::selector_mut(node) {
+            it.matchers.matchers.clear();
+        }
+    });
+    let up_metric = selector.name.as_deref().filter(|it| *it != UP);
+    let series = MonitorSeries { labels: &Labels::new(), up_metric, has_all_metrics: false };
+    matches!(series.evaluate(&for_any_series, Some(series.usual_outage())), Sample::Known(_))
+        && series.evaluate(&for_any_series, None) == Sample::Absent
+}
+
 impl Sample {
     const fn forget_value(self) -> Self {
         if matches!(self, Self::Absent) { self } else { Self::Unknown }
@@ -197,7 +250,6 @@ fn compare(op: TokenId, order: Option<Ordering>) -> Option<bool> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use watchkeep_model::promql;
 
     fn reports(expression: &str, up_metric: Option<&str>) -> bool {
         let labels = [("job", "web"), ("instance", "a:80"), ("project", "shop")];
@@ -223,6 +275,26 @@ mod tests {
             assert!(reports(rule, None), "{rule}");
         }
         assert!(reports("probe_success == 0", Some(PROBE_SUCCESS)));
+    }
+
+    #[test]
+    fn only_a_rule_without_further_conditions_is_sure_to_report() {
+        for (rule, n_selectors) in [
+            (r#"up{job="web"} == 0"#, 1),
+            ("(1 - redis_up) > 0", 1),
+            ("avg_over_time(up[5m]) * 100 < 50", 1),
+            ("up == 0 or absent(up) or pg_up < 1", 2),
+            ("up == 0 and on () hour() > 8", 0),
+            ("up == 0 unless in_service", 0),
+            ("sum by (instance) (up) == 0", 0),
+            ("up offset 1h == 0", 0),
+            ("up == bool 0", 0),
+            ("up == 1", 0),
+            ("absent_over_time(up[5m])", 0),
+            ("kafka_brokers < 3", 0),
+        ] {
+            assert_eq!(surely_reported(&promql::read(rule).unwrap()).len(), n_selectors, "{rule}");
+        }
     }
 
     #[test]

@@ -59,7 +59,7 @@ fn rule(
     language: Language,
     version: (u32, u32),
 ) -> Value {
-    let mut expr = is_down(parent.monitor, packs);
+    let mut expr = packs.down_expression(parent.monitor);
     let above: Vec<&str> = ancestors(parent, all).map(|it| it.monitor.id.as_str()).collect();
     if !above.is_empty() {
         // Both fail at once, and this one must not be the first to fire.
@@ -95,32 +95,6 @@ pub(super) fn ancestors<'a, 'm>(
     all: &'a [Parent<'m>],
 ) -> impl Iterator<Item = &'a Parent<'m>> {
     all.iter().filter(move |other| is_above(other, parent))
-}
-
-fn is_down(monitor: &Monitor, packs: &Packs) -> String {
-    let own = packs.of_job(monitor.label("job")).and_then(|pack| pack.monitor.up.as_deref());
-    let mut metrics = BTreeSet::from(["probe_success"]);
-    // For a probe, `up` is about the prober.
-    if own != Some("probe_success") {
-        metrics.insert("up");
-        metrics.extend(packs.iter().filter_map(|pack| pack.monitor.up.as_deref()));
-    }
-    let name = Matcher::any_of("__name__", &metrics.into_iter().collect::<Vec<_>>());
-    let matchers = texts([name].into_iter().chain(matcher_sets([monitor]).into_iter().flatten()));
-    let expr = format!("min without () ({{{}}}) == 0", matchers.join(","));
-    match poller(monitor).filter(|_| own != Some("probe_success")) {
-        // Nothing is known of a device while its poller is down, nor until the next poll after that.
-        Some(poller) => format!("{expr} unless on () min_over_time(up{{{poller}}}[2m]) == 0"),
-        None => expr,
-    }
-}
-
-/// The matchers of the exporter that polls it.
-fn poller(monitor: &Monitor) -> Option<String> {
-    let exporter = monitor.labels.get("via")?.as_str();
-    let instance = monitor.labels.get("host").map_or(exporter, String::as_str);
-    let labels = [("project", monitor.project()), ("exporter", exporter), ("instance", instance)];
-    Some(texts(labels.map(|(name, value)| Matcher::new(name, Op::Equal, value))).join(","))
 }
 
 fn summary(parent: &Parent<'_>, language: Language) -> String {

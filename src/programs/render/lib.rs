@@ -36,6 +36,7 @@ mod alertmanager;
 mod blackbox_exporter;
 mod claims;
 mod dependencies;
+pub mod exemptions;
 mod expression_check;
 mod heartbeat;
 mod muted_parents;

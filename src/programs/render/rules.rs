@@ -3,6 +3,7 @@
 use super::{
     Build, Context, File, PROMETHEUS, RenderError,
     cross_target::Groups,
+    exemptions::Exemptions,
     parts::Parts,
     spec, thanos,
     thresholds::{Thresholds, link},
@@ -50,7 +51,7 @@ struct Group<'a> {
 /// Which rules of a group are wanted.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Which<'a> {
-    /// The enabled rules, with the thresholds applied.
+    /// The enabled rules, with thresholds and exemptions applied.
     Enabled(&'a Thresholds),
     /// All rules, disabled ones too, and without thresholds. For rule tests.
     All,
@@ -66,6 +67,7 @@ pub(super) enum Evaluator {
 struct RuleFiles {
     inputs: Inputs,
     thresholds: Arc<Thresholds>,
+    exemptions: Arc<Exemptions>,
     files: Parts<(Evaluator, (String, File))>,
 }
 
@@ -93,6 +95,7 @@ pub(super) fn files(
     let render = |outdated: Option<&RuleFiles>| {
         let outdated = outdated.filter(|it| it.inputs == inputs());
         let (thresholds, elsewhere) = (Thresholds::cached(state), Groups::evaluated(state));
+        let exemptions = Exemptions::of(state);
         let evaluator = |group: &Resource| match elsewhere.contains(group.name.as_str()) {
             true => Evaluator::ThanosRule,
             false => Evaluator::Prometheus,
@@ -104,6 +107,7 @@ pub(super) fn files(
         let is_valid = |group: &Resource, (before, _): &(Evaluator, _)| {
             *before == evaluator(group)
                 && outdated.is_some_and(|it| has_same_thresholds(group, &it.thresholds))
+                && outdated.is_some_and(|it| it.exemptions.agrees(&exemptions, group.name.as_str()))
         };
         let files =
             Parts::of(state, Kind::RuleGroup, outdated.map(|it| &it.files), is_valid, |group| {
@@ -112,9 +116,9 @@ pub(super) fn files(
                     if evaluator(group) == Evaluator::ThanosRule { (2, 0) } else { version };
                 Ok((evaluator(group), file(context, group, version, Which::Enabled(&thresholds))?))
             })?;
-        Ok(RuleFiles { inputs: inputs(), thresholds, files })
+        Ok(RuleFiles { inputs: inputs(), thresholds, exemptions, files })
     };
-    let kinds = [&[Kind::RuleGroup][..], &Thresholds::SOURCES].concat();
+    let kinds = [&Exemptions::SOURCES[..], &Thresholds::SOURCES].concat();
     let all = state.cached_if(&kinds, |it: &RuleFiles| it.inputs == inputs(), render)?;
     Ok(all.files.iter().filter(|it| it.0 == evaluator).map(|it| it.1.clone()).collect())
 }
@@ -136,6 +140,7 @@ pub(super) fn file(
     }
     if let Which::Enabled(thresholds) = which {
         thresholds.apply(context.state, &mut group);
+        Exemptions::of(context.state).apply(resource.name.as_str(), &mut group);
     }
     for rule in &mut group.rules {
         // Our own field, which Prometheus does not know.

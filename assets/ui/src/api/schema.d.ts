@@ -1344,6 +1344,24 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/missing-alerts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** How many monitors lack an outage alert. */
+        get: operations["missing_alerts"];
+        put?: never;
+        /** Add the alerts of all packs whose monitors lack an outage alert, as one change. */
+        post: operations["add_missing_alerts"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/monitor-changes": {
         parameters: {
             query?: never;
@@ -1353,7 +1371,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Pause, resume, remove or move monitors, or choose who gets their alerts: all or nothing. */
+        /** Pause, resume, remove, move or edit monitors, or choose who gets their alerts: all or nothing. */
         post: operations["change_monitors"];
         delete?: never;
         options?: never;
@@ -1786,7 +1804,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Add the missing rule groups of a pack. In a group that exists, the rules that report an outage are restored. */
+        /**
+         * Add the missing rule groups of a pack. In a group that exists, the rules that report an outage are restored. Its
+         *     monitors that were imported with rules get its other alerts, too.
+         */
         post: operations["add_pack_alerts"];
         delete?: never;
         options?: never;
@@ -5091,7 +5112,7 @@ export interface components {
             secrets_without_value?: string[];
             /** @description Alerts that the batch sets up and that would reach nobody. */
             unrouted?: components["schemas"]["UnroutedLine"][];
-            /** @description What could not be checked. */
+            /** @description What could not be checked, and side effects such as monitors that lose their outage alert. */
             warnings: string[];
         };
         /** @description Assigns an alert to somebody. */
@@ -6339,6 +6360,13 @@ export interface components {
         };
         /** @enum {string} */
         MessageSeverity: "critical" | "warning" | "info";
+        /** @description The monitors in your scope that no rule reports when they are down. Those with a `never` threshold do not count. */
+        MissingAlerts: {
+            /** @description How many they are. */
+            monitors: number;
+            /** @description The packs whose alerts would report them. */
+            packs: string[];
+        };
         /** @description A region whose data is missing from a response, or incomplete. */
         MissingRegion: {
             name: string;
@@ -6364,7 +6392,7 @@ export interface components {
             error?: string | null;
             /** @description What keeps its alerts, or some of them, from being notified now. */
             held_back: components["schemas"]["HeldBackBy"][];
-            /** @description Unique and stable. */
+            /** @description Unique, and kept through every edit. */
             id: string;
             /** @description The labels of all its series. */
             labels: components["schemas"]["BTreeMap"];
@@ -6381,7 +6409,7 @@ export interface components {
             name: string;
             /** @description Who gets those alerts; empty = nobody. */
             notifies: components["schemas"]["MonitorReceiver"][];
-            /** @description Critical alerts of its pack that the cluster lacks, such as those of a newer release. */
+            /** @description Alerts of its pack that it lacks: critical ones of a newer release, or all others if it was imported with rules. */
             offered_alerts?: string[];
             /**
              * @description The pack whose alerts would report it down while none does, or that has `offered_alerts`; for
@@ -6454,14 +6482,21 @@ export interface components {
         };
         /** @description An action on several monitors. */
         MonitorChange: {
-            /** @description `pause`, `resume`, `remove`, `move` or `notify`. */
+            /**
+             * @description `pause`, `resume`, `remove`, `move`, `notify`, `edit`, or `separate`, which takes addresses out of their list
+             *     into an object of their own. `move` and `notify` do that where they need to.
+             */
             action: string;
+            /** @description For `edit` of one monitor: its new address. */
+            address?: string | null;
             /** @description Their ids. */
             monitors: string[];
             /** @description For `move`: their new project. */
             project?: string | null;
             /** @description For `notify`: who gets their alerts, as `recipients` in `apply`. */
             recipients?: Record<string, never> | null;
+            /** @description For `edit` of one monitor: its new name. */
+            title?: string | null;
         };
         /** @description An alerting rule as it applies to one monitor. */
         MonitorCheck: {
@@ -6580,6 +6615,8 @@ export interface components {
         };
         /** @description The object that declares a monitor. */
         MonitorSource: {
+            /** @description How many addresses it lists. */
+            addresses: number;
             /** @description `host`, `target` or `exporter`. */
             kind: string;
             name: string;
@@ -7164,7 +7201,7 @@ export interface components {
                 error?: string | null;
                 /** @description What keeps its alerts, or some of them, from being notified now. */
                 held_back: components["schemas"]["HeldBackBy"][];
-                /** @description Unique and stable. */
+                /** @description Unique, and kept through every edit. */
                 id: string;
                 /** @description The labels of all its series. */
                 labels: components["schemas"]["BTreeMap"];
@@ -7181,7 +7218,7 @@ export interface components {
                 name: string;
                 /** @description Who gets those alerts; empty = nobody. */
                 notifies: components["schemas"]["MonitorReceiver"][];
-                /** @description Critical alerts of its pack that the cluster lacks, such as those of a newer release. */
+                /** @description Alerts of its pack that it lacks: critical ones of a newer release, or all others if it was imported with rules. */
                 offered_alerts?: string[];
                 /**
                  * @description The pack whose alerts would report it down while none does, or that has `offered_alerts`; for
@@ -10471,6 +10508,17 @@ export interface components {
             labels?: {
                 [key: string]: string;
             };
+            /** @description The names of single monitors, by address. They take the place of `title`. */
+            titles?: {
+                [key: string]: string;
+            };
+            /**
+             * @description The ids that monitors have kept through an edit, by the id that they would have otherwise. Watchkeep maintains
+             *     it, also if it is left out.
+             */
+            ids?: {
+                [key: string]: string;
+            };
         };
         /** @description A secret that is passed to an exporter in a file or an environment variable. */
         ExporterSecret: {
@@ -10582,6 +10630,17 @@ export interface components {
             shard?: number | null;
             /** @description Options for websites, in a job that probes through the nodes' `blackbox_exporter`. */
             check?: components["schemas"]["HttpCheck"] | null;
+            /** @description The names of single monitors, by address. They take the place of `title`. */
+            titles?: {
+                [key: string]: string;
+            };
+            /**
+             * @description The ids that monitors have kept through an edit, by the id that they would have otherwise. Watchkeep maintains
+             *     it, also if it is left out.
+             */
+            ids?: {
+                [key: string]: string;
+            };
         };
         /** @description Spec of a `job`: something that runs on a schedule and calls an address when it has run. */
         Job: {
@@ -10826,6 +10885,18 @@ export interface components {
             };
             /** @description Run in this order. */
             rules: components["schemas"]["Rule"][];
+            /**
+             * @description In a pack's group: its outage alert leaves out the monitors that a rule of your own reports. Kept if left out;
+             *     `null` removes it.
+             */
+            fallback?: components["schemas"]["Fallback"] | null;
+            /**
+             * @description By project, the values of the label `job` whose monitors get only the outage alert from packs. An import sets it.
+             *     Kept if left out; `null` removes it.
+             */
+            replaces_packs?: {
+                [key: string]: string[];
+            } | null;
         };
         /** @description One rule: exactly one of `alert` and `record`. */
         Rule: {
@@ -10849,6 +10920,11 @@ export interface components {
             };
             /** @description Kept, checked and tested, but not run. */
             disabled?: boolean;
+        };
+        /** @description Part of [`RuleGroup`]. */
+        Fallback: {
+            /** @description The group alerts only on monitors that were added after this time, in RFC 3339. None = on all. */
+            since?: string | null;
         };
         /** @description Spec of a `rule-test`: promtool's test file without `rule_files`. */
         RuleTest: {
@@ -12418,6 +12494,8 @@ export interface components {
             name: string;
             /** @description The monitor's id, or a name or address that only one monitor has. It is never shown. */
             monitor: string;
+            /** @description Shows it as degraded while a warning or critical alert about it fires. Otherwise only its checks count. */
+            degraded_by_alerts?: boolean;
         };
         /** @description A message to the visitors of a page. */
         StatusNote: {
@@ -18486,6 +18564,87 @@ export interface operations {
                 };
                 content: {
                     "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    missing_alerts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Their number */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MissingAlerts"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    add_missing_alerts: {
+        parameters: {
+            query?: {
+                /** @description `true`: reports what would happen, and writes nothing. */
+                dry_run?: string;
+                /** @description `en` or `zh`, for texts of alerts and graphs; else the account's, else the browser's. */
+                language?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done, or what would be done */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Applied"];
                 };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */

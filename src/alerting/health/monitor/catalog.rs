@@ -12,18 +12,18 @@ use watchkeep_model::{
     dependency::Graph,
     host::dormant,
     label::Labels,
-    maintenance::{Schedule, Window},
-    monitor::{self, IDENTITY, Monitor, Paused},
-    spec::{HttpCheck, Maintenance},
+    maintenance::{DeclaredMaintenance, Schedule, Window},
+    monitor::{self, Monitor, Paused},
+    spec::HttpCheck,
 };
 use watchkeep_pack::{Pack, Packs};
 
 /// One monitor.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Entry {
     pub monitor: Arc<Monitor>,
     /// Its labels without those that only steer the scrape, if it has any such.
-    public_labels: Option<Labels>,
+    pub(super) public_labels: Option<Labels>,
     /// Can differ from the label `job`.
     pub(super) scrape_job: String,
     /// The pack that belongs to its scrape job, if any.
@@ -31,7 +31,7 @@ pub struct Entry {
     pub(super) check: Option<Box<HttpCheck>>,
     /// Positions in [`Catalog::schedules`].
     pub(super) maintenances: Vec<usize>,
-    /// Of the newest object that its id names. Tells it from an earlier monitor with the same id.
+    /// Of the newest object that declares it. Tells it from an earlier monitor with the same id.
     pub(super) created: UnixMs,
 }
 
@@ -66,6 +66,7 @@ impl Catalog {
             Kind::Exporter,
             Kind::Job,
             Kind::Project,
+            Kind::ScrapeJob,
             Kind::Maintenance,
             Kind::Dependency,
             Kind::Pause,
@@ -80,44 +81,19 @@ impl Catalog {
         let graph = Graph::of(state);
         let mut schedules = Vec::new();
         let mut maintenances: HashMap<String, Vec<usize>> = HashMap::new();
-        for object in state.of(Kind::Maintenance) {
-            let Some(spec) = object.spec::<Maintenance>() else { continue };
-            let Ok(schedule) = Schedule::parse(spec) else { continue };
-            for covered in graph.coverage(spec.project.as_deref(), &spec.monitors).all() {
+        for maintenance in DeclaredMaintenance::all(state) {
+            for covered in maintenance.covered(&graph) {
                 maintenances.entry(covered.id.clone()).or_default().push(schedules.len());
             }
-            let (name, created) = (object.name.to_string(), object.created);
-            schedules.push(NamedSchedule { name, schedule, created });
+            schedules.push(NamedSchedule {
+                name: maintenance.object.name.to_string(),
+                created: maintenance.declared_at(state),
+                schedule: maintenance.schedule,
+            });
         }
-        let entry = |monitor: Arc<Monitor>| {
-            let source = state.get(monitor.source.kind, monitor.source.name.as_str());
-            let declared_job = source.and_then(|it| it.spec["job"].as_str());
-            let scrape_job = declared_job.unwrap_or_else(|| monitor.label("job")).to_owned();
-            let is_public = |name: &String| !name.starts_with("__");
-            let public =
-                || monitor.labels.clone().into_iter().filter(|(name, _)| is_public(name)).collect();
-            let host = monitor.machine.as_deref().unwrap_or(monitor.label("host"));
-            let host =
-                state.get(Kind::Host, host).filter(|_| monitor.source.kind == Kind::Exporter);
-            Entry {
-                created: source
-                    .into_iter()
-                    .chain(host)
-                    .map(|it| it.created)
-                    .max()
-                    .unwrap_or_default(),
-                public_labels: (!monitor.labels.keys().all(is_public)).then(public),
-                pack: packs
-                    .of_job(&scrape_job)
-                    .or_else(|| packs.of_job(monitor.label("job")))
-                    .cloned(),
-                scrape_job,
-                check: source
-                    .and_then(|it| HttpCheck::deserialize(monitor::check_of(&it.spec)).ok())
-                    .map(Box::new),
-                maintenances: maintenances.remove(&monitor.id).unwrap_or_default(),
-                monitor,
-            }
+        let entry = |monitor: Arc<Monitor>| Entry {
+            maintenances: maintenances.remove(&monitor.id).unwrap_or_default(),
+            ..Entry::of(monitor, state, &packs)
         };
         let entries = monitors.shared().iter().cloned().map(entry).collect();
         let dormant = dormant::pauses(state).into_keys().map(str::to_owned).collect();
@@ -166,27 +142,35 @@ impl Catalog {
 }
 
 impl Entry {
+    /// Without its maintenances.
+    pub(super) fn of(monitor: Arc<Monitor>, state: &DeclaredState, packs: &Packs) -> Self {
+        let source = state.get(monitor.source.kind, monitor.source.name.as_str());
+        let scrape_job = monitor.scrape_job(state).to_owned();
+        let is_public = |name: &String| !name.starts_with("__");
+        let public =
+            || monitor.labels.clone().into_iter().filter(|(name, _)| is_public(name)).collect();
+        let host = monitor.machine.as_deref().unwrap_or(monitor.label("host"));
+        let host = state.get(Kind::Host, host).filter(|_| monitor.source.kind == Kind::Exporter);
+        Self {
+            created: source.into_iter().chain(host).map(|it| it.created).max().unwrap_or_default(),
+            public_labels: (!monitor.labels.keys().all(is_public)).then(public),
+            pack: packs.of_monitor(&monitor, &scrape_job).cloned(),
+            scrape_job,
+            check: source
+                .and_then(|it| HttpCheck::deserialize(monitor::check_of(&it.spec)).ok())
+                .map(Box::new),
+            maintenances: Vec::new(),
+            monitor,
+        }
+    }
+
     /// Its labels without those that only steer the scrape.
     pub(super) fn labels(&self) -> &Labels {
         self.public_labels.as_ref().unwrap_or(&self.monitor.labels)
     }
 
-    /// Whether a declared `blackbox_exporter` probes it, which is known before the first scrape.
-    pub(super) fn is_probed_by_exporter(&self) -> bool {
-        self.scrape_job == "blackbox_exporter" && !self.monitor.label("via").is_empty()
-    }
-
     /// After the job's relabelling, once Prometheus has reported it.
     pub(super) fn series_labels<'a>(&'a self, scrape: Option<&'a ObservedScrape>) -> &'a Labels {
         scrape.map_or(self.labels(), |scrape| &scrape.labels)
-    }
-
-    /// Whether a series or an alert of the same `instance` is about this monitor, whose series have the labels `own`.
-    /// An expression may have dropped any label but the project.
-    pub(crate) fn owns(&self, own: &Labels, other: &Labels) -> bool {
-        let agrees = |name: &str| other.get(name).is_none_or(|value| own.get(name) == Some(value));
-        own.get("project") == other.get("project")
-            && IDENTITY.into_iter().all(agrees)
-            && self.monitor.distinct.iter().all(|name| own.get(name) == other.get(name))
     }
 }

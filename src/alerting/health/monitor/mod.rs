@@ -12,6 +12,7 @@ mod down_since;
 pub mod history;
 mod job_text;
 pub mod load;
+pub mod missing_alerts;
 mod outages;
 mod reason_text;
 pub mod record;
@@ -31,7 +32,7 @@ pub use job_text::job_detail;
 pub(crate) use job_text::refusal;
 pub use outages::{Measured, OutageLine, outage_lines};
 pub use reason_text::with_detail;
-pub use rules::{Rules, WatchingRule};
+pub use rules::{OutageAlert, Rules, WatchingRule};
 pub use samples::MetricsError;
 pub use server_error::{exit_error, server_error};
 pub use signals::Signals;
@@ -46,7 +47,7 @@ use crate::{
 use state::Facts;
 use std::{collections::HashMap, sync::Arc};
 use watchkeep_model::{Kind, UnixMs, dependency, label::Labels};
-use watchkeep_pack::{PROBE_SUCCESS, Pack};
+use watchkeep_pack::{FailedScrape, PROBE_SUCCESS, Pack, signal_of};
 
 /// The inputs from which the states of monitors are decided.
 #[derive(Clone)]
@@ -99,15 +100,17 @@ impl Observation {
             let scrape = self.scrape(entry);
             let labels = entry.series_labels(scrape);
             let candidates = labels.get("instance").and_then(|it| by_instance.get(it.as_str()));
-            let own = candidates.into_iter().flatten().filter(|it| entry.owns(labels, &it.labels));
+            let own = candidates
+                .into_iter()
+                .flatten()
+                .filter(|it| entry.monitor.owns_as(labels, &it.labels));
             let own: Vec<&KnownAlert> = own.copied().collect();
             let signal = self.signals.of(entry, labels, packs);
             let any_signal = signal.or_else(|| self.past_signals.of(entry, labels, packs));
             let pack = entry.pack.as_deref().or_else(|| any_signal?.pack);
-            let of_pack = pack.and_then(|pack| pack.monitor.up.as_deref());
-            let is_probed =
-                any_signal.is_some_and(|it| it.pack.is_none()) || entry.is_probed_by_exporter();
-            let up_metric = of_pack.or_else(|| is_probed.then_some(PROBE_SUCCESS));
+            let is_probed = any_signal.is_some_and(|it| it.pack.is_none());
+            let up_metric =
+                signal_of(&entry.monitor, pack).or_else(|| is_probed.then_some(PROBE_SUCCESS));
             if self.catalog.is_paused(&entry.monitor.id) {
                 let alerts = Vec::new();
                 let is_dormant = self.catalog.dormant.contains(&entry.monitor.id);
@@ -131,7 +134,7 @@ impl Observation {
             let reason = state::decide(&Facts {
                 prometheus: self.scrapes.as_of.is_some(),
                 scrape,
-                is_probe: up_metric.is_some_and(signals::is_probe) || self.is_exporter_down(entry),
+                is_probe: self.is_failed_scrape_unknown(entry, up_metric),
                 needs_signal: up_metric.is_some() && !pack.is_some_and(has_down_alert),
                 signal: signal.filter(|it| !it.is_stale()),
                 is_recovering: firing.clone().any(|it| is_of_parent(&it)),
@@ -145,15 +148,16 @@ impl Observation {
         self.catalog.entries.iter().map(status).collect()
     }
 
-    /// Whether a host's exporter that queries this device cannot be scraped itself.
-    fn is_exporter_down(&self, entry: &Entry) -> bool {
-        let [host, via] = ["host", "via"].map(|name| entry.monitor.label(name));
-        let labels = || [("exporter".to_owned(), via.to_owned())].into();
-        !via.is_empty()
-            && self
-                .scrapes
-                .find(&entry.scrape_job, host, labels)
-                .is_some_and(|it| it.health != "up")
+    fn is_failed_scrape_unknown(&self, entry: &Entry, up_metric: Option<&str>) -> bool {
+        match FailedScrape::of(&entry.monitor, up_metric) {
+            FailedScrape::Unknown => true,
+            FailedScrape::DownUnlessPollerIs(poller) => {
+                let labels = || [("exporter".to_owned(), poller.exporter.to_owned())].into();
+                let scrape = self.scrapes.find(&entry.scrape_job, poller.instance, labels);
+                scrape.is_some_and(|it| it.health != "up")
+            }
+            FailedScrape::Down => false,
+        }
     }
 
     fn scrape(&self, entry: &Entry) -> Option<&ObservedScrape> {
@@ -181,7 +185,22 @@ fn degrades(alert: &KnownAlert) -> bool {
     alert.state != "pending" && severity(&alert.severity) != Some("info")
 }
 
-impl Status<'_> {
+impl<'o> Status<'o> {
+    /// What is known of a monitor without asking any program.
+    #[must_use]
+    pub fn unchecked(entry: &'o Entry) -> Self {
+        let pack = entry.pack.as_deref();
+        Self {
+            entry,
+            pack,
+            up_metric: signal_of(&entry.monitor, pack),
+            scrape: None,
+            alerts: Vec::new(),
+            reason: Reason::NotChecked,
+            maintenance: None,
+        }
+    }
+
     #[must_use]
     pub const fn state(&self) -> State {
         if self.maintenance.is_some() { State::Maintenance } else { self.reason.state() }

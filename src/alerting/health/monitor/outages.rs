@@ -3,7 +3,7 @@
 use super::{
     MetricsError, Status,
     history::History,
-    record::has_moved,
+    record::without_continued,
     uptime::{Outage, Uptime},
 };
 use std::{cmp::Reverse, collections::HashMap};
@@ -40,11 +40,7 @@ impl History<'_> {
         period: Window,
     ) -> Result<Vec<Measured<'s>>, MetricsError> {
         let mut all: Vec<&Status<'_>> = current.iter().collect();
-        for status in removed {
-            if !has_moved(store, self.catalog, status)? {
-                all.push(status);
-            }
-        }
+        all.extend(without_continued(store, self.catalog, removed)?);
         let found = self.availability(store, &all, &[period]).await?;
         if let Some(error) = found.error {
             return Err(error);

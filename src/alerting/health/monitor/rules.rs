@@ -19,6 +19,7 @@ use watchkeep_model::{
 use watchkeep_observe::rules::observed::ExternalLabels;
 use watchkeep_pack::{ENDPOINT, MonitorSeries, Outage, PACK, Pack, Packs};
 use watchkeep_render::{
+    exemptions::Exemptions,
     routing::Matching,
     thresholds::{AlertRule, Thresholds},
 };
@@ -47,6 +48,15 @@ impl WatchingRule {
     }
 }
 
+/// Whether a monitor that is down raises an alert.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum OutageAlert {
+    Present,
+    /// By a `never` threshold, which is somebody's choice for this monitor.
+    SwitchedOff,
+    Missing,
+}
+
 /// The alerting rules of one state. Making it is cheap: what is parsed is cached with the state.
 pub struct Rules {
     state: Arc<DeclaredState>,
@@ -54,14 +64,13 @@ pub struct Rules {
     project_groups: HashMap<String, Vec<Group>>,
     /// Those that read all series.
     shared_groups: Vec<Group>,
-    thresholds: Arc<CachedThresholds>,
+    thresholds: Arc<Thresholds>,
+    exemptions: Arc<Exemptions>,
     /// For each pack: the rules as they would be with the pack's missing alerts added, if any are missing.
     completed: Vec<(Arc<Pack>, Lazy<Self>)>,
 }
 
 type Lazy<T> = OnceLock<Option<Box<T>>>;
-
-struct CachedThresholds(Thresholds);
 
 struct Group {
     parsed: Arc<ParsedGroup>,
@@ -98,11 +107,9 @@ impl Rules {
     pub fn of(state: Arc<DeclaredState>) -> Self {
         let (mut project_groups, mut shared_groups) = (HashMap::<_, Vec<_>>::new(), Vec::new());
         for parsed in state.per_object(Kind::RuleGroup, ParsedGroup::of).values.values() {
-            let groups = match &parsed.spec {
-                Some(spec) if !spec.project.is_empty() && !spec.read_all_projects => {
-                    project_groups.entry(spec.project.clone()).or_default()
-                }
-                _ => &mut shared_groups,
+            let groups = match parsed.spec.as_ref().and_then(RuleGroup::confined_to) {
+                Some(project) => project_groups.entry(project.to_owned()).or_default(),
+                None => &mut shared_groups,
             };
             let alert_rules = parsed.rules.iter().map(|_| OnceLock::new()).collect();
             groups.push(Group { parsed: parsed.clone(), alert_rules });
@@ -110,8 +117,8 @@ impl Rules {
         Self {
             project_groups,
             shared_groups,
-            thresholds: state
-                .cached(&Thresholds::SOURCES, |_| CachedThresholds(Thresholds::of(&state))),
+            thresholds: Thresholds::cached(&state),
+            exemptions: Exemptions::of(&state),
             completed: Packs::of(&state).iter().map(|it| (it.clone(), OnceLock::new())).collect(),
             state,
         }
@@ -130,6 +137,15 @@ impl Rules {
         self.find(status, true)
     }
 
+    #[must_use]
+    pub fn outage_alert(&self, status: &Status<'_>) -> OutageAlert {
+        match self.reporting_down(status).iter().map(|it| it.never).min() {
+            Some(false) => OutageAlert::Present,
+            Some(true) => OutageAlert::SwitchedOff,
+            None => OutageAlert::Missing,
+        }
+    }
+
     /// The pack whose missing alerts would report it down.
     #[must_use]
     pub fn offered_pack(&self, status: &Status<'_>) -> Option<&Pack> {
@@ -139,6 +155,24 @@ impl Rules {
             let rules = rules.get_or_init(|| self.with_alerts_of(pack)).as_ref()?;
             rules.reporting_down(status).iter().any(|rule| !rule.never).then_some(&**pack)
         })
+    }
+
+    /// The alerts of its pack that it goes without, because it was imported with rules or is older than they are.
+    #[must_use]
+    pub fn withheld(&self, status: &Status<'_>) -> Vec<String> {
+        let Some(pack) = status.pack else { return Vec::new() };
+        let is_imported = self.exemptions.is_imported(status.labels());
+        let groups = || {
+            self.shared_groups
+                .iter()
+                .filter(|it| it.parsed.pack.as_deref() == Some(pack.name.as_str()))
+        };
+        let is_withheld = |alert: &&str| {
+            let mut exemptions =
+                groups().map(|it| self.exemptions.find(&it.parsed.name, alert, status.labels()));
+            !pack.is_outage_alert(alert) && (is_imported || exemptions.any(|it| it.is_some()))
+        };
+        pack.alert_names().filter(is_withheld).map(str::to_owned).collect()
     }
 
     fn with_alerts_of(&self, pack: &Pack) -> Option<Box<Self>> {
@@ -152,7 +186,7 @@ impl Rules {
     fn find(&self, status: &Status<'_>, only_down: bool) -> Vec<WatchingRule> {
         let declared = &*status.entry.monitor;
         let scraped = Monitor { labels: status.labels().clone(), ..declared.clone() };
-        let (pack, thresholds) = (status.pack.map(|it| it.name.as_str()), &self.thresholds.0);
+        let (pack, thresholds) = (status.pack.map(|it| it.name.as_str()), &self.thresholds);
         let mut found = Vec::new();
         let own = self.project_groups.get(scraped.project()).into_iter().flatten();
         for Group { parsed: group, alert_rules } in own.chain(&self.shared_groups) {
@@ -168,6 +202,10 @@ impl Rules {
                 if !reports_down && (only_down || !series.is_read_by(tree)) {
                     continue;
                 }
+                let alert = rule.alert.as_deref().unwrap_or_default();
+                if self.exemptions.find(&group.name, alert, status.labels()).is_some() {
+                    continue;
+                }
                 let parsed =
                     parsed.get_or_init(|| AlertRule::new(&self.state, spec, rule).map(Box::new));
                 let Some(parsed) = parsed.as_deref().filter(|it| it.can_be_about(&scraped)) else {
@@ -178,7 +216,7 @@ impl Rules {
                 let whole = own.find(|(_, parts)| parts.is_empty());
                 found.push(WatchingRule {
                     group: group.name.clone(),
-                    alert: rule.alert.clone().unwrap_or_default(),
+                    alert: alert.to_owned(),
                     for_ms: delay.and_then(duration_ms).unwrap_or_default(),
                     labels: self.alert_labels(status, spec, rule),
                     reports_down,

@@ -132,7 +132,8 @@ impl Samples {
         labels: &Labels,
     ) -> Vec<(&'s str, &'s [(f64, f64)])> {
         let series = labels.get("instance").and_then(|instance| self.by_instance.get(instance));
-        let own = series.into_iter().flatten().filter(|it| entry.owns(labels, &it.labels));
+        let own =
+            series.into_iter().flatten().filter(|it| entry.monitor.owns_as(labels, &it.labels));
         own.map(|it| (it.part.as_str(), &it.points[..])).collect()
     }
 }

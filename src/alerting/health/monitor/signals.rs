@@ -4,7 +4,7 @@ use super::{
     Entry, ProbeFailure,
     samples::{Evaluation, Parts, Samples, value},
 };
-use std::{collections::BTreeSet, time::Duration};
+use std::time::Duration;
 use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_model::{
     UnixMs,
@@ -100,7 +100,7 @@ impl Signals {
         let jobs = packs.iter().filter_map(|pack| pack.job());
         let known_jobs: Vec<&str> =
             jobs.chain(MACHINE_JOBS).chain([watchkeep_render::OWN_JOB]).collect();
-        let metrics = up_metrics(&packs).into_iter().chain([MACHINE]);
+        let metrics = packs.signals().into_iter().chain([MACHINE]);
         let part = |metric: &str| {
             let selector = format!(r#"{metric}{{job!~"{}"}}"#, known_jobs.join("|"));
             (metric.to_owned(), format!("last_over_time({selector}[1d])"))
@@ -160,8 +160,7 @@ impl Signals {
 /// `matcher` is a list of label matchers, and may be empty.
 fn parts(state: &DeclaredState, matcher: &str) -> Parts {
     let packs = Packs::of(state);
-    let own =
-        up_metrics(&packs).into_iter().map(|it| (it.to_owned(), format!("{it}{{{matcher}}}")));
+    let own = packs.signals().into_iter().map(|it| (it.to_owned(), format!("{it}{{{matcher}}}")));
     let details = [STATUS, REGEX, CEL, PROTOCOL, DURATION].map(|it| {
         (it.to_owned(), format!("{it}{{{matcher}}} and {PROBE_SUCCESS}{{{matcher}}} == 0"))
     });
@@ -174,17 +173,6 @@ fn parts(state: &DeclaredState, matcher: &str) -> Parts {
         Some((metric, selector))
     });
     own.chain(details).chain(faults).chain(processes).collect()
-}
-
-/// Whether the metric comes from a program of ours, whose failure says nothing about the monitor.
-pub(super) fn is_probe(metric: &str) -> bool {
-    [PROBE_SUCCESS, job::UP, job::SENDER_UP].contains(&metric)
-}
-
-/// The packs' metrics for "up" that mean the same in every job.
-fn up_metrics(packs: &Packs) -> BTreeSet<&str> {
-    let monitors = packs.iter().map(|pack| &pack.monitor);
-    monitors.filter(|it| it.program_label.is_none()).filter_map(|it| it.up.as_deref()).collect()
 }
 
 fn failure(get: &dyn Fn(&str) -> Option<f64>) -> ProbeFailure {

@@ -170,3 +170,29 @@ fn a_failed_scrape_without_its_error_claims_no_cause() {
     let case = Case { failed_scrapes: &["imported"], ..Case::default() };
     assert_eq!(case.of("imported"), "down application: Its metrics cannot be read");
 }
+
+#[test]
+fn a_device_is_unknown_while_its_poller_is_down_on_a_host_or_on_the_nodes() {
+    for (hosts, poller) in [(vec!["db-1"], "db-1"), (vec![], "switches")] {
+        let mut state = fixture::empty();
+        fixture::put(&mut state, Kind::Host, "db-1", json!({"agent": "a", "address": "10.0.0.1"}));
+        let asks = json!({"path": "/snmp", "targets": ["switch-1"]});
+        let spec = json!({"program": "snmp_exporter", "hosts": hosts, "central": hosts.is_empty(), "asks": asks});
+        fixture::put(&mut state, Kind::Exporter, "switches", spec);
+        let catalog = Arc::new(Catalog::of(&state));
+        let scrape = |labels: Value, health: &str| json!({"scrapePool": "watchkeep:hosts", "discoveredLabels": {"__address__": "10.0.0.1:9100"}, "labels": labels, "health": health});
+        for (health, expected) in [("up", State::Down), ("down", State::Unknown)] {
+            let own = json!({"job": "snmp_exporter", "instance": poller, "exporter": "switches"});
+            let targets = [scrape(json!(catalog.entries[1].labels()), "down"), scrape(own, health)];
+            let response =
+                http::Response::new(json!({"data": {"activeTargets": targets}}).to_string().into());
+            let observation = Observation {
+                catalog: Arc::clone(&catalog),
+                scrapes: Arc::new(ObservedScrapes::read(&[(watchkeep_model::NodeId(1), response)])),
+                signals: Arc::default(),
+                past_signals: Arc::default(),
+            };
+            assert_eq!(observation.statuses(None, UnixMs(0))[1].state(), expected, "{poller}");
+        }
+    }
+}

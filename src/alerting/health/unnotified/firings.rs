@@ -6,7 +6,12 @@ use super::{
 };
 use crate::firings::MAX_STALE_MS;
 use std::collections::{BTreeMap, BTreeSet};
-use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels};
+use watchkeep_model::{
+    UnixMs,
+    fingerprint::Fingerprint,
+    label::Labels,
+    monitor::{self, Paused},
+};
 use watchkeep_notify::record::{
     episode::latest_episode,
     handling::{began, is_open},
@@ -37,6 +42,12 @@ impl Suspects {
         let mut faults = Faults::new();
         for id in self.without_message(facts)? {
             let labels = &facts.table[&id].labels;
+            // The alert of a monitor that was removed or edited is about to end, and is not notified.
+            let has_owner =
+                || monitor::all(facts.state).of_alert(labels, &Paused::default()).is_some();
+            if facts.table[&id].monitor.is_some() && !has_owner() {
+                continue;
+            }
             let from = match suppression.expected(labels) {
                 Expected::Nothing => continue,
                 // If Alertmanager misses the end of the source, it inhibits until that expires.

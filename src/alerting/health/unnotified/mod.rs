@@ -49,6 +49,8 @@ pub struct OutageCheck {
     pub pushes: Pushes,
     /// Sets the fault's message, or clears it.
     pub report: Box<dyn Fn(Option<String>) + Send + Sync>,
+    /// The same for monitors that are down and have no rule. Nobody is notified of these: an upgrade must not page.
+    pub report_missing_rules: Box<dyn Fn(Option<String>) + Send + Sync>,
 }
 
 /// Names, by the id of a monitor or the fingerprint of an alert.
@@ -104,6 +106,10 @@ impl Task for OutageCheck {
     async fn round(&mut self, last: &mut LastCheck) -> RoundResult {
         let faults = self.check(&mut last.suspects).await?;
         (self.report)((!faults.is_empty()).then(|| text(&faults, Language::En).0));
+        let without_rule = Some(&last.suspects.monitors.without_rule).filter(|it| !it.is_empty());
+        (self.report_missing_rules)(
+            without_rule.map(|it| format!("Down, and no alert is set up: {}", names(it))),
+        );
         last.reported.retain(|id| faults.contains_key(id));
         if last.reported.len() < faults.len() {
             let text = |language| text(&faults, language);
@@ -116,6 +122,7 @@ impl Task for OutageCheck {
 
     async fn stop(&mut self, _: LastCheck) {
         (self.report)(None);
+        (self.report_missing_rules)(None);
     }
 }
 
@@ -168,12 +175,17 @@ impl OutageCheck {
     }
 }
 
-/// Title and text.
-fn text(faults: &Faults, language: Language) -> (String, String) {
+fn names(faults: &Faults) -> String {
     let mut names = faults.values().take(MAX_NAMED).cloned().collect::<Vec<_>>().join(", ");
     if faults.len() > MAX_NAMED {
         names += &format!(" (+{})", faults.len() - MAX_NAMED);
     }
+    names
+}
+
+/// Title and text.
+fn text(faults: &Faults, language: Language) -> (String, String) {
+    let names = names(faults);
     match language {
         Language::En => (
             format!("Down or firing, and nobody was notified: {names}"),

@@ -12,7 +12,7 @@ use crate::{
 use std::collections::HashMap;
 use watchkeep_model::{
     UnixMs, cluster::DeclaredState, dependency, duration::duration_ms, label::Labels,
-    spec::RuleGroup,
+    monitor::may_own, spec::RuleGroup,
 };
 
 /// This alert stands for the alerts of everything that runs on its machine.
@@ -24,6 +24,8 @@ pub(super) struct Suspects {
     /// Since when each has been down without an alert, by its id.
     since: HashMap<String, UnixMs>,
     faults: Faults,
+    /// Those that are down, and that no rule reports.
+    pub(super) without_rule: Faults,
 }
 
 impl Suspects {
@@ -46,6 +48,10 @@ impl Suspects {
         let statuses = observation.statuses(None, facts.now);
         for status in statuses.iter().filter(|it| it.state() == State::Down) {
             let mut down_rules = rules.reporting_down(status);
+            let monitor = &status.entry.monitor;
+            if down_rules.is_empty() {
+                self.without_rule.insert(monitor.id.clone(), monitor.title.clone());
+            }
             down_rules.retain(|rule| !rule.never);
             let delays = down_rules.iter().map(|rule| delay_ms(facts.state, rule));
             let Some(longest_ms) = delays.max() else { continue };
@@ -56,7 +62,6 @@ impl Suspects {
             {
                 continue;
             }
-            let monitor = &status.entry.monitor;
             let since = before.get(&monitor.id).copied().unwrap_or(facts.now);
             self.since.insert(monitor.id.clone(), since);
             if facts.now.since(since) >= longest_ms + MARGIN_MS {
@@ -90,7 +95,11 @@ fn has_alert(
         HOST_DOWN => true,
         name => {
             (name == dependency::ALERT || is_of_rules(alert))
-                && status.entry.owns(status.labels(), alert)
+                && may_own(
+                    status.labels(),
+                    status.entry.monitor.identity().map(|(name, _)| name),
+                    alert,
+                )
         }
     };
     let of = |instance| by_instance.get(instance).into_iter().flatten().copied();

@@ -122,7 +122,7 @@ impl Outage {
                 return format!("{n}: {}", names.join(", "));
             }
         }
-        String::new()
+        suspects.monitors.without_rule.into_values().map(|it| format!("no rule: {it}")).collect()
     }
 }
 
@@ -132,6 +132,12 @@ async fn a_monitor_without_an_alert_is_a_fault_once_its_rule_has_had_time() {
     let slow = json!({"interval": "5m", "query_offset": "1m", "rules": [{"alert": "Down", "expr": "up == 0"}]});
     let slow = Outage::without_alert(site_with(Kind::RuleGroup, "down", slow));
     assert!(slow.faults().await.starts_with("450: api"));
+}
+
+#[tokio::test]
+async fn a_monitor_that_is_down_without_a_rule_is_named() {
+    let state = site_with(Kind::RuleGroup, "down", json!({"rules": []}));
+    assert_eq!(Outage::without_alert(state).faults().await, "no rule: api:80");
 }
 
 #[tokio::test]
@@ -205,7 +211,7 @@ async fn a_firing_without_a_monitor_is_found_in_time_among_ten_thousand_silenced
 #[tokio::test]
 async fn a_named_reason_is_no_fault() {
     let always = json!({"time_intervals": [{"weekdays": ["sunday:saturday"]}]});
-    let reasons: [(Kind, &str, Value); 6] = [
+    let reasons: [(Kind, &str, Value); 5] = [
         (Kind::Silence, "work", silence("api:80", 3_600)),
         (
             Kind::Maintenance,
@@ -217,7 +223,6 @@ async fn a_named_reason_is_no_fault() {
             "never",
             json!({"alert": "Down", "project": "shop", "monitors": ["api:80"], "never": true}),
         ),
-        (Kind::RuleGroup, "down", json!({"rules": []})),
         (Kind::Policy, "all", json!({"receiver": "ops", "projects": ["bank"]})),
         (Kind::Policy, "all", json!({"receiver": "ops", "mute_time_intervals": ["always"]})),
     ];
@@ -226,7 +231,7 @@ async fn a_named_reason_is_no_fault() {
         fixture::put(&mut state, Kind::TimeInterval, "always", always.clone());
         fixture::put(&mut state, kind, name, spec.clone());
         assert_eq!(Outage::without_alert(state.clone()).faults().await, "", "{spec}");
-        if !matches!(kind, Kind::Threshold | Kind::RuleGroup) {
+        if kind != Kind::Threshold {
             assert_eq!(Outage::firing(state).faults().await, "", "{spec}");
         }
     }

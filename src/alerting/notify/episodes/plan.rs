@@ -219,8 +219,9 @@ impl<'a> Planner<'a, '_> {
         if !was_sent && PausedAlerts::of(self.input.state).contains(&alert.labels) {
             return;
         }
-        // Its route may have gone in the same change. If it goes on firing, Alertmanager reports it again.
-        if open.is_some() && !was_sent && table.is_just_removed(alert, self.input.state, now) {
+        // Its route, silence or inhibition may have gone in the same change. If it goes on firing, Alertmanager reports it
+        // again.
+        if !was_sent && table.is_just_removed(alert, self.input.state, now) {
             return;
         }
         let arrival = Arrival { precedes_round: is_retry, is_doubtful: submission.doubt.is_some() };

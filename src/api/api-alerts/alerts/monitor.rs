@@ -3,10 +3,13 @@
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use watchkeep_health::{
-    alert::KnownAlert, alert_text::AlertTexts, describe::AlertDescriber, monitor::with_detail,
+    alert::KnownAlert,
+    alert_text::AlertTexts,
+    describe::AlertDescriber,
+    monitor::{record::former_owner, with_detail},
     past_alert::of_episode,
 };
-use watchkeep_model::{label::Labels, language::Language, monitor::Monitor};
+use watchkeep_model::{UnixMs, label::Labels, language::Language, monitor::Monitor};
 use watchkeep_notify::record::episode::Episode;
 use watchkeep_web::{
     deps::{Deps, off_runtime},
@@ -26,6 +29,12 @@ pub struct AlertMonitor {
     pub title: String,
 }
 
+impl AlertMonitor {
+    fn of(Monitor { id, name, title, .. }: &Monitor) -> Self {
+        Self { id: id.clone(), name: name.clone(), title: title.clone() }
+    }
+}
+
 /// The monitors of one declared state.
 pub(crate) struct Monitors {
     texts: AlertTexts,
@@ -41,8 +50,24 @@ impl Monitors {
 
     /// A monitor has the project of its alerts, so it is visible wherever they are.
     pub(crate) fn of_alert(&self, labels: &Labels) -> Option<AlertMonitor> {
-        let Monitor { id, name, title, .. } = self.texts.monitor(labels)?;
-        Some(AlertMonitor { id: id.clone(), name: name.clone(), title: title.clone() })
+        self.texts.monitor(labels).map(AlertMonitor::of)
+    }
+
+    /// Also finds one that has got another address, project or place since, for the link in an earlier message.
+    pub(super) async fn of_linked_alert(
+        &self,
+        deps: &Deps,
+        alert: &KnownAlert,
+    ) -> Result<Option<AlertMonitor>, Problem> {
+        let current = self.of_alert(&alert.labels);
+        let Some(since) = UnixMs::parse(&alert.starts_at).ok().filter(|_| current.is_none()) else {
+            return Ok(current);
+        };
+        let store = deps.store.clone();
+        let visible = deps.state();
+        let labels = alert.labels.clone();
+        let former = off_runtime(move || former_owner(&store, &visible, &labels, since)).await??;
+        Ok(former.as_deref().map(AlertMonitor::of))
     }
 
     pub(crate) fn title(&self, labels: &Labels) -> Option<&str> {

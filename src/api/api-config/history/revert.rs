@@ -3,14 +3,16 @@
 use super::{entries_of, no_revision};
 use axum::response::{IntoResponse as _, Response};
 use serde::{Deserialize, Serialize};
+use std::collections::HashSet;
 use watchkeep_access::Identity;
 use watchkeep_admission::{
     address_passwords::undo_across_move,
     authorize::{may_change, may_touch},
+    recipients::Subject,
     undo,
 };
 use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, resource::Key};
-use watchkeep_store::HistoryEntry;
+use watchkeep_store::{HistoryEntry, Store, StoreError};
 use watchkeep_web::{
     change::{self, Author},
     context::INDEX,
@@ -80,6 +82,9 @@ pub(super) async fn revert(
     keep_supplied(&mut entries, &deps.unconfined_state(), &author.identity);
     let mut request = undo::request(&entries, force, author.request_to(Verb::Revert, &reason));
     undo_across_move(&deps.store, &mut request)?;
+    if !force {
+        request.supplied.extend(returning_recipients(&deps.store, &entries, &author.identity)?);
+    }
     let outcome = if dry_run {
         change::dry_run(&deps, &author, request).await?
     } else {
@@ -105,16 +110,42 @@ pub(super) fn is_allowed(entry: &HistoryEntry, state: &DeclaredState, identity: 
             .is_none_or(|it| may_change(*kind, name.as_str(), &it.spec, state, identity).is_ok())
 }
 
-/// A first monitor brings shared objects that its author may not delete. They stay when the author undoes it.
+/// A first monitor brings shared objects that its author may not delete, and an edit can put the monitor's id into
+/// those of others. They stay when the author undoes it.
 fn keep_supplied(entries: &mut Vec<HistoryEntry>, state: &DeclaredState, identity: &Identity) {
     let is_supplied = |entry: &HistoryEntry| {
-        entry.before.is_none()
+        (entry.before.is_none() || watchkeep_admission::references::KINDS.contains(&entry.key.kind))
             && entry.actor == identity.actor
             && may_touch(state, &entry.key, identity).is_err()
     };
     if !entries.iter().all(is_supplied) {
         entries.retain(|entry| !is_supplied(entry));
     }
+}
+
+/// The receivers that went with a monitor that the author removed. An operator may have put a shared channel there, which
+/// the author can no longer name. They return as they were, unless somebody has decided on them since.
+fn returning_recipients(
+    store: &Store,
+    entries: &[HistoryEntry],
+    identity: &Identity,
+) -> Result<Vec<Key>, StoreError> {
+    let state = store.state();
+    let removed = || entries.iter().filter(|it| it.after.is_none() && it.actor == identity.actor);
+    let subjects = removed().map(|it| Subject::of(it.key.clone()));
+    let names: HashSet<String> = subjects.flat_map(|it| [it.name(), it.step_name()]).collect();
+    let mut keys = Vec::new();
+    for entry in
+        removed().filter(|it| it.key.kind == Kind::Receiver && names.contains(it.key.name.as_str()))
+    {
+        let latest = store.history(Some(&entry.key), None, 1)?.pop();
+        if latest.is_some_and(|it| it.revision == entry.revision)
+            && is_allowed(entry, &state, identity)
+        {
+            keys.push(entry.key.clone());
+        }
+    }
+    Ok(keys)
 }
 
 fn key_of(query: &RevertQuery) -> Result<Option<Key>, Problem> {

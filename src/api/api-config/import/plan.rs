@@ -6,7 +6,7 @@ use axum::http::StatusCode;
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
-use watchkeep_admission::{Action, Delete, Expect, ObjectPlan, Put, Request};
+use watchkeep_admission::{Action, Delete, Expect, ObjectPlan, Put, Request, pack_alerts};
 use watchkeep_import::{FileKind, FileRead};
 use watchkeep_model::{
     cluster::DeclaredState,
@@ -104,7 +104,9 @@ impl ImportPlan {
             }
         }
         loop {
-            let (puts, deletes) = (self.puts(), self.deletes(&state));
+            let mut puts = self.puts();
+            pack_alerts::replace_packs(&state, &mut puts);
+            let deletes = self.deletes(&state);
             if puts.is_empty() && deletes.is_empty() {
                 return Ok(DeclaredState::clone(&state));
             }
@@ -124,7 +126,9 @@ impl ImportPlan {
                 let (deps, after) = (deps.clone(), outcome.plan.candidate.clone());
                 (self.warnings, self.outcome) = off_runtime(move || {
                     let unrouted = unrouted::lines(&deps, &outcome);
+                    let unalerted = watchkeep_web_alerts::unalerted::warnings(&deps, &outcome);
                     let mut warnings = outcome.warnings;
+                    warnings.extend(unalerted);
                     warnings.extend(unrouted.into_iter().map(|line| line.message));
                     (warnings, outcome.plan.objects.into_iter().map(outcome_entry).collect())
                 })
@@ -206,6 +210,7 @@ impl ImportPlan {
             return Err(not_confirmed(&updates, confirmed.is_some()));
         }
         let mut puts = self.puts();
+        pack_alerts::replace_packs(&deps.state(), &mut puts);
         puts.retain(|put| self.outcome.get(&put.key()).is_some_and(|it| it.0 != Action::Unchanged));
         let mut deletes = self.deletes(&state);
         deletes.retain(|it| self.outcome.contains_key(&it.key));
@@ -219,10 +224,7 @@ impl ImportPlan {
         let names: Vec<&str> = self.files.iter().map(|file| file.file.as_str()).take(3).collect();
         let why = format!("imported {}", names.join(", "));
         let mut request = Request { puts, deletes, ..author.request(&why) };
-        request.rows.extend(watchkeep_admission::pack_alerts::offer_for_import(
-            &deps.store,
-            &request.puts,
-        )?);
+        request.rows.extend(pack_alerts::offer_for_import(&deps.store, &request.puts)?);
         let outcome = change::submit(deps, author, request).await?;
         Ok(outcome.written.map(|written| written.index.to_string()))
     }

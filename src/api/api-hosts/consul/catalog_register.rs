@@ -97,7 +97,12 @@ async fn register(deps: &Deps, author: &Author, it: &CatalogRegistration) -> Res
     deps.store.barrier(WRITE_DEADLINE).await?;
     let puts = it.puts(&deps.unconfined_state(), &writable(author))?;
     if !puts.is_empty() {
-        change::submit(deps, author, Request { puts, ..author.request("registered") }).await?;
+        change::submit(
+            deps,
+            author,
+            Request { puts, is_discovery: true, ..author.request("registered") },
+        )
+        .await?;
     }
     Ok(())
 }

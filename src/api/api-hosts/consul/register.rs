@@ -135,7 +135,7 @@ async fn register(
         let cleanup = move || checks::delete_orphans(&deps_for_cleanup);
         rows.extend(off_runtime(cleanup).await??);
     }
-    let mut request = Request { puts, ..author.request("registered") };
+    let mut request = Request { puts, is_discovery: true, ..author.request("registered") };
     request.rows.extend(rows.clone());
     let outcome = change::submit(deps, author, request).await?;
     if outcome.written.is_none() && !rows.is_empty() {
@@ -273,15 +273,7 @@ pub(super) fn service(
         .of(Kind::Target)
         .filter(|target| origin.has(target, &id) && is_of(target, own))
         .min_by_key(|existing| existing.spec["project"] != project);
-    let spec = Target {
-        title: String::new(),
-        job: job.to_string(),
-        project,
-        targets,
-        labels,
-        shard: None,
-        check: None,
-    };
+    let spec = Target { job: job.to_string(), project, targets, labels, ..Target::default() };
     let name = existing.map_or_else(
         || unused_name(&origin.qualified(&id), state),
         |existing| existing.name.clone(),

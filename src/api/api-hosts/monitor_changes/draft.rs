@@ -1,6 +1,6 @@
 //! The state as an action changes it step by step, and the request that results.
 
-use super::Titles;
+use super::{Prepared, Titles};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::Identity;
@@ -8,7 +8,7 @@ use watchkeep_admission::{Delete, Expect, Put, Request, authorize::may_touch};
 use watchkeep_model::{
     Resource,
     cluster::DeclaredState,
-    monitor::{self, Monitor},
+    monitor::{self, Monitor, Monitors},
     resource::{Declared, Key},
 };
 use watchkeep_protocol::problem::ProblemItem;
@@ -20,6 +20,9 @@ pub(super) struct Draft<'s> {
     pub(super) identity: &'s Identity,
     pub(super) selected: Vec<&'s Monitor>,
     pub(super) titles: Titles,
+    pub(super) warnings: Vec<String>,
+    /// What the request is written over.
+    stored: &'s DeclaredState,
     changed: BTreeSet<Key>,
 }
 
@@ -35,7 +38,19 @@ impl<'s> Draft<'s> {
             identity,
             selected,
             titles: Titles::default(),
+            warnings: Vec::new(),
+            stored: before,
             changed: BTreeSet::new(),
+        }
+    }
+
+    /// The same draft for a further step, which begins with `state`: a copy of `after`. `all` are its monitors.
+    pub(super) fn continued(self, state: &'s DeclaredState, all: &'s Monitors) -> Self {
+        let mut ids: BTreeSet<&String> = self.selected.iter().map(|it| &it.id).collect();
+        Self {
+            before: state,
+            selected: all.iter().filter(|it| ids.remove(&it.id)).collect(),
+            ..self
         }
     }
 
@@ -89,10 +104,9 @@ impl<'s> Draft<'s> {
         self.changed.insert(key);
     }
 
-    pub(super) fn finish(self, mut request: Request) -> (Request, Titles) {
+    pub(super) fn finish(self, mut request: Request) -> Prepared {
         for key in self.changed {
-            let stored = self.before.get(key.kind, key.name.as_str());
-            let expect = stored.map_or(Expect::Absent, |it| Expect::Revision(it.revision));
+            let expect = Expect::current(self.stored, &key);
             match self.after.get(key.kind, key.name.as_str()) {
                 Some(it) => {
                     request.puts.push(Put { expect, ..Put::new(with_spec(it, (*it.spec).clone())) })
@@ -100,7 +114,7 @@ impl<'s> Draft<'s> {
                 None => request.deletes.push(Delete { key, expect }),
             }
         }
-        (request, self.titles)
+        Prepared { request, titles: self.titles, warnings: self.warnings }
     }
 }
 

@@ -1,6 +1,7 @@
 //! `POST /api/v1/monitor-changes`: one action on a selection of monitors, as one revision.
 
 mod draft;
+mod lists;
 mod moving;
 mod pausing;
 mod removal;
@@ -49,7 +50,8 @@ struct ChangeQuery {
 struct MonitorChange {
     /// Their ids.
     monitors: Vec<String>,
-    /// `pause`, `resume`, `remove`, `move` or `notify`.
+    /// `pause`, `resume`, `remove`, `move`, `notify`, `edit`, or `separate`, which takes addresses out of their list
+    /// into an object of their own. `move` and `notify` do that where they need to.
     action: String,
     /// For `move`: their new project.
     #[serde(default)]
@@ -58,6 +60,18 @@ struct MonitorChange {
     #[serde(default)]
     #[schema(value_type = Option<Object>)]
     recipients: Option<Choice>,
+    /// For `edit` of one monitor: its new name.
+    #[serde(default)]
+    title: Option<String>,
+    /// For `edit` of one monitor: its new address.
+    #[serde(default)]
+    address: Option<String>,
+}
+
+struct Prepared {
+    request: Request,
+    titles: Titles,
+    warnings: Vec<String>,
 }
 
 /// By `KIND/NAME` of an object, the title of the monitor that it is changed for.
@@ -83,7 +97,7 @@ impl Titles {
     }
 }
 
-/// Pause, resume, remove or move monitors, or choose who gets their alerts: all or nothing.
+/// Pause, resume, remove, move or edit monitors, or choose who gets their alerts: all or nothing.
 #[utoipa::path(post, path = "/api/v1/monitor-changes", tag = "config", params(ChangeQuery),
     request_body = MonitorChange,
     responses((status = 200, description = "Done, or what would be done", body = Applied)))]
@@ -102,12 +116,13 @@ async fn change_monitors(
     deps.store.barrier(WRITE_DEADLINE).await?;
     let (prepared, deps, author) =
         off_runtime(move || (prepare(&deps, &author, &body), deps, author)).await?;
-    let (batch, titles) = prepared?;
+    let Prepared { request: batch, titles, warnings } = prepared?;
     let outcome = match dry_run {
         true => change::dry_run(&deps, &author, batch).await,
         false => change::submit(&deps, &author, batch).await,
     };
     let mut outcome = outcome.map_err(|problem| titles.explain(problem))?;
+    outcome.warnings.extend(warnings);
     for error in &mut outcome.plan.errors {
         titles.prefix(&error.path, &mut error.message);
     }
@@ -116,11 +131,7 @@ async fn change_monitors(
     Ok((index.map(|index| [(INDEX, index)]), axum::Json(applied)).into_response())
 }
 
-fn prepare(
-    deps: &Deps,
-    author: &Author,
-    body: &MonitorChange,
-) -> Result<(Request, Titles), Problem> {
+fn prepare(deps: &Deps, author: &Author, body: &MonitorChange) -> Result<Prepared, Problem> {
     let (state, offered) = (deps.unconfined_state(), OfferedPacks::read(&deps.store)?);
     let all = monitor::all(&state);
     let visible: BTreeMap<_, _> = all
@@ -136,12 +147,28 @@ fn prepare(
     }
     let mut request = author.request(&format!("{:.10} monitors", body.action));
     let mut draft = Draft::new(&state, &author.identity, selected.into_values().collect());
+    if ["move", "notify", "separate"].contains(&body.action.as_str()) {
+        lists::separate(&mut draft, deps, body.project.as_deref(), &mut request)?;
+    }
+    let separated = draft.after.clone();
+    let all_separated = monitor::all(&separated);
+    let mut draft = draft.continued(&separated, &all_separated);
+    if (body.action == "edit") != (body.title.is_some() || body.address.is_some()) {
+        return Err(Problem::malformed(
+            "`edit` needs `title` or `address`, and no other action takes them",
+        ));
+    }
     match (body.action.as_str(), &body.project, &body.recipients) {
+        ("separate", None, None) => {}
+        ("edit", None, None) => {
+            lists::edit(&mut draft, deps, body.title.as_deref(), body.address.as_deref())?
+        }
         ("pause", None, None) => pausing::pause(&mut draft)?,
         ("resume", None, None) => pausing::resume(&mut draft)?,
         ("remove", None, None) => request.rows.extend(removal::remove(&mut draft, &offered.packs)?),
         ("move", Some(project), None) => moving::move_to(&mut draft, &offered.packs, project)?,
         ("notify", None, Some(choice)) => {
+            request.choices.clear();
             for (source, monitors) in draft.sources() {
                 draft.require_all(&monitors)?;
                 let subject = Subject::of(source.key());
@@ -157,7 +184,7 @@ fn prepare(
         }
         _ => {
             return Err(Problem::malformed(
-                "`action` must be pause, resume, remove, move with `project`, or notify with `recipients`",
+                "`action` must be pause, resume, remove, edit, separate, move with `project`, or notify with `recipients`",
             ));
         }
     }

@@ -46,7 +46,7 @@ pub(super) fn remove(draft: &mut Draft<'_>, packs: &Packs) -> Result<Vec<Change>
     let mut rows = Vec::new();
     for (name, (monitor, mut keys)) in by_pack {
         if let Some(pack) = packs.get(name) {
-            rows.extend(add_shared(&draft.after, (packs, &**pack), draft.identity, &mut keys));
+            rows.extend(add_shared(&draft.after, pack, draft.identity, &mut keys));
         }
         for key in keys {
             draft.delete(key, monitor);

@@ -29,6 +29,7 @@ use watchkeep_model::{
     label::Labels,
     language::Language,
     matcher::{Matcher, Op},
+    monitor::addresses_pointer,
 };
 use watchkeep_pack::SERVICE;
 use watchkeep_render::routing::{self, Matching};
@@ -50,7 +51,7 @@ pub(super) struct Monitors {
 /// One thing that is watched.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub(super) struct Monitor {
-    /// Unique and stable.
+    /// Unique, and kept through every edit.
     id: String,
     /// Thresholds, maintenances and dependencies may select it by this; not unique.
     name: String,
@@ -91,7 +92,7 @@ pub(super) struct Monitor {
     /// The pack whose alerts would report it down while none does, or that has `offered_alerts`; for
     /// `POST /api/v1/packs/{pack}/alerts`.
     offered_pack: Option<String>,
-    /// Critical alerts of its pack that the cluster lacks, such as those of a newer release.
+    /// Alerts of its pack that it lacks: critical ones of a newer release, or all others if it was imported with rules.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     offered_alerts: Vec<String>,
     /// Share of the last day's checks that found it up, without those in maintenance; none without checks.
@@ -131,6 +132,8 @@ struct MonitorSource {
     /// `host`, `target` or `exporter`.
     kind: &'static str,
     name: String,
+    /// How many addresses it lists.
+    addresses: usize,
 }
 
 /// An alert about a monitor.
@@ -215,10 +218,11 @@ pub(super) async fn monitors(
         let mut down = rules.reporting_down(status);
         down.retain(|rule| !rule.never);
         let offered = down.is_empty().then(|| rules.offered_pack(status)).flatten();
-        let further = status
-            .pack
-            .filter(|_| !down.is_empty())
-            .and_then(|it| offers.0.get_key_value(it.name.as_str()));
+        let pack = status.pack.filter(|_| !down.is_empty());
+        let further = pack.and_then(|it| {
+            let withheld = Some(rules.withheld(status)).filter(|alerts| !alerts.is_empty());
+            withheld.or_else(|| offers.0.get(it.name.as_str()).cloned())
+        });
         let own = &status.entry.monitor;
         let ranked = acknowledged_first(&status.alerts, |it| handlers.contains_key(it));
         Monitor {
@@ -231,9 +235,9 @@ pub(super) async fn monitors(
             notifies: matching.iter().flat_map(|it| notifies(&state, it, &down)).collect(),
             down_alerts: down.into_iter().map(|rule| rule.alert).collect(),
             offered_pack: offered
-                .map(|pack| pack.name.to_string())
-                .or_else(|| further.map(|it| it.0.clone())),
-            offered_alerts: further.map(|it| it.1.clone()).unwrap_or_default(),
+                .or(pack.filter(|_| further.is_some()))
+                .map(|it| it.name.to_string()),
+            offered_alerts: further.unwrap_or_default(),
             maintenance: maintenance(&seen, status),
             held_back: parents.held_back(status),
             ..monitor(&state, status, past)
@@ -318,6 +322,9 @@ fn monitor(
         source: MonitorSource {
             kind: monitor.source.kind.singular(),
             name: monitor.source.name.to_string(),
+            addresses: source
+                .and_then(|it| it.spec.pointer(addresses_pointer(&it.spec))?.as_array())
+                .map_or(0, Vec::len),
         },
         labels: labels.clone(),
         matchers: monitor.identity().filter_map(|(name, _)| matcher(name)).collect(),

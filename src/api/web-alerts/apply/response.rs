@@ -3,10 +3,11 @@
 use crate::{
     blocked::{self, BlockedChannel},
     notified::{self, NotifiedLine},
+    unalerted,
     unrouted::{self, UnroutedLine},
 };
 use serde::Serialize;
-use watchkeep_admission::{Affected, Effect, FileChange, ObjectPlan, Outcome};
+use watchkeep_admission::{Affected, Code, Effect, FileChange, ObjectPlan, Outcome};
 use watchkeep_model::Kind;
 use watchkeep_notify::secret::lacks_value;
 use watchkeep_protocol::problem::ProblemItem;
@@ -42,7 +43,7 @@ pub struct Applied {
     secrets_without_value: Vec<String>,
     /// The errors of a dry run, or of the objects that `partial` left out.
     errors: Vec<ProblemItem>,
-    /// What could not be checked.
+    /// What could not be checked, and side effects such as monitors that lose their outage alert.
     warnings: Vec<String>,
 }
 
@@ -103,15 +104,19 @@ fn build(deps: &Deps, dry_run: bool, index: Option<String>, outcome: &Outcome) -
         diff: object.diff(),
     };
     // Most warnings name metrics and objects of other projects, so a confined client does not get them.
-    let about_own_text = format!(" ({})", watchkeep_admission::Code::ValueInLabel.as_str());
     let is_visible = |warning: &&String| {
         deps.visible.is_all()
-            || warning.ends_with(&about_own_text)
+            || Code::is_for_any_author(warning)
             || warning.starts_with("status-page/")
             || outcome.narrowings.iter().any(|it| it.warning == **warning)
     };
     let blocked = blocked::lines(deps, outcome);
-    let warnings = outcome.warnings.iter().filter(is_visible).cloned();
+    let warnings = outcome
+        .warnings
+        .iter()
+        .filter(is_visible)
+        .cloned()
+        .chain(unalerted::warnings(deps, outcome));
     Applied {
         dry_run,
         index,

@@ -188,6 +188,7 @@ impl Node {
                 replicas: self.replicas(),
                 pushes: pushes(),
                 report,
+                report_missing_rules: Box::new(self.notes.reporter("missing-alerts", "WK-1061")),
             },
         );
         let sender = Arc::clone(&self.state.settings().brand.name);

@@ -139,7 +139,14 @@ impl Client {
         for base in &self.bases {
             let request = self.http.request(method.clone(), format!("{base}{path}"));
             match fill(self.authenticate(request, base)).send().await {
-                Ok(response) if response.status().is_success() => return Ok(response),
+                Ok(response) if response.status().is_success() => {
+                    for warning in response.headers().get_all("x-wk-warning") {
+                        let text = percent_encoding::percent_decode(warning.as_bytes())
+                            .decode_utf8_lossy();
+                        crate::output::note(&format!("warning: {text}"));
+                    }
+                    return Ok(response);
+                }
                 Ok(response) => match problem(response).await {
                     Stop::Failed(error) if is_outside_cluster(&error) => last = Some(error),
                     refused => return Err(refused),

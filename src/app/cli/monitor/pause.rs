@@ -28,9 +28,7 @@ pub(super) struct PauseArgs {
 pub(super) fn run(common: &Common, args: &PauseArgs, client: &Client, action: &str) -> Outcome {
     let mut ids = Vec::new();
     for name in &args.monitors {
-        let mut query = vec![("q", name.as_str())];
-        query.extend(args.project.as_deref().map(|it| ("project", it)));
-        ids.push(id_of(&client::run(client.all("/api/v1/monitors", &query))?, name)?);
+        ids.push(find(client, name, args.project.as_deref())?);
     }
     let body = json!({"monitors": ids, "action": action});
     let applied = client::run(client.change(Method::POST, "/api/v1/monitor-changes", &body))?;
@@ -42,6 +40,13 @@ pub(super) fn run(common: &Common, args: &PauseArgs, client: &Client, action: &s
         Format::Table => output::note(&format!("{action}d {}", args.monitors.join(", "))),
     }
     Ok(Exit::Done)
+}
+
+/// The id of the one monitor that is called so.
+pub(super) fn find(client: &Client, name: &str, project: Option<&str>) -> Result<String, Stop> {
+    let mut query = vec![("q", name)];
+    query.extend(project.map(|it| ("project", it)));
+    id_of(&client::run(client.all("/api/v1/monitors", &query))?, name)
 }
 
 /// A name comes before an address, since the exporters of a host have its name as their address.

@@ -88,7 +88,11 @@ pub(super) fn add_alerts(
         client::run(async { Ok(client.send(Method::POST, path, fill).await?.json().await?) })?;
     apply::print(common, &applied, args.dry_run)?;
     if applied["changes"].as_array().is_some_and(Vec::is_empty) && applied["errors"][0].is_null() {
-        output::note("no alert of this pack is missing");
+        output::note(if args.pack.is_some() {
+            "no alert of this pack is missing"
+        } else {
+            "no pack has an outage alert to add"
+        });
     }
     let has_errors = applied["errors"].as_array().is_some_and(|errors| !errors.is_empty());
     Ok(if has_errors { Exit::Problems } else { Exit::Done })

@@ -1,6 +1,6 @@
 //! The monitors of an `exporter`: one for each place where it runs, and one for each address that it queries from there.
 
-use super::{Monitor, chosen_name, hash, own_title, title, with};
+use super::{KnownBy, Monitor, chosen_name, hash, lasting_id, own_title, title, with};
 use crate::{Kind, Resource, cluster::DeclaredState, host::Choice, spec::Exporter};
 
 /// The exporter itself, on each of its hosts and on the nodes.
@@ -24,13 +24,14 @@ pub(super) fn monitors(
         let shared = host_name.filter(|_| places.len() > 1);
         let own_name = shared.map_or_else(|| name.to_owned(), |host| format!("{name}@{host}"));
         Monitor {
-            id: format!("exporter:{name}:{}", series_host.unwrap_or_default()),
+            id: own_id(exporter, format!("exporter:{name}:{}", series_host.unwrap_or_default())),
             title: title(own_title(object), shared, &own_name),
             name: own_name,
             source: object.key(),
             address: instance.to_owned(),
             machine: host_name.map(str::to_owned),
             distinct: Vec::new(),
+            known_by: KnownBy::All,
             labels: with(
                 labels,
                 [("job", &exporter.program), ("instance", instance), ("exporter", name)],
@@ -55,8 +56,9 @@ pub(super) fn remote_monitors<'a>(
         labels.extend(host.map(|host| ("host".to_owned(), host.to_owned())));
         let own = own_title(object).or_else(|| chosen_name(&object.labels));
         let own = title(own, (addresses.len() > 1).then_some(address), address);
+        let own = exporter.titles.get(address).cloned().unwrap_or(own);
         Monitor {
-            id: format!("{}:{}", place.id, hash(address)),
+            id: own_id(exporter, format!("{}:{}", place.id, hash(address))),
             name: address.clone(),
             title: match host.filter(|_| places.len() > 1) {
                 Some(host) => format!("{own} ({host})"),
@@ -66,8 +68,16 @@ pub(super) fn remote_monitors<'a>(
             address: address.clone(),
             machine: None,
             distinct: Vec::new(),
+            known_by: KnownBy::All,
             labels,
         }
     };
     places.iter().flat_map(move |place| addresses.iter().map(move |it| monitor(place, it)))
+}
+
+/// A host can join an exporter without a write to it, and must not get the id of the monitor that has moved away from it.
+fn own_id(exporter: &Exporter, derived: String) -> String {
+    let is_taken =
+        !exporter.ids.contains_key(&derived) && exporter.ids.values().any(|it| *it == derived);
+    if is_taken { format!("{derived}~1") } else { lasting_id(&exporter.ids, derived) }
 }

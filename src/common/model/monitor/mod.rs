@@ -1,12 +1,15 @@
-//! Monitors: the things that people watch, as a view over hosts, exporters, targets and jobs. Nothing is stored. Pure.
+//! Monitors: the things that people watch, as a view over hosts, exporters, targets and jobs. Pure.
 //!
-//! | declared | one monitor for | id | name |
+//! | declared | one monitor for | first id | name |
 //! | --- | --- | --- | --- |
 //! | host | the machine | `host:web-3` | the host's |
 //! | target | each address | `target:NAME:HASH` | its label `host` or `instance`, else the address |
 //! | exporter | each host that runs it, and the nodes | `exporter:NAME:HOST` | the exporter's; `NAME@HOST` for several |
 //! | exporter that `asks` | each address, from each place | `exporter:NAME:HOST:HASH` | the address |
 //! | job | the job | `job:NAME` | the job's |
+//!
+//! An edit that would change an id stores the old one in the object's `ids` (`admission::succession`). So an id says where
+//! a monitor began, and only [`Monitor::source`] says what declares it now.
 //!
 //! People see the title, which is the object's or else the name. Thresholds, maintenances and dependencies never select
 //! by it, so it can change at any time. The labels agree with `render::targets`, which a test there checks.
@@ -19,16 +22,19 @@ mod matchers;
 mod paused;
 mod paused_alerts;
 mod plain_probes;
+mod relabel;
 mod select;
+mod source;
 mod targets;
 #[cfg(test)]
 mod tests;
 
-pub use matchers::matcher_sets;
+pub use matchers::{KnownBy, matcher_sets, may_own};
 pub use paused::Paused;
 pub use paused_alerts::PausedAlerts;
 pub use plain_probes::PlainProbes;
 pub use select::{Monitors, host_of};
+pub use source::{Poller, job_label, relay_jobs};
 
 use crate::{
     Kind, Resource,
@@ -41,7 +47,7 @@ use crate::{
     title::{MAX_ADDRESS_CHARS, MAX_CHARS, printable},
 };
 use std::{
-    collections::{BTreeSet, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap},
     sync::Arc,
 };
 use targets::TargetMonitors;
@@ -83,10 +89,12 @@ pub struct Monitor {
     pub address: String,
     /// Name of the machine that it is, or runs on, where that is declared.
     pub machine: Option<String>,
-    /// The labels of its series before any relabelling, with `job` and `instance`.
+    /// The labels of its series. Of a job's relabelling, only that of `job` and `instance` is followed.
     pub labels: Labels,
     /// Further labels that tell it from monitors with the same [`IDENTITY`], such as two records of one name server.
     pub distinct: Vec<String>,
+    /// What an aggregated alert must keep to be its own.
+    pub known_by: KnownBy,
 }
 
 impl Monitor {
@@ -123,6 +131,12 @@ pub fn place(labels: &Labels) -> Option<&str> {
     node.or_else(|| label("host").filter(|_| label("via").is_none())).or_else(|| label("instance"))
 }
 
+/// The name of the object that first declared the monitor with this id.
+#[must_use]
+pub fn first_source(id: &str) -> Option<&str> {
+    id.split(':').nth(1)
+}
+
 /// The id that the monitor of a remote target would have if the nodes checked it; `None` for all other monitors.
 #[must_use]
 pub fn id_without_place(id: &str) -> Option<String> {
@@ -134,6 +148,12 @@ pub fn id_without_place(id: &str) -> Option<String> {
 #[must_use]
 pub fn check_of(spec: &serde_json::Value) -> &serde_json::Value {
     &spec.get("asks").unwrap_or(spec)["check"]
+}
+
+/// Where the spec of a target or an exporter lists what is scraped or probed, as a JSON pointer.
+#[must_use]
+pub fn addresses_pointer(spec: &serde_json::Value) -> &'static str {
+    if spec["asks"].is_object() { "/asks/targets" } else { "/targets" }
 }
 
 /// All monitors: hosts, then targets, then exporters, then jobs, each by name.
@@ -148,7 +168,7 @@ pub fn all(state: &DeclaredState) -> Arc<Monitors> {
     state.cached(&SOURCES, compute)
 }
 
-/// The monitors of one object, without [`Monitor::distinct`], which requires [`all`].
+/// The monitors of one object, without [`Monitor::distinct`] and [`Monitor::known_by`], which require [`all`].
 #[must_use]
 pub fn of_source(state: &DeclaredState, source: &Key) -> Vec<Monitor> {
     let Some(object) = state.get(source.kind, source.name.as_str()) else { return Vec::new() };
@@ -185,6 +205,7 @@ fn read(state: &DeclaredState, targets: &TargetMonitors) -> Monitors {
     listed.extend(state.of(Kind::Job).map(|it| Arc::new(of_job(it, state))));
     PlainProbes::of(state).label_monitors(&mut listed);
     distinguish(&mut listed);
+    matchers::set_known_by(&mut listed, &pollers);
     let mut monitors: Monitors = listed.into_iter().collect();
     monitors.pollers = pollers;
     monitors
@@ -221,6 +242,7 @@ fn of_host(object: &Resource, state: &DeclaredState) -> Option<Monitor> {
         address: object.spec::<Host>()?.address.clone(),
         machine: Some(name.to_owned()),
         distinct: Vec::new(),
+        known_by: KnownBy::All,
         labels: with(labels, [("job", HOST_EXPORTER), ("instance", name)]),
     })
 }
@@ -235,17 +257,17 @@ fn of_target(object: &Resource, target: &Target, address: &str, dimensions: &Lab
     let is_one = target.targets.len() == 1;
     let name = named.filter(|_| is_one).map_or(address, String::as_str);
     Monitor {
-        id: format!("target:{}:{}", object.name, hash(address)),
+        id: lasting_id(&target.ids, format!("target:{}:{}", object.name, hash(address))),
         name: name.to_owned(),
-        title: title(
-            own_title(object).or_else(|| chosen_name(&object.labels)),
-            Some(address).filter(|_| !is_one),
-            name,
-        ),
+        title: target.titles.get(address).cloned().unwrap_or_else(|| {
+            let own = own_title(object).or_else(|| chosen_name(&object.labels));
+            title(own, Some(address).filter(|_| !is_one), name)
+        }),
         source: object.key(),
         address: address.to_owned(),
         machine,
         distinct: Vec::new(),
+        known_by: KnownBy::All,
         labels,
     }
 }
@@ -263,8 +285,13 @@ pub fn of_job(object: &Resource, state: &DeclaredState) -> Monitor {
         address: name.to_owned(),
         machine: object.spec["host"].as_str().map(str::to_owned),
         distinct: Vec::new(),
+        known_by: KnownBy::All,
         labels: with(labels, [("job", job::pool(&object.spec)), ("instance", name)]),
     }
+}
+
+fn lasting_id(ids: &BTreeMap<String, String>, derived: String) -> String {
+    ids.get(&derived).cloned().unwrap_or(derived)
 }
 
 /// `part` tells apart the monitors of one object.

@@ -1,6 +1,6 @@
 //! Which monitors are paused, from the objects of kind `pause`.
 
-use super::{Monitor, Monitors};
+use super::{Monitor, Monitors, Poller, relabel::rewrites_instance, source::is_relay};
 use crate::{Kind, Name, cluster::DeclaredState, label::Labels, spec::Pause};
 use serde_json::Value;
 use std::{
@@ -74,13 +74,16 @@ impl Paused {
                 || monitor.host_id().is_some_and(|host| is_named(&host, monitor.project()))
             {
                 paused.insert(monitor, state);
-            } else if monitor.source.kind == Kind::Exporter {
-                // The id of a polled address begins with that of its poller.
-                busy_pollers.extend(monitor.id.rsplit_once(':').map(|(poller, _)| poller));
+            } else {
+                busy_pollers.extend(monitor.poller());
             }
         }
-        for poller in all.pollers().iter().filter(|it| !busy_pollers.contains(it.id.as_str())) {
-            paused.insert(poller, state);
+        for poller in all.pollers() {
+            let [project, exporter, instance] =
+                ["project", "exporter", "instance"].map(|it| poller.label(it));
+            if !busy_pollers.contains(&Poller { project, exporter, instance }) {
+                paused.insert(poller, state);
+            }
         }
         // What a running relay has lost must not count as paused.
         for monitor in all.iter().filter(|it| it.source.kind == Kind::Target) {
@@ -102,7 +105,7 @@ impl Paused {
             let project = monitor.project().to_owned();
             if is_relay(job) {
                 self.unnamed.insert((project, None));
-            } else if relabels_instance(job) || !monitor.distinct.is_empty() {
+            } else if rewrites_instance(job) || !monitor.distinct.is_empty() {
                 self.unnamed.insert((project, Some(monitor.label("job").to_owned())));
             }
         }
@@ -141,23 +144,7 @@ impl Paused {
 }
 
 fn scrape_job<'s>(monitor: &Monitor, state: &'s DeclaredState) -> Option<&'s Value> {
-    let target = state.get(Kind::Target, monitor.source.name.as_str())?;
-    Some(&*state.get(Kind::ScrapeJob, target.spec["job"].as_str()?)?.spec)
-}
-
-fn is_relay(job: &Value) -> bool {
-    job["honor_labels"] == true
-}
-
-/// A probe's job only puts the address back.
-fn relabels_instance(job: &Value) -> bool {
-    let lists = ["relabel_configs", "metric_relabel_configs"].map(|it| job[it].as_array());
-    let mut steps = lists.into_iter().flatten().flatten();
-    steps.any(|it| {
-        let copies_address = it["source_labels"][0] == "__param_target" && it["regex"].is_null();
-        it["target_label"] == "instance" && !copies_address
-            || it["target_label"] == "__address__" && !it["source_labels"].is_null()
-    })
+    Some(&*state.get(Kind::ScrapeJob, monitor.scrape_job(state))?.spec)
 }
 
 #[cfg(test)]

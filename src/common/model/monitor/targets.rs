@@ -1,6 +1,6 @@
 //! The monitors of each target, kept from one state to the next: a change costs what it touches.
 
-use super::{Monitor, of_target};
+use super::{Monitor, of_target, relabel::Relabelling, with};
 use crate::{
     Kind, Name, Resource,
     cluster::DeclaredState,
@@ -63,7 +63,19 @@ impl Entry {
         let project = target.project.clone();
         let dimensions =
             dimensions.entry(project.clone()).or_insert_with(|| state.project_labels(&project));
-        let monitor = |address: &String| Arc::new(of_target(object, &target, address, dimensions));
+        let relabellings = state.per_object(Kind::ScrapeJob, |it| Relabelling::of(&it.spec));
+        let relabelling = relabellings.values.get(job.as_str()).and_then(|it| it.as_ref().as_ref());
+        let monitor = |address: &String| {
+            let mut monitor = of_target(object, &target, address, dimensions);
+            let instance = relabelling.and_then(|it| {
+                let mut labels =
+                    with(target.labels.clone(), [("job", &job), ("__address__", address)]);
+                labels.extend(dimensions.clone());
+                it.instance(labels)
+            });
+            monitor.labels.extend(instance.map(|it| ("instance".to_owned(), it)));
+            Arc::new(monitor)
+        };
         Some(Self {
             name: object.name.clone(),
             spec: object.spec.clone(),

@@ -6,7 +6,7 @@ use super::{Last, Reader, Reason, Translator};
 pub(super) fn open(translator: &mut Translator<'_>, start: &str) -> Result<(), Reason> {
     let reader = &mut translator.reader;
     if !reader.take("?") {
-        begin(translator, "(?:");
+        begin(translator, "(");
         return Ok(());
     }
     if reader.take("P<") || reader.take("<") {
@@ -17,7 +17,7 @@ pub(super) fn open(translator: &mut Translator<'_>, start: &str) -> Result<(), R
             return Err(part());
         }
         reader.rest = rest;
-        begin(translator, "(?:");
+        begin(translator, "(");
         return Ok(());
     }
     let (flags, opens) = flags(reader)

@@ -67,6 +67,13 @@ pub struct Exporter {
     /// Labels put on its series; none of the dimensions a project sets.
     #[serde(default, skip_serializing_if = "Labels::is_empty")]
     pub labels: Labels,
+    /// The names of single monitors, by address. They take the place of `title`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub titles: BTreeMap<String, String>,
+    /// The ids that monitors have kept through an edit, by the id that they would have otherwise. Watchkeep maintains
+    /// it, also if it is left out.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub ids: BTreeMap<String, String>,
 }
 
 /// A secret that is passed to an exporter in a file or an environment variable.

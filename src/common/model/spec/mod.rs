@@ -53,7 +53,7 @@ pub use report::{ReportGrouping, ReportSchedule, ScheduledReport};
 pub use routing::{
     Inhibition, Policy, PolicyLine, PolicyStep, Route, Silence, SilenceMatcher, TimeInterval,
 };
-pub use rules::{Rule, RuleGroup, RuleTest};
+pub use rules::{Fallback, JobsByProject, Rule, RuleGroup, RuleTest};
 pub use scraping::{HOST_EXPORTER, Host, ScrapeJob, Target, host_and_port};
 pub use settings::{
     AlertmanagerSettings, AuditSettings, BundleSettings, HeartbeatMethod, HeartbeatSettings,

@@ -1,10 +1,10 @@
 //! The specs of rule groups and of their unit tests.
 
-use crate::label::Labels;
+use crate::{UnixMs, label::Labels};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Spec of a `rule-group`: Prometheus' rule group without `name`, plus the project.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -35,6 +35,35 @@ pub struct RuleGroup {
     pub labels: Labels,
     /// Run in this order.
     pub rules: Vec<Rule>,
+    /// In a pack's group: its outage alert leaves out the monitors that a rule of your own reports. Kept if left out;
+    /// `null` removes it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fallback: Option<Fallback>,
+    /// By project, the values of the label `job` whose monitors get only the outage alert from packs. An import sets it.
+    /// Kept if left out; `null` removes it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replaces_packs: Option<JobsByProject>,
+}
+
+/// Values of the label `job`, by project.
+pub type JobsByProject = BTreeMap<String, BTreeSet<String>>;
+
+/// Part of [`RuleGroup`].
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Fallback {
+    /// The group alerts only on monitors that were added after this time, in RFC 3339. None = on all.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<String>")]
+    pub since: Option<UnixMs>,
+}
+
+impl RuleGroup {
+    /// The one project whose series it reads; `None` if it reads all.
+    #[must_use]
+    pub fn confined_to(&self) -> Option<&str> {
+        (!self.project.is_empty() && !self.read_all_projects).then_some(&self.project)
+    }
 }
 
 /// One rule: exactly one of `alert` and `record`.

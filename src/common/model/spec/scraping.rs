@@ -4,9 +4,10 @@ use crate::label::Labels;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
+use std::collections::BTreeMap;
 
 /// Spec of a `target`: one `file_sd` entry plus its job and project.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Target {
     /// The name of its monitors, in any script.
@@ -27,6 +28,13 @@ pub struct Target {
     /// Options for websites, in a job that probes through the nodes' `blackbox_exporter`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub check: Option<Box<super::HttpCheck>>,
+    /// The names of single monitors, by address. They take the place of `title`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub titles: BTreeMap<String, String>,
+    /// The ids that monitors have kept through an edit, by the id that they would have otherwise. Watchkeep maintains
+    /// it, also if it is left out.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub ids: BTreeMap<String, String>,
 }
 
 /// Host, without brackets, and port of one of a target's addresses; `None` = something that an exporter is

@@ -366,4 +366,26 @@ pub(super) const PAGES: &[Page] = &[
         "导入后，某个目标、规则或路由会与原配置不同。消息中说明了差别。",
         "修改文件，或用 `--partial` 接受这一差别。",
     ),
+    p(
+        "WK-1060",
+        "Something does not follow a monitor",
+        "A threshold, maintenance, dependency or status page no longer applies to a monitor after this change, or the monitor keeps recipients from its former project. A project's status page and dependencies do not reach into other projects, and a machine's maintenance covers only what has its address or runs on it. Below feature level 8, a new address also gives a new id, which is written only into objects that you may change.",
+        "Add the monitor to that object again, or ask an operator to. `watchkeep monitor list --wide` has its id. *Changes* can undo the edit.",
+    )
+    .zh(
+        "有对象未跟随监控项",
+        "此次变更后，某个阈值、维护、依赖或状态页不再作用于该监控项，或者监控项仍保留原项目的接收人。项目的状态页和依赖不会作用于其他项目；机器的维护只覆盖使用其地址或运行在其上的监控项。功能级别低于 8 时，更换地址还会产生新的 ID，它只会写入你有权修改的对象。",
+        "请把监控项重新加入该对象，或请运维人员处理。`watchkeep monitor list --wide` 会显示它的 ID。也可以在 *变更* 页面撤销这次修改。",
+    ),
+    p(
+        "WK-1061",
+        "A monitor has no outage alert",
+        "No enabled rule reports these monitors when they are down, so nobody would be notified. Their pack's rules were deleted, disabled or switched off for them, or were left out by an earlier release.",
+        "An operator for all projects adds the missing rules with `watchkeep monitor --add-alerts`. If a monitor needs no alert, give it a threshold with `never: true`.",
+    )
+    .zh(
+        "监控项没有故障告警",
+        "这些监控项发生故障时，没有任何已启用的规则会告警，因此不会通知任何人。其监控包的规则已被删除、停用或对它们关闭，或者早先的版本没有添加这些规则。",
+        "所有项目的运维人员可以用 `watchkeep monitor --add-alerts` 添加缺少的规则。如果某个监控项不需要告警，请为它设置 `never: true` 的阈值。",
+    ),
 ];

@@ -16,7 +16,8 @@ pub use stored::{PasswordMover, undo_across_move};
 
 use crate::{
     Put, Request,
-    recipients::{Subject, supposed},
+    recipients::{self, Stored, Subject, supposed},
+    supply_ids,
 };
 use secrets::{NewSecrets, Reuse};
 use serde_json::Value;
@@ -27,7 +28,7 @@ use watchkeep_model::{
     Kind, UnixMs,
     address_login::{EXPORTER_SETTINGS, Login, may_name_secrets, replace_passwords},
     cluster::DeclaredState,
-    monitor::check_of,
+    monitor::{self, check_of},
     resource::Declared,
 };
 use watchkeep_store::command::Change;
@@ -73,6 +74,9 @@ pub fn move_to_secrets(
             continue;
         }
         let key = put.key();
+        // The keys of `ids` follow from the object's name and addresses, which are about to change.
+        let with_ids =
+            put.declared.spec["ids"].is_object().then(|| monitor::of_source(&after, &key));
         for mut part in websites::split(&after, put) {
             if part.key() != key {
                 warnings.push(format!(
@@ -81,11 +85,16 @@ pub fn move_to_secrets(
                 ));
                 // The file does not list this object, so `prune` would delete it.
                 request.deletes.retain(|it| it.key != part.key());
-                let chosen =
-                    request.choices.iter().find(|(subject, _)| subject.key == key).cloned();
-                request.choices.extend(chosen.map(|(_, it)| (Subject::of(part.key()), it)));
+                let chosen = request.choices.iter().find(|(subject, _)| subject.key == key);
+                let is_new = state.get(key.kind, part.declared.name.as_str()).is_none();
+                let inherited = match recipients::read(state, &Subject::of(key.clone())) {
+                    Stored::Chosen(choice) if is_new && !choice.first.is_empty() => Some(choice),
+                    _ => None,
+                };
+                let choice = chosen.map(|(_, it)| it.clone()).or(inherited);
+                request.choices.extend(choice.map(|it| (Subject::of(part.key()), it)));
             }
-            let moved = rewrite(state, &after, &part.declared, &mut secrets);
+            let mut moved = rewrite(state, &after, &part.declared, &mut secrets);
             if has_password(&moved) {
                 warnings.push(format!("{} has a password in an address, which its viewers can read: see `watchkeep manual monitor`", part.key()));
             } else if moved != part.declared && !is_stored(state, &moved) {
@@ -95,6 +104,16 @@ pub fn move_to_secrets(
             let probed = websites::probed(&part.declared.spec);
             if probed != websites::probed(&moved.spec) {
                 old_addresses.extend(probed.iter().filter_map(Value::as_str).map(str::to_owned));
+                if let Some(all) = &with_ids {
+                    let own =
+                        all.iter().filter(|it| probed.iter().any(|address| *address == it.address));
+                    supply_ids(&after, &mut moved, &own.cloned().collect::<Vec<_>>());
+                    // An id that was derived just now would keep a hash of the password.
+                    let stored = monitor::of_source(state, &key);
+                    if let Value::Object(ids) = &mut moved.spec["ids"] {
+                        ids.retain(|_, id| stored.iter().any(|it| *id == it.id));
+                    }
+                }
             }
             after.suppose(&moved);
             part.declared = moved;

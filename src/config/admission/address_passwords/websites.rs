@@ -98,6 +98,10 @@ fn part(whole: &Put, address: &Value) -> Option<Put> {
     if let Some(service) = object.labels.get_mut(SERVICE) {
         *service = object.name.to_string();
     }
+    // As its list has shown it.
+    if let Some(Value::String(title)) = object.spec.get_mut("title") {
+        *title = format!("{title:.90} ({:.100})", without_login(address.as_str()?));
+    }
     probes_mut(&mut object.spec)["targets"] = json!([address]);
     Some(part)
 }
@@ -151,6 +155,10 @@ fn remove_logins(spec: &mut Value) {
         if let Value::String(text) = address {
             *text = without_login(text);
         }
+    }
+    if let Some(Value::Object(titles)) = spec.get_mut("titles") {
+        *titles =
+            titles.iter().map(|(address, title)| (without_login(address), title.clone())).collect();
     }
 }
 

@@ -90,6 +90,7 @@ impl Authorizer {
             Visibility::new(self.identity.access.clone(), state.clone(), self.parts.clone());
         request.by_admin = !depends_on_owner(Kind::Settings, &self.identity);
         request.visible_projects = Some(self.identity.access.within(RoleName::Viewer));
+        request.author = Some(self.identity.clone());
         let mut unseen = Vec::new();
         for mut delete in std::mem::take(&mut request.deletes) {
             if self.check_delete(&state, &visibility, &mut delete)? {
@@ -112,7 +113,6 @@ impl Authorizer {
                 "the name of {key} is reserved for \"Who gets this?\": choose another name"
             )));
         }
-        status_page::follow(&state, request, |key| may_touch(&state, key, &self.identity).is_ok());
         Ok(unseen)
     }
 

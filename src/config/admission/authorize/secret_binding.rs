@@ -78,7 +78,7 @@ const CHANNEL_FIELDS: [&str; 39] = [
 ];
 
 /// Fields of an exporter that do not affect who gets its secrets.
-const EXPORTER_FIELDS: [&str; 2] = ["title", "labels"];
+const EXPORTER_FIELDS: [&str; 4] = ["title", "titles", "ids", "labels"];
 
 /// Fields of a remote storage that do not affect its destination.
 const STORAGE_FIELDS: [&str; 6] =
@@ -127,11 +127,15 @@ impl Server {
                 let secrets = secrets_of(kind, spec).chain(by_jobs);
                 secrets.map(|secret| Self { destination: destination.clone(), secret }).collect()
             }
-            // All fields count, because labels can redirect requests too.
+            // Nearly all fields count, because labels can redirect requests too.
             Kind::Target => {
                 let of_job = spec["job"].as_str().and_then(|job| jobs.get(job));
                 let secrets = of_job.into_iter().flatten().cloned().chain(secrets_of(kind, spec));
-                secrets.map(|secret| Self { destination: spec.clone(), secret }).collect()
+                let mut destination = spec.clone();
+                if let Some(fields) = destination.as_object_mut() {
+                    fields.retain(|field, _| !["title", "titles", "ids"].contains(&field.as_str()));
+                }
+                secrets.map(|secret| Self { destination: destination.clone(), secret }).collect()
             }
             _ => Vec::new(),
         }

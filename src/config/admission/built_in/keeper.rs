@@ -31,6 +31,8 @@ const ROW: &[u8] = b"built_in_rules";
 pub const UNPROVEN_GROUPS: &str = "unproven_rule_groups";
 /// From this edition on, a pack's alerts are added with its first monitor, and failing groups raise an alert.
 const AUTOMATIC_ALERTS: u32 = 11;
+/// From this edition on, a target also brings the alerts of the pack that its label `job` names.
+const PACKS_BY_LABEL: u32 = 21;
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const DEADLINE: Duration = Duration::from_secs(5);
 /// The actor in the history.
@@ -145,6 +147,9 @@ fn command(state: &DeclaredState, before: Option<&Delivered>) -> anyhow::Result<
         let groups: Vec<&Name> = state.of(Kind::RuleGroup).map(|group| &group.name).collect();
         let groups = serde_json::to_vec(&groups)?;
         changes.push(Change::PutRow(Space::Cluster, UNPROVEN_GROUPS.into(), groups.into()));
+    }
+    if before.is_some_and(|before| before.edition < PACKS_BY_LABEL) {
+        changes.extend(pack_alerts::offer_for_relabelled(state));
     }
     let delivered = Delivered { edition: EDITION, group: serde_json::to_value(shipped())? };
     let row = serde_json::to_vec(&delivered)?;

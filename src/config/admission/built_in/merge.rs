@@ -5,6 +5,8 @@ use watchkeep_model::spec::{Rule, RuleGroup};
 /// A group without a project and without rules.
 pub(super) const fn empty_group() -> RuleGroup {
     RuleGroup {
+        fallback: None,
+        replaces_packs: None,
         title: String::new(),
         project: String::new(),
         read_all_projects: false,

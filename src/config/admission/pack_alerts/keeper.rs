@@ -1,20 +1,24 @@
 //! The leader's task that adds a pack's alerts with its first monitor, and records when they are deleted.
 
-use super::Record;
+use super::{Record, decides_by_monitor};
 use crate::{Admission, Expect, Put, Request, built_in};
 use anyhow::Context as _;
 use std::{sync::Arc, time::Duration};
 use watchkeep_base::{clock::now, unguessable};
 use watchkeep_model::{
-    Kind, Resource,
+    Kind, UnixMs,
     audit::{Note, Verb},
     cluster::DeclaredState,
-    monitor::{self, Monitor},
-    promql,
-    spec::RuleGroup,
+    name::NameError,
+    resource::Declared,
+    spec::Fallback,
 };
-use watchkeep_pack::{MONITOR_KINDS, MonitorSeries, PACK, PROBE_SUCCESS, Pack, Packs, PacksInUse};
-use watchkeep_store::command::{Change, Command};
+use watchkeep_pack::{MONITOR_KINDS, Pack, Packs, PacksInUse, set_fallback};
+use watchkeep_render::exemptions::Exemptions;
+use watchkeep_store::{
+    Store, StoreError,
+    command::{Change, Command},
+};
 use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// Between two comparisons, which cost nothing while the objects are the same.
@@ -26,7 +30,7 @@ const ACTOR: &str = "system";
 pub struct Keeper(pub Admission);
 
 enum Step {
-    AddAlerts(Arc<Pack>),
+    AddAlerts(Arc<Pack>, Fallback),
     Write(Change),
 }
 
@@ -39,10 +43,13 @@ impl Task for Keeper {
     }
 
     async fn round(&mut self, compared: &mut Option<Arc<DeclaredState>>) -> RoundResult {
-        let kinds =
-            [&MONITOR_KINDS[..], &[Kind::RuleGroup, Kind::PackDefinition, Kind::Source]].concat();
+        let kinds = [
+            &MONITOR_KINDS[..],
+            &[Kind::RuleGroup, Kind::PackDefinition, Kind::Source, Kind::ScrapeJob],
+        ]
+        .concat();
         let state = self.0.store.state();
-        if !compared.as_ref().is_some_and(|it| it.shares(&state, &kinds)) {
+        if !compared.as_ref().is_some_and(|it| it.shares(&state, &kinds) && it.meta == state.meta) {
             // The delivery of the built-in rules records which monitors were there before an upgrade.
             if !built_in::is_delivered(&self.0.store) {
                 return Ok(());
@@ -68,7 +75,7 @@ impl Keeper {
         let mut result = Ok(());
         for step in self.steps().await? {
             let done = match step {
-                Step::AddAlerts(pack) => self.add(&pack).await,
+                Step::AddAlerts(pack, fallback) => self.add(&pack, fallback).await,
                 Step::Write(change) => self.write(change).await,
             };
             result = result.and(done);
@@ -78,23 +85,11 @@ impl Keeper {
 
     async fn steps(&self) -> anyhow::Result<Vec<Step>> {
         let store = self.0.store.clone();
-        let compare = move || {
-            let state = store.state();
-            let packs = Packs::of(&state);
-            let (in_use, mut steps) = (PacksInUse::of(&state), Vec::new());
-            for pack in packs.iter() {
-                let has_monitors = in_use.0.contains_key(pack.name.as_str());
-                steps.extend(step(&state, pack, has_monitors, Record::read(&store, pack)?));
-            }
-            Ok(steps)
-        };
-        tokio::task::spawn_blocking(compare).await?
+        Ok(tokio::task::spawn_blocking(move || steps(&store, &store.state())).await??)
     }
 
-    async fn add(&self, pack: &Pack) -> anyhow::Result<()> {
-        let state = self.0.store.state();
-        let language = state.settings().language.unwrap_or_default();
-        let puts = pack.missing_alerts(&state, language)?.into_iter().map(Put::new);
+    async fn add(&self, pack: &Pack, fallback: Fallback) -> anyhow::Result<()> {
+        let puts = alerts(&self.0.store.state(), pack, fallback)?.into_iter().map(Put::new);
         let puts: Vec<Put> = puts.map(|put| Put { expect: Expect::Absent, ..put }).collect();
         if !puts.iter().any(|put| put.declared.kind == Kind::RuleGroup) {
             return self.write(Record::Offered.put(pack)).await;
@@ -124,6 +119,44 @@ impl Keeper {
     }
 }
 
+/// `state` with the alerts that the leader will add to it.
+///
+/// # Errors
+/// The store cannot be read.
+pub fn expected(store: &Store, state: &DeclaredState) -> Result<DeclaredState, StoreError> {
+    let mut expected = state.clone();
+    for step in steps(store, state)? {
+        if let Step::AddAlerts(pack, fallback) = step {
+            alerts(state, &pack, fallback).iter().flatten().for_each(|it| expected.suppose(it));
+        }
+    }
+    Ok(expected)
+}
+
+fn alerts(
+    state: &DeclaredState,
+    pack: &Pack,
+    fallback: Fallback,
+) -> Result<Vec<Declared>, NameError> {
+    let mut objects = pack.missing_alerts(state, state.settings().language.unwrap_or_default())?;
+    objects.iter_mut().for_each(|it| set_fallback(it, fallback, state));
+    // Inhibitions go by names such as `HostDown`, and would hold back the alerts of imported rules.
+    if fallback.since.is_some() || Exemptions::of(state).has_imports() {
+        objects.retain(|it| it.kind != Kind::Inhibition);
+    }
+    Ok(objects)
+}
+
+fn steps(store: &Store, state: &DeclaredState) -> Result<Vec<Step>, StoreError> {
+    let in_use = PacksInUse::of(state);
+    let mut steps = Vec::new();
+    for pack in Packs::of(state).iter() {
+        let has_monitors = in_use.0.contains_key(pack.name.as_str());
+        steps.extend(step(state, pack, has_monitors, Record::read(store, pack)?));
+    }
+    Ok(steps)
+}
+
 fn step(
     state: &DeclaredState,
     pack: &Arc<Pack>,
@@ -134,12 +167,19 @@ fn step(
     let next = match record {
         _ if has_rules => Some(Record::Added),
         Some(Record::Deleted) => record,
-        Some(Record::Offered) if has_source(state, pack) => record,
+        Some(Record::Offered | Record::OfferedUntil(_))
+            if !has_monitors && has_source(state, pack) =>
+        {
+            record
+        }
         _ if !has_monitors => None,
         Some(Record::Added) => Some(Record::Deleted),
-        Some(Record::Offered) => record,
-        None if has_own_rule(state, pack) => Some(Record::Offered),
-        None => return Some(Step::AddAlerts(pack.clone())),
+        Some(Record::Offered) if decides_by_monitor(state) => Some(Record::OfferedUntil(now())),
+        Some(Record::OfferedUntil(since)) if has_newer_monitor(state, pack, since) => {
+            return Some(Step::AddAlerts(pack.clone(), Fallback { since: Some(since) }));
+        }
+        Some(Record::Offered | Record::OfferedUntil(_)) => record,
+        None => return Some(Step::AddAlerts(pack.clone(), Fallback::default())),
     };
     (next != record)
         .then(|| Step::Write(next.map_or_else(|| Record::remove(pack), |it| it.put(pack))))
@@ -151,30 +191,8 @@ fn has_source(state: &DeclaredState, pack: &Pack) -> bool {
     Packs::of(state).in_use(targets).contains_key(pack.name.as_str())
 }
 
-/// Whether a user's rule reports any monitor of the pack down. The pack's would notify each outage a second time.
-fn has_own_rule(state: &DeclaredState, pack: &Pack) -> bool {
-    let is_users = |group: &&Resource| {
-        !group.labels.contains_key(PACK) && group.name.as_str() != built_in::GROUP
-    };
-    let groups = state.of(Kind::RuleGroup).filter(is_users);
-    let rules = groups.filter_map(Resource::spec::<RuleGroup>).flat_map(|it| &it.rules);
-    let rules = rules.filter(|rule| rule.alert.is_some() && !rule.disabled);
-    let trees: Vec<_> = rules.filter_map(|rule| promql::read(&rule.expr).ok()).collect();
+fn has_newer_monitor(state: &DeclaredState, pack: &Pack, since: UnixMs) -> bool {
     let packs = Packs::of(state);
-    let is_of_pack = |monitor: &&Monitor| {
-        let source = state.get(monitor.source.kind, monitor.source.name.as_str());
-        source
-            .and_then(|it| packs.of_object(it.kind, &it.spec))
-            .is_some_and(|it| it.name == pack.name)
-    };
-    // Whether a target is a probe is known only once it has been scraped.
-    let probe = (pack.name.as_str() == watchkeep_pack::ENDPOINT).then_some(Some(PROBE_SUCCESS));
-    let is_reported = |monitor: &Monitor| {
-        [pack.monitor.up.as_deref()].into_iter().chain(probe).any(|up_metric| {
-            let series =
-                MonitorSeries { labels: &monitor.labels, up_metric, has_all_metrics: false };
-            trees.iter().any(|tree| series.is_reported_by(tree, series.usual_outage()))
-        })
-    };
-    !trees.is_empty() && monitor::all(state).iter().filter(is_of_pack).any(is_reported)
+    let mut objects = MONITOR_KINDS.into_iter().flat_map(|kind| state.of(kind));
+    objects.any(|it| it.created > since && packs.is_meant_for(pack, it, state))
 }

@@ -3,17 +3,27 @@
 //! The leader compares monitors with rule groups ([`Keeper`]). Not every monitor passes admission (an agent enrols by
 //! itself), and its author may have no right to write shared rules. A row for each pack says why rules are absent, so
 //! that they are added only once. Releases that do not know these rows leave them alone.
+//!
+//! Which monitors a pack's alert then leaves out is decided for each of them, in `render::exemptions`.
 
+mod imports;
 mod keeper;
 #[cfg(test)]
 mod tests;
 
-pub use keeper::Keeper;
+pub use imports::{admit_packs, offer_for_import, replace_packs};
+pub use keeper::{Keeper, expected};
 
-use crate::Put;
+use crate::{Expect, Put, Request, recipients::supposed};
 use bytes::Bytes;
-use watchkeep_model::{Kind, cluster::DeclaredState};
-use watchkeep_pack::{Pack, Packs, PacksInUse, SERVICE};
+use watchkeep_model::{
+    Kind, UnixMs,
+    cluster::DeclaredState,
+    level::MONITOR_LEVEL,
+    resource::{Declared, Key},
+    spec::Fallback,
+};
+use watchkeep_pack::{MONITOR_KINDS, PACK, Pack, Packs, PacksInUse, SERVICE, set_fallback};
 use watchkeep_store::{
     Store, StoreError,
     command::{Change, Space},
@@ -24,32 +34,37 @@ use watchkeep_store::{
 pub enum Record {
     /// They exist.
     Added,
-    /// Its monitors existed earlier, or came with their own rules. This state ends with the last of those monitors
-    /// and of their sources.
+    /// Its monitors existed before an upgrade, or were imported with rules below level 8. This state ends with the last of
+    /// those monitors and of their sources.
     Offered,
+    /// The same from level 8 on, where monitors that are added after this time get the rules.
+    OfferedUntil(UnixMs),
     /// They were deleted while they had monitors. This ends only when a user adds them again.
     Deleted,
 }
 
 impl Record {
-    const fn as_str(self) -> &'static str {
+    fn text(self) -> String {
         match self {
-            Self::Added => "added",
-            Self::Offered => "offered",
-            Self::Deleted => "deleted",
+            Self::Added => "added".to_owned(),
+            Self::Offered => "offered".to_owned(),
+            Self::OfferedUntil(at) => format!("offered {at}"),
+            Self::Deleted => "deleted".to_owned(),
         }
     }
 
     fn read(store: &Store, pack: &Pack) -> Result<Option<Self>, StoreError> {
         let Some((_, row)) = store.row(Space::Cluster, &key(pack))? else { return Ok(None) };
-        let mut all = [Self::Added, Self::Offered, Self::Deleted].into_iter();
-        Ok(all.find(|it| row == it.as_str()))
+        let text = String::from_utf8_lossy(&row);
+        let until = text.strip_prefix("offered ").and_then(|it| UnixMs::parse(it).ok());
+        let mut plain = [Self::Added, Self::Offered, Self::Deleted].into_iter();
+        Ok(until.map(Self::OfferedUntil).or_else(|| plain.find(|it| text == it.text())))
     }
 
     /// The change that stores it.
     #[must_use]
     pub fn put(self, pack: &Pack) -> Change {
-        Change::PutRow(Space::Cluster, key(pack), self.as_str().into())
+        Change::PutRow(Space::Cluster, key(pack), self.text().into())
     }
 
     /// The change after which the next monitor of the pack is its first again.
@@ -63,8 +78,8 @@ fn key(pack: &Pack) -> Bytes {
     format!("pack_alerts/{}", pack.name).into()
 }
 
-/// Takes a pack's shared alerts out of the objects of a new service if they are absent on purpose. Returns whether
-/// they are.
+/// Takes a pack's shared alerts out of the objects of a new service if they are absent on purpose, or are not for
+/// the older monitors. Returns whether it did.
 ///
 /// # Errors
 /// The store cannot be read.
@@ -80,7 +95,57 @@ pub fn withhold(store: &Store, pack: &Pack, puts: &mut Vec<Put>) -> Result<bool,
                 || !matches!(put.declared.kind, Kind::RuleGroup | Kind::Inhibition)
         });
     }
+    let is_packs = |it: &Declared| {
+        pack.is_single()
+            || !it.labels.contains_key(SERVICE) && state.get(it.kind, it.name.as_str()).is_none()
+    };
+    for put in puts.iter_mut().filter(|it| is_packs(&it.declared)) {
+        set_fallback(&mut put.declared, Fallback::default(), &state);
+    }
     Ok(is_withheld)
+}
+
+/// A file or a client that does not know these fields must not change who gets a pack's alerts.
+pub(crate) fn keep_omitted(state: &DeclaredState, group: &mut Declared) {
+    let Some(spec) = group.spec.as_object_mut().filter(|_| group.kind == Kind::RuleGroup) else {
+        return;
+    };
+    for field in ["fallback", "replaces_packs"] {
+        if let Some(stored) =
+            state.get(group.kind, group.name.as_str()).and_then(|it| it.spec.get(field))
+        {
+            spec.entry(field).or_insert_with(|| stored.clone());
+        }
+        spec.retain(|name, value| name != field || !value.is_null());
+    }
+}
+
+/// A pack's shared objects come with its first monitor and go with its last. An undo of either leaves them as they are
+/// if the pack has got other monitors since.
+pub(crate) fn keep_shared(state: &DeclaredState, undo: &mut Request) {
+    let mut kinds = undo
+        .puts
+        .iter()
+        .map(|it| it.declared.kind)
+        .chain(undo.deletes.iter().map(|it| it.key.kind));
+    if !kinds.any(|kind| MONITOR_KINDS.contains(&kind)) {
+        return;
+    }
+    let pack_of = |key: &Key| {
+        let labels = &state.get(key.kind, key.name.as_str())?.labels;
+        let pack = labels.get(PACK).filter(|_| !MONITOR_KINDS.contains(&key.kind))?;
+        (!labels.contains_key(SERVICE) || Packs::of(state).get(pack)?.is_single()).then_some(pack)
+    };
+    undo.puts.retain(|put| put.expect != Expect::Absent || pack_of(&put.key()).is_none());
+    let (shared, others): (Vec<_>, Vec<_>) =
+        std::mem::take(&mut undo.deletes).into_iter().partition(|it| pack_of(&it.key).is_some());
+    undo.deletes = others;
+    let in_use = PacksInUse::of(&supposed(state, undo));
+    undo.deletes.extend(
+        shared
+            .into_iter()
+            .filter(|it| pack_of(&it.key).is_some_and(|pack| !in_use.0.contains_key(pack))),
+    );
 }
 
 /// The rows for a cluster that is upgraded: its monitors get no alerts that they did not have.
@@ -92,22 +157,16 @@ pub(crate) fn offer_for_existing(state: &DeclaredState) -> Vec<Change> {
     PacksInUse::of(state).0.values().map(|pack| record(pack)).collect()
 }
 
-/// The rows for an import: if it has alerting rules, its monitors get no others.
-///
-/// # Errors
-/// The store cannot be read.
-pub fn offer_for_import(store: &Store, puts: &[Put]) -> Result<Vec<Change>, StoreError> {
-    let objects = || puts.iter().map(|put| (put.declared.kind, &put.declared.spec));
-    let groups = objects().filter(|(kind, _)| *kind == Kind::RuleGroup);
-    let mut rules = groups.filter_map(|(_, spec)| spec["rules"].as_array()).flatten();
-    let mut rows = Vec::new();
-    if rules.any(|rule| rule["alert"].is_string()) {
-        // A source has no targets yet, but names their job as they will.
-        let monitors = objects()
-            .map(|(kind, spec)| (if kind == Kind::Source { Kind::Target } else { kind }, spec));
-        for pack in Packs::of(&store.state()).in_use(monitors).into_values() {
-            rows.extend(Record::read(store, pack)?.is_none().then(|| Record::Offered.put(pack)));
-        }
-    }
-    Ok(rows)
+/// The same for the packs that only the label `job` of a target names.
+pub(crate) fn offer_for_relabelled(state: &DeclaredState) -> Vec<Change> {
+    let packs = Packs::of(state);
+    let objects = MONITOR_KINDS.into_iter().flat_map(|kind| state.of(kind));
+    let by_name = packs.in_use(objects.map(|it| (it.kind, &*it.spec)));
+    let in_use = PacksInUse::of(state);
+    let by_label = in_use.0.values().filter(|it| !by_name.contains_key(it.name.as_str()));
+    by_label.map(|pack| Record::Offered.put(pack)).collect()
+}
+
+const fn decides_by_monitor(state: &DeclaredState) -> bool {
+    state.meta.feature_level >= MONITOR_LEVEL
 }

@@ -136,23 +136,23 @@ async fn deleted_rules_stay_deleted_unless_they_went_with_the_last_monitor() {
 }
 
 #[tokio::test]
-async fn monitors_that_come_with_rules_of_their_own_get_no_others() {
+async fn below_level_8_only_an_import_with_rules_withholds_a_pack() {
     let site = Site::open().await;
     let mut file = target("a", "cart");
     file.push(group(r#"up{job="cart"} == 0"#));
     site.apply(file).await;
-    assert_eq!(site.groups().await, NONE);
+    assert_eq!(site.groups().await, ["endpoint"]);
 
     let mut puts = target("b", "node");
     puts.push(group("node_load1 > 9"));
     let rows = offer_for_import(&site.store, &puts).unwrap();
     site.submit(Request { puts, rows, ..Request::default() }).await;
-    assert_eq!(site.groups().await, NONE);
+    assert_eq!(site.groups().await, ["endpoint"]);
 
     let puts = target("c", "java");
     let rows = offer_for_import(&site.store, &puts).unwrap();
     site.submit(Request { puts, rows, ..Request::default() }).await;
-    assert_eq!(site.groups().await, ["java"], "this import has no rules");
+    assert_eq!(site.groups().await, ["endpoint", "java"], "this import has no rules");
     site.store.close().await.unwrap();
 }
 

@@ -2,15 +2,16 @@
 
 use super::{Stored, Subject, impact::Impact, read, stored, supposed};
 use crate::{
-    Put, Request, plan,
+    Code, Put, Request, plan,
     plan::{Action, Plan},
 };
 use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
+    monitor,
     resource::{Declared, Key},
-    spec::RuleGroup,
+    spec::{Receiver, RuleGroup},
 };
 use watchkeep_scope::owner;
 
@@ -59,7 +60,7 @@ pub(crate) fn follow(state: &DeclaredState, request: &mut Request) {
     stored::replace(state, replacements, request);
 }
 
-/// Warns of each choice that a plan turns into an ordinary policy, or removes as its subject changes projects.
+/// Warns of each choice that a plan turns into an ordinary policy, and of each whose subject changes projects.
 #[must_use]
 pub fn detached(before: &DeclaredState, plan: &Plan) -> Vec<String> {
     let changed =
@@ -76,14 +77,28 @@ fn warning(before: &DeclaredState, after: &DeclaredState, subject: &Subject) -> 
     if read(before, subject) == Stored::Custom {
         return None;
     }
-    if after.get(Kind::Policy, &policy).is_some() {
-        return (read(after, subject) == Stored::Custom).then(|| {
-            format!("policy/{policy} no longer follows {id}: check that it matches its alerts")
-        });
+    let has_policy = after.get(Kind::Policy, &policy).is_some();
+    if has_policy && read(after, subject) == Stored::Custom {
+        return Some(format!(
+            "policy/{policy} no longer follows {id}: check that it matches its alerts"
+        ));
     }
-    (subject.scope(after)?.projects != subject.scope(before)?.projects).then(|| {
-        format!("{id} moves to another project and loses its own recipients: check who is notified")
-    })
+    let scope = subject.scope(after)?;
+    if scope.projects == subject.scope(before)?.projects {
+        return None;
+    }
+    let effect = match after.spec::<Receiver>(&policy).filter(|_| has_policy) {
+        Some(_) if read(after, subject) != read(before, subject) => return None,
+        Some(receiver) => {
+            format!("still notifies {} instead of that project's recipients", receiver.title)
+        }
+        None => "loses its own recipients".to_owned(),
+    };
+    let code = Code::Detached.as_str();
+    Some(format!(
+        "{} moves to another project and {effect}: check who is notified ({code})",
+        scope.title
+    ))
 }
 
 /// Whether the request itself decides on the subject's recipients.
@@ -127,11 +142,17 @@ fn successor(
     if subject.scope(after).is_some() {
         return Some(subject.clone());
     }
-    // A rule moves to another group, or a check between the nodes and a host.
+    // A rule moves to another group, a check between the nodes and a host, or a monitor to an object of another name.
+    let ids = |state, key: &Key| {
+        monitor::of_source(state, key).into_iter().map(|it| it.id).collect::<BTreeSet<_>>()
+    };
+    let own_ids = ids(before, &subject.key);
     let is_alike = |key: &&Key| match (subject.key.kind, key.kind) {
         (Kind::RuleGroup, Kind::RuleGroup) => true,
-        (Kind::Target, Kind::Exporter) | (Kind::Exporter, Kind::Target) => {
-            key.name == subject.key.name
+        (Kind::Target | Kind::Exporter, Kind::Target | Kind::Exporter) => {
+            let has_ids =
+                after.get(key.kind, key.name.as_str()).is_some_and(|it| it.spec["ids"].is_object());
+            key.name == subject.key.name || has_ids && ids(after, key) == own_ids
         }
         _ => false,
     };

@@ -3,13 +3,14 @@
 use super::{Choice, LABEL, Scope, Subject, subject::order, supposed};
 use crate::{Delete, Expect, Put, Request};
 use serde_json::{Value, json};
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
+    matcher::Matcher,
     reference::references,
     resource::{Declared, Key},
-    spec::{Policy, PolicyLine, PolicyStep, Receiver},
+    spec::{Policy, PolicyLine, PolicyStep, Receiver, Target},
 };
 
 /// What is stored for a subject.
@@ -44,7 +45,23 @@ fn choice(state: &DeclaredState, subject: &Subject) -> Option<Choice> {
         choice.minutes = step.after.strip_suffix('m')?.parse().ok()?;
         choice.next = recipients(state, &step.receiver);
     }
-    let expected = policy(subject, &subject.scope(state)?, &choice, stored.order);
+    let mut expected = policy(subject, &subject.scope(state)?, &choice, stored.order);
+    // Releases before 0.6.0 did not tell a plain probe from a check of its address.
+    let is_probe = |matcher: &String| matcher.starts_with("probe=");
+    if !stored.matchers.iter().any(is_probe) {
+        expected.matchers.retain(|it| !is_probe(it));
+    }
+    // Nor did they follow a job's relabelling: they wrote the addresses for `instance`.
+    if let Some(target) =
+        state.spec::<Target>(subject.key.name.as_str()).filter(|_| subject.key.kind == Kind::Target)
+    {
+        let addresses: BTreeSet<&str> = target.targets.iter().map(String::as_str).collect();
+        let former = Matcher::any_of("instance", &Vec::from_iter(addresses)).to_string();
+        let position = stored.matchers.iter().position(|it| *it == former);
+        if let Some(matcher) = position.and_then(|at| expected.matchers.get_mut(at)) {
+            *matcher = former;
+        }
+    }
     (*stored == Policy { title: stored.title.clone(), ..expected }).then_some(choice)
 }
 
@@ -186,11 +203,7 @@ pub(super) fn replace(
     replacements: Vec<(Subject, Vec<Declared>)>,
     request: &mut Request,
 ) {
-    let expect = |key: &Key| {
-        state
-            .get(key.kind, key.name.as_str())
-            .map_or(Expect::Absent, |it| Expect::Revision(it.revision))
-    };
+    let expect = |key: &Key| Expect::current(state, key);
     let mut unused = Vec::new();
     for (subject, documents) in replacements {
         let mut rest = keys(&subject);

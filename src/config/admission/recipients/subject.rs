@@ -87,7 +87,9 @@ impl Subject {
         format!("who.{}", self.stem())
     }
 
-    pub(super) fn step_name(&self) -> String {
+    /// The name of the receiver of its escalation step.
+    #[must_use]
+    pub fn step_name(&self) -> String {
         format!("then.{}", self.stem())
     }
 

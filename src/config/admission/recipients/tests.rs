@@ -218,7 +218,7 @@ fn a_partial_write_removes_a_choice_that_cannot_move() {
     follow(&site.0, &mut moved);
     let plan = plan(&site.0, &moved);
     let warnings = detached(&site.0, &plan).concat();
-    assert!(warnings.contains("target/web moves to another project and loses"), "{warnings}");
+    assert!(warnings.contains("web:80 moves to another project and loses"), "{warnings}");
     site.0 = plan.candidate;
     assert_eq!((site.notified("target/web", "Down").as_str(), site.n_objects()), ("ops", 0));
 }

@@ -47,7 +47,6 @@ pub use template::may_query as template_may_query;
 pub(super) use template::prints_value;
 pub(super) use threshold::unknown_monitors as unknown_threshold_monitors;
 pub(super) use titles::new_title;
-pub use titles::title;
 
 use super::{Code, FieldError, field_error::Findings};
 use watchkeep_model::{
@@ -77,12 +76,16 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
             host::check(it, &declared.labels, state, found);
         }),
         Kind::Exporter => with(value, found, |it: &spec::Exporter, found| {
+            titles::of_addresses(&it.titles, found);
+            monitor_sets::ids(&it.ids, found);
             exporter::check(declared.name.as_str(), it, state, found);
         }),
         Kind::ScrapeJob => with(value, found, |job: &spec::ScrapeJob, found| {
             scrape_job::check(declared.name.as_str(), job, state, found);
         }),
         Kind::Target => with(value, found, |it: &spec::Target, found| {
+            titles::of_addresses(&it.titles, found);
+            monitor_sets::ids(&it.ids, found);
             target::check(it, state, found);
             http_check::check(declared.name.as_str(), it, state, found);
         }),

@@ -3,7 +3,7 @@
 use super::{Code, Findings};
 use crate::plan::{Action, Plan};
 use serde::Deserialize as _;
-use std::{cell::LazyCell, slice};
+use std::{cell::LazyCell, collections::BTreeMap, slice};
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
@@ -45,6 +45,12 @@ pub(super) fn dependency(
 fn monitors(names: &[String], findings: &mut Findings) {
     if !(1..=MAX_MONITORS).contains(&names.len()) {
         findings.spec("monitors", Code::BadValue, "name 1 to 10000 monitors");
+    }
+}
+
+pub(super) fn ids(ids: &BTreeMap<String, String>, found: &mut Findings) {
+    if !ids.values().all(|id| crate::succession::is_id(id)) {
+        found.spec("ids", Code::BadValue, "must be as it was exported, or left out");
     }
 }
 

@@ -1,14 +1,12 @@
 //! The titles of monitors.
 
-use crate::{Code, FieldError, Put};
+use crate::{Code, FieldError, Put, field_error::Findings};
+use std::collections::BTreeMap;
 use watchkeep_model::{cluster::DeclaredState, title::MAX_CHARS};
 use watchkeep_pack::MONITOR_KINDS;
 
-/// Checks a name that lists and messages show.
-///
-/// # Errors
-/// What is wrong, without the text itself.
-pub fn title(text: &str) -> Result<(), String> {
+/// Checks a name that lists and messages show. The error does not repeat it.
+fn title(text: &str) -> Result<(), String> {
     if text.chars().count() > MAX_CHARS {
         return Err(format!("must have at most {MAX_CHARS} characters"));
     }
@@ -16,6 +14,13 @@ pub fn title(text: &str) -> Result<(), String> {
         return Err("must be one line without control characters".to_owned());
     }
     Ok(())
+}
+
+pub(super) fn of_addresses(titles: &BTreeMap<String, String>, found: &mut Findings) {
+    found.check("titles", Code::BadValue, titles.values().try_for_each(|it| title(it)));
+    if titles.values().any(|it| it.trim().is_empty()) {
+        found.spec("titles", Code::BadValue, "must not be empty; leave that address out");
+    }
 }
 
 /// A title that is stored already passes, so that its monitor can still be changed.

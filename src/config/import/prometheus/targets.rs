@@ -50,8 +50,7 @@ impl Reader<'_> {
             let mut seen = HashSet::new();
             targets.retain(|address| seen.insert(address.clone()));
             let (job, project) = (job.to_string(), project.to_string());
-            let mut target =
-                Target { title: String::new(), job, project, targets, labels, shard: None, check };
+            let mut target = Target { job, project, targets, labels, check, ..Target::default() };
             let name = match stored.counterpart(&target, &self.declared_targets) {
                 Some((name, same)) => {
                     if let Some(more) = same.targets.iter().find(|it| !seen.contains(*it))
@@ -184,7 +183,12 @@ impl StoredTargets {
             .or_else(|| self.with_moved_login(new, taken))?;
         Some((
             name.clone(),
-            Target { title: stored.title.clone(), shard: stored.shard, ..new.clone() },
+            Target {
+                title: stored.title.clone(),
+                titles: stored.titles.clone(),
+                shard: stored.shard,
+                ..new.clone()
+            },
         ))
     }
 }

@@ -28,12 +28,12 @@ pub(super) struct Declarer<'a> {
     pub(super) state: &'a DeclaredState,
     pub(super) options: &'a ImportOptions,
     pub(super) file: &'a mut FileRead,
-    watched: Watched<'a>,
+    pub(super) watched: Watched<'a>,
     /// The targets that this list declares.
     declared_names: BTreeSet<Name>,
     puts: Vec<Put>,
     /// Addresses of this import so far.
-    n_addresses: usize,
+    pub(super) n_addresses: usize,
     numbers: names::Numbers,
     /// The object for each project and job, by its name in the list.
     pub(super) found: BTreeMap<(Kind, String), Result<Name, String>>,
@@ -41,6 +41,7 @@ pub(super) struct Declarer<'a> {
     pub(super) probing: BTreeMap<String, bool>,
     /// The default port of each job.
     pub(super) ports: BTreeMap<String, Option<u16>>,
+    pub(super) has_websites: bool,
     /// Messages that are reported only once per file.
     reported: BTreeSet<String>,
 }
@@ -64,6 +65,7 @@ impl<'a> Declarer<'a> {
             found: BTreeMap::new(),
             probing: BTreeMap::new(),
             ports: BTreeMap::new(),
+            has_websites: false,
             reported: BTreeSet::new(),
         }
     }
@@ -113,6 +115,9 @@ impl<'a> Declarer<'a> {
             );
         }
         let job = entry.job.clone().or_else(|| self.options.job.clone());
+        if job.is_none() && self.has_only_websites(&entry) {
+            return self.declare_websites(&entry);
+        }
         let job =
             self.object(Kind::ScrapeJob, job.as_deref().unwrap_or(DEFAULT_JOB), entry.line)?;
         let project = self.project(entry.project.as_deref(), entry.line);
@@ -135,15 +140,7 @@ impl<'a> Declarer<'a> {
         let project = project?;
         for (targets, labels) in found {
             let (job, project) = (job.to_string(), project.to_string());
-            let spec = Target {
-                title: String::new(),
-                job,
-                project,
-                targets,
-                labels,
-                shard: None,
-                check: None,
-            };
+            let spec = Target { job, project, targets, labels, ..Target::default() };
             self.put(spec, entry.name.as_deref(), entry.line);
         }
         Ok(())
@@ -249,8 +246,10 @@ impl<'a> Declarer<'a> {
     }
 
     /// Declares a target, reusing an existing one that has its addresses.
-    fn put(&mut self, mut spec: Target, wanted: Option<&str>, line: u32) {
-        if let Some(text) = wanted.filter(|text| text.parse::<Name>().is_err()) {
+    pub(super) fn put(&mut self, mut spec: Target, wanted: Option<&str>, line: u32) {
+        if let Some(text) =
+            wanted.filter(|text| spec.title.is_empty() && text.parse::<Name>().is_err())
+        {
             // The text is not a valid object name, so keep it as a label.
             if !spec.labels.values().any(|value| value == text) {
                 spec.labels.insert("name".to_owned(), text.to_owned());
@@ -319,7 +318,7 @@ impl<'a> Declarer<'a> {
 
     fn push(&mut self, name: &Name, line: u32, spec: &Target) {
         let stored = self.state.get(Kind::Target, name.as_str());
-        let labels = stored.map(|it| it.labels.clone()).unwrap_or_default();
+        let labels = stored.map_or_else(|| self.website_labels(name, spec), |it| it.labels.clone());
         self.add(
             Declared { kind: Kind::Target, name: name.clone(), labels, spec: json!(spec) },
             line,
@@ -357,7 +356,7 @@ impl<'a> Declarer<'a> {
         })
     }
 
-    fn note_once(&mut self, line: u32, message: &str) {
+    pub(super) fn note_once(&mut self, line: u32, message: &str) {
         if self.reported.insert(message.to_owned()) {
             self.file.note(line, message);
         }

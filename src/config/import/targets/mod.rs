@@ -26,6 +26,7 @@ mod structured;
 mod table;
 mod uptime_kuma;
 mod watched;
+mod websites;
 mod words;
 mod xml;
 mod zabbix;

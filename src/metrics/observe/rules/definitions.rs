@@ -2,11 +2,7 @@
 
 use super::cause::lookback_ms;
 use serde_json::{Value, json};
-use std::{
-    cell::OnceCell,
-    collections::{HashMap, HashSet},
-    sync::Arc,
-};
+use std::{cell::OnceCell, collections::HashMap, sync::Arc};
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
@@ -14,9 +10,9 @@ use watchkeep_model::{
     label::Labels,
     monitor::{self, Monitor, Monitors, Paused, PausedAlerts},
 };
-use watchkeep_render::{scrape_timing, thresholds::Thresholds};
+use watchkeep_render::{exemptions::Exemptions, scrape_timing, thresholds::Thresholds};
 
-/// The monitors that were removed a moment ago, by instance. Their last samples can still raise an alert. The leader
+/// The monitors that were removed or got other labels a moment ago, by instance. Their last samples can still raise an alert. The leader
 /// keeps them between rounds.
 #[derive(Default)]
 pub struct RemovedMonitors {
@@ -30,11 +26,13 @@ impl RemovedMonitors {
         let declared = monitor::all(state);
         let before = self.declared.replace(declared.clone());
         let Some(before) = before.filter(|it| !Arc::ptr_eq(it, &declared)) else { return };
-        let ids: HashSet<&String> = declared.shared().iter().map(|it| &it.id).collect();
-        for monitor in before.shared().iter().filter(|it| !ids.contains(&it.id)) {
+        let by_id: HashMap<&String, &Monitor> = declared.iter().map(|it| (&it.id, it)).collect();
+        let is_gone =
+            |old: &&Arc<Monitor>| !by_id.get(&old.id).is_some_and(|it| it.owns(&old.labels));
+        for monitor in before.shared().iter().filter(is_gone) {
             let (all, at) =
                 self.by_instance.entry(monitor.label("instance").to_owned()).or_default();
-            all.retain(|it| it.id != monitor.id);
+            all.retain(|it| it != monitor);
             all.push(monitor.clone());
             *at = now;
         }
@@ -100,7 +98,7 @@ impl<'s> Definitions<'s> {
         (monitor.source.kind == Kind::Job).then_some(job.created)
     }
 
-    /// The monitor with this id, or the one that checks the same address of its service from elsewhere now.
+    /// The monitor with this id. Below level 8, also the one that checks the same address of its service from elsewhere now.
     pub(super) fn monitor(&self, id: &str) -> Option<&Monitor> {
         let keys = |id: &str| std::iter::once(id.to_owned()).chain(monitor::id_without_place(id));
         let entries =
@@ -114,7 +112,7 @@ impl<'s> Definitions<'s> {
         scrape_timing::interval_ms(self.state, monitor)
     }
 
-    /// Whether the monitor that had this id has moved to another address: its service still exists, with one address.
+    /// Below level 8, where an edit changes the id: whether the service of this monitor still exists, with one address.
     pub(super) fn has_new_address(&self, id: &str) -> bool {
         let name = id.strip_prefix("target:").and_then(|it| it.split(':').next());
         name.and_then(|name| self.state.get(Kind::Target, name)).is_some_and(|target| {
@@ -139,9 +137,10 @@ impl<'s> Definitions<'s> {
         thresholds.applying_to(labels).map(|threshold| threshold.value)
     }
 
-    /// Whether a "never" threshold applies to the alert.
-    pub(super) fn is_switched_off(&self, labels: &Labels) -> bool {
+    /// Whether a "never" threshold applies to the alert, or its pack leaves its monitor out.
+    pub(super) fn is_switched_off(&self, group: &str, labels: &Labels) -> bool {
         self.threshold(labels) == Some(None)
+            || Exemptions::of(self.state).find(group, super::ending::name(labels), labels).is_some()
     }
 
     /// A hash of what decides whether the alert fires.

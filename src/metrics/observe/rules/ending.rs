@@ -257,6 +257,10 @@ impl Evidence<'_> {
             let is_changed = self.definitions.has_new_address(id);
             return end(if is_changed { EndReason::Changed } else { EndReason::Removed });
         }
+        // The data of another address says nothing about this one.
+        if monitor.is_some_and(|it| it.labels.get("instance") != alert.labels.get("instance")) {
+            return end(EndReason::Changed);
+        }
         // A job that was removed and declared again has no runs, which looks like a recovery.
         let created = monitor.and_then(|it| self.definitions.job_created(it));
         if created.is_some_and(|it| alert.since < it && it <= self.now) {
@@ -270,7 +274,7 @@ impl Evidence<'_> {
         let has_moved = monitor.is_some_and(|it| !it.owns(&alert.labels));
         let is_changed = |it| it != self.definitions.hash(&alert.group, &alert.labels);
         // An alert that fires in the moment in which it is switched off has the new definition in its row.
-        let is_off = || self.definitions.is_switched_off(&alert.labels);
+        let is_off = || self.definitions.is_switched_off(&alert.group, &alert.labels);
         if !has_moved && (alert.definition.is_some_and(is_changed) || is_off()) {
             return end(EndReason::Changed);
         }

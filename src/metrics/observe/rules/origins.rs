@@ -27,7 +27,9 @@ impl Origins {
         let definitions = Definitions::new(state);
         let origins = table.iter().map(|(fingerprint, alert)| {
             let before = previous.and_then(|it| it.0.get(fingerprint));
-            let has_monitor = definitions.owner(&alert.labels).is_some();
+            // A row that is new here may have been raised by the last samples of a monitor, or be from before an election.
+            let has_monitor = definitions.owner(&alert.labels).is_some()
+                || before.is_none() && alert.monitor.is_some();
             let has_rule = !definitions.expressions(&alert.group, &alert.labels).is_empty();
             let origin = Origin {
                 group: alert.group.clone(),

@@ -2,6 +2,7 @@
 
 mod checkers;
 mod dependencies;
+mod exemptions;
 mod golden;
 mod off;
 mod probes;

@@ -119,7 +119,7 @@ fn write_rules(state: &DeclaredState, dir: &Path, other: (&str, &Value)) {
     write(dir, &BTreeMap::from([("rules.yml".to_owned(), rules), (other.0.to_owned(), file)]));
 }
 
-fn promtool_test(state: &DeclaredState, input: &[Value], expected: &[Value]) {
+pub(super) fn promtool_test(state: &DeclaredState, input: &[Value], expected: &[Value]) {
     let dir = tempfile::tempdir().unwrap();
     let test = json!({"interval": "1m", "input_series": input, "promql_expr_test": expected});
     let file = json!({"rule_files": ["rules.yml"], "tests": [test]});

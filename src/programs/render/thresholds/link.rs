@@ -12,9 +12,15 @@ const PARAMETER: &str = "g0.expr=";
 const START: &str = "vector%280%29+%3E+1+or+%28";
 const END: &str = "%29+or+vector%280%29+%3E+1";
 
-/// Wraps `expression` in the markers. The result is the same, since the markers return no series.
-pub(super) fn mark(expression: &str) -> String {
-    format!("vector(0) > 1 or ({expression}) or vector(0) > 1")
+/// Wraps `expression` in the markers, unless it has them. The result is the same, since the markers return no series.
+pub(crate) fn mark(expression: &str) -> String {
+    const MARKER: &str = "vector(0) > 1";
+    if expression.contains(&format!("{MARKER} or (")) {
+        return expression.to_owned();
+    }
+    // The line break ends a comment.
+    let end = if expression.contains('#') { "\n" } else { "" };
+    format!("{MARKER} or ({expression}{end}) or {MARKER}")
 }
 
 /// The encoded parts of [`one_for_each_alert`] in a link: before its labels, after them, and at the end.

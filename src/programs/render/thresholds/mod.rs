@@ -103,10 +103,7 @@ impl Override {
     fn matches(&self, labels: &Labels) -> bool {
         let Selection { project, matchers, monitors } = &self.selection;
         let is_it = |identity: &Labels| {
-            identity.get(INSTANCE) == labels.get(INSTANCE)
-                && identity
-                    .iter()
-                    .all(|(name, value)| labels.get(name).is_none_or(|it| it == value))
+            monitor::may_own(identity, identity.keys().map(String::as_str), labels)
         };
         project.as_ref().is_none_or(|project| labels.get(PROJECT) == Some(project))
             && monitors.as_ref().is_none_or(|monitors| monitors.iter().any(is_it))

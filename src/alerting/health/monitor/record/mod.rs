@@ -5,6 +5,7 @@
 //!      └─────────── after the watermark ───────────┘
 //! ```
 
+mod lineage;
 mod owners;
 mod page;
 mod recorder;
@@ -13,6 +14,7 @@ mod spans;
 #[cfg(test)]
 mod tests;
 
+pub use lineage::former_owner;
 pub use page::Page;
 pub use recorder::{Recorder, history_imported};
 pub use rows::KEY_BYTES;
@@ -24,8 +26,10 @@ use super::{
     samples::Evaluation,
     uptime::Uptime,
 };
+use lineage::{Lineage, Version};
 use rows::{Mark, WATERMARK};
 use spans::overlap;
+use std::collections::BTreeMap;
 use watchkeep_model::{UnixMs, maintenance::Window};
 use watchkeep_store::{Store, StoreError};
 
@@ -56,24 +60,40 @@ pub fn read(
     monitors: &[&Status<'_>],
     periods: &[Window],
 ) -> Result<Vec<Vec<Uptime>>, StoreError> {
-    let reader = Reader::new(store, catalog, periods)?;
-    monitors.iter().map(|status| reader.uptimes(status)).collect()
+    let mut reader = Reader::new(store, catalog, periods)?;
+    monitors.iter().map(|status| Ok(reader.past(status)?.uptimes)).collect()
 }
 
-/// Whether the past of a `removed` monitor is now that of a current one in another project.
-pub(super) fn has_moved(
+/// Leaves out the `removed` monitors whose past is now that of a current one, with another address or project.
+pub(super) fn without_continued<'r>(
     store: &Store,
     catalog: &Catalog,
-    removed: &Status<'_>,
-) -> Result<bool, StoreError> {
-    let monitor = &removed.entry.monitor;
-    let Some(current) = catalog.entry(&monitor.id) else { return Ok(false) };
-    Ok(rows::former_owners(store, current)?.contains(&rows::owner(monitor)))
+    removed: &'r [Status<'r>],
+) -> Result<Vec<&'r Status<'r>>, StoreError> {
+    let mut lineage = Reader::new(store, catalog, &[])?.lineage;
+    let mut ended = Vec::new();
+    for status in removed {
+        let former = match catalog.entry(&status.entry.monitor.id) {
+            Some(current) => rows::former_owners(store, current, &lineage.versions(current)?)?,
+            None => Vec::new(),
+        };
+        ended.extend((!former.contains(&rows::owner(&status.entry.monitor))).then_some(status));
+    }
+    Ok(ended)
+}
+
+/// What the store has about one monitor.
+struct Past {
+    /// By period.
+    uptimes: Vec<Uptime>,
+    /// Since the watermark.
+    versions: Vec<Version>,
 }
 
 struct Reader<'s> {
     store: &'s Store,
     catalog: &'s Catalog,
+    lineage: Lineage<'s>,
     /// Ends at the watermark.
     recorded: Window,
     /// The recorded part of each period, with the windows of each maintenance in it.
@@ -84,14 +104,17 @@ impl<'s> Reader<'s> {
     fn new(store: &'s Store, catalog: &'s Catalog, periods: &[Window]) -> Result<Self, StoreError> {
         let recorded = kept(Mark::read(store, WATERMARK)?.at.unwrap_or_default());
         let part = |period: &Window| overlap(*period, recorded).map(|it| (it, catalog.windows(it)));
-        Ok(Self { store, catalog, recorded, periods: periods.iter().map(part).collect() })
+        let lineage = Lineage::new(store, recorded.end);
+        Ok(Self { store, catalog, lineage, recorded, periods: periods.iter().map(part).collect() })
     }
 
-    fn uptimes(&self, status: &Status<'_>) -> Result<Vec<Uptime>, StoreError> {
+    fn past(&mut self, status: &Status<'_>) -> Result<Past, StoreError> {
+        let mut versions = Vec::new();
         let monitor = &status.entry.monitor;
         let former = match self.catalog.entry(&monitor.id) {
             Some(current) if current.monitor == *monitor => {
-                rows::former_owners(self.store, current)?
+                versions = self.lineage.versions(current)?;
+                rows::former_owners(self.store, current, &versions)?
             }
             // A removed monitor is listed under each project that it was in.
             _ => Vec::new(),
@@ -104,7 +127,7 @@ impl<'s> Reader<'s> {
             Some((period, windows)) => spans::uptime(&past, *period, own_windows(status, windows)),
             None => Uptime::default(),
         });
-        Ok(uptimes.collect())
+        Ok(Past { uptimes: uptimes.collect(), versions })
     }
 }
 
@@ -127,16 +150,24 @@ impl History<'_> {
         monitors: &[&Status<'_>],
         periods: &[Window],
     ) -> Result<Availability, MetricsError> {
-        let reader = Reader::new(store, self.catalog, periods)?;
-        let mut uptimes = Vec::new();
+        let mut reader = Reader::new(store, self.catalog, periods)?;
+        let mut pasts = Vec::new();
         for some in monitors.chunks(READ_AT_ONCE) {
             for status in some {
-                uptimes.push(reader.uptimes(status)?);
+                pasts.push(reader.past(status)?);
             }
             tokio::task::yield_now().await;
         }
-        let added =
-            Box::pin(self.add_unrecorded(&mut uptimes, monitors, periods, reader.recorded)).await;
+        let (mut uptimes, versions): (Vec<_>, Vec<_>) =
+            pasts.into_iter().map(|it| (it.uptimes, it.versions)).unzip();
+        let added = Box::pin(self.add_unrecorded(
+            &mut uptimes,
+            monitors,
+            &versions,
+            periods,
+            reader.recorded,
+        ))
+        .await;
         Ok(Availability { uptimes, error: added.err() })
     }
 
@@ -144,6 +175,7 @@ impl History<'_> {
         &self,
         uptimes: &mut [Vec<Uptime>],
         monitors: &[&Status<'_>],
+        versions: &[Vec<Version>],
         periods: &[Window],
         recorded: Window,
     ) -> Result<(), MetricsError> {
@@ -164,10 +196,11 @@ impl History<'_> {
                     }
                 }
             }
-            if let Some(part) = overlap(*period, after) {
-                let found = self.uptime(monitors, part).await?;
-                for (own, later) in uptimes.iter_mut().zip(found) {
-                    own[at].append(later);
+            let Some(unrecorded) = overlap(*period, after) else { continue };
+            for (part, members) in between_edits(monitors, versions, unrecorded) {
+                let statuses: Vec<&Status<'_>> = members.values().collect();
+                for (position, later) in members.keys().zip(self.uptime(&statuses, part).await?) {
+                    uptimes[*position][at].append(later);
                 }
             }
         }
@@ -195,6 +228,28 @@ impl History<'_> {
         }
         Ok((full_hour(start.max(period.start)), is_complete))
     }
+}
+
+/// Cuts `period` at the edits of each monitor. Each part has its monitors by position, as they were then.
+fn between_edits<'a>(
+    monitors: &[&Status<'a>],
+    versions: &'a [Vec<Version>],
+    period: Window,
+) -> BTreeMap<Window, BTreeMap<usize, Status<'a>>> {
+    let mut parts: BTreeMap<_, BTreeMap<_, _>> = BTreeMap::new();
+    for (position, (&current, versions)) in monitors.iter().zip(versions).enumerate() {
+        let earlier = versions
+            .iter()
+            .map(|it| (Status { entry: &it.entry, scrape: None, ..current.clone() }, it.until));
+        let mut start = period.start;
+        for (status, end) in earlier.chain([(current.clone(), period.end)]) {
+            if let Some(part) = overlap(Window { start, end }, period) {
+                parts.entry(part).or_default().insert(position, status);
+            }
+            start = start.max(end);
+        }
+    }
+    parts
 }
 
 const fn full_hour(at: UnixMs) -> UnixMs {

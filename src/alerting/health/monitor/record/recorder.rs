@@ -186,7 +186,12 @@ impl Recorder {
                 let is_up_to_date = target.since(since) <= HOUR_MS;
                 let expired =
                     if is_up_to_date { rows::prune(&store, watermark)? } else { Vec::new() };
-                changes.extend(rows::note_owners(&store, &catalog.entries, !expired.is_empty())?);
+                changes.extend(rows::note_owners(
+                    &store,
+                    &catalog.entries,
+                    watermark,
+                    !expired.is_empty(),
+                )?);
                 changes.extend(expired);
                 changes.push(rows::set(name, (name == WATERMARK || end < target).then_some(end)));
                 Ok::<_, MetricsError>(changes)

@@ -10,6 +10,7 @@
 
 use super::{
     KEPT_MS,
+    lineage::{Lineage, Version},
     owners::{self, Owner},
     page::Page,
     spans::{Span, fill},
@@ -86,22 +87,33 @@ fn owners_key(entry: &Entry) -> Bytes {
     format!("o{}", entry.monitor.id).into()
 }
 
-pub(super) fn former_owners(store: &Store, entry: &Entry) -> Result<Vec<Owner>, StoreError> {
+fn owners_of(versions: &[Version]) -> Vec<Owner> {
+    versions.iter().map(|it| owner(&it.entry.monitor)).collect()
+}
+
+pub(super) fn former_owners(
+    store: &Store,
+    entry: &Entry,
+    recent: &[Version],
+) -> Result<Vec<Owner>, StoreError> {
     let row = store.row(SPACE, &owners_key(entry))?.map(|it| it.1).unwrap_or_default();
-    Ok(owners::former(&row, entry.created, owner(&entry.monitor)))
+    Ok(owners::former(&row, entry.created, &owners_of(recent), owner(&entry.monitor)))
 }
 
 /// The changes that note the owner of each monitor, and with `prunes` forget those of removed monitors.
 pub(super) fn note_owners(
     store: &Store,
     current: &[Entry],
+    watermark: UnixMs,
     prunes: bool,
 ) -> Result<Vec<Change>, StoreError> {
     let (mut stored, mut changes) = (starting_with(store, b"o")?, Vec::new());
+    let mut lineage = Lineage::new(store, watermark);
     for entry in current {
+        let recent = owners_of(&lineage.versions(entry)?);
         let key = owners_key(entry);
         let old = stored.remove(&key).unwrap_or_default();
-        let row = Bytes::from(owners::updated(&old, entry.created, owner(&entry.monitor)));
+        let row = Bytes::from(owners::updated(&old, entry.created, &recent, owner(&entry.monitor)));
         if row != old {
             changes.push(Change::PutRow(SPACE, key, row));
         }

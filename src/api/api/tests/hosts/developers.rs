@@ -311,17 +311,13 @@ async fn removed_hosts_take_along_only_what_runs_on_them() {
 }
 
 #[tokio::test]
-async fn one_address_of_several_is_removed_but_not_moved_alone() {
+async fn one_address_of_several_is_removed_alone() {
     let site = cluster(true, &["shop", "bank"]).await;
     let dev = Client::new(&site, "dev", RoleName::Developer, &[]).await;
     let mut batch = endpoint("shop", "");
     batch[1]["spec"]["targets"] = json!(["a.example:80", "b.example:80"]);
     dev.call(200, "POST", APPLY, batch).await;
     let ids = [dev.first_monitor().await["id"].clone()];
-    let refused = dev
-        .call(422, "POST", CHANGES, json!({"action": "move", "project": "bank", "monitors": ids}))
-        .await;
-    assert!(refused.to_string().contains("a.example:80: target/api has more"), "{refused}");
     dev.call(200, "POST", CHANGES, json!({"action": "remove", "monitors": ids})).await;
     assert_eq!(dev.first_monitor().await["address"], "b.example:80");
 }

@@ -15,7 +15,7 @@ use watchkeep_model::{
     duration::duration_ms,
     label::Labels,
     matcher::Matcher,
-    monitor::{IDENTITY, UNREADABLE},
+    monitor::{IDENTITY, UNREADABLE, relay_jobs},
     promql,
 };
 use watchkeep_pack::Packs;
@@ -203,9 +203,7 @@ impl Input {
 
     /// The query for the relays that are down, and were up while the rule held.
     pub(super) fn dead_relays(&self, state: &DeclaredState) -> Option<String> {
-        let jobs = state.of(Kind::ScrapeJob).filter(|it| it.spec["honor_labels"] == true);
-        let regions = state.of(Kind::Region).map(|it| format!("watchkeep:region:{}", it.name));
-        let jobs: Vec<String> = jobs.map(|it| it.name.to_string()).chain(regions).collect();
+        let jobs = relay_jobs(state);
         let jobs: Vec<&str> = jobs.iter().map(String::as_str).collect();
         let range = self.usage.window_ms
             + self.usage.last_within_ms
@@ -223,9 +221,7 @@ pub(super) struct Signals(BTreeSet<String>);
 
 impl Signals {
     pub(super) fn of(state: &DeclaredState) -> Self {
-        let packs = Packs::of(state);
-        let monitors = packs.iter().map(|it| &it.monitor).filter(|it| it.program_label.is_none());
-        Self(monitors.filter_map(|it| it.up.clone()).collect())
+        Self(Packs::of(state).signals().into_iter().map(str::to_owned).collect())
     }
 
     /// For a rule that reads `up` or a signal, 0 is data.

@@ -198,6 +198,42 @@ fn the_alert_of_a_renamed_rule_reaches_a_new_receiver_only_if_it_goes_on_firing(
 }
 
 #[test]
+fn the_muted_alert_of_a_removed_or_moved_monitor_begins_no_episode() {
+    for (project, address, n_deliveries) in
+        [("shop", "a:1", 2), ("bank", "a:1", 0), ("shop", "b:1", 0)]
+    {
+        let mut rehearsal = new();
+        let mut firing = own(&rehearsal, "firing");
+        let labels = [("project", "shop"), ("job", "app"), ("instance", "a:1")];
+        firing.alerts[0]
+            .labels
+            .extend(labels.map(|(name, value)| (name.to_owned(), value.to_owned())));
+        let mut row = TrackedAlert::new(
+            firing.alerts[0].labels.clone(),
+            "web".into(),
+            State::Firing,
+            UnixMs(10_000),
+        );
+        row.monitor = Some("target:web:1".to_owned());
+        fixture::put(&mut rehearsal.state, Kind::Project, project, json!({}));
+        let target = json!({"job": "app", "project": project, "targets": [address]});
+        fixture::put(&mut rehearsal.state, Kind::Target, "web", target);
+        // A leader that has not seen the monitor as it was.
+        let at = UnixMs(20_000);
+        let origins =
+            Origins::new(None, &Active::from([(fingerprint("X"), row)]), &rehearsal.state, at);
+        let alerts = [(fingerprint("X"), TableStatus::Confirmed, UnixMs(10_000))];
+        rehearsal.table.round =
+            Some(Round { origins, ..round(at, Coverage::Steady, &alerts) }.into());
+        assert_eq!(
+            rehearsal.post("ops", &firing, 21_000).len(),
+            n_deliveries,
+            "{project} {address}"
+        );
+    }
+}
+
+#[test]
 fn a_node_without_quorum_sends_nothing_about_a_paused_monitor() {
     let mut rehearsal = Rehearsal { has_quorum: false, ..new() };
     let [firing, resolved] = ["firing", "resolved"].map(|status| {
