@@ -86,7 +86,10 @@ test("a website is watched, and every page says that it is down once it is stopp
 
   await test.step("without its rules it says so, and one click sets them up", async () => {
     expect((await api.delete("/api/v1/rule-groups/blackbox-http")).ok()).toBe(true);
-    await page.reload();
+    await page.goto("/");
+    await expect(page.getByText(/monitors? ha(s|ve) no outage alert/)).toBeVisible();
+    await picture(page, "overview-no-alert");
+    await page.goBack();
     const missing = page.getByText("No alert is set up", { exact: true });
     await expect(missing).toBeVisible();
     await expectAccessible(page);
@@ -115,6 +118,36 @@ test("a website is watched, and every page says that it is down once it is stopp
     await expect(page.getByRole("region", { name: "Monitors" })).toBeVisible();
     await expect(row).toHaveCount(0);
   });
+});
+
+test("one address of a list is renamed, corrected and duplicated alone", async ({ page, api, place }) => {
+  const site = `http://${hostAt(place, 61)}:9/`;
+  started.push(site);
+  const values = { targets: [`${site}a`, `${site}b`, `${site}c`], project: "web-shop" };
+  expect((await api.post("/api/v1/packs/http/services", { data: { values } })).ok()).toBe(true);
+  await page.goto(`/monitors?q=${encodeURIComponent(site)}`);
+  await page.getByRole("link", { name: `${site}b` }).click();
+  await expect(page.getByRole("heading", { name: `${site}b`, level: 1 })).toBeVisible();
+  const link = page.url();
+  const form = page.getByRole("dialog");
+
+  await page.getByRole("button", { name: "Edit", exact: true }).click();
+  await form.getByRole("textbox", { name: "Name" }).fill("Cart");
+  await form.getByRole("textbox", { name: "Address" }).fill(`${site}cart`);
+  await picture(page, "monitor-of-list");
+  await form.getByRole("button", { name: "Save", exact: true }).click();
+  await expect(page.getByRole("heading", { name: "Cart", level: 1 })).toBeVisible();
+  await expect(page).toHaveURL(link);
+
+  await page.getByRole("button", { name: "More", exact: true }).click();
+  await page.getByRole("menuitem", { name: "Duplicate" }).click();
+  await expect(form.getByText(site)).toHaveText([`${site}cart`]);
+  await form.getByRole("button", { name: "Cancel" }).click();
+
+  await page.getByRole("button", { name: "Edit", exact: true }).click();
+  await form.getByRole("button", { name: "Give it options of its own" }).click();
+  await expect(form.getByRole("combobox", { name: "Addresses" })).toBeVisible();
+  await expect(form.getByText(site)).toHaveText([`${site}cart`]);
 });
 
 test("eight entries and Ctrl-K lead everywhere, and many monitors are selected at once", async ({ page, api }) => {

@@ -28,6 +28,8 @@ export type Change = Declared | Removed | Chosen;
 /** The result of a write; `revision` is needed to undo it. */
 export interface Done {
   revision: string | undefined;
+  /** What it did to monitors, such as leaving them without an outage alert. */
+  warnings?: string[];
   /** The lines of its plan, where `ApplyDialog` wrote it. */
   changes?: Plan["changes"];
 }
@@ -108,6 +110,8 @@ function paramsOf({ object, force }: Reverted): Params {
   return { ...object, force: force || undefined };
 }
 
+const ABOUT_MONITORS = /\(WK-106[01]\)$/;
+
 /** Sends a write and returns its revision. */
 export async function write(
   method: string,
@@ -115,8 +119,14 @@ export async function write(
   options: { body?: unknown; params?: Params; headers?: Record<string, string> },
 ): Promise<Done> {
   let revision: string | undefined;
-  await call<unknown>(method, path, { ...options, seen: (headers) => (revision = indexOf(headers)) });
-  return { revision };
+  let ofHeader: string[] = [];
+  const seen = (headers: Headers) => {
+    revision = indexOf(headers);
+    ofHeader = headers.get("X-WK-Warning")?.split(",").map(decodeURIComponent) ?? [];
+  };
+  const body = await call<{ warnings?: string[] } | undefined>(method, path, { ...options, seen });
+  const warnings = [...ofHeader, ...(body?.warnings ?? []).filter((it) => ABOUT_MONITORS.test(it))];
+  return warnings.length > 0 ? { revision, warnings } : { revision };
 }
 
 /** Headers are ASCII: the reason goes percent-encoded. */

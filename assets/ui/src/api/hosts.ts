@@ -87,6 +87,8 @@ export interface ExporterSecret {
 
 export interface ExporterSpec {
   title?: string;
+  /** The names of single addresses of `asks`. */
+  titles?: Record<string, string>;
   program: string;
   hosts?: string[];
   matchers?: string[];

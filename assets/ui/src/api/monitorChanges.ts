@@ -8,7 +8,9 @@ const PATH = "/api/v1/monitor-changes";
 
 export interface MonitorChange {
   monitors: string[];
-  action: "pause" | "resume" | "remove" | "move" | "notify";
+  action: "pause" | "resume" | "remove" | "move" | "notify" | "edit" | "separate";
+  title?: string | undefined;
+  address?: string | undefined;
   project?: string | undefined;
   recipients?: Choice | undefined;
 }

@@ -90,3 +90,10 @@ export const jobStatus = (name: string) =>
     queryKey: ["jobs", "status", name],
     queryFn: ({ signal }) => get<JobStatus>(`/api/v1/jobs/${encodeURIComponent(name)}/status`, {}, signal),
   });
+
+export const missingAlerts = () =>
+  queryOptions({
+    queryKey: ["missing-alerts"],
+    queryFn: ({ signal }) => get<Of<"MissingAlerts">>("/api/v1/missing-alerts", {}, signal),
+    refetchInterval: 60_000,
+  });

@@ -137,6 +137,10 @@ export function addAlerts(pack: string, language: string): Promise<Done> {
   return write("POST", `/api/v1/packs/${encodeURIComponent(pack)}/alerts`, { params: { language } });
 }
 
+export function addMissingAlerts(language: string): Promise<Done> {
+  return write("POST", "/api/v1/missing-alerts", { params: { language } });
+}
+
 const updatePath = (pack: string) => `/api/v1/packs/${encodeURIComponent(pack)}/update`;
 
 export function foreseeUpdate(pack: string): Promise<Plan> {

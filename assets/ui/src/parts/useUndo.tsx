@@ -27,7 +27,10 @@ export function useUndo(): (message: string, done: Done) => void {
     await queries.invalidateQueries();
   };
 
-  return (message, { revision }) => {
+  return (message, { revision, warnings = [], changes }) => {
+    // A review has shown them already.
+    for (const warning of changes ? [] : warnings)
+      notifications.show({ color: "yellow", autoClose: 30_000, message: warning, ...closable(t) });
     const id = `undo-${revision ?? message}`;
     void queries.invalidateQueries();
     notifications.show({

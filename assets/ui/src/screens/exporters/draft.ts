@@ -107,7 +107,7 @@ export function faultsOf(draft: Draft): Faults<Draft> {
 
 /** Fields that the form does not show stay as they were `before`. */
 export function specOf(draft: Draft, before: Partial<ExporterSpec> = {}): ExporterSpec {
-  const { asks, moved_from, moved_labels } = before;
+  const { asks, moved_from, moved_labels, titles } = before;
   const given = <Value extends object>(name: string, value: Value) =>
     Object.keys(value).length === 0 ? {} : { [name]: value };
   const flags = linesOf(draft.parameters).map(bare);
@@ -130,6 +130,7 @@ export function specOf(draft: Draft, before: Partial<ExporterSpec> = {}): Export
     ...(typeof moved_from === "string" ? { moved_from } : {}),
     ...(moved_labels ? { moved_labels } : {}),
     ...(asks ? { asks } : {}),
+    ...(titles ? { titles } : {}),
     ...(draft.project === "" ? {} : { project: draft.project }),
     ...given("labels", pairs(draft.labels)),
   };

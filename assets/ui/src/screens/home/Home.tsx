@@ -25,6 +25,7 @@ import { summarise } from "./summary";
 const MailMe = lazy(async () => ({ default: (await import("../account/MailMe")).MailMe }));
 const NotifyMe = lazy(async () => ({ default: (await import("../first/NotifyMe")).NotifyMe }));
 const FailedChannels = lazy(async () => ({ default: (await import("./FailedChannels")).FailedChannels }));
+const MissingAlerts = lazy(async () => ({ default: (await import("./MissingAlerts")).MissingAlerts }));
 const Projects = lazy(async () => ({ default: (await import("../projects/Projects")).Projects }));
 const Machines = lazy(async () => ({ default: (await import("./Machines")).Machines }));
 const NoisyRules = lazy(async () => ({ default: (await import("./NoisyRules")).NoisyRules }));
@@ -72,6 +73,9 @@ export function Home() {
       <Stale query={unknown.error ? unknown : down} title={t("monitor.failed")} />
       <Stale query={firing} title={t("alerts.failed")} />
       <Stale query={cluster} title={t("home.cluster_failed")} />
+      <Suspense>
+        <MissingAlerts />
+      </Suspense>
       {/* An outage comes before the checklist. Keys keep the checklist's open forms when it moves. */}
       {isPending ? (
         <Loading rows={4} />

@@ -37,7 +37,7 @@ export default function DuplicateMonitor({ monitor, close }: { monitor: Monitor;
   if (pack && service)
     return (
       <Panel {...panel}>
-        <ServiceCopy {...{ pack, service, title, close }} />
+        <ServiceCopy {...{ monitor, pack, service, title, close }} />
       </Panel>
     );
   if (source.kind === "target")
@@ -73,7 +73,10 @@ export default function DuplicateMonitor({ monitor, close }: { monitor: Monitor;
                   secrets: [],
                   moved_from: null,
                   moved_labels: {},
-                  ...(it.spec.asks ? { asks: withoutLogin(it.spec.asks) } : {}),
+                  titles: {},
+                  ...(it.spec.asks
+                    ? { asks: { ...withoutLogin(it.spec.asks), targets: [monitor.address] } }
+                    : {}),
                 },
               }}
               close={close}
@@ -93,11 +96,23 @@ function withoutLogin<Spec extends object>(spec: Spec): Spec {
   return { ...spec, check: Object.fromEntries(options) };
 }
 
-function ServiceCopy({ pack, service, ...copy }: CopyProps & { pack: string; service: string }) {
+function ServiceCopy({
+  monitor,
+  pack,
+  service,
+  ...copy
+}: CopyProps & { monitor: Monitor; pack: string; service: string }) {
   const { t } = useTranslation();
   const form = useQuery({ ...serviceForm(pack, service), refetchOnMount: "always" });
   if (!form.data || !form.isFetchedAfterMount) return <Stale query={form} title={t("form.one_failed")} />;
-  return <PackCopy name={pack} values={form.data.values} {...copy} />;
+  // Of a list, only its own address.
+  const isList = (value: unknown) =>
+    monitor.source.addresses > 1 && Array.isArray(value) && value.includes(monitor.address);
+  const values = Object.entries(form.data.values ?? {}).map(([name, value]) => [
+    name,
+    isList(value) ? [monitor.address] : value,
+  ]);
+  return <PackCopy name={pack} values={Object.fromEntries(values)} {...copy} />;
 }
 
 function PackCopy({
@@ -121,7 +136,11 @@ function TargetCopy({ monitor, title, close }: CopyProps & { monitor: Monitor })
   const { t } = useTranslation();
   const query = useQuery({ ...target(monitor.source.name), refetchOnMount: "always" });
   if (!query.data || !query.isFetchedAfterMount) return <Stale query={query} title={t("form.one_failed")} />;
-  const start = { ...draftOf("", withoutLogin(query.data.spec)), title, addresses: [monitor.address] };
+  const start = {
+    ...draftOf("", { ...withoutLogin(query.data.spec), titles: {} }),
+    title,
+    addresses: [monitor.address],
+  };
   return (
     <Suspense>
       <TargetForm

@@ -43,6 +43,7 @@ import {
   filledOf,
   type Given,
   listOf,
+  splitAtCommas,
   storedDraftOf,
   textOf,
 } from "./draft";
@@ -277,8 +278,8 @@ function Input({ of, fields: { draft, set, field }, isSealed, hasDefault }: Inpu
           {...common}
           label={label}
           value={listOf(draft, name)}
-          onChange={change}
-          splitChars={[",", " ", "\n", "\t"]}
+          onChange={(tags) => change(tags.flatMap(splitAtCommas))}
+          splitChars={[" ", "\n", "\t"]}
           acceptValueOnBlur
           withAsterisk={!optional}
         />

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Pack, PackField } from "../../api/packs";
-import { changeOf, draftOf, faultsOf, filledOf, kindOf, storedDraftOf } from "./draft";
+import { changeOf, draftOf, faultsOf, filledOf, kindOf, listOf, storedDraftOf } from "./draft";
 import { accountOf, placed, startsNewHistory } from "./place";
 
 const field = (name: string, type: PackField["type"], more: Partial<PackField> = {}): PackField => ({
@@ -104,4 +104,9 @@ describe("the place of an exporter", () => {
   it("shows the account once it has a name", () => {
     expect([accountOf(pack, {}), accountOf(pack, { user: "a$&" })]).toEqual(["", "ACL SETUSER a$& on"]);
   });
+});
+
+it("splits a list at commas, but not within a URL", () => {
+  const targets = "a:1,b:2 http://c/?x=1,2,https://d/,";
+  expect(listOf({ targets }, "targets")).toEqual(["a:1", "b:2", "http://c/?x=1,2", "https://d/"]);
 });

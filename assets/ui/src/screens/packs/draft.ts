@@ -14,9 +14,12 @@ export const textOf = (draft: Draft, field: string) => {
   const value = draft[field] ?? "";
   return typeof value === "string" ? value : value.join(" ");
 };
+/** A URL may contain commas, so it ends only where the next one begins. */
+export const splitAtCommas = (text: string) =>
+  text.split(text.includes("://") ? /,(?=\w+:\/\/|$)/ : ",").filter(Boolean);
 export const listOf = (draft: Draft, field: string) => {
   const value = draft[field] ?? [];
-  return typeof value === "string" ? value.split(/[\s,]+/).filter(Boolean) : value;
+  return typeof value === "string" ? value.split(/\s+/).flatMap(splitAtCommas) : value;
 };
 
 /** The prefilled values. */

@@ -47,7 +47,7 @@ function Many() {
   const all = useQuery(projects()).data;
   const known = (all?.items ?? []).map((project) => project.name);
   const [entered, setUsual] = useState<Given>({
-    job: "node",
+    job: "",
     project: scope.project,
     port: "",
   });
@@ -194,6 +194,7 @@ function UsualFields({ usual, change, jobs, projects }: UsualFieldsProps) {
       <Autocomplete
         label={t("targets.form.job")}
         description={t("targets.many.usual")}
+        placeholder={t("targets.many.no_job")}
         data={jobs}
         value={usual.job}
         onChange={(job) => change({ ...usual, job: job.trim() })}
