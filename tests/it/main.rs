@@ -82,5 +82,6 @@ mod systemd;
 mod tenants;
 mod thanos;
 mod throttle;
+mod two_teams;
 mod umask;
 mod virtual_ip;

@@ -10,6 +10,7 @@ mod config;
 mod contract;
 mod hosts;
 mod listener;
+mod monitors;
 mod proxied;
 mod query;
 mod record;
