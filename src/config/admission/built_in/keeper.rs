@@ -15,6 +15,7 @@ use watchkeep_model::{
     audit::{Note, Verb},
     cluster::DeclaredState,
     label::Labels,
+    level::FEATURE_LEVEL,
     resource::{Declared, Key},
     spec::RuleGroup,
 };
@@ -142,7 +143,9 @@ fn command(state: &DeclaredState, before: Option<&Delivered>) -> anyhow::Result<
         let note = Note { why: why.clone(), ..Note::done(at, ACTOR, Verb::Change) };
         changes.push((&note).into());
     }
-    if before.is_some_and(|before| before.edition < AUTOMATIC_ALERTS) {
+    // The first release has no record of a delivery. Unlike a new cluster, it has an older level.
+    let is_upgraded = (1..FEATURE_LEVEL).contains(&state.meta.feature_level);
+    if before.map_or(is_upgraded, |before| before.edition < AUTOMATIC_ALERTS) {
         changes.extend(pack_alerts::offer_for_existing(state));
         let groups: Vec<&Name> = state.of(Kind::RuleGroup).map(|group| &group.name).collect();
         let groups = serde_json::to_vec(&groups)?;
