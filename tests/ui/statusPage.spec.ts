@@ -74,7 +74,7 @@ test("a status page follows an incident, shows nothing else, and outlasts two no
 
   await test.step("moving or removing one names the consequences", async () => {
     for (const [name, text] of [
-      ["Move to a project", "Reports keep its availability."],
+      ["Move to a project", "Availability, thresholds and maintenance move along."],
       ["Remove", "Will show as unknown on a status page: internal-shop."],
     ] as const) {
       await page.goto("/monitors");
