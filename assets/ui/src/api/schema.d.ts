@@ -9152,7 +9152,7 @@ export interface components {
             /** @description By name. */
             items: components["schemas"]["WentBack"][];
         };
-        /** @description A plain GET, without a login. */
+        /** @description A plain GET, with no login but that in the address. */
         WebsiteTrial: {
             /** @default  */
             address: string;

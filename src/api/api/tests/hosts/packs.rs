@@ -325,8 +325,7 @@ async fn a_login_is_tried_only_for_a_client_that_could_save_it() {
     let site = Tenants::new().await.site;
     site.register_member().await;
     let confined = create_token(&site, "shop-op", RoleName::Operator, &[MATCHER]).await;
-    // The fake stores a secret so that it is read backwards.
-    let mut form = remote("10.0.0.9:3306", &PASSWORD.chars().rev().collect::<String>());
+    let mut form = remote("10.0.0.9:3306", PASSWORD);
     let olga = site.cookie("olga").await;
     assert_eq!(site.call(&olga, "POST", SERVICES, form.clone()).await.status, StatusCode::OK);
     (form["name"], form["values"]["project"]) = (json!("own"), json!("shop"));
