@@ -67,13 +67,16 @@ pub enum Code {
     Detached,
     /// A monitor has no alert for its outage: a warning.
     NoOutageAlert,
+    /// An address has a password, or had one until this write: a warning.
+    AddressPassword,
 }
 
 impl Code {
     /// Whether a warning ends with a code that names only what its request's author sees.
     #[must_use]
     pub fn is_for_any_author(warning: &str) -> bool {
-        let codes = [Self::ValueInLabel, Self::Detached, Self::NoOutageAlert];
+        let codes =
+            [Self::ValueInLabel, Self::Detached, Self::NoOutageAlert, Self::AddressPassword];
         codes.iter().any(|it| warning.ends_with(&format!(" ({})", it.as_str())))
     }
 
@@ -112,6 +115,7 @@ impl Code {
             Self::Differs => "WK-1052",
             Self::Detached => "WK-1060",
             Self::NoOutageAlert => "WK-1061",
+            Self::AddressPassword => "WK-1062",
         }
     }
 }

@@ -1,10 +1,10 @@
-//! Faults of rules and routes: alerts that reach nobody, and groups that read other projects.
+//! Faults of declared objects: alerts that reach nobody, groups that read other projects, and readable passwords.
 
 use std::{
     sync::{Arc, Mutex, PoisonError},
     time::Duration,
 };
-use watchkeep_admission::rules::confinement::reads_other_projects;
+use watchkeep_admission::{address_passwords, rules::confinement::reads_other_projects};
 use watchkeep_api_alerts::alerts::all_alerts;
 use watchkeep_health::unrouted;
 use watchkeep_model::{Kind, Resource, cluster::DeclaredState, observed::Fault};
@@ -24,7 +24,8 @@ pub(super) async fn faults(state: &AppState, deps: &Deps) -> Vec<Fault> {
     let (declared, cache) = (deps.unconfined_state(), state.cache::<GroupFaults>());
     let mut faults = unrouted_alerts(state, deps).await;
     faults.extend(unrouted::default_fault(&declared));
-    faults.extend(off_runtime(move || cache.of(declared)).await.unwrap_or_default());
+    let of_objects = move || [address_passwords::faults(&declared), cache.of(declared)].concat();
+    faults.extend(off_runtime(of_objects).await.unwrap_or_default());
     faults
 }
 

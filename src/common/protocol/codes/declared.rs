@@ -388,4 +388,15 @@ pub(super) const PAGES: &[Page] = &[
         "这些监控项发生故障时，没有任何已启用的规则会告警，因此不会通知任何人。其监控包的规则已被删除、停用或对它们关闭，或者早先的版本没有添加这些规则。",
         "所有项目的运维人员可以用 `watchkeep monitor --add-alerts` 添加缺少的规则。如果某个监控项不需要告警，请为它设置 `never: true` 的阈值。",
     ),
+    p(
+        "WK-1062",
+        "An address has a password",
+        "Whoever sees a monitor can read its address, so a write moves the password into a secret. A website from before 0.6.0 waits for you, because its graphs start anew, its open alerts are sent again, and a redirect then counts as up.",
+        "Apply the object again, as the message says, and change the password. `watchkeep manual monitor` lists the passwords that cannot be moved.",
+    )
+    .zh(
+        "地址中含有密码",
+        "能看到监控项的人都能读到它的地址，因此写入时密码会被移入密钥。0.6.0 之前保存的网站需要由你来操作，因为移动后图表会重新开始，未结束的告警会再次发送，重定向也会被视为正常。",
+        "按消息所示再次应用该对象，并更换密码。`watchkeep manual monitor` 列出了无法移动的密码。",
+    ),
 ];

@@ -12,10 +12,10 @@ mod secrets;
 mod stored;
 mod websites;
 
-pub use stored::{PasswordMover, undo_across_move};
+pub use stored::{PasswordMover, faults, undo_across_move};
 
 use crate::{
-    Put, Request,
+    Code, Put, Request,
     recipients::{self, Stored, Subject, supposed},
     supply_ids,
 };
@@ -122,7 +122,8 @@ pub fn move_to_secrets(
     }
     mentions::remove_logins(&mut request.puts, &old_addresses);
     secrets.add_to(request)?;
-    Ok(warnings)
+    let code = Code::AddressPassword.as_str();
+    Ok(warnings.iter().map(|it| format!("{it} ({code})")).collect())
 }
 
 fn rewrite(

@@ -1,15 +1,21 @@
 //! Moves the passwords in exporters that an earlier release has stored. The exporters get the same logins as before.
 //!
-//! Websites wait for their next write. Their address is a label of their series, so open alerts would be sent again.
+//! Websites wait for their next write, and are faults until then. Their address is a label of their series, so open
+//! alerts would be sent again.
 
-use super::{Vault, addresses, move_to_secrets, websites::probed};
-use crate::{Admission, Delete, Expect, Put, Request, undo};
+use super::{
+    Vault, addresses, move_to_secrets,
+    websites::{has_movable_login, probed},
+};
+use crate::{Admission, Code, Delete, Expect, Put, Request, undo};
 use std::{collections::BTreeSet, time::Duration};
 use watchkeep_base::{clock::now, unguessable};
 use watchkeep_model::{
     Kind, Resource,
     address_login::{Login, may_name_secrets},
     audit::{Note, Verb},
+    cluster::DeclaredState,
+    observed::Fault,
     resource::Key,
 };
 use watchkeep_store::{HistoryEntry, Store, StoreError};
@@ -82,6 +88,27 @@ fn is_due(exporter: &Resource) -> bool {
     let has_password = |text: &str| Login::in_clear(text).is_some();
     let mut probed = probed(&exporter.spec).iter().filter_map(|it| it.as_str());
     addresses(exporter.kind, &exporter.spec).any(has_password) && !probed.any(has_password)
+}
+
+/// The websites whose passwords wait for a write. Below level 8 that would cost them their ids.
+#[must_use]
+pub fn faults(state: &DeclaredState) -> Vec<Fault> {
+    if !may_name_secrets(state) {
+        return Vec::new();
+    }
+    let fault = |object: &Resource| Fault {
+        code: Code::AddressPassword.as_str().to_owned(),
+        object: object.key().to_string(),
+        message: format!(
+            "its viewers can read the password in its address: `watchkeep get {} {} | watchkeep apply -f -` \
+             moves it into a secret",
+            object.kind, object.name
+        ),
+        since: object.updated,
+    };
+    let objects = state.of(Kind::Target).chain(state.of(Kind::Exporter));
+    // The system writes what a source lists, and would stop updating it after such a write.
+    objects.filter(|it| it.by != ACTOR && has_movable_login(state, it)).map(fault).collect()
 }
 
 /// Lets an undo pass where nothing but [`PasswordMover`] has changed an exporter since.

@@ -1,10 +1,10 @@
 //! Turns the login in a website's address into the `basic_auth` of its check.
 
-use crate::{Expect, Put};
+use crate::{Expect, Put, undo};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 use watchkeep_model::{
-    Kind,
+    Kind, Resource,
     address_login::{Login, masked, without_login},
     cluster::DeclaredState,
     fingerprint::Fingerprint,
@@ -70,6 +70,12 @@ fn login(address: &Value) -> Option<Login<'_>> {
     let server = address.split_once("://").map_or(address, |(_, rest)| rest);
     let is_own = !server.split('@').next()?.contains("://");
     Login::in_clear(address).filter(|it| is_own && !it.user().is_empty())
+}
+
+/// Whether writing a stored object again would move a login.
+pub(super) fn has_movable_login(state: &DeclaredState, object: &Resource) -> bool {
+    probed(&object.spec).iter().any(|it| login(it).is_some())
+        && is_website(state, &undo::declared(object))
 }
 
 /// A check sends its login to all its addresses, so each address with a different one becomes an object of its own.

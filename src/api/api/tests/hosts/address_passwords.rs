@@ -183,12 +183,13 @@ async fn a_stored_website_keeps_its_recipients_when_its_old_export_is_applied() 
     site.put(Kind::Channel, "hook", json!({"type": "webhook", "url": "http://hook.example/"}))
         .await;
     let addresses = ["https://a.b:hunter.1@a.example/", "https://a.b:hunter.1@b.example/"];
-    site.put(
-        Kind::Target,
-        "old",
-        json!({"job": "blackbox-http", "project": "shop", "targets": addresses}),
-    )
-    .await;
+    let stored = Change::Put {
+        kind: Kind::Target,
+        name: "old".parse().unwrap(),
+        labels: Default::default(),
+        spec: json!({"job": "blackbox-http", "project": "shop", "targets": addresses}),
+    };
+    site.state.deps().unwrap().write("ops", "", Vec::new(), vec![stored]).await.unwrap();
     let all = watchkeep_model::monitor::all(&site.store.state());
     let ids: Vec<_> = all.iter().map(|it| &it.id).collect();
     let choice =
@@ -196,7 +197,10 @@ async fn a_stored_website_keeps_its_recipients_when_its_old_export_is_applied() 
     operator.call(200, "POST", CHANGES, choice).await;
     let state = site.store.state();
     let file = json!([state.get(Kind::Target, "old"), state.get(Kind::Policy, "who.target.old")]);
+    let status = || operator.call(200, "GET", "/api/v1/status", Value::Null);
+    assert!(status().await.to_string().contains("watchkeep get target old | watchkeep apply"));
     assert!(!operator.call(200, "POST", APPLY, file.clone()).await.to_string().contains(CANARY));
+    assert!(!status().await.to_string().contains("WK-1062"));
     assert_eq!(operator.call(200, "POST", APPLY, file).await["index"], Value::Null);
     let subject = Subject::parse("target/old").unwrap();
     assert!(matches!(recipients::read(&site.store.state(), &subject), Stored::Chosen(_)));
