@@ -1,7 +1,7 @@
 //! Undoing what was written, as a new request like any other: checked, guarded, in the history.
 
 use super::request::{Delete, Expect, Put, Request};
-use watchkeep_model::{Resource, resource::Declared};
+use watchkeep_model::{Kind, Resource, cluster::DeclaredState, resource::Declared};
 use watchkeep_store::HistoryEntry;
 
 /// A request that restores every object of `entries` to its previous version, with the actor and reason
@@ -21,6 +21,25 @@ pub fn request(entries: &[HistoryEntry], force: bool, base: Request) -> Request 
         }
     }
     request
+}
+
+/// The entries, with the current revision of each object that is again as its entry left it. So several changes can
+/// be undone, newest first.
+#[must_use]
+pub fn rebased(entries: &[HistoryEntry], state: &DeclaredState) -> Vec<HistoryEntry> {
+    let mut entries = entries.to_vec();
+    // A secret or an account that looks the same may have another value.
+    for entry in entries
+        .iter_mut()
+        .filter(|it| !matches!(it.key.kind, Kind::Secret | Kind::User | Kind::Token))
+    {
+        if let Some(current) = state.get(entry.key.kind, entry.key.name.as_str())
+            && entry.after.as_deref().map(declared) == Some(declared(current))
+        {
+            entry.revision = current.revision;
+        }
+    }
+    entries
 }
 
 /// An object without the server's fields.

@@ -80,7 +80,8 @@ pub(super) async fn revert(
         reason = format!("revert of {text} in {key}");
     }
     keep_supplied(&mut entries, &deps.unconfined_state(), &author.identity);
-    let mut request = undo::request(&entries, force, author.request_to(Verb::Revert, &reason));
+    let rebased = undo::rebased(&entries, &deps.unconfined_state());
+    let mut request = undo::request(&rebased, force, author.request_to(Verb::Revert, &reason));
     undo_across_move(&deps.store, &mut request)?;
     if !force {
         request.supplied.extend(returning_recipients(&deps.store, &entries, &author.identity)?);

@@ -99,6 +99,18 @@ async fn the_first_endpoint_gets_an_alert() {
 }
 
 #[tokio::test]
+async fn edits_are_undone_newest_first() {
+    let site = cluster(true, &["shop"]).await;
+    let dev = Client::new(&site, "dev", RoleName::Developer, &[]).await;
+    dev.call(200, "POST", APPLY, endpoint("shop", "a:1")).await;
+    let first = dev.call(200, "POST", APPLY, endpoint("shop", "b:1")).await;
+    let second = dev.call(200, "POST", APPLY, endpoint("shop", "c:1")).await;
+    dev.undo(&second).await;
+    dev.undo(&first).await;
+    assert_eq!(dev.first_monitor().await["address"], "a:1");
+}
+
+#[tokio::test]
 async fn undoing_a_first_monitor_leaves_the_shared_objects() {
     let site = cluster(true, &[]).await;
     let dev = Client::new(&site, "dev", RoleName::Developer, &[]).await;
