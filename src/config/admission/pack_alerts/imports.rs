@@ -22,7 +22,7 @@ fn alerting_group(object: &Declared) -> Option<RuleGroup> {
     group.rules.iter().any(|it| it.alert.is_some()).then_some(group)
 }
 
-/// Names the import's jobs in the first of its new rule groups that reads their project. That makes it a part of the
+/// Names the import's jobs in the first of its rule groups that reads their project. That makes it a part of the
 /// plan, and of an undo. Jobs in which a project has monitors already keep the alerts that they have.
 pub fn replace_packs(state: &DeclaredState, puts: &mut [Put]) {
     let groups = || puts.iter().map(|it| &it.declared).filter(|it| it.kind == Kind::RuleGroup);
@@ -33,15 +33,22 @@ pub fn replace_packs(state: &DeclaredState, puts: &mut [Put]) {
     }
     let mut jobs = new_jobs(state, puts);
     for Put { declared, .. } in puts {
-        let is_new = state.get(declared.kind, declared.name.as_str()).is_none();
-        let Some(group) = alerting_group(declared).filter(|_| is_new) else { continue };
-        let own: JobsByProject = match group.confined_to() {
+        let Some(group) = alerting_group(declared) else { continue };
+        let mut own: JobsByProject = match group.confined_to() {
             Some(project) => jobs.remove_entry(project).into_iter().collect(),
             None => std::mem::take(&mut jobs),
         };
-        if !own.is_empty() {
-            declared.spec["replaces_packs"] = json!(own);
+        if own.is_empty() {
+            continue;
         }
+        // An earlier import may have brought the rules, with other jobs or with none.
+        let stored = state.spec::<RuleGroup>(declared.name.as_str());
+        for (project, earlier) in
+            stored.and_then(|it| it.replaces_packs.clone()).unwrap_or_default()
+        {
+            own.entry(project).or_default().extend(earlier);
+        }
+        declared.spec["replaces_packs"] = json!(own);
     }
 }
 

@@ -101,11 +101,17 @@ async fn a_write_names_the_monitors_that_lose_their_alert_or_get_none() {
 }
 
 async fn import(cluster: &Cluster) -> Value {
+    import_job(cluster, "node").await
+}
+
+async fn import_job(cluster: &Cluster, job: &str) -> Value {
     use base64::Engine as _;
-    let config = "rule_files: [rules.yml]\nscrape_configs:\n- job_name: node\n  static_configs: [{targets: ['a:9100']}]\n";
+    let config = format!(
+        "rule_files: [rules.yml]\nscrape_configs:\n- job_name: {job}\n  static_configs: [{{targets: ['a:9100']}}]\n"
+    );
     let rules = "groups:\n- name: load\n  rules: [{alert: Busy, expr: node_load1 > 9}]\n";
     let file = |name: &str, text: &str| json!({"file": name, "content": base64::prelude::BASE64_STANDARD.encode(text)});
-    let files = json!({"files": [file("prometheus.yml", config), file("rules.yml", rules)]});
+    let files = json!({"files": [file("prometheus.yml", &config), file("rules.yml", rules)]});
     let path = "/api/v1/import?project=shop";
     let review =
         accepted(&cluster.post(Admin, &format!("{path}&dry_run=true"), files.clone()).await);
@@ -143,6 +149,16 @@ async fn an_import_gets_the_outage_alert_and_is_offered_the_others() {
     accepted(&cluster.post(Admin, "/api/v1/packs/node/alerts", Value::Null).await);
     assert!(has_disk_alert(&cluster, &imported).await);
     assert_eq!(cluster.monitor(&imported).await["offered_pack"], Value::Null);
+}
+
+#[tokio::test]
+async fn a_job_that_is_imported_after_its_rules_keeps_to_them_too() {
+    let cluster = Cluster::at_level(8).await;
+    import_job(&cluster, "app").await;
+    import(&cluster).await;
+    let state = cluster.site.store.state();
+    let replaced = state.of(Kind::RuleGroup).find_map(|it| it.spec.get("replaces_packs"));
+    assert_eq!(replaced, Some(&json!({"shop": ["app", "node"]})));
 }
 
 #[tokio::test]
