@@ -80,10 +80,14 @@ struct ServiceChange {
 /// 404 unless the client sees the object that declares its monitors.
 fn visible_service(visible: &DeclaredState, pack: &Pack, service: &str) -> Result<Name, Problem> {
     let is_seen = objects_of(visible, pack, service).iter().any(|it| it.kind != Kind::Secret);
-    service.parse().ok().filter(|_| is_seen).ok_or_else(|| {
-        let shown: String = service.chars().take(80).collect();
-        Problem::missing(format!("service `{shown}` of {}", pack.name))
-    })
+    service.parse().ok().filter(|_| is_seen).ok_or_else(|| unknown_service(pack, service))
+}
+
+pub(super) fn unknown_service(pack: &Pack, service: &str) -> Problem {
+    Problem::missing(format!(
+        "service `{service:.80}` of {}; one address of a list needs `watchkeep monitor edit --separate` first",
+        pack.name
+    ))
 }
 
 /// The form of a service, filled in.

@@ -68,8 +68,7 @@ async fn stop_monitoring(
     let visible = services(&deps.state());
     let own = visible.get(pack.name.as_str()).and_then(|services| services.get(&service));
     let Some(own) = own else {
-        let shown: String = service.chars().take(80).collect();
-        return Err(Problem::missing(format!("service `{shown}` of {}", pack.name)));
+        return Err(super::pack_edit::unknown_service(pack, &service));
     };
     let state = deps.unconfined_state();
     let mut removed: BTreeSet<Key> = own.iter().cloned().collect();

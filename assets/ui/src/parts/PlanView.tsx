@@ -75,21 +75,22 @@ function Refused({ plan }: { plan: Plan }) {
 /** The recipients that lose and gain alerts by the change. */
 function Notified({ plan }: { plan: Plan }) {
   const { t, i18n } = useTranslation();
-  if (plan.notified.length === 0) return null;
+  // A monitor that leaves its list gets a receiver of its own, with the same recipients.
+  const lines = plan.notified
+    .map((line) => notifiedWords(t, i18n.language, line))
+    .filter((it) => it.before !== it.after);
+  if (lines.length === 0) return null;
   return (
     <div>
       <Text size="sm" fw={600} mb={4}>
         {t("plan.notified.title")}
       </Text>
       <List size="sm">
-        {plan.notified.map((line) => {
-          const { which, before, after, lost } = notifiedWords(t, i18n.language, line);
-          return (
-            <List.Item key={which} {...(lost ? { c: "var(--wk-critical)" } : {})}>
-              {t("plan.notified.line", { which, before, after })}
-            </List.Item>
-          );
-        })}
+        {lines.map(({ which, before, after, lost }) => (
+          <List.Item key={which} {...(lost ? { c: "var(--wk-critical)" } : {})}>
+            {t("plan.notified.line", { which, before, after })}
+          </List.Item>
+        ))}
       </List>
     </div>
   );

@@ -15,6 +15,7 @@ use watchkeep_admission::{
 };
 use watchkeep_model::{
     Kind, Name, Resource,
+    address_login::without_login,
     cluster::DeclaredState,
     monitor::{self, Monitor},
     reference::references,
@@ -51,6 +52,16 @@ pub(super) fn edit(
             &mut edited,
             listed.iter().map(|it| if *it == monitor.address { address } else { it }),
         );
+        // A monitor that has left a list is called `List (ADDRESS)`.
+        if let Some(Value::String(title)) = edited.spec.get_mut("title") {
+            *title = format!(
+                "{:.200}",
+                title.replace(
+                    &format!("({})", monitor.address),
+                    &format!("({})", without_login(address))
+                )
+            );
+        }
         supply_ids(draft.before, &mut edited, &monitor::of_source(draft.before, &source.key()));
     }
     match title.map(str::trim).or(source.spec["titles"][&monitor.address].as_str()) {

@@ -38,8 +38,9 @@ pub(super) fn add(common: &Common, args: &MonitorArgs, client: &Client) -> Outco
     }
     target["spec"]["project"] = json!(project);
     documents.push(target);
+    let title = args.name.as_deref().unwrap_or(&name);
     let done =
-        format!("now monitoring {name}; `watchkeep monitor endpoint --remove {name}` ends that");
+        format!("now monitoring {title}; `watchkeep monitor endpoint --remove {name}` ends that");
     submit(common, args, client, &documents, &done)
 }
 

@@ -98,7 +98,9 @@ impl<'a> Confinement<'a> {
     fn check_address(&self, address: &str, has_check: bool) -> Result<(), (&'static str, String)> {
         let refuse = |reason: &str| Err(("WK-1028", reason.to_owned()));
         let Some((host, port)) = parts(address) else {
-            return refuse("it is unclear where this leads; write it like web-1:9100");
+            return refuse(
+                "it is unclear where this leads; write it like web-1:9100, or a website like https://shop.example/",
+            );
         };
         let is_cluster_machine = is_loopback(&host) || self.members.contains(&host);
         match numeric(&host) {

@@ -32,7 +32,8 @@ interface CopyProps {
 export default function DuplicateMonitor({ monitor, close }: { monitor: Monitor; close: () => void }) {
   const { t } = useTranslation();
   const { source, pack, service } = monitor;
-  const title = `${monitor.title} (2)`;
+  // A monitor without a name is called by its address, and the copy will have another.
+  const title = monitor.title === monitor.address ? "" : `${monitor.title} (2)`;
   const panel = { title: t("monitors.duplicate_title", { name: monitor.title }), close };
   if (pack && service)
     return (

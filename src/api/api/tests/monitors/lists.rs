@@ -120,3 +120,18 @@ async fn a_pasted_list_of_urls_gives_websites_with_their_names() {
     assert_eq!(cluster.monitor("db").await["type"], "machine");
     assert_eq!(import().await["index"], Value::Null);
 }
+
+#[tokio::test]
+async fn a_name_that_has_the_address_follows_it() {
+    let cluster = Cluster::at_level(8).await;
+    let form = json!({"title": "Shop", "values": {"targets": URLS, "project": "shop"}});
+    accepted(&cluster.post(Admin, "/api/v1/packs/http/services", form).await);
+    let id = &websites(&cluster, &["/id"]).await[0];
+    for change in [
+        json!({"monitors": id, "action": "move", "project": "bank"}),
+        json!({"monitors": id, "action": "edit", "address": "https://a.example/new"}),
+    ] {
+        accepted(&cluster.post(Admin, CHANGES, change).await);
+    }
+    assert_eq!(websites(&cluster, &["/title"]).await[0], json!(["Shop (https://a.example/new)"]));
+}
