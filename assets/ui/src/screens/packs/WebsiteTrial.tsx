@@ -55,6 +55,7 @@ export function WebsiteTrial({ draft, set }: { draft: Draft; set: (change: Draft
           variant="outline"
           color={result === "up" ? "green" : ["followed", "blocked"].includes(result) ? "blue" : "yellow"}
         >
+          {others.length > 0 ? `${t("packs.trial.only_first")} ` : null}
           {t(`packs.trial.finding.${result}`, { detail })}{" "}
           {finding === "redirect" ? (
             <Anchor
