@@ -2,7 +2,7 @@
 //! they are used. The API cannot read one back.
 //!
 //! A value belongs to one incarnation of its object: a secret that is deleted and created again under the same
-//! name has no value until one is set. Rows without an object are swept once an hour.
+//! name has no value until one is set, or the deletion is undone. Rows without an object are swept once an hour.
 
 use crate::cluster::{Cluster, decode, encode};
 use bytes::Bytes;
@@ -87,6 +87,25 @@ pub fn lacks_value(store: &Store, secret: &Resource) -> bool {
         let row = row.and_then(|(_, bytes)| decode::<Row>(&bytes, "secret"));
         row.is_none_or(|row| row.created != secret.created)
     })
+}
+
+/// The change that gives a `deleted` secret its value back, in the write that declares it again at the time `at`. `None`
+/// if the value has been swept, or `may_have` refuses it.
+#[must_use]
+pub fn revived(
+    store: &Store,
+    deleted: &Resource,
+    at: UnixMs,
+    may_have: impl FnOnce(&Giver) -> bool,
+) -> Option<Change> {
+    let (_, bytes) = store.row(Space::Secret, deleted.name.as_str().as_bytes()).ok()??;
+    let old = decode::<Row>(&bytes, "secret")
+        .filter(|it| it.created == deleted.created && may_have(&it.giver))?;
+    Some(Change::PutRow(
+        Space::Secret,
+        deleted.name.to_string().into(),
+        row(at, old.sealed, old.giver),
+    ))
 }
 
 /// Seals and opens values. Cheap to clone.

@@ -6,12 +6,16 @@ use serde::{Deserialize, Serialize};
 use std::collections::HashSet;
 use watchkeep_access::Identity;
 use watchkeep_admission::{
+    Code, Request,
     address_passwords::undo_across_move,
     authorize::{may_change, may_touch},
     recipients::Subject,
     undo,
 };
-use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, resource::Key};
+use watchkeep_model::{
+    Kind, audit::Verb, cluster::DeclaredState, resource::Key, secret::Giver, spec::RoleName,
+};
+use watchkeep_notify::secret;
 use watchkeep_store::{HistoryEntry, Store, StoreError};
 use watchkeep_web::{
     change::{self, Author},
@@ -86,11 +90,13 @@ pub(super) async fn revert(
     if !force {
         request.supplied.extend(returning_recipients(&deps.store, &entries, &author.identity)?);
     }
-    let outcome = if dry_run {
+    let warnings = revive_secrets(&deps.store, &entries, &author.identity, &mut request);
+    let mut outcome = if dry_run {
         change::dry_run(&deps, &author, request).await?
     } else {
         change::submit(&deps, &author, request).await?
     };
+    outcome.warnings.extend(warnings);
     let revision = outcome.written.as_ref().map(|written| written.index.to_string());
     let applied = apply::applied(&deps, dry_run, revision.clone(), outcome).await?;
     let response = axum::Json(Reverted { revision: revision.clone(), applied });
@@ -98,6 +104,37 @@ pub(super) async fn revert(
         Some(index) => ([(INDEX, index)], response).into_response(),
         None => response.into_response(),
     })
+}
+
+/// Returns a warning for each secret that comes back without its value. What uses it may reach other servers by now, so
+/// the value returns only for those who could send it there.
+fn revive_secrets(
+    store: &Store,
+    entries: &[HistoryEntry],
+    identity: &Identity,
+    request: &mut Request,
+) -> Vec<String> {
+    let state = store.state();
+    let returning = entries.iter().filter_map(|it| it.before.as_deref());
+    let mut warnings = Vec::new();
+    for deleted in returning
+        .filter(|it| it.kind == Kind::Secret && state.get(it.kind, it.name.as_str()).is_none())
+    {
+        let may_have = |giver: &Giver| {
+            identity.access.is_everywhere(RoleName::Admin)
+                || giver.actor == identity.actor
+                || giver.project.as_deref().is_some_and(|it| deleted.spec["project"] == it)
+        };
+        match secret::revived(store, deleted, request.at, may_have) {
+            Some(value) => request.rows.push(value),
+            None => warnings.push(format!(
+                "{} comes back without its value: enter it again, or logins with it fail ({})",
+                deleted.key(),
+                Code::Detached.as_str()
+            )),
+        }
+    }
+    warnings
 }
 
 /// Whether the client may change the object, both as it is now and as it was before.

@@ -233,3 +233,28 @@ async fn an_imported_probe_gets_its_password_from_a_secret() {
     assert_eq!(passwords(&site, Kind::Target), ["hunter1"]);
     assert_hidden(&site).await;
 }
+
+#[tokio::test]
+async fn undoing_a_removal_returns_the_password_or_says_that_it_is_gone() {
+    let site = cluster(true, &["shop"]).await;
+    let dev = Client::new(&site, "dev", RoleName::Developer, &[MATCHER]).await;
+    let form = json!({"name": "front", "values": {"targets": "https://app:hunter1@a.example/"}});
+    dev.call(200, "POST", WEBSITES, form).await;
+    for is_swept in [false, true] {
+        let removed = dev.call(200, "DELETE", &format!("{WEBSITES}/front"), Value::Null).await;
+        if is_swept {
+            let sweep = Change::DeleteRow(Space::Secret, "front-password".into());
+            site.state.deps().unwrap().write("test", "", Vec::new(), vec![sweep]).await.unwrap();
+        }
+        let path = format!("/api/v1/history/{}/revert", removed["index"].as_str().unwrap());
+        let undone = dev.call(200, "POST", &path, Value::Null).await;
+        assert_eq!(
+            undone["warnings"].to_string().contains("without its value"),
+            is_swept,
+            "{undone}"
+        );
+        let state = site.store.state();
+        let secret = state.get(Kind::Secret, "front-password").unwrap();
+        assert_eq!(watchkeep_notify::secret::lacks_value(&site.store, secret), is_swept);
+    }
+}
