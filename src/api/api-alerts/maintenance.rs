@@ -327,15 +327,17 @@ async fn end_maintenance(
     let (name, state, now) = (parse_name(Kind::Maintenance, &name)?, deps.state(), now());
     let found = state.get(Kind::Maintenance, name.as_str()).and_then(DeclaredMaintenance::of);
     let found = found.ok_or_else(|| Problem::missing(format!("maintenance {name}")))?;
-    let Some(window) = found.schedule.next(now).filter(|window| window.contains(now)) else {
-        return Ok(StatusCode::NO_CONTENT);
-    };
-    // Monitors that have left its project during this window took a copy along.
+    let open_window =
+        |it: &DeclaredMaintenance<'_>| it.schedule.next(now).filter(|window| window.contains(now));
+    let own_window = open_window(&found);
+    // Monitors that have left its project during this window took a copy along. Somebody who may not change a copy
+    // may have ended the original alone.
     let copies = DeclaredMaintenance::all(&state).filter(|it| {
         it.object.labels.get(COPIED_FROM).is_some_and(|original| original == name.as_str())
             && it.object.name != name
-            && window.contains(it.object.created)
-            && it.schedule.next(now) == Some(window)
+            && open_window(it).is_some_and(|window| {
+                window.contains(it.object.created) && own_window.is_none_or(|own| own == window)
+            })
             && may_touch(&deps.unconfined_state(), &it.object.key(), &author.identity).is_ok()
     });
     let ended = |DeclaredMaintenance { object, spec, .. }| {
@@ -345,7 +347,10 @@ async fn end_maintenance(
         let declared = Declared { spec: serde_json::json!(spec), ..undo::declared(object) };
         Put { expect: Expect::Revision(object.revision), ..Put::new(declared) }
     };
-    let puts = copies.chain([found]).map(ended).collect();
+    let puts: Vec<Put> = copies.chain(own_window.map(|_| found)).map(ended).collect();
+    if puts.is_empty() {
+        return Ok(StatusCode::NO_CONTENT);
+    }
     let request = watchkeep_admission::Request { puts, ..author.request("ended") };
     change::submit(&deps, &author, request).await?;
     Ok(StatusCode::NO_CONTENT)

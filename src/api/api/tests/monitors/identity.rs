@@ -160,6 +160,14 @@ async fn ending_a_maintenance_ends_it_for_a_monitor_that_has_moved_meanwhile() {
     let change = json!({"monitors": [id_of(&cluster, "a:1")], "action": "move", "project": "bank"});
     accepted(&cluster.post(Developer, CHANGES, change).await);
     assert_eq!(cluster.monitor("web-2").await["state"], "maintenance");
+    let role = watchkeep_model::spec::RoleName::Developer;
+    let of_shop =
+        crate::tests::tenants::create_token(&cluster.site, "of-shop", role, &[r#"project="shop""#])
+            .await;
+    let ended =
+        cluster.site.bearer(&of_shop, "POST", "/api/v1/maintenances/work/end", Value::Null).await;
+    assert_eq!(ended.status, 204);
+    assert_eq!(cluster.monitor("web-2").await["state"], "maintenance");
     assert_eq!(
         cluster.post(Developer, "/api/v1/maintenances/work/end", Value::Null).await.status,
         204
