@@ -90,6 +90,9 @@ async fn monitor_events(
     let history = History { replicas: &replicas, state: &declared, catalog: &observation.catalog };
     let uptime =
         history.uptime(&[&status], period).await.map_err(super::metrics_problem)?.remove(0);
+    // The record follows the monitor to another address or project, and its series do not.
+    let month = Box::pin(history.availability(&deps.store, &[&status], &[period])).await;
+    let month = month.map_err(super::metrics_problem)?.uptimes.remove(0).remove(0);
     let (store, monitor) = (deps.store.clone(), status.entry.monitor.clone());
     let read = move || (firings(&store, &monitor, period.start), pauses(&store, &monitor, period));
     let (firings, pauses) = off_runtime(read).await?;
@@ -143,8 +146,8 @@ async fn monitor_events(
     events.sort_by_key(|(start, event)| (event.to.is_some(), Reverse(*start)));
     Ok(Json(MonitorEvents {
         items: events.into_iter().take(MAX_EVENTS).map(|(_, event)| event).collect(),
-        availability: uptime.availability(),
-        down_seconds: seconds(uptime.down_ms),
+        availability: month.availability(),
+        down_seconds: seconds(month.down_ms),
     }))
 }
 
