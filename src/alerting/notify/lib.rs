@@ -27,7 +27,7 @@ mod start;
 mod testing;
 
 pub use cluster::{Cluster, over_store::OverStore};
-pub use heartbeat::{Programs, RedundancyGap, redundancy_gap};
+pub use heartbeat::{Programs, RedundancyGap, alerting_faults, redundancy_gap};
 pub use intake::{Intake, IntakeResponse, body::Inbound};
 pub use metrics::Metrics;
 pub use receipt::Receipts;

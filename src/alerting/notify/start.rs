@@ -28,6 +28,7 @@ use crate::{
 };
 use futures_util::future::BoxFuture;
 use std::{path::Path, sync::Arc};
+use watchkeep_base::repairs::{self, Repaired};
 use watchkeep_channel::Channels;
 use watchkeep_egress::outgoing::{Lookup, Outside, SecretValue};
 use watchkeep_observe::prometheus::Prometheus;
@@ -122,9 +123,20 @@ impl Notify {
     }
 }
 
+/// A damaged spool keeps no node down: alerts that still fire are sent again.
 async fn open_spool(data_dir: &Path) -> Result<Arc<Spool>, StoreError> {
     let path = data_dir.join(spool::FILE);
-    tokio::task::spawn_blocking(move || Spool::open(&path))
+    let data_dir = data_dir.to_owned();
+    let open = move || match Spool::open(&path) {
+        Err(error @ StoreError::Damaged { .. }) => {
+            tracing::error!(%error, "the spool is set aside");
+            repairs::record(&data_dir, Repaired::Spool, spool::FILE)?;
+            std::fs::rename(&path, path.with_extension("damaged"))?;
+            Spool::open(&path)
+        }
+        opened => opened,
+    };
+    tokio::task::spawn_blocking(open)
         .await
         .map_err(|error| StoreError::Storage(error.to_string()))?
 }

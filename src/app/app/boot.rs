@@ -244,7 +244,12 @@ pub async fn update_member_row(store: &Store, me: &Member, shutdown: &Shutdown) 
         let known = store.state().members.get(&me.id).cloned();
         // No row means that the node was removed; it must not add itself again.
         let Some(known) = known else { return };
-        let row = Member { gone: known.gone, join_order: known.join_order, ..me.clone() };
+        let row = Member {
+            gone: known.gone,
+            join_order: known.join_order,
+            former_ids: known.former_ids.clone(),
+            ..me.clone()
+        };
         if row == known {
             return;
         }

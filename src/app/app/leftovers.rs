@@ -39,10 +39,13 @@ pub(super) async fn end_all(data_dir: &Path) -> anyhow::Result<()> {
     if !data_dir.join("node.json").exists() {
         return Ok(());
     }
-    let (data, node) = (DataDir::take(data_dir)?, NodeDir::open(data_dir)?.node_id());
-    adopt(&data, node, TaskHealth::default()).await?.stop_all().await?;
+    end_all_of(&DataDir::take(data_dir)?, NodeDir::open(data_dir)?.node_id()).await
+}
+
+pub(super) async fn end_all_of(data: &DataDir, node: NodeId) -> anyhow::Result<()> {
+    adopt(data, node, TaskHealth::default()).await?.stop_all().await?;
     for folder in [data.path.clone(), data.join(trial::FOLDER)] {
         secret_files::remove(&machine::secrets_dir(&folder));
     }
-    service::end_central(node, data_dir, &machine::secrets_dir(&data.join("central"))).await
+    service::end_central(node, &data.path, &machine::secrets_dir(&data.join("central"))).await
 }

@@ -21,6 +21,7 @@ pub mod programs;
 pub mod ready;
 mod removed;
 mod renewal;
+mod repair;
 mod serve;
 pub mod status;
 pub mod stop_signal;

@@ -21,6 +21,7 @@ use super::{
     member_marker,
     options::NodeOptions,
     ports, removed,
+    repair::{self, Rejoin},
     serve::Node,
     stop_signal::StopSignal,
 };
@@ -53,7 +54,7 @@ use watchkeep_preflight::Finding;
 use watchkeep_provision::components::{self, ComponentsError, LocalPrograms};
 use watchkeep_reconcile::virtual_ip;
 use watchkeep_render::ALERTMANAGER;
-use watchkeep_store::{self as store, Store};
+use watchkeep_store::{self as store, Store, StoreError};
 use watchkeep_supervise as supervise;
 use watchkeep_task::{Runner, TaskHealth, TaskSpec};
 use watchkeep_telemetry::{log_file, metrics::Latency, names};
@@ -112,7 +113,7 @@ pub(crate) async fn run_with(
         "watchkeep starts"
     );
 
-    let dir = NodeDir::open(&data.path)?;
+    let dir = repair::open_node_dir(&data.path)?;
     let refuse_start = async |reason: String| {
         if options.embedded.is_some() {
             anyhow::bail!("the cluster has removed this node: {reason}");
@@ -147,7 +148,7 @@ pub(crate) async fn run_with(
     let expulsion = started.client.removed().borrow().clone();
     if let Some(expulsion) = expulsion {
         started.store.close().await?;
-        return refuse_start(removed::record(&dir, &expulsion)?).await;
+        return refuse_start(removed::record(&NodeDir::open(&data.path)?, &expulsion)?).await;
     }
     member_marker::write(&options.key_file, &data.path);
     public.set_virtual_address(virtual_ip::address(&started.store.state()));
@@ -308,15 +309,37 @@ impl Bootstrap<'_> {
         let unpacking = tokio::task::spawn_blocking(move || {
             components::open(&data_dir, &bundle, &unpack_notes)
         });
-        let (me, formed, formation) = self.form(peer, startup_status).await?;
-        let client = PeerClient::new(&formed.identity)?;
-        client.set_book(&formed.record.members.iter().map(|m| (m.id, m.clone())).collect());
-        let options = store::Options {
-            dir: self.data.path.clone(),
-            node: me.id,
-            profile: self.options.profile,
-        };
-        let store = Store::open(options, Arc::new(client.clone())).await?;
+        loop {
+            let (me, formed, formation) = self.form(peer, startup_status).await?;
+            let client = PeerClient::new(&formed.identity)?;
+            client.set_book(&formed.record.members.iter().map(|m| (m.id, m.clone())).collect());
+            let options = store::Options {
+                dir: self.data.path.clone(),
+                node: me.id,
+                profile: self.options.profile,
+            };
+            match Store::open(options, Arc::new(client.clone())).await {
+                Ok(store) => {
+                    Self::meet_members(&store, &client, &me).await?;
+                    return Ok(OpenNode { me, formed, formation, client, store, notes, unpacking });
+                }
+                Err(StoreError::Damaged { path, reason }) => {
+                    let rejoin = Rejoin {
+                        data: self.data,
+                        key_file: &self.options.key_file,
+                        me: &me,
+                        formed: &formed,
+                        client: &client,
+                        startup_status,
+                    };
+                    Box::pin(rejoin.run(&path, &reason)).await?;
+                }
+                Err(error) => return Err(error.into()),
+            }
+        }
+    }
+
+    async fn meet_members(store: &Store, client: &PeerClient, me: &Member) -> anyhow::Result<()> {
         let known = store.state();
         if known.meta.feature_level > FEATURE_LEVEL {
             anyhow::bail!(
@@ -331,7 +354,7 @@ impl Bootstrap<'_> {
             names::learn(known.members.values().map(|it| (it.id.0, it.name.clone())));
         }
         client.look_for_original(std::net::SocketAddr::new(me.address, me.ports.peer)).await;
-        Ok(OpenNode { me, formed, formation, client, store, notes, unpacking })
+        Ok(())
     }
 
     async fn form(
@@ -440,6 +463,7 @@ impl Bootstrap<'_> {
             ),
             gone: false,
             join_order: None,
+            former_ids: Vec::new(),
         }
     }
 }

@@ -8,6 +8,7 @@ mod hosts;
 mod joining;
 mod members;
 mod reconciling;
+mod repairs;
 mod startup;
 mod status_port;
 mod tasks;
@@ -237,6 +238,7 @@ impl Node {
             CertificateUsers { client: self.client.clone(), server: peer.clone(), scrape, gate };
         self.start_machine_tasks(reconciler, (local, local_routes), certificates);
         self.start_cluster_tasks(&status, peer)?;
+        self.start_repair_tasks(&status);
         self.start_monitoring_tasks(&deps, reconciling.checkers.clone());
         self.start_record_tasks(deps.clone());
         self.start_status_pages(deps.clone());

@@ -109,7 +109,9 @@ fn promote(view: &LeaderView<'_>) -> Option<Step> {
             continue;
         }
         let old = replaces.filter(|old| view.raft.voters.contains(old));
-        let may_replace = old.is_none_or(|old| (view.silent)(old) >= view.dead);
+        let was_itself =
+            |old| view.members.get(&node).is_some_and(|it| it.former_ids.contains(&old));
+        let may_replace = old.is_none_or(|old| was_itself(old) || (view.silent)(old) >= view.dead);
         let has_room = old.is_some()
             || view.raft.voters.len() + change.add.len() - change.remove.len() < MAX_VOTERS;
         if view.promotable.contains(&node) && may_replace && has_room {

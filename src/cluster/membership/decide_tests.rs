@@ -27,6 +27,7 @@ fn member(id: NodeId) -> Member {
         url: String::new(),
         gone: false,
         join_order: None,
+        former_ids: Vec::new(),
     }
 }
 

@@ -163,7 +163,7 @@ fn joining(
     let join_order = (state.meta.feature_level >= JOIN_ORDER_LEVEL).then_some(last + 1);
     Ok(vec![
         rows::put_token(token, after)?,
-        rows::put_member(&Member { join_order, ..request.member.clone() })?,
+        rows::put_member(&Member { join_order, former_ids: Vec::new(), ..request.member.clone() })?,
         rows::put_standing(request.member.id, Some(&joining))?,
     ])
 }

@@ -14,6 +14,7 @@ fn member(id: u64, last: u8) -> Member {
         url: String::new(),
         gone: false,
         join_order: None,
+        former_ids: Vec::new(),
     }
 }
 

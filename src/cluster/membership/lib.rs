@@ -10,7 +10,8 @@
 //!
 //! Invariants: Raft's membership follows the rows one idempotent step at a time, so a new leader can continue after
 //! any step. A node votes only after it has been healthy for a while. Silence alone never removes a node: that takes
-//! an operator, or a new machine with a token at the same address. A removed id stays removed.
+//! an operator, a new machine with a token at the same address, or the node itself (`rejoin`).
+//! A removed id stays removed.
 //!
 //! [`status`] has what the members report to each other, and [`address_book`] where they are reached.
 //!
@@ -18,11 +19,13 @@
 //! writes the rows.
 
 pub mod address_book;
+pub mod comparison;
 pub mod decide;
 pub mod gate;
 mod judge;
 pub mod keys;
 pub mod level;
+pub mod rejoin;
 pub mod relocation;
 pub mod rows;
 pub mod status;

@@ -99,6 +99,15 @@ impl NodeDir {
         Ok(Self { dir: dir.to_owned(), node_id })
     }
 
+    /// Writes a damaged node.json anew. A node that was removed hears that again from the others.
+    ///
+    /// # Errors
+    /// It cannot be written.
+    pub fn restore(dir: &Path, node_id: NodeId) -> Result<Self, IdentityError> {
+        write_json(&dir.join("node.json"), &NodeFile { node_id, cluster_id: None, removed: None })?;
+        Self::open(dir)
+    }
+
     #[must_use]
     pub fn node_id(&self) -> NodeId {
         self.node_id

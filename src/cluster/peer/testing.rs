@@ -73,6 +73,7 @@ pub fn member(id: u64, peer: SocketAddr) -> Member {
         url: String::new(),
         gone: false,
         join_order: None,
+        former_ids: Vec::new(),
     }
 }
 

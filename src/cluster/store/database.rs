@@ -4,16 +4,14 @@
 //! applied, and must not continue under its old id. The state file is created before the log, so
 //! a crash in between is recognizable: it leaves a blank state file without a log.
 
-use super::StoreError;
-use redb::{Builder, Database, Durability, ReadTransaction, TableDefinition, WriteTransaction};
+use super::{StoreError, open::LOG_CACHE_BYTES, verified};
+use redb::{Database, Durability, ReadTransaction, TableDefinition, WriteTransaction};
 use std::{
-    fs::OpenOptions,
     io,
-    panic::{AssertUnwindSafe, catch_unwind},
     path::{Path, PathBuf},
     sync::{PoisonError, RwLock},
 };
-use watchkeep_base::{atomic_file, disk};
+use watchkeep_base::disk;
 use watchkeep_model::NodeId;
 
 /// Facts about the file itself and single values. Byte keys everywhere: redb's typed encodings
@@ -38,37 +36,19 @@ pub(super) fn io_error<E: Into<redb::Error>>(error: E) -> io::Error {
     }
 }
 
-/// The message for an error at opening, with advice.
-fn advice(error: &io::Error) -> String {
-    if disk::is_full(error) { error.to_string() } else { format!("{error}; {REPLACE_ADVICE}") }
-}
-
 impl File {
     /// Opens or creates `path` (mode 0600) for `node`. Blocking.
     ///
     /// # Errors
     /// In use, damaged, of another format, or another node's; each says what to do.
     pub(super) fn open(path: &Path, node: NodeId, cache_bytes: usize) -> Result<Self, StoreError> {
-        let refuse = |reason: String| StoreError::Open { path: path.to_owned(), reason };
-        // redb creates its file in several steps. A kill in between leaves one that never opens.
-        let make = |new: &Path| Builder::new().create(new).map(drop).map_err(io_error);
-        atomic_file::create_with(path, 0o600, make)
-            .and_then(|()| OpenOptions::new().write(true).open(path))
-            .map_err(disk::advised)
-            .map_err(|error| refuse(format!("{error}; make the data directory writable")))?;
-        // A damaged file can make redb panic; that must not take the caller down with it.
-        let opened = catch_unwind(AssertUnwindSafe(|| {
-            Builder::new().set_cache_size(cache_bytes).create(path)
-        }));
-        let database = match opened {
-            Ok(Ok(database)) => database,
-            Ok(Err(redb::DatabaseError::DatabaseAlreadyOpen)) => {
-                return Err(refuse("another process is using it; stop that one first".to_owned()));
-            }
-            Ok(Err(error)) => return Err(refuse(advice(&io_error(error)))),
-            Err(_) => return Err(refuse(format!("the file is damaged; {REPLACE_ADVICE}"))),
-        };
-        Self::own(path, database, node)
+        Self::own(path, verified::open(path, cache_bytes)?, node)
+    }
+
+    /// The node that an existing file names. Blocking.
+    pub(super) fn owner(path: &Path) -> Option<NodeId> {
+        let database = RwLock::new(verified::open(path, LOG_CACHE_BYTES).ok());
+        Self { path: path.to_owned(), database }.identity().ok()?.0
     }
 
     /// Wraps an open database and checks or records that `node` owns it. `path` is for messages.
@@ -81,7 +61,7 @@ impl File {
     /// Records the file's owner, or checks it.
     fn claim(&self, node: NodeId) -> Result<(), StoreError> {
         let refuse = |reason: String| StoreError::Open { path: self.path.clone(), reason };
-        let failed = |error: io::Error| refuse(advice(&error));
+        let failed = |error: io::Error| refuse(error.to_string());
         let (owner, format) = self.identity().map_err(failed)?;
         match (owner, format.as_deref()) {
             (Some(owner), _) if owner != node => Err(refuse(format!(
@@ -161,7 +141,3 @@ impl File {
         database.map_or(Ok(()), |database| database.close().map_err(io_error))
     }
 }
-
-/// What to do about a file that cannot be used.
-const REPLACE_ADVICE: &str = "if it stays so, move the whole data directory away and let this machine \
-                       join again as a new node";

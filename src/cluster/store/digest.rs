@@ -7,6 +7,7 @@
 
 use super::{
     codec::{Blob, CodecError, decode, encode},
+    stored_hash::StoredHash,
     types::LogId,
 };
 use data_encoding::HEXLOWER;
@@ -51,7 +52,7 @@ impl Trace {
         }
     }
 
-    fn take(&mut self) -> [u8; 32] {
+    pub(super) fn take(&mut self) -> [u8; 32] {
         std::mem::take(&mut self.0).finalize().into()
     }
 }
@@ -112,6 +113,7 @@ impl Digest {
 pub(super) struct Digests {
     checkpoints: VecDeque<Digest>,
     current: Option<Digest>,
+    pub(super) stored: Option<StoredHash>,
 }
 
 impl Digests {
@@ -129,7 +131,7 @@ impl Digests {
 
     /// Starts over after the state was replaced.
     pub(super) fn reset(&mut self, current: Option<Digest>) {
-        *self = Self { checkpoints: VecDeque::new(), current };
+        *self = Self { checkpoints: VecDeque::new(), current, stored: None };
     }
 
     /// Oldest first; the last one is the current hash.

@@ -30,11 +30,13 @@ mod snapshot;
 mod state_machine;
 mod state_writer;
 mod status;
+mod stored_hash;
 mod subscription;
 mod tables;
 #[cfg(any(test, feature = "test-util"))]
 pub mod testing;
 mod types;
+pub mod verified;
 mod view;
 mod vote_guard;
 mod waiting;
@@ -52,6 +54,7 @@ pub use backup::{BackupState, restore};
 pub use handle::Store;
 pub use membership::{Membership, MembershipError, Progress, VoterChange};
 pub use salvage::{StoredProgress, Tail, salvage};
+pub use stored_hash::{COMPARISON_ROW, StoredHash};
 pub use subscription::Subscription;
 pub use watched::Receiver;
 
@@ -94,6 +97,9 @@ pub enum StoreError {
         /// Why, and what to do.
         reason: String,
     },
+    /// A file has lost what was written to it. The node must not go on under its id.
+    #[error("{path} is damaged: {reason}")]
+    Damaged { path: PathBuf, reason: String },
     /// The node's storage failed; it must restart.
     #[error("storage failed: {0}")]
     Storage(String),

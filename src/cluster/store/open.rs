@@ -3,8 +3,8 @@
 use super::{
     Options, Profile, StoreError, applier::Applier, batch::Batcher, database::File, handle::Inner,
     log_store::LogStore, log_writer::Writer, network::Network, raft_runtime::RaftRuntime,
-    state_machine::StateMachine, status, types::Raft, view::View, vote_guard::VoteGuard, watched,
-    work::Work,
+    state_machine::StateMachine, status, types::Raft, verified::DAMAGE_MARKER, view::View,
+    vote_guard::VoteGuard, watched, work::Work,
 };
 use openraft::{Config, SnapshotPolicy};
 use std::{
@@ -104,8 +104,12 @@ impl Storage {
         };
         make_dir(&options.dir).map_err(failed(&options.dir))?;
         make_dir(&snapshots).map_err(failed(&snapshots))?;
-        let log_existed = fs::exists(&log_path).map_err(failed(&log_path))?;
-        if log_existed && !fs::exists(&state_path).map_err(failed(&state_path))? {
+        if let Ok(reason) = fs::read_to_string(options.dir.join(DAMAGE_MARKER)) {
+            return Err(StoreError::Damaged { path: state_path, reason });
+        }
+        let log_existed = has_content(&log_path).map_err(failed(&log_path))?;
+        // Files get their names only when they are complete, so two empty ones are no new store.
+        if log_path.exists() && !has_content(&state_path).map_err(failed(&state_path))? {
             return Err(missing_file(&state_path, &log_path));
         }
         let file = Arc::new(File::open(&state_path, options.node, STATE_CACHE_BYTES)?);
@@ -137,14 +141,14 @@ impl Storage {
 
 /// The error when only one of the two files exists. The node has lost its vote or its state, so it cannot keep its id.
 fn missing_file(missing: &Path, present: &Path) -> StoreError {
-    StoreError::Open {
+    StoreError::Damaged {
         path: missing.to_owned(),
-        reason: format!(
-            "it is missing although {} is there; put it back, or move the whole data directory \
-             away and let this machine join again as a new node",
-            present.display()
-        ),
+        reason: format!("it is missing or empty, although {} is there", present.display()),
     }
+}
+
+fn has_content(path: &Path) -> io::Result<bool> {
+    Ok(fs::exists(path)? && fs::metadata(path)?.len() > 0)
 }
 
 pub(super) fn make_dir(path: &Path) -> io::Result<()> {

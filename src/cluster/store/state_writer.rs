@@ -12,6 +12,7 @@ use super::{
     database::{File, io_error},
     digest::Digest,
     snapshot,
+    stored_hash::StoredHash,
     tables::{APPLIED, MEMBERSHIP, STATE_HASH, Tables},
     types::{Entry, LogId, Outcome, SnapshotMeta, StoredMembership},
     view::{Position, View, load},
@@ -97,7 +98,12 @@ impl StateWriter {
         {
             let mut tables = Tables::open(&txn)?;
             for (entry, _) in &items {
-                effects.push(apply_entry(&mut tables, &mut state, &mut position, entry)?);
+                let effect = apply_entry(&mut tables, &mut state, &mut position, entry)?;
+                if StoredHash::is_requested(&effect.rows) {
+                    let stored = StoredHash::read(&tables, entry.log_id.index)?;
+                    self.view.digests().stored = Some(stored);
+                }
+                effects.push(effect);
                 digests.extend(position.digest);
             }
             write_position(&mut tables, &position)?;

@@ -22,6 +22,7 @@ mod own_certificate;
 pub mod private_file;
 pub mod random;
 pub mod redact;
+pub mod repairs;
 pub mod sealed;
 pub mod selinux;
 pub mod shutdown;

@@ -45,6 +45,8 @@ pub struct Timings {
     pub container_removed: Duration,
     /// Between two readings of the states on status pages.
     pub status_refresh: Duration,
+    /// Between two comparisons of what the nodes have stored.
+    pub store_comparison: Duration,
 }
 
 /// An invalid entry in [`VARIABLE`].
@@ -74,6 +76,7 @@ impl Timings {
         services_found: Duration::from_secs(30),
         container_removed: Duration::from_mins(10),
         status_refresh: Duration::from_secs(10),
+        store_comparison: Duration::from_hours(24),
     };
 
     /// The timers of this process. A variable that cannot be parsed is ignored.
@@ -109,6 +112,7 @@ impl Timings {
                 "availability_check" => &mut timings.availability_check,
                 "services_found" => &mut timings.services_found,
                 "container_removed" => &mut timings.container_removed,
+                "store_comparison" => &mut timings.store_comparison,
                 "status_refresh" => &mut timings.status_refresh,
                 _ => return Err(OverrideError::UnknownTimer(name.to_owned())),
             };

@@ -91,6 +91,8 @@ pub enum Verb {
     Restore,
     /// This cluster was recovered from one node of another.
     Recover,
+    /// A node has repaired damage by itself.
+    Repair,
     /// Any other request that was refused for lack of permission.
     Request,
     /// A verb of a newer binary.

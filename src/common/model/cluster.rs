@@ -119,6 +119,9 @@ pub struct Member {
     /// joined below [`JOIN_ORDER_LEVEL`]. Level 5.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub join_order: Option<u32>,
+    /// The ids that this node had before repairs of its store, oldest first. Level 8.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub former_ids: Vec<NodeId>,
 }
 
 /// Feature level from which [`Member::join_order`] is written: older releases would place programs without it.

@@ -39,6 +39,7 @@ pub fn member(id: u64, name: &str, address: IpAddr) -> Member {
         url: format!("https://{address}:8420"),
         gone: false,
         join_order: None,
+        former_ids: Vec::new(),
     }
 }
 

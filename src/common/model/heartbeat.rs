@@ -19,6 +19,20 @@ pub const RECEIVER: &str = "_heartbeat";
 /// Longest time between two evaluations, in milliseconds.
 pub const EVERY_MS: u64 = 15_000;
 
+/// The series in which a Prometheus records the time of each evaluation. The alert reads it back.
+pub const SERIES: &str = "watchkeep_heartbeat_timestamp_seconds";
+/// The code of the fault of a Prometheus that stores no samples. Its object is `component/NAME`.
+pub const STORES_NOTHING: &str = "WK-3202";
+
+/// An expression with one result, without labels, while a Prometheus stores samples. After its clock was set back, it
+/// finds old samples that look fresh, but also later ones.
+#[must_use]
+pub fn stores_samples(within_ms: u64) -> String {
+    format!(
+        "count(count_over_time({SERIES}[{within_ms}ms]) unless count_over_time({SERIES}[5m] offset -6m))"
+    )
+}
+
 /// Whether an alert with these labels is a heartbeat.
 #[must_use]
 pub fn is_beat(labels: &Labels) -> bool {

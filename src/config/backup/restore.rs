@@ -183,6 +183,7 @@ fn placeholder(id: NodeId) -> Member {
         url: String::new(),
         gone: false,
         join_order: None,
+        former_ids: Vec::new(),
     }
 }
 

@@ -1,4 +1,4 @@
-//! Replaces a node's state files atomically, at the end of a recovery.
+//! Replaces a node's state files atomically, at the end of a recovery or a repair.
 //!
 //! ```text
 //! begin:  NEW           → recovery-T.next     the commit point
@@ -17,8 +17,18 @@ use std::{
 use watchkeep_base::atomic_file::sync_dir;
 
 /// The files that hold a node's identity and its cluster's state.
-pub(crate) const STATE_FILES: [&str; 6] =
-    ["node.json", "formation.json", "copy.json", "raft-log.redb", "state.redb", "snapshots"];
+pub(crate) const STATE_FILES: [&str; 8] = [
+    "node.json",
+    "formation.json",
+    "copy.json",
+    "raft-log.redb",
+    "state.redb",
+    "snapshots",
+    MEMBERS_FILE,
+    watchkeep_store::verified::DAMAGE_MARKER,
+];
+/// A copy of the member list, for when the store is damaged.
+pub const MEMBERS_FILE: &str = "members.json";
 const PREFIX: &str = "recovery-";
 /// The new files are complete, the old ones still there.
 const NEXT: &str = ".next";
@@ -30,7 +40,7 @@ const READY: &str = ".ready";
 ///
 /// # Errors
 /// Nothing is committed then.
-pub(crate) fn begin(data_dir: &Path, new: &Path, number: u64) -> anyhow::Result<PathBuf> {
+pub fn begin(data_dir: &Path, new: &Path, number: u64) -> anyhow::Result<PathBuf> {
     sync_dir(new)?;
     let next = data_dir.join(format!("{PREFIX}{number}{NEXT}"));
     fs::rename(new, &next).with_context(|| format!("cannot make {}", next.display()))?;

@@ -6,6 +6,7 @@ use std::{
     path::{Path, PathBuf},
 };
 use watchkeep_base::error_chain::ErrorChain;
+use watchkeep_base::repairs::{self, Repaired};
 use watchkeep_bundle::{BundleError, Installed, Library, PublicKey, Trust};
 use watchkeep_membership::status::notes::Notes;
 use watchkeep_render::{Build, known};
@@ -62,6 +63,11 @@ pub fn open(
 ) -> Result<LocalPrograms, ComponentsError> {
     let mut sources = Sources::new(data_dir, conf)?;
     let library = Library::open(data_dir, sources.trust(&[]))?;
+    if library.reset_damaged_index()?
+        && let Err(error) = repairs::record(data_dir, Repaired::File, "blobs/items.json")
+    {
+        tracing::warn!(%error, "the repair of items.json is not recorded");
+    }
     sources.scan(&library, &[], notes)?;
     let builds = builds(&library);
     Ok(LocalPrograms { library, sources, builds })

@@ -90,7 +90,17 @@ impl Share {
         self.announce(&announced).await?;
         let (library, rows) = (self.library.clone(), announcing::one_per_blob(announced.clone()));
         for row in tokio::task::spawn_blocking(move || library.missing(&rows)).await?? {
-            self.fetch(row).await?;
+            // After damage to the list of items, the blob is still here, and a single node has nobody to fetch it from.
+            let library = self.library.clone();
+            let local = row.clone();
+            let adopt = move || {
+                library
+                    .open_blob(&local.item.sha256)
+                    .and_then(|mut blob| library.add_blob(local, &mut blob))
+            };
+            if tokio::task::spawn_blocking(adopt).await?.is_err() {
+                self.fetch(row).await?;
+            }
         }
         self.upstream.round(&self.library, &announced)?;
         self.unpack().await

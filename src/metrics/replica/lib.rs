@@ -34,7 +34,9 @@ use futures_util::future::join_all;
 use http::{Request, Response, StatusCode};
 use std::time::Duration;
 use tokio::time::timeout;
-use watchkeep_model::{NodeId, cluster::DeclaredState, observed::ProcessState, shard::Shard};
+use watchkeep_model::{
+    NodeId, cluster::DeclaredState, heartbeat::STORES_NOTHING, observed::ProcessState, shard::Shard,
+};
 use watchkeep_peer::cluster::ReachError;
 
 /// Why a query failed.
@@ -49,7 +51,8 @@ pub enum QueryError {
 }
 
 /// Nodes with an instance of `component`: the ready ones first, and this node first among equals.
-/// Those that are not ready are included, since a status may be out of date.
+/// Those that are not ready are included, since a status may be out of date. So is a Prometheus that stores nothing,
+/// which still has the past.
 pub fn candidates(replicas: &Replicas, component: &str) -> Vec<NodeId> {
     sorted(replicas, component).into_iter().map(|(.., id)| id).collect()
 }
@@ -68,7 +71,10 @@ fn sorted(replicas: &Replicas, component: &str) -> Vec<(bool, bool, u64, NodeId)
         .iter()
         .filter_map(|node| {
             let found = node.status.components.iter().find(|c| c.name == component)?;
-            let ready = found.state == ProcessState::Ready && node.age_ms < 10_000;
+            let is_blind = node.status.faults.iter().any(|it| {
+                it.code == STORES_NOTHING && it.object.strip_prefix("component/") == Some(component)
+            });
+            let ready = found.state == ProcessState::Ready && node.age_ms < 10_000 && !is_blind;
             Some((!ready, node.status.id != replicas.me, node.age_ms, node.status.id))
         })
         .collect();

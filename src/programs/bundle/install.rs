@@ -95,6 +95,23 @@ impl Store {
         Ok(describe(&home.join("tree"), item))
     }
 
+    /// Unpacks the item again if one of its files differs from the archive, and says whether it did. The comparison
+    /// writes nothing, since a full disk makes programs fail too. The caller holds the blobs' lock. Blocking.
+    ///
+    /// # Errors
+    /// As [`Self::install`].
+    pub fn repair(&self, blobs: &Blobs, item: &Item) -> Result<bool> {
+        let Some(installed) = self.get(item) else { return Ok(false) };
+        let blob = blobs.open_checked(&item.sha256)?;
+        if has_files_of(&installed.dir, blob, item.install.strip)
+            .map_err(io_error("compare", &installed.dir))?
+        {
+            return Ok(false);
+        }
+        remove_tree(&self.dir, &self.dir.join(&item.sha256))?;
+        self.install(blobs, item).map(|_| true)
+    }
+
     /// Removes every tree whose sum `keep` does not want. The caller holds the blobs' lock.
     ///
     /// # Errors
@@ -147,6 +164,19 @@ fn unpack_tree(blob: &mut File, item: &Item, home: &Path) -> Result<()> {
     let (label, limits) = (item.to_string(), Limits::default());
     unpack::tar_gz(&label, blob, item.size, item.install.strip, Some(&into), limits)?;
     check_tree(&tree, item)
+}
+
+fn has_files_of(tree: &Path, archive: File, strip: u32) -> std::io::Result<bool> {
+    for entry in tar::Archive::new(flate2::read::MultiGzDecoder::new(archive)).entries()? {
+        let mut entry = entry?;
+        let path = unpack::tree_path(&entry.path_bytes(), strip).ok().flatten();
+        let Some(path) = path.filter(|_| entry.header().entry_type().is_file()) else { continue };
+        let unpacked = File::open(tree.join(path)).and_then(|mut it| sum::of_reader(&mut it));
+        if unpacked.ok() != Some(sum::of_reader(&mut entry)?) {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }
 
 /// Renames the tree first, so that a half-removed one never looks complete.

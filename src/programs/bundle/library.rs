@@ -208,6 +208,31 @@ impl Library {
         self.store.install(&self.blobs, &item).map(Some)
     }
 
+    /// Unpacks the damaged versions of a program again, and says whether there were any.
+    ///
+    /// # Errors
+    /// As [`Library::install`].
+    pub fn repair(&self, name: &str) -> Result<bool> {
+        let _lock = self.blobs.lock()?;
+        let mut was_damaged = false;
+        for row in self.kept()?.iter().filter(|it| it.item.name.as_str() == name) {
+            was_damaged |= self.store.repair(&self.blobs, &row.item)?;
+        }
+        Ok(was_damaged)
+    }
+
+    /// Empties a damaged `items.json`, and says whether it did. The bundles and the cluster's items fill it again.
+    ///
+    /// # Errors
+    /// `Io`.
+    pub fn reset_damaged_index(&self) -> Result<bool> {
+        let _lock = self.blobs.lock()?;
+        match self.read_index() {
+            Err(BundleError::Malformed { .. }) => self.write_index(Vec::new()).map(|()| true),
+            other => other.map(|_| false),
+        }
+    }
+
     /// Writes everything that [`Library::items`] offers into an unsigned bundle.
     pub fn export(&self, to: &Path) -> Result<Manifest> {
         let items: Vec<Item> = self.items()?.into_iter().map(|row| row.item).collect();

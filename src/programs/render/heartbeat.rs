@@ -12,7 +12,7 @@ use super::{
 use serde_json::{Value, json};
 use watchkeep_model::duration::duration_ms;
 use watchkeep_model::{
-    heartbeat::{ALERT, AT, EVERY_MS, LEVEL, RECEIVER, SOURCE},
+    heartbeat::{ALERT, AT, EVERY_MS, LEVEL, RECEIVER, SERIES, SOURCE, stores_samples},
     matcher::{Matcher, Op},
 };
 
@@ -31,8 +31,15 @@ pub(super) fn rule_file(
     let declared = duration_ms(&context.settings.prometheus.evaluation_interval);
     let interval = declared.unwrap_or(EVERY_MS).clamp(1, EVERY_MS);
     let source = format!("{}/{component}", context.member.id);
-    // With a selector the query reaches the shards, and fails like those of the other rules when one is missing.
-    let probe = if component == thanos::RULE { " unless watchkeep_no_such_series" } else { "" };
+    let is_prometheus = component != thanos::RULE;
+    // A rule of the same group has just recorded the sample. A scraped one may take a long interval to come after a start.
+    // Thanos Rule stores nothing that rules need. With a selector its query reaches the shards, and fails like those of
+    // the other rules when one is missing.
+    let probe = match is_prometheus {
+        true => format!(" and {}", stores_samples(interval)),
+        false => " unless watchkeep_no_such_series".to_owned(),
+    };
+    let record = json!({"record": SERIES, "expr": "vector(time())", "labels": {SOURCE: source}});
     let half = |half: &str, when: &str| -> Value {
         let phase = format!("vector(time() * 1000 % {})", 2 * interval);
         json!({
@@ -42,10 +49,15 @@ pub(super) fn rule_file(
             "annotations": {AT: "{{ $value }}"},
         })
     };
+    let rules: Vec<Value> = is_prometheus
+        .then_some(record)
+        .into_iter()
+        .chain([half("a", "<"), half("b", ">=")])
+        .collect();
     let group = json!({
         "name": "_heartbeat",
         "interval": format!("{interval}ms"),
-        "rules": [half("a", "<"), half("b", ">=")],
+        "rules": rules,
     });
     // No declared group can have this name.
     let path = format!("{}/_heartbeat.yml", rules::DIR);

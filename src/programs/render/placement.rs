@@ -7,11 +7,16 @@
 //!
 //! A replica runs elsewhere only while its home is gone, chosen by the same rule among the remaining members. So the
 //! loss of one node never moves or renames another replica, and a node that returns gets back exactly what it had.
+//! A node that has a new id after a repair is placed as under its first one.
 //! Shards are placed in order, so adding one moves none of the earlier ones.
 
 use sha2::{Digest, Sha256};
 use std::{cmp::Reverse, collections::BTreeMap};
-use watchkeep_model::{NodeId, cluster::DeclaredState, shard::Shard};
+use watchkeep_model::{
+    NodeId,
+    cluster::{DeclaredState, Member},
+    shard::Shard,
+};
 
 /// One of the two identical Prometheus of a pair; the `replica` external label.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -46,9 +51,9 @@ impl Placement {
     /// Where everything runs in this state.
     #[must_use]
     pub fn of(state: &DeclaredState) -> Self {
-        let all: Vec<NodeId> = state.members.keys().copied().collect();
+        let all: Vec<NodeId> = machines(state).map(|member| member.id).collect();
         let live: Vec<NodeId> =
-            state.members.values().filter(|member| !member.gone).map(|member| member.id).collect();
+            machines(state).filter(|member| !member.gone).map(|member| member.id).collect();
         let home = pairs(state, &all, Placed::new());
         let at_home = home.into_iter().filter(|(_, node)| live.contains(node)).collect();
         Self { prometheus: pairs(state, &live, at_home) }
@@ -77,8 +82,16 @@ impl Placement {
 #[must_use]
 pub fn most_on_one(state: &DeclaredState) -> u64 {
     let n_shards = u64::from(Shard::count(state));
-    let n_others = state.members.len().saturating_sub(1).max(1) as u64;
+    let n_others = machines(state).count().saturating_sub(1).max(1) as u64;
     (2 * n_shards).div_ceil(n_others).min(n_shards)
+}
+
+/// The members, without the former id of a node that is rejoining.
+fn machines(state: &DeclaredState) -> impl Iterator<Item = &Member> {
+    state
+        .members
+        .values()
+        .filter(|member| state.members.values().all(|it| !it.former_ids.contains(&member.id)))
 }
 
 /// Keeps what is `placed` and adds the other replicas of all shards.
@@ -92,7 +105,9 @@ fn pairs(state: &DeclaredState, nodes: &[NodeId], mut placed: Placed) -> Placed 
             |node: NodeId| placed.iter().any(|((of, _), at)| *of == which.0 && *at == node);
         let free = nodes.iter().copied().filter(|node| !has_twin(*node));
         let rank = |node: NodeId| Reverse((n_here(node), state.members[&node].join_order));
-        let best = free.max_by_key(|node| (rank(*node), weight(which, *node), *node));
+        let first_id =
+            |node: NodeId| state.members[&node].former_ids.first().copied().unwrap_or(node);
+        let best = free.max_by_key(|node| (rank(*node), weight(which, first_id(*node)), *node));
         if let Some(best) = best {
             placed.insert(which, best);
         }

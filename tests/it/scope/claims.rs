@@ -54,6 +54,7 @@ fn declared(address: &str) -> DeclaredState {
         url: "http://127.0.0.1:8420".into(),
         gone: false,
         join_order: None,
+        former_ids: Vec::new(),
     };
     let members = BTreeMap::from([(member.id, member)]);
     let (resources, derived) = Default::default();

@@ -25,6 +25,9 @@ pub type Programs = watch::Receiver<BTreeMap<String, ProcessStatus>>;
 /// A Prometheus without a heartbeat for this long is forgotten.
 const FORGOTTEN: Duration = Duration::from_hours(24);
 
+/// A Prometheus that is short of memory gets single heartbeats through.
+const STEADY_BEATS: u32 = 3;
+
 /// Alertmanager's webhook, as far as it matters here.
 #[derive(Deserialize)]
 struct Webhook {
@@ -55,8 +58,16 @@ struct LastArrival {
     resumed: Option<Instant>,
     /// Its process id at the last heartbeat.
     pid: Option<u32>,
-    /// By source: its latest evaluation time, and when that value first arrived.
-    beats: BTreeMap<String, (u64, Instant)>,
+    /// By source.
+    beats: BTreeMap<String, LastBeat>,
+}
+
+#[derive(Debug)]
+struct LastBeat {
+    evaluated: u64,
+    /// When that evaluation first arrived.
+    arrived: Instant,
+    n_in_a_row: u32,
 }
 
 /// The heartbeats that one node has received. Times are ages in milliseconds.
@@ -68,6 +79,9 @@ pub(super) struct Report {
     pub(super) silent_ms: Option<u64>,
     /// Since the last new evaluation of each Prometheus, by source.
     pub(super) beats: BTreeMap<String, u64>,
+    /// The sources whose heartbeats have only just begun or resumed.
+    #[serde(default)]
+    pub(super) unsteady: BTreeSet<String>,
     /// Its programs that are deliberately starting or stopping.
     #[serde(default, rename = "on_their_way")]
     pub(super) restarting: BTreeSet<String>,
@@ -117,17 +131,19 @@ impl Arrivals {
             latest.resumed = Some(now);
         }
         latest.pid = self.alertmanager_pid();
-        for (source, at) in newest {
-            match latest.beats.get_mut(&source) {
+        let longest_gap = Timings::get().heartbeat_missing * 3 / 4;
+        for (source, evaluated) in newest {
+            let n_in_a_row = match latest.beats.get(&source) {
                 // Any change counts, even to an earlier time: a clock may have been corrected.
-                Some(known) if known.0 == at => {}
-                Some(known) => *known = (at, now),
-                None => {
-                    latest.beats.insert(source, (at, now));
+                Some(known) if known.evaluated == evaluated => continue,
+                Some(known) if now < known.arrived + longest_gap => {
+                    known.n_in_a_row.saturating_add(1)
                 }
-            }
+                _ => 1,
+            };
+            latest.beats.insert(source, LastBeat { evaluated, arrived: now, n_in_a_row });
         }
-        latest.beats.retain(|_, (_, since)| now.saturating_duration_since(*since) < FORGOTTEN);
+        latest.beats.retain(|_, it| now.saturating_duration_since(it.arrived) < FORGOTTEN);
         Ok(())
     }
 
@@ -160,7 +176,11 @@ impl Arrivals {
         Report {
             listened_ms: age(latest.resumed.unwrap_or(self.began)),
             silent_ms: latest.last.map(age),
-            beats: beats.map(|(source, (_, since))| (source.clone(), age(*since))).collect(),
+            beats: beats.clone().map(|(source, it)| (source.clone(), age(it.arrived))).collect(),
+            unsteady: beats
+                .filter(|(_, it)| it.n_in_a_row < STEADY_BEATS)
+                .map(|(source, _)| source.clone())
+                .collect(),
             restarting: self.programs.get().map(restarting).unwrap_or_default(),
             is_external: self.is_external.load(Ordering::Relaxed),
         }

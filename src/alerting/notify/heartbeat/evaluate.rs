@@ -26,6 +26,10 @@ fn missing_ms() -> u64 {
     u64::try_from(Timings::get().heartbeat_missing.as_millis()).unwrap_or(u64::MAX)
 }
 
+fn is_of(source: &str, component: &str) -> bool {
+    source.split_once('/').is_some_and(|(_, of)| of == component)
+}
+
 /// What is known about the alerting pipeline.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Pipeline {
@@ -75,15 +79,19 @@ impl Pipeline {
         let mut verdict = Verdict::default();
         for (component, nodes) in &self.expected {
             if alive.contains(component.as_str()) {
-                verdict.healthy.insert(component.clone());
+                verdict.healthy.extend(self.is_steady(component).then(|| component.clone()));
             } else if self.known.contains(component) && self.is_missed(component) {
                 let (component, nodes) = (component.clone(), nodes.clone());
                 verdict.stopped.push(Failure::Prometheus { component, nodes });
             }
         }
-        if !alive.is_empty() {
+        if !verdict.healthy.is_empty() {
             verdict.healthy.insert(Failure::Alertmanager.key());
-        } else if !verdict.stopped.is_empty() && self.is_silent() && self.evaluates {
+        } else if alive.is_empty()
+            && !verdict.stopped.is_empty()
+            && self.is_silent()
+            && self.evaluates
+        {
             verdict.stopped.clear();
             if self.silence_ms() >= self.timeout_ms(ALERTMANAGER) {
                 verdict.stopped.push(Failure::Alertmanager);
@@ -92,11 +100,19 @@ impl Pipeline {
         verdict
     }
 
+    /// Whether one of its replicas has sent several heartbeats in a row, until now.
+    fn is_steady(&self, component: &str) -> bool {
+        self.reports.iter().any(|report| {
+            report.beats.iter().any(|(source, age)| {
+                is_of(source, component) && *age < missing_ms() && !report.unsteady.contains(source)
+            })
+        })
+    }
+
     /// The time since the latest new evaluation of any of its replicas, as received by any node.
     fn age_ms(&self, component: &str) -> Option<u64> {
-        let is_own = |source: &str| source.split_once('/').is_some_and(|(_, of)| of == component);
         let beats = self.reports.iter().flat_map(|report| &report.beats);
-        beats.filter(|(source, _)| is_own(source)).map(|(_, age)| *age).min()
+        beats.filter(|(source, _)| is_of(source, component)).map(|(_, age)| *age).min()
     }
 
     /// The time since any Alertmanager last sent a heartbeat.

@@ -78,7 +78,15 @@ async fn a_silent_alertmanager_is_reported_once_and_again_when_it_recovers() {
         check.check_as_leader(&mut memory).await.unwrap();
     }
     within("the message", inbox.arrived(1)).await;
-    check.heartbeat.receive(&beat("1.79800002e+09")).unwrap();
+    for at in ["1.79800002e+09", "1.79800004e+09", "1.79800006e+09"] {
+        check.check_as_leader(&mut memory).await.unwrap();
+        assert_eq!(inbox.messages(0).len(), 1, "the all-clear came before the heartbeat of {at}");
+        assert_eq!(
+            super::alerting_faults(&*check.cluster).unwrap()[0].object,
+            "alerting/alertmanager"
+        );
+        check.heartbeat.receive(&beat(at)).unwrap();
+    }
     for _ in 0..3 {
         check.check_as_leader(&mut memory).await.unwrap();
     }

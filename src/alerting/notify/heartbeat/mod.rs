@@ -36,6 +36,7 @@ mod without_quorum;
 
 pub use arrivals::Programs;
 pub use redundancy::{RedundancyGap, redundancy_gap};
+pub use state::alerting_faults;
 
 use crate::{
     cluster::{Cluster, encode},

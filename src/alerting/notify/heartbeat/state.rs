@@ -12,7 +12,7 @@ use crate::cluster::{Rows, decode, encode};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
-use watchkeep_model::{Revision, UnixMs};
+use watchkeep_model::{Revision, UnixMs, language::Language, observed::Fault};
 use watchkeep_store::{
     StoreError,
     command::{Change, Precondition, Space},
@@ -51,6 +51,24 @@ pub(super) enum Transition {
     Failed(Failure),
     /// The stage works again.
     Recovered(WarningState),
+}
+
+/// The stages without which no alert reaches anybody, as far as they have stopped.
+///
+/// # Errors
+/// The store cannot be read.
+pub fn alerting_faults(rows: &dyn Rows) -> Result<Vec<Fault>, StoreError> {
+    let warnings = WarningRow::read(rows)?.1.warnings.into_values();
+    let stops_all = |it: &WarningState| {
+        matches!(it.failure, Failure::Prometheus { .. } | Failure::Alertmanager | Failure::Queue)
+    };
+    let fault = |it: WarningState| Fault {
+        code: "WK-3204".to_owned(),
+        object: format!("alerting/{}", it.failure.key()),
+        message: it.failure.text(Language::En, false).summary,
+        since: it.since,
+    };
+    Ok(warnings.filter(stops_all).map(fault).collect())
 }
 
 impl WarningRow {

@@ -21,12 +21,13 @@ use std::{
     sync::{Arc, Mutex, PoisonError},
 };
 use tokio::sync::mpsc;
-use watchkeep_base::{atomic_file, disk};
+use watchkeep_base::disk;
 use watchkeep_channel::alert::Status;
 use watchkeep_model::Revision;
 use watchkeep_store::{
     StoreError,
     command::{Change, Precondition, PreconditionFailed, Space},
+    verified,
 };
 
 /// Space and key → revision (8 bytes) and value.
@@ -63,17 +64,12 @@ fn storage(error: impl Display) -> StoreError {
     StoreError::Storage(format!("spool: {error}"))
 }
 
-fn open_database(path: &Path) -> Result<Database, redb::Error> {
-    // redb creates its file in several steps. A kill in between leaves one that never opens.
-    let make = |new: &Path| Database::create(new).map(drop).map_err(|error| into_io(error.into()));
-    atomic_file::create_with(path, 0o600, make)?;
-    let database = Database::builder().set_cache_size(CACHE_BYTES).create(path)?;
+fn create_tables(database: &Database) -> Result<(), redb::Error> {
     let transaction = database.begin_write()?;
     transaction.open_table(ROWS)?;
     transaction.open_table(ENTRIES)?;
     transaction.open_table(COUNTERS)?;
-    transaction.commit()?;
-    Ok(database)
+    Ok(transaction.commit()?)
 }
 
 fn into_io(error: redb::Error) -> io::Error {
@@ -83,26 +79,16 @@ fn into_io(error: redb::Error) -> io::Error {
     }
 }
 
-/// On a full disk the file is intact, and moving it away would lose accepted alerts.
-fn open_failure(error: io::Error) -> String {
-    if disk::is_full(&error) {
-        return disk::advised(error).to_string();
-    }
-    format!(
-        "{error}; if the file is damaged, move it away: it contains only alerts that arrived while \
-         there was no quorum"
-    )
-}
-
 impl Spool {
     /// Opens or creates the file. Blocking.
     ///
     /// # Errors
-    /// The file cannot be opened or is damaged; the text says what to do.
+    /// The file cannot be opened or is damaged.
     pub fn open(path: &Path) -> Result<Arc<Self>, StoreError> {
-        let database = open_database(path).map_err(|error| StoreError::Open {
+        let database = verified::open(path, CACHE_BYTES)?;
+        create_tables(&database).map_err(|error| StoreError::Open {
             path: path.to_owned(),
-            reason: open_failure(into_io(error)),
+            reason: disk::advised(into_io(error)).to_string(),
         })?;
         let (deciding, watchers) = Default::default();
         Ok(Arc::new(Self { database, deciding, watchers }))
@@ -354,13 +340,5 @@ mod tests {
         assert_eq!(put(b"2", None).await.unwrap().unwrap_err().found, Some(first));
         assert_eq!(spool.row(space, b"k").unwrap().unwrap().1, Bytes::from_static(b"1"));
         assert!(put(b"2", Some(first)).await.unwrap().unwrap() > first);
-    }
-
-    #[test]
-    fn a_full_disk_is_not_taken_for_a_damaged_file() {
-        let full = open_failure(into_io(redb::Error::Io(io::Error::from_raw_os_error(28))));
-        assert!(full.contains("make room") && !full.contains("move"), "{full}");
-        let damaged = open_failure(into_io(redb::Error::Corrupted("a page".to_owned())));
-        assert!(damaged.contains("a page") && damaged.contains("move it away"), "{damaged}");
     }
 }

@@ -33,6 +33,9 @@ pub(super) fn of(
     faults.extend(reach::faults(state.members.get(&deps.node), reports, nodes));
     replicas::explain(deps, state, reports, &mut faults);
     faults.extend(backups::fault(deps).as_ref().map(line));
+    faults.extend(
+        watchkeep_notify::alerting_faults(&deps.store).unwrap_or_default().iter().map(line),
+    );
     faults.extend(divergence_faults(reports));
     faults.extend(kept_faults(deps));
     faults.extend(FailingRules::read(&deps.store).faults(state).iter().map(line));

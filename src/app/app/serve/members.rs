@@ -5,10 +5,11 @@ use super::Node;
 use crate::cluster::logs;
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 use watchkeep_membership::{
+    comparison,
     gate::{Gate, ReachedAt, Refused, SilenceOf},
     keys::{self, Replacer, Resealer},
     level::{Binary, Levels},
-    rows,
+    rejoin, rows,
     status::board::Board,
 };
 use watchkeep_model::{
@@ -83,6 +84,8 @@ impl Node {
                 (watchkeep_tsdb::replicas::METHODS, Arc::new(self.blocks.clone())),
                 (watchkeep_backup::copies::METHODS, Arc::new(self.backups())),
                 (watchkeep_agent::service::trial::METHOD, Arc::new(self.trials())),
+                (comparison::METHOD, Arc::new(self.store_comparison())),
+                (rejoin::METHOD, Arc::new(self.rejoin_gate())),
                 (keys::METHODS, Arc::new(self.replacer()?)),
             ],
             routes: self
@@ -149,7 +152,7 @@ async fn resolve_fallback_addresses(client: PeerClient, cluster: Vec<String>) {
 }
 
 /// The age of a node's last status.
-fn status_age(board: Board) -> SilenceOf {
+pub(super) fn status_age(board: Board) -> SilenceOf {
     Arc::new(move |id| {
         let node = board.all().into_iter().find(|node| node.status.id == id)?;
         Some(Duration::from_millis(node.age_ms))

@@ -84,6 +84,7 @@ impl Node {
             leases: Leases::new(self.store.clone(), self.me.id),
             others: OtherReplicas::new(Arc::new(self.view()), self.store.clone(), self.me.id),
             caught_up: self.caught_up.clone(),
+            storage: self.storage_deps(),
             secret_files: SecretFiles::new(self.store.clone(), self.notify.secrets.source()),
         };
         let reconciler = Reconciler::new(self.store.clone(), self.me.id, receiver.clone(), deps);

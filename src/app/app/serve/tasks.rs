@@ -7,7 +7,12 @@
 //! as long as their handles, and a panic ends only that connection or batch.
 
 use super::{Node, hosts::take_back, members, status_port::StatusPort};
-use crate::{boot::FirstPassword, listeners, notifier, status::StatusSource};
+use crate::{
+    boot::FirstPassword,
+    listeners, notifier,
+    repair::{MemberList, ProgramRepair, RepairReporter},
+    status::StatusSource,
+};
 use std::{sync::Arc, time::Duration};
 use tokio::{net::TcpListener, sync::watch};
 use watchkeep_access::{
@@ -157,6 +162,30 @@ impl Node {
             async move { address.run(stop).await }
         });
         Ok(())
+    }
+
+    pub(super) fn start_repair_tasks(&self, status: &StatusSource) {
+        let data_dir = || self.data.path.clone();
+        self.runner.spawn(every_node("store-comparison"), self.store_comparison());
+        self.runner.spawn(every_node("damaged-members"), self.rejoin_gate());
+        self.runner.spawn(
+            every_node("member-list"),
+            MemberList { store: self.store.clone(), data_dir: data_dir() },
+        );
+        let programs = ProgramRepair {
+            status: status.clone(),
+            data_dir: data_dir(),
+            trust: self.trust.clone(),
+        };
+        self.runner.spawn(every_node("program-repair").round_limit(LONG_ROUND), programs);
+        let reporter = RepairReporter {
+            node_name: self.me.name.clone(),
+            data_dir: data_dir(),
+            store: self.store.clone(),
+            pushes: self.notify.pushes.clone(),
+            notes: self.notes.clone(),
+        };
+        self.runner.spawn(every_node("repair-reports"), reporter);
     }
 
     /// Alerts, rules and targets.

@@ -17,7 +17,7 @@ const MARKERS: [&str; 3] = ["node.json", "lock", staging::FOLDER];
 /// What else a node writes there.
 const OWN: &str = "address.json api.sock backups binaries blobs blobs-incoming central components components-store \
     copy.json formation.json initial-admin-password logs raft-log.redb recovery.tmp run snapshots spool.redb \
-    state.redb tls trial";
+    state.redb tls trial members.json rejoin.tmp repairs spool.damaged state.damaged";
 
 fn is_marker(path: &Path) -> bool {
     MARKERS.contains(&name(path))

@@ -46,6 +46,14 @@ impl ClockCheck {
         self.skew().is_some_and(|it| it.is_outvoted)
     }
 
+    /// Whether a majority of several members has this node's time.
+    #[must_use]
+    pub fn is_confirmed(&self) -> bool {
+        let offsets_ms = self.board.clock_offsets_ms(self.me);
+        let n_others = offsets_ms.iter().filter(|it| it.unsigned_abs() <= MAX_SKEW_MS).count();
+        n_others > 0 && (n_others + 1) * 2 > self.store.state().members.len()
+    }
+
     fn skew(&self) -> Option<Skew> {
         skew(&self.board.clock_offsets_ms(self.me), self.store.state().members.len())
     }

@@ -124,6 +124,7 @@ impl Machine {
                 url: String::new(),
                 gone: false,
                 join_order: None,
+                former_ids: Vec::new(),
             },
             cluster_name: "test".to_owned(),
             own: self.entries.iter().position(|entry| *entry == own).unwrap(),

@@ -5,6 +5,7 @@ mod backup;
 mod behind;
 mod conformance;
 mod crash;
+mod damage;
 mod disk;
 mod frozen;
 mod membership;

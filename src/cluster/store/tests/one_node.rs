@@ -256,7 +256,7 @@ async fn opening_explains_a_locked_foreign_or_missing_file() {
         let options =
             Options { dir: dir.path().to_owned(), node: NodeId(node), profile: Profile::Fast };
         match Store::open(options, MemoryNetwork::default().transport(NodeId(node))).await {
-            Err(StoreError::Open { path, reason }) => {
+            Err(StoreError::Open { path, reason } | StoreError::Damaged { path, reason }) => {
                 (path.file_name().unwrap().to_string_lossy().into_owned(), reason)
             }
             Err(other) => panic!("{other}"),
@@ -274,7 +274,7 @@ async fn opening_explains_a_locked_foreign_or_missing_file() {
         std::fs::rename(&path, &moved_to).unwrap();
         let (file, reason) = open(1).await;
         assert_eq!(file, missing);
-        assert!(reason.contains("is missing although"), "{reason}");
+        assert!(reason.contains("is missing or empty"), "{reason}");
         assert!(!path.exists(), "{missing} must not be made anew");
         std::fs::rename(&moved_to, &path).unwrap();
     }

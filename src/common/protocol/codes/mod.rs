@@ -5,6 +5,7 @@
 
 mod alerts;
 mod cluster;
+mod damage;
 mod declared;
 mod refused;
 mod request;
@@ -53,9 +54,17 @@ impl Page {
 
 /// All pages, sorted by code.
 pub fn pages() -> impl Iterator<Item = &'static Page> {
-    [declared::PAGES, request::PAGES, sign_in::PAGES, refused::PAGES, cluster::PAGES, alerts::PAGES]
-        .into_iter()
-        .flatten()
+    [
+        declared::PAGES,
+        request::PAGES,
+        sign_in::PAGES,
+        refused::PAGES,
+        cluster::PAGES,
+        damage::PAGES,
+        alerts::PAGES,
+    ]
+    .into_iter()
+    .flatten()
 }
 
 /// The page of a code.

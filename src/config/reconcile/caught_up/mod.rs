@@ -8,12 +8,15 @@
 //!
 //! It is measured for each process. A node that is cut off sees its targets as down, so its Prometheus is measured again
 //! once the node has quorum. A node whose clock is wrong counts as cut off, and a jump of the clock begins a new measurement.
+//! So does a Prometheus that has stopped storing samples.
 
 mod alertmanager;
-mod future_samples;
+mod head;
 mod prometheus;
+mod storage;
 
 pub(super) use alertmanager::{Alerts, restore_alerts, save_alerts};
+pub use storage::StorageDeps;
 
 use super::component::{ComponentDeps, DesiredComponent};
 use std::{
@@ -124,6 +127,10 @@ impl CaughtUp {
 
     fn record(&self, process: &str, measurement: Measurement) {
         tracing::info!(process, pid = measurement.pid, "process has caught up");
+        self.set(process, measurement);
+    }
+
+    fn set(&self, process: &str, measurement: Measurement) {
         self.processes.send_modify(|all| {
             all.insert(process.to_owned(), measurement);
         });
@@ -159,6 +166,8 @@ pub(super) async fn measure_processes(
     let mut statuses = deps.supervisor.statuses();
     let mut connection = deps.caught_up.connected.subscribe();
     let mut measured = None;
+    let mut storage =
+        storage::StorageCheck::new(deps.clone(), wanted.borrow().component.process.name.clone());
     loop {
         let (name, state) = {
             let component = &wanted.borrow().component;
@@ -168,7 +177,16 @@ pub(super) async fn measure_processes(
             if is_replica(&name) { *connection.borrow_and_update() } else { Some(UnixMs(0)) };
         let ready = ready(statuses.borrow_and_update().get(&name));
         let Some(pid) = ready.filter(|pid| measured != Some((*pid, connected))) else {
+            let blind = async {
+                match &state {
+                    Some(ProgramState::Prometheus { url, .. }) if ready.is_some() => {
+                        storage.until_blind(url).await
+                    }
+                    _ => std::future::pending().await,
+                }
+            };
             tokio::select! {
+                () = blind => measured = None,
                 changed = statuses.changed() => if changed.is_err() { return },
                 _ = connection.changed() => {}
             }
@@ -182,10 +200,8 @@ pub(super) async fn measure_processes(
         };
         let restored = || deps.caught_up.is_restored(&name, pid);
         let measuring = async {
-            if let (Some(ProgramState::Prometheus { url, data_dir, .. }), Some(_)) =
-                (&state, connected)
-            {
-                future_samples::remove(&deps, &name, url, data_dir).await;
+            if let Some(ProgramState::Prometheus { url, data_dir, .. }) = &state {
+                storage.until_sound(pid, url, data_dir, connected.is_some()).await;
             }
             catch_up(&deps.http, state.as_ref(), connected.unwrap_or_default(), restored).await;
         };

@@ -71,6 +71,8 @@ pub struct ComponentDeps {
     pub others: OtherReplicas,
     /// Tracks which programs have caught up after a start.
     pub caught_up: CaughtUp,
+    /// For the check whether a Prometheus stores samples.
+    pub storage: caught_up::StorageDeps,
     /// Values of secrets for those that need them.
     pub secret_files: SecretFiles,
 }

@@ -21,6 +21,7 @@ export const verbs = [
   "upgrade",
   "member-join",
   "member-remove",
+  "repair",
   "bundle-add",
   "bundle-back",
   "snapshot-save",

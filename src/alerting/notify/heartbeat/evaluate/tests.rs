@@ -11,8 +11,7 @@ fn report(silent: Option<u64>, beats: &[(&str, u64)]) -> Report {
         listened_ms: UP,
         silent_ms: silent.map(|s| s * 1_000),
         beats: beats.iter().map(|(source, s)| ((*source).to_owned(), s * 1_000)).collect(),
-        restarting: BTreeSet::new(),
-        is_external: false,
+        ..Report::default()
     }
 }
 
@@ -131,7 +130,7 @@ fn any_report() -> impl Strategy<Value = Report> {
             silent_ms,
             beats,
             restarting,
-            is_external: false,
+            ..Report::default()
         },
     )
 }
