@@ -23,6 +23,7 @@ mod canary;
 #[path = "../chaos/mod.rs"]
 mod chaos;
 mod cluster;
+mod damage;
 mod dependencies;
 mod directory;
 mod discovery;

@@ -19,7 +19,7 @@ pub use generate::{Feature, Options, generate};
 pub use inbox::{EndReason, Message, Receiver, Status, Subject};
 pub use judge::{Fault, RuleTimes, Tolerances, Verdict, Violation, judge};
 pub use rng::Rng;
-pub use story::{Action, Event, Kind, Monitor, Project, Shape, Story, Suppression};
+pub use story::{Action, Damage, Event, Kind, Monitor, Project, Shape, Story, Suppression};
 
 /// Milliseconds; as a time, since the start of the story.
 pub type Ms = u64;

@@ -92,6 +92,15 @@ pub enum Suppression {
     Silence,
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Damage {
+    FlippedBit,
+    CutFile,
+    EmptyFile,
+    /// None on a node without a Prometheus.
+    Wal,
+}
+
 /// Numbers are indexes into [`Story::monitors`], except those of agents and nodes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Action {
@@ -138,6 +147,11 @@ pub enum Action {
     /// One of three, with its programs; the other two run meanwhile.
     StopNode(usize),
     StartNode(usize),
+    /// Of a node that is stopped. It excuses no late or missing message, whatever the status says.
+    Damage(usize, Damage),
+    /// The node's clock goes two days ahead.
+    StepClock(usize),
+    ReturnClock(usize),
     StopCluster,
     StartCluster,
     /// Two nodes stop. The third has a Prometheus, and goes on.
@@ -179,6 +193,9 @@ impl Action {
             | Self::StartAgent(_)
             | Self::StopNode(_)
             | Self::StartNode(_)
+            | Self::Damage(..)
+            | Self::StepClock(_)
+            | Self::ReturnClock(_)
             | Self::StopCluster
             | Self::StartCluster
             | Self::LoseQuorum

@@ -1,11 +1,22 @@
 //! Shifts the wall clock of running processes. Containers share the kernel's clock, and libfaketime reaches neither a static
 //! binary nor Go. Both read the time through the vDSO, so each process gets its own version of that function.
 
+use super::{node::Node, processes::pids};
 use std::{
     fs::{self, File},
     os::unix::fs::FileExt as _,
     process::Command,
 };
+
+pub const DAY_S: i32 = 86_400;
+
+/// [`shift`] for a node and the programs that it runs now.
+pub fn shift_node(node: &Node, seconds: i32) {
+    let own = node.pid().as_raw_nonzero().get().unsigned_abs();
+    let programs =
+        ["prometheus", "alertmanager"].into_iter().flat_map(|it| pids(&node.config.home, it));
+    programs.chain([own]).for_each(|pid| shift(pid, seconds));
+}
 
 /// From now on the process reads the true time plus `seconds`. Its later children are not affected.
 pub fn shift(pid: u32, seconds: i32) {

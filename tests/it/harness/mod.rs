@@ -4,6 +4,7 @@ pub mod app;
 pub mod client;
 pub mod clock;
 pub mod component;
+pub mod damage;
 pub mod demo;
 pub mod disk;
 pub mod failover;

@@ -1,6 +1,8 @@
 //! Three nodes that stop, start and are restored, and requests to whichever of them runs.
 
 use crate::harness::{
+    clock,
+    damage::{self, Harm, WAL},
     node::{Node, NodeConfig, TIMEOUT},
     nodes::end_leftovers,
     processes::pids,
@@ -12,6 +14,7 @@ use crate::harness::{
 use serde_json::{Value, json};
 use std::{fs, path::PathBuf, time::Duration};
 use tokio::process::Command;
+use watchkeep_story::Damage;
 
 pub struct RunningNodes {
     pub configs: [NodeConfig; 3],
@@ -21,6 +24,8 @@ pub struct RunningNodes {
     http: reqwest::Client,
     /// Orderly stops and power cuts alternate.
     stops: usize,
+    /// It gets no requests, whose times would be two days ahead.
+    with_wrong_clock: Option<usize>,
 }
 
 impl RunningNodes {
@@ -29,7 +34,15 @@ impl RunningNodes {
         let configs = nodes.each_ref().map(|node| node.config.clone());
         let token = site.token.clone();
         let http = crate::harness::http().timeout(Duration::from_secs(30)).build().unwrap();
-        Self { configs, nodes: nodes.map(Some), dir: site.dir().to_owned(), token, http, stops: 0 }
+        Self {
+            configs,
+            nodes: nodes.map(Some),
+            dir: site.dir().to_owned(),
+            token,
+            http,
+            stops: 0,
+            with_wrong_clock: None,
+        }
     }
 
     /// Stops these nodes with their programs.
@@ -62,6 +75,26 @@ impl RunningNodes {
             })
             .await;
         }
+    }
+
+    pub fn damage(&self, node: usize, damage: Damage) {
+        let data_dir = self.configs[node].data();
+        // Or a long story would make its disk suspect.
+        let _ = fs::remove_dir_all(data_dir.join("repairs"));
+        match damage {
+            Damage::FlippedBit => damage::inflict(&data_dir, "state.redb", Harm::FlippedBit),
+            Damage::CutFile => damage::inflict(&data_dir, "state.redb", Harm::Cut),
+            Damage::EmptyFile => damage::inflict(&data_dir, "raft-log.redb", Harm::Empty),
+            Damage::Wal if data_dir.join(WAL).exists() => {
+                damage::inflict(&data_dir, WAL, Harm::Overwritten)
+            }
+            Damage::Wal => {}
+        }
+    }
+
+    pub fn step_clock(&mut self, node: usize, offset_s: i32) {
+        clock::shift_node(self.nodes[node].as_ref().unwrap(), offset_s);
+        self.with_wrong_clock = (offset_s != 0).then_some(node);
     }
 
     /// Leaves one node running that has a Prometheus.
@@ -135,7 +168,9 @@ impl RunningNodes {
 
     /// Repeats the request while the cluster is unavailable.
     pub async fn request(&self, method: &str, path: &str, body: Value) -> (u16, Value) {
-        let config = &self.nodes.iter().flatten().next().expect("a node runs").config;
+        let usable =
+            (0..3).find(|it| self.nodes[*it].is_some() && Some(*it) != self.with_wrong_clock);
+        let config = &self.configs[usable.expect("a node runs")];
         eventually("a response", TIMEOUT, || async {
             match self.send(config, method, path, &body).await? {
                 (503, body) => Err(body.to_string()),

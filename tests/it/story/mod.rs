@@ -29,7 +29,7 @@ async fn a_random_story_is_notified_truthfully() {
         Feature::Dependencies => minutes >= 6,
         // The first sender restarts each Prometheus, and the story has to wait for that.
         Feature::PushedSeries => minutes >= 4,
-        Feature::QuorumLoss => minutes >= 8,
+        Feature::QuorumLoss | Feature::Damage => minutes >= 8,
         Feature::Restore => minutes >= 15,
         _ => true,
     };
@@ -39,7 +39,7 @@ async fn a_random_story_is_notified_truthfully() {
         agents: 2,
         period: 24_000 + 4 * interval,
         long_suppression: setting("SUPPRESS").map(|minutes| minutes * 60_000),
-        features: Feature::ALL.into_iter().filter(fits).collect(),
+        features: Feature::ALL.into_iter().chain([Feature::Damage]).filter(fits).collect(),
     };
     println!("seed {seed}: {options:?}");
     let demanded = player::play(&generate(seed, &options), interval).await;

@@ -11,7 +11,7 @@ use super::{
     tolerances::tolerances,
 };
 use crate::harness::{
-    needs,
+    clock, needs,
     site::{
         Site,
         program::{ALERTING, Program::BlackboxExporter},
@@ -108,6 +108,9 @@ pub async fn play(plan: &Story, interval: Ms) -> usize {
     let in_cluster = recorder.run(Lane::Cluster, async |action| match action {
         Action::StopNode(node) => cluster.stop(&[node]).await,
         Action::StartNode(node) => cluster.start(&[node]).await,
+        Action::Damage(node, damage) => cluster.damage(node, damage),
+        Action::StepClock(node) => cluster.step_clock(node, 2 * clock::DAY_S),
+        Action::ReturnClock(node) => cluster.step_clock(node, 0),
         Action::StopCluster => cluster.stop(&[0, 1, 2]).await,
         Action::LoseQuorum => cluster.lose_quorum().await,
         Action::StartCluster | Action::RegainQuorum => cluster.start_stopped().await,

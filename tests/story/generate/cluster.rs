@@ -1,9 +1,10 @@
 //! What happens to nodes and agents.
 
 use super::{Feature, Writer};
-use crate::Action;
+use crate::{Action, Damage};
 
 const NODES: usize = 3;
+const DAMAGES: [Damage; 4] = [Damage::FlippedBit, Damage::CutFile, Damage::EmptyFile, Damage::Wal];
 
 impl Writer<'_> {
     /// One thing at a time. A loss of quorum and a restore take long, so each comes once, at every second turn.
@@ -16,6 +17,7 @@ impl Writer<'_> {
         while at + self.options.period < self.options.length {
             let (begin, node) = (at, self.rng.index(NODES));
             let is_their_turn = self.restarts.len().is_multiple_of(2) || !(nodes || cluster);
+            let mut damage = None;
             let (stop, start, down, rest) = match once.pop_if(|_| is_their_turn) {
                 Some(Feature::QuorumLoss) => {
                     (Action::LoseQuorum, Action::RegainQuorum, 150..250, 200..300)
@@ -24,6 +26,13 @@ impl Writer<'_> {
                     self.push(at, Action::BackUp);
                     at += self.duration(50..100);
                     (Action::StopCluster, Action::RestoreBackup, 5..30, 400..600)
+                }
+                None if self.has(Feature::Damage) && self.rng.chance(25) => {
+                    (Action::StepClock(node), Action::ReturnClock(node), 40..80, 300..400)
+                }
+                None if self.has(Feature::Damage) && self.rng.chance(75) => {
+                    damage = Some(DAMAGES[self.rng.index(DAMAGES.len())]);
+                    (Action::StopNode(node), Action::StartNode(node), 10..30, 200..300)
                 }
                 None if cluster && (!nodes || self.rng.chance(35)) => {
                     (Action::StopCluster, Action::StartCluster, 5..30, 300..500)
@@ -35,6 +44,9 @@ impl Writer<'_> {
             };
             let end = at + self.duration(down);
             self.push(at, stop);
+            if let Some(damage) = damage {
+                self.push(at + 1, Action::Damage(node, damage));
+            }
             self.push(end, start);
             self.restarts.push(begin..end);
             at = end + self.duration(rest);

@@ -33,6 +33,8 @@ pub enum Feature {
     ReceiverEdits,
     QuorumLoss,
     Restore,
+    /// Damaged files and stepped clocks. Not in [`Feature::ALL`], since only real nodes have these.
+    Damage,
 }
 
 impl Feature {

@@ -52,7 +52,7 @@ impl Reader<'_> {
     /// Failovers, and the reloads of Alertmanager that follow the edit of a route.
     pub(super) fn paused(self) -> Spans {
         let pause = |it: &Event| match it.action {
-            Action::StopNode(_) | Action::StartNode(_) => {
+            Action::StopNode(_) | Action::StartNode(_) | Action::StepClock(_) => {
                 Some(it.at..it.done + self.tolerances.failover)
             }
             Action::Reroute(_) | Action::RouteBack(_) => Some(it.at..self.time(it).1),
