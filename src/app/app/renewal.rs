@@ -4,7 +4,8 @@ use super::listeners::{self, PublicListener};
 use anyhow::Context as _;
 use std::{path::PathBuf, sync::Arc, time::Duration};
 use tokio::sync::watch;
-use watchkeep_model::{cluster::Member, process::RunAs};
+use watchkeep_base::clock::now;
+use watchkeep_model::{UnixMs, cluster::Member, process::RunAs};
 use watchkeep_peer::{
     formation::Current,
     identity::NodeDir,
@@ -14,7 +15,9 @@ use watchkeep_render::{CertificatePaths, NodeFacts};
 use watchkeep_task::{RoundResult, Task, async_trait};
 
 /// Frequent enough: renewal is due thirty days before a certificate expires.
-const CHECK_INTERVAL: Duration = Duration::from_secs(3600);
+const CHECK_INTERVAL_MS: u64 = 3_600_000;
+/// That hour is measured by the wall clock, so that a step in either direction is followed this soon.
+const CLOCK_POLL: Duration = Duration::from_secs(5);
 
 /// Renews the certificates. Components reload theirs on their own.
 #[derive(Clone)]
@@ -32,16 +35,22 @@ pub(super) struct Renewal {
 
 #[async_trait]
 impl Task for Renewal {
-    type State = ();
+    /// When the certificates were last checked.
+    type State = UnixMs;
 
-    async fn wait(&mut self, _: &mut ()) {
-        if let Ok(Err(_closed)) = tokio::time::timeout(CHECK_INTERVAL, self.current.changed()).await
-        {
-            std::future::pending::<()>().await;
+    async fn wait(&mut self, checked: &mut UnixMs) {
+        loop {
+            match tokio::time::timeout(CLOCK_POLL, self.current.changed()).await {
+                Ok(Ok(())) => return,
+                Ok(Err(_closed)) => std::future::pending().await,
+                Err(_) if now().0.abs_diff(checked.0) >= CHECK_INTERVAL_MS => return,
+                Err(_) => {}
+            }
         }
     }
 
-    async fn round(&mut self, _: &mut ()) -> RoundResult {
+    async fn round(&mut self, checked: &mut UnixMs) -> RoundResult {
+        *checked = now();
         let current = self.current.borrow_and_update().clone();
         Ok(self.renew_all(current).await?)
     }

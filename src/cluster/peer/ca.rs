@@ -282,14 +282,6 @@ impl Authority {
     }
 }
 
-/// Whether a certificate that ends at `until` (seconds since 1970) is past two thirds of its life.
-#[must_use]
-pub fn is_due(until: i64) -> bool {
-    let now = i64::try_from(clock::now_unix_ms() / 1000).unwrap_or(i64::MAX);
-    let third = i64::try_from(LEAF_LIFE.as_secs() / 3).unwrap_or(0);
-    until - now <= third
-}
-
 /// A certificate that proves nothing by itself: for 8420 before there is a CA, and for formation,
 /// where the token authenticates.
 pub fn self_signed(common_name: &str, names: &[String]) -> Result<KeyedCertificate, CaError> {

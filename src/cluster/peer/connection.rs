@@ -101,10 +101,14 @@ async fn connection(
         let presented = stream.get_ref().1.peer_certificates().and_then(<[_]>::first);
         let host = presented.and_then(|der| side.identify(der));
         let host = host.ok_or_else(|| io::Error::other("the certificate names no host"))?;
-        if stream.get_ref().1.alpn_protocol() == Some(TUNNEL_ALPN) {
+        let is_tunnel = stream.get_ref().1.alpn_protocol() == Some(TUNNEL_ALPN);
+        let Some(presented) = presented.and_then(|der| side.check_dates(der, is_tunnel)) else {
+            return Err(io::Error::other("the host's certificate is not valid by this clock"));
+        };
+        if is_tunnel {
             return listeners.tunnels.accept(host, stream).await.map_err(io::Error::other);
         }
-        serve_http(stream, side.router_for(host, from), shutdown).await;
+        serve_http(stream, side.router_for(host, from, presented), shutdown).await;
         return Ok(());
     }
     let Some(side) = read(&listeners.members) else {

@@ -11,6 +11,7 @@
 use super::{
     ca::{self, Authority, CaError, KeyedCertificate, Role},
     cert,
+    validity::Validity,
 };
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::{
@@ -18,7 +19,7 @@ use std::{
     os::unix::fs::DirBuilderExt,
     path::{Path, PathBuf},
 };
-use watchkeep_base::{atomic_file, redact::Secret};
+use watchkeep_base::{atomic_file, clock::now, redact::Secret};
 use watchkeep_model::{NodeId, process::RunAs};
 
 /// Why the node's own files cannot be used.
@@ -189,8 +190,8 @@ impl NodeDir {
         write_json(&path, record)
     }
 
-    /// The certificate in `tls/NAME.pem`. A new one is issued if it is missing, damaged, for other names, or past two
-    /// thirds of its lifetime.
+    /// The certificate in `tls/NAME.pem`. A new one is issued if it is missing, damaged, for other names, not valid
+    /// yet, or past two thirds of its lifetime.
     ///
     /// # Errors
     /// The certificate cannot be made or written.
@@ -260,8 +261,9 @@ fn read_pem(path: &Path) -> io::Result<Option<KeyedCertificate>> {
 
 fn is_reusable(issued: &KeyedCertificate, role: &Role, authority: &Authority) -> bool {
     let Ok(der) = ca::parse_certificate(&issued.cert_pem) else { return false };
-    let Some((_, until)) = cert::validity(&der) else { return false };
-    !ca::is_due(until)
+    let Some(validity) = Validity::of(&der) else { return false };
+    !validity.is_ending(now())
+        && !validity.is_from_future(now())
         && authority.names(role) == cert::names(&der)
         && authority.has_issued(&der)
         && super::tls::private_key(issued).is_ok()

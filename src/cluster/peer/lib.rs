@@ -46,6 +46,7 @@ mod tests;
 pub mod tls;
 pub mod token;
 mod unreadable;
+pub mod validity;
 
 pub use address_book::{AddressVerdict, RefusedCopy, UnreachablePeer};
 pub use connection_error::{ConnectionError, ProxyError};

@@ -174,6 +174,10 @@ pub fn papers_at(authority: &Authority, key: &str, now: std::time::Duration) -> 
 struct OpenRegistrar(Arc<Authority>);
 
 impl Registrar for OpenRegistrar {
+    fn trusts_clock(&self) -> bool {
+        true
+    }
+
     fn enrol(&self, request: Enrol, _: Credential, _: JoinConnection) -> BoxFuture<'_, Enrolled> {
         let papers = papers(&self.0, &request.key);
         Box::pin(async move { Enrolled::Welcome(papers) })

@@ -4,6 +4,7 @@
 use super::{
     ca::{self, Authority, KeyedCertificate},
     cert::{self, Holder},
+    validity::Validity,
 };
 use rustls::{
     ClientConfig, DistinguishedName, RootCertStore, ServerConfig,
@@ -15,8 +16,8 @@ use rustls::{
     },
 };
 use rustls_pki_types::{CertificateDer, PrivateKeyDer, UnixTime, pem::PemObject};
-use std::sync::Arc;
-use watchkeep_model::NodeId;
+use std::{sync::Arc, time::Duration};
+use watchkeep_model::{NodeId, UnixMs};
 
 /// Why TLS cannot be set up.
 #[derive(Debug, thiserror::Error)]
@@ -167,15 +168,21 @@ impl Identity {
 
     /// The TLS configuration of a port that requires a client certificate whose holder `accept` allows.
     pub fn server_config(&self, accept: fn(Holder) -> bool) -> Result<ServerConfig, TlsError> {
-        self.mutual_tls_config(accept, self.chain.clone(), self.roots(&[])?)
+        self.mutual_tls_config(accept, self.chain.clone(), self.roots(&[])?, Dates::Valid)
     }
 
     /// The same for hosts, which know only the hash of the CA, and may have been off while it was replaced.
+    /// It also accepts a certificate that is only good for a renewal, so the caller must check the dates.
     pub fn server_config_for_hosts(
         &self,
         accept: fn(Holder) -> bool,
     ) -> Result<ServerConfig, TlsError> {
-        self.mutual_tls_config(accept, self.chain_with_ca(), self.roots(&self.cas.former)?)
+        self.mutual_tls_config(
+            accept,
+            self.chain_with_ca(),
+            self.roots(&self.cas.former)?,
+            Dates::Renewable,
+        )
     }
 
     fn mutual_tls_config(
@@ -183,10 +190,12 @@ impl Identity {
         accept: fn(Holder) -> bool,
         chain: Vec<CertificateDer<'static>>,
         roots: RootCertStore,
+        dates: Dates,
     ) -> Result<ServerConfig, TlsError> {
         let chain_check =
             WebPkiClientVerifier::builder_with_provider(Arc::new(roots), provider()).build()?;
-        let verifier = HolderVerifier { chain_check, cluster_id: self.cluster_id.clone(), accept };
+        let verifier =
+            HolderVerifier { chain_check, cluster_id: self.cluster_id.clone(), accept, dates };
         let mut config = ServerConfig::builder_with_provider(provider())
             .with_protocol_versions(&[&rustls::version::TLS13])?
             .with_client_cert_verifier(Arc::new(verifier))
@@ -235,12 +244,33 @@ pub(super) fn explain(error: &std::io::Error) -> String {
     text
 }
 
+/// What a port requires of the dates of a client's certificate.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Dates {
+    Valid,
+    Renewable,
+}
+
+impl Dates {
+    /// The time at which the chain is verified: for a renewable certificate, the nearest at which it is valid.
+    fn time(self, certificate: &CertificateDer<'_>, now: UnixTime) -> UnixTime {
+        let at = UnixMs(now.as_secs() * 1000);
+        match Validity::of(certificate) {
+            Some(it) if self == Self::Renewable && it.is_renewable(at) => {
+                UnixTime::since_unix_epoch(Duration::from_millis(at.max(it.from).min(it.until).0))
+            }
+            _ => now,
+        }
+    }
+}
+
 /// Verifies the chain as usual, and then that its holder is allowed on this port.
 #[derive(Debug)]
 struct HolderVerifier {
     chain_check: Arc<dyn ClientCertVerifier>,
     cluster_id: String,
     accept: fn(Holder) -> bool,
+    dates: Dates,
 }
 
 impl ClientCertVerifier for HolderVerifier {
@@ -254,6 +284,7 @@ impl ClientCertVerifier for HolderVerifier {
         intermediates: &[CertificateDer<'_>],
         now: UnixTime,
     ) -> Result<ClientCertVerified, rustls::Error> {
+        let now = self.dates.time(end_entity, now);
         let verified = self.chain_check.verify_client_cert(end_entity, intermediates, now)?;
         match cert::identify(end_entity, &self.cluster_id) {
             Some(holder) if (self.accept)(holder) => Ok(verified),

@@ -251,12 +251,12 @@ impl Agent {
     async fn certificates(&mut self) -> anyhow::Result<HostCertificates> {
         let (known, token) = (self.stored.certificates.clone(), self.options.token.clone());
         if let Some(certificates) =
-            known.filter(|certificates| token.is_none() || !certificates.is_over())
+            known.filter(|certificates| token.is_none() || certificates.is_renewable())
         {
             // Try anyway: the local clock may be wrong.
-            if certificates.is_over() {
+            if !certificates.is_renewable() {
                 tracing::warn!(
-                    "the certificate of this host has ended while it was off: stop the agent, and \
+                    "the certificate of this host ended over 400 days ago: stop the agent, and \
                      run `watchkeep agent install` with a new token"
                 );
             }

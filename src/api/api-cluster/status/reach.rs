@@ -7,6 +7,9 @@ use watchkeep_membership::status::ports::blocked_port;
 use watchkeep_model::cluster::Member;
 use watchkeep_web::deps::ObservedNode;
 
+/// How rustls words a certificate that is refused for its dates, on either side.
+const WRONG_DATES: [&str; 4] = ["not valid yet", "NotValidYet", "certificate expired", "Expired"];
+
 /// The faults as `me`, the responding node, sees them.
 pub(super) fn faults(
     me: Option<&Member>,
@@ -43,23 +46,27 @@ fn silent_faults(
 ) -> Vec<FaultLine> {
     let silent = nodes.iter().filter(|node| matches!(&*node.state, "silent" | "gone"));
     let silent = silent.filter(|node| !explained.contains(&node.id));
-    let is_foreign = |node: &NodeLine| {
-        let mut unreached = reports.iter().flat_map(|by| &by.status.unreached);
-        unreached.any(|it| it.node.to_string() == node.id && it.reason.contains("certificate"))
-    };
-    let fault = |node: &NodeLine| {
-        FaultLine {
-        node: None,
-code: "WK-3001".into(),
-        object: format!("node/{}", node.name),
-        message: match is_foreign(node) {
-            true => "is not responding: a node with a certificate of another cluster answers at its address. Is \
-                     its data disk mounted?",
-            false => "is not responding; check the machine, its Watchkeep process and port 8421",
+    let message = |node: &NodeLine| {
+        let has_reason = |text: &str| {
+            let mut unreached = reports.iter().flat_map(|by| &by.status.unreached);
+            unreached.any(|it| it.node.to_string() == node.id && it.reason.contains(text))
+        };
+        if WRONG_DATES.into_iter().any(has_reason) {
+            "is not responding: its clock is days from that of the others, so certificates are refused. Check \
+             the date on all nodes"
+        } else if has_reason("certificate") {
+            "is not responding: a node with a certificate of another cluster answers at its address. Is its \
+             data disk mounted?"
+        } else {
+            "is not responding; check the machine, its Watchkeep process and port 8421"
         }
-        .into(),
+    };
+    let fault = |node: &NodeLine| FaultLine {
+        node: None,
+        code: "WK-3001".into(),
+        object: format!("node/{}", node.name),
+        message: message(node).into(),
         since: node.last_seen.clone().unwrap_or_else(|| now().to_string()),
-    }
     };
     silent.map(fault).collect()
 }
@@ -201,6 +208,7 @@ mod tests {
         let message =
             |reason| faults_of_second([3 * SILENT_AGE_MS, 0], &[1], reason).remove(0).message;
         assert!(message("invalid peer certificate: UnknownIssuer").contains("another cluster"));
+        assert!(message("invalid peer certificate: certificate not valid yet").contains("clock"));
         assert!(!message("refused").contains("another cluster"));
     }
 

@@ -15,6 +15,7 @@ use watchkeep_agent::service::{
     trial::{self, Trials},
 };
 use watchkeep_base::clock::now_unix_ms;
+use watchkeep_membership::status::clock::ClockCheck;
 use watchkeep_model::UnixMs;
 use watchkeep_peer::{host::HostSide, scrape_port::ScrapePort, server::PeerServer};
 use watchkeep_store::Store;
@@ -27,6 +28,12 @@ impl Node {
             store: self.store.clone(),
             current: self.current.subscribe(),
             refused: audit_refusals(self.state.clone()),
+            clock: ClockCheck {
+                me: self.me.id,
+                board: self.board.clone(),
+                store: self.store.clone(),
+                notes: self.notes.clone(),
+            },
         });
         let service = HostService {
             store: self.store.clone(),

@@ -46,6 +46,14 @@ impl ClockCheck {
         self.skew().is_some_and(|it| it.is_outvoted)
     }
 
+    /// Whether a majority of the members, this node included, is known to have its time.
+    #[must_use]
+    pub fn has_majority(&self) -> bool {
+        let offsets_ms = self.board.clock_offsets_ms(self.me);
+        let n_agreeing = offsets_ms.iter().filter(|it| it.unsigned_abs() <= MAX_SKEW_MS).count();
+        (n_agreeing + 1) * 2 > self.store.state().members.len()
+    }
+
     fn skew(&self) -> Option<Skew> {
         skew(&self.board.clock_offsets_ms(self.me), self.store.state().members.len())
     }

@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     ConnectionError, data_key::DataKey, identity::IdentityError, join::JoinResponse,
-    resolve::Endpoint,
+    resolve::Endpoint, validity::EARLIEST,
 };
 use futures_util::future::join_all;
 use std::{
@@ -23,8 +23,8 @@ use std::{
 };
 use tokio::time::timeout;
 use tracing::{info, warn};
-use watchkeep_base::backoff::Backoff;
-use watchkeep_model::cluster::Member;
+use watchkeep_base::{backoff::Backoff, clock::now};
+use watchkeep_model::{UnixMs, cluster::Member};
 
 /// One connection with its request and reply, fsync on the other side included.
 const EXCHANGE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -49,6 +49,7 @@ pub(super) async fn to_commit(
             let (own, phase) = (negotiation.hello(), negotiation.phase());
             decide(&Situation { own: &own, phase: &phase, views: &views })
         };
+        let decision = wait_for_clock(decision, now());
         let text = describe(&decision, &mut waiting);
         if logged.should_log(&text) {
             info!(status = text, "formation");
@@ -62,6 +63,18 @@ pub(super) async fn to_commit(
             () = negotiation.changed.notified() => {}
             () = tokio::time::sleep(backoff.next_wait()) => {}
         }
+    }
+}
+
+/// The proposer makes the CA, which would have expired once the clock is set.
+fn wait_for_clock(decision: Decision, now: UnixMs) -> Decision {
+    match decision {
+        Decision::Propose(..) if now < EARLIEST => Decision::Blocked(
+            "waiting for the clock, which shows a date before this version was made: set it, or run \
+             `timedatectl set-ntp true`"
+                .to_owned(),
+        ),
+        other => other,
     }
 }
 
@@ -281,4 +294,16 @@ async fn exchange(
     };
     let reply = timeout(EXCHANGE_TIMEOUT, attempt).await;
     reply.unwrap_or(Err(ConnectionError::Timeout("no answer"))).map_err(|error| error.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_cluster_is_proposed_with_a_dead_clock_battery() {
+        let at = |now| wait_for_clock(Decision::Propose(Vec::new(), 1), now);
+        assert!(matches!(at(UnixMs::parse("2000-01-01T00:00:00Z").unwrap()), Decision::Blocked(_)));
+        assert!(matches!(at(now()), Decision::Propose(..)));
+    }
 }

@@ -33,12 +33,13 @@ use super::{
     cert,
     join::{Credential, JoinConnection},
     tls::{Identity, TlsError},
+    validity::Validity,
 };
 use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use std::net::{IpAddr, SocketAddr};
-use watchkeep_base::clock::now_unix_ms;
+use watchkeep_base::clock::now;
 use watchkeep_model::NodeId;
 
 /// ALPN name of enrolment.
@@ -126,23 +127,27 @@ impl HostCertificates {
             .is_ok_and(|it| cert::names(&it).contains(&address.to_string()))
     }
 
-    /// Whether two thirds of the certificate's life are over.
+    /// Whether two thirds of the certificate's life are over. One that is not valid yet is left to the nodes, since
+    /// this machine's clock may be behind.
     #[must_use]
     pub fn is_due(&self) -> bool {
-        self.until().is_none_or(ca::is_due)
+        self.validity().is_none_or(|it| it.is_ending(now()))
     }
 
-    /// Whether it has expired by this machine's clock. No node accepts the host then.
+    /// Whether it has expired by this machine's clock. It is then good for a renewal at most.
     #[must_use]
     pub fn is_over(&self) -> bool {
-        let now = i64::try_from(now_unix_ms() / 1000).unwrap_or(i64::MAX);
-        self.until().is_none_or(|until| until <= now)
+        self.validity().is_none_or(|it| it.until <= now())
     }
 
-    /// The end of validity in seconds since 1970; `None` if the certificate cannot be parsed.
-    fn until(&self) -> Option<i64> {
-        let certificate = ca::parse_certificate(&self.certificate).ok()?;
-        cert::validity(&certificate).map(|(_, until)| until)
+    /// Whether the nodes still renew it, by this machine's clock.
+    #[must_use]
+    pub fn is_renewable(&self) -> bool {
+        self.validity().is_some_and(|it| it.is_renewable(now()))
+    }
+
+    fn validity(&self) -> Option<Validity> {
+        Validity::of_pem(&self.certificate)
     }
 }
 
@@ -155,6 +160,18 @@ pub trait Registrar: Send + Sync + 'static {
         credential: Credential,
         connection: JoinConnection,
     ) -> BoxFuture<'_, Enrolled>;
+
+    /// Whether this node can tell that a certificate has the wrong dates, and not its own clock. If not, it turns such
+    /// a host away to the next node: it might replace a good certificate with one that all others refuse.
+    fn trusts_clock(&self) -> bool;
+}
+
+/// The certificate of a host's connection, as an extension of its requests.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Presented {
+    pub validity: Validity,
+    /// At the handshake. If not, the routes must allow nothing but a renewal.
+    pub was_valid: bool,
 }
 
 /// The source address of a host's connection, as an extension of its requests.

@@ -1,11 +1,12 @@
 //! The node's side for hosts: the listener for enrolment, and the routes for enrolled hosts.
 
-use super::{ENROL_ALPN, Enrol, From, HOST_ALPN, Registrar, TUNNEL_ALPN};
+use super::{ENROL_ALPN, Enrol, From, HOST_ALPN, Presented, Registrar, TUNNEL_ALPN};
 use crate::{
     cert::{self, Holder},
     join::{TokenRequest, serve_one},
     server::FormationListener,
     tls::{Identity, TlsError},
+    validity::Validity,
 };
 use axum::{Extension, Router};
 use futures_util::future::BoxFuture;
@@ -14,6 +15,7 @@ use rustls_pki_types::CertificateDer;
 use std::{net::SocketAddr, sync::Arc};
 use tokio::net::TcpStream;
 use tokio_rustls::server::TlsStream;
+use watchkeep_base::clock::now;
 use watchkeep_model::HostId;
 
 /// For [`crate::server::PeerServer::set_hosts`].
@@ -26,7 +28,7 @@ pub struct HostSide {
 }
 
 impl HostSide {
-    /// `routes` get the caller as `Extension<HostId>` and its address as `Extension<From>`.
+    /// `routes` get the caller as the extensions [`HostId`], [`From`] and [`Presented`].
     pub fn new(
         identity: &Identity,
         registrar: Arc<dyn Registrar>,
@@ -65,8 +67,29 @@ impl HostSide {
         (super::key::id_of(&cert::public_key(presented)?) == host).then_some(host)
     }
 
-    pub(crate) fn router_for(&self, host: HostId, from: SocketAddr) -> Router {
-        self.routes.clone().layer(Extension(host)).layer(Extension(From(from)))
+    /// `None` if the certificate is not valid now, and cannot be renewed on this connection.
+    pub(crate) fn check_dates(
+        &self,
+        der: &CertificateDer<'_>,
+        is_tunnel: bool,
+    ) -> Option<Presented> {
+        let validity = Validity::of(der)?;
+        let was_valid = validity.contains(now());
+        (was_valid || (!is_tunnel && self.registrar.trusts_clock()))
+            .then_some(Presented { validity, was_valid })
+    }
+
+    pub(crate) fn router_for(
+        &self,
+        host: HostId,
+        from: SocketAddr,
+        presented: Presented,
+    ) -> Router {
+        self.routes
+            .clone()
+            .layer(Extension(host))
+            .layer(Extension(From(from)))
+            .layer(Extension(presented))
     }
 }
 

@@ -1,16 +1,16 @@
-use super::{HostClient, HostKey};
+use super::{HostClient, HostKey, Presented};
 use crate::{
     cert,
-    testing::{authority, papers, serve_hosts},
+    testing::{authority, papers, papers_at, serve_hosts},
 };
 use axum::{
-    Router,
+    Extension, Router,
     body::{Body, to_bytes},
     routing::get,
 };
 use http::Request;
-use std::sync::Arc;
-use watchkeep_base::{eventually::PATIENCE, shutdown::Shutdown};
+use std::{sync::Arc, time::Duration};
+use watchkeep_base::{clock::now_unix_ms, eventually::PATIENCE, shutdown::Shutdown};
 
 #[tokio::test]
 async fn a_host_fails_over_to_another_node() {
@@ -36,6 +36,31 @@ async fn a_host_fails_over_to_another_node() {
     let other = async { while ask().await.is_none_or(|node| node != b"2") {} };
     tokio::time::timeout(PATIENCE, other).await.expect("the other node");
     ends[1].cancel();
+}
+
+#[tokio::test]
+async fn a_certificate_with_wrong_dates_is_marked_and_refused_400_days_after_its_end() {
+    let authority = Arc::new(authority());
+    let end = Shutdown::new();
+    let respond = async |Extension(it): Extension<Presented>| [("valid", it.was_valid.to_string())];
+    let node = serve_hosts(&authority, 1, Router::new().route("/", get(respond)), &end).await;
+    let ca_hash = cert::ca_hash(authority.der()).unwrap();
+    for (age_days, was_valid) in
+        [(89, Some(true)), (91, Some(false)), (489, Some(false)), (491, None), (-3000, Some(false))]
+    {
+        let key = HostKey::mint().unwrap();
+        let issued =
+            Duration::from_millis(now_unix_ms().saturating_add_signed(age_days * -86_400_000));
+        let own = papers_at(&authority, &key.public(), issued).identity(&key).unwrap();
+        let host = HostClient::new(&own, &ca_hash, vec![node.clone()]).unwrap();
+        let response = host.send(Request::get("/").body(Body::empty()).unwrap()).await;
+        assert_eq!(
+            response.ok().map(|it| it.headers()["valid"] == "true"),
+            was_valid,
+            "{age_days}"
+        );
+    }
+    end.cancel();
 }
 
 #[tokio::test]

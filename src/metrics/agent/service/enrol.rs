@@ -5,7 +5,7 @@ use futures_util::future::BoxFuture;
 use std::{net::IpAddr, sync::Arc, time::Duration};
 use tokio::sync::watch;
 use watchkeep_base::clock::now_unix_ms;
-use watchkeep_membership::{self as membership, gate::Refused, rows};
+use watchkeep_membership::{self as membership, gate::Refused, rows, status::clock::ClockCheck};
 use watchkeep_model::{
     HostId, Kind, Name, UnixMs,
     audit::{Note, Verb},
@@ -19,6 +19,7 @@ use watchkeep_peer::{
     formation::Current,
     host::{Enrol, Enrolled, HostCertificates, Registrar, received},
     join::{Credential, JoinConnection, token_hash},
+    validity::EARLIEST,
 };
 use watchkeep_store::{
     Store, WriteError,
@@ -35,6 +36,7 @@ pub struct Registry {
     pub current: watch::Receiver<Arc<Current>>,
     /// Receives an audit note for every refusal.
     pub refused: Refused,
+    pub clock: ClockCheck,
 }
 
 /// The host's address, or why it may not enrol.
@@ -168,6 +170,10 @@ fn declared(name: Name, project: Option<String>, spec: &Host) -> serde_json::Res
 }
 
 impl Registrar for Registry {
+    fn trusts_clock(&self) -> bool {
+        UnixMs(now_unix_ms()) >= EARLIEST && self.clock.has_majority()
+    }
+
     fn enrol(
         &self,
         request: Enrol,

@@ -6,6 +6,7 @@ mod central;
 pub mod deploy;
 mod enrol;
 mod enrol_check;
+mod late_renewal;
 mod location;
 mod partner;
 mod plans;

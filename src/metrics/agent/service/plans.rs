@@ -21,7 +21,7 @@ use watchkeep_model::HostId;
 use watchkeep_peer::{
     blob::{self, FindBlob},
     client::PeerClient,
-    host::{HostCertificates, received},
+    host::{From, HostCertificates, Presented, received},
 };
 use watchkeep_store::Store;
 
@@ -64,11 +64,16 @@ pub fn routes(service: HostService, find: FindBlob, more: Router) -> Router {
 async fn declared(
     State(service): State<Arc<HostService>>,
     Extension(host): Extension<HostId>,
+    Extension(presented): Extension<Presented>,
     request: Request,
     next: Next,
 ) -> Response {
     if let Some(refusal) = service.is_gone(host).await {
         return refusal.into_response();
+    }
+    if request.uri().path() != CERTIFICATE && service.registry.must_renew(presented) {
+        // An agent renews its certificate when this header is not the tag of its CAs.
+        return (StatusCode::FORBIDDEN, [(TRUST_HEADER, "renew")]).into_response();
     }
     let cluster = service.store.state().meta.cluster_id.clone();
     let response = next.run(request).await;
@@ -153,11 +158,22 @@ async fn plan(
 async fn certificate(
     State(service): State<Arc<HostService>>,
     Extension(host): Extension<HostId>,
+    Extension(From(source)): Extension<From>,
+    Extension(presented): Extension<Presented>,
     key: String,
 ) -> Result<Json<HostCertificates>, StatusCode> {
     let (key, id) = received(&key).ok_or(StatusCode::BAD_REQUEST)?;
     let address = service.host_table.borrow().get(&host).map(|entry| entry.address);
     let address = address.filter(|_| id == host).ok_or(StatusCode::FORBIDDEN)?;
+    if service.registry.must_renew(presented) {
+        let source = source.ip().to_canonical();
+        if let Err(error) =
+            service.registry.audit_late_renewal(host, source, presented.validity).await
+        {
+            tracing::warn!(%host, %error, "a late renewal has to wait for its audit record");
+            return Err(StatusCode::SERVICE_UNAVAILABLE);
+        }
+    }
     let certificates = service.registry.certify(host, address, &key);
     certificates.map(Json).map_err(|error| {
         tracing::error!(%host, error = %watchkeep_base::error_chain::ErrorChain(&error), "not certified");
