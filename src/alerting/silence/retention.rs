@@ -1,6 +1,8 @@
-//! Deletes maintenances that no report needs any more: deployment scripts leave one for each run.
+//! Deletes maintenances and silences that ended long ago: deployment scripts leave one for each run.
 
+use crate::declared::DeclaredSilence;
 use std::time::Duration;
+use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind, Resource, UnixMs,
     audit::{Note, Verb},
@@ -18,29 +20,31 @@ const BATCH: usize = 100;
 const DEADLINE: Duration = Duration::from_secs(5);
 
 /// Deletes one batch, unless one of them has changed since `state`.
-pub(crate) async fn sweep(store: &Store, state: &DeclaredState, now: UnixMs) -> Result<(), String> {
-    let (preconditions, mut changes): (Vec<_>, Vec<_>) = expired(state, now)
+pub(crate) async fn sweep(store: &Store, state: &DeclaredState) -> Result<(), String> {
+    let at = store.pruning_time().map_err(|it| it.to_string())?;
+    let (preconditions, mut changes): (Vec<_>, Vec<_>) = expired(state, at)
         .take(BATCH)
         .map(|it| (Precondition::Revision(it.key(), it.revision), Change::Delete(it.key())))
         .unzip();
     if changes.is_empty() {
         return Ok(());
     }
-    changes.push((&Note { why: REASON.into(), ..Note::done(now, ACTOR, Verb::Change) }).into());
+    changes.push((&Note { why: REASON.into(), ..Note::done(now(), ACTOR, Verb::Change) }).into());
     let command =
         Command::new(ACTOR, REASON, preconditions, changes).map_err(|it| it.to_string())?;
     store.write(command, DEADLINE).await.map(drop).map_err(|it| it.to_string())
 }
 
-/// Age counts up to the latest change of any maintenance, so that a clock that jumps ahead deletes nothing. Their
-/// number cannot grow without such a change.
-fn expired(state: &DeclaredState, now: UnixMs) -> impl Iterator<Item = &Resource> {
-    let latest = state.of(Kind::Maintenance).map(|it| it.updated).max().unwrap_or(now);
-    let limit = UnixMs(now.min(latest).0.saturating_sub(KEPT_MS));
-    let old = state.of(Kind::Maintenance).filter(move |it| it.updated < limit);
-    old.filter_map(DeclaredMaintenance::of)
+fn expired(state: &DeclaredState, at: UnixMs) -> impl Iterator<Item = &Resource> {
+    let limit = UnixMs(at.0.saturating_sub(KEPT_MS));
+    let unchanged = |kind| state.of(kind).filter(move |it| it.updated < limit);
+    let maintenances = unchanged(Kind::Maintenance)
+        .filter_map(DeclaredMaintenance::of)
         .filter(move |it| it.schedule.windows(limit, UnixMs(u64::MAX)).next().is_none())
-        .map(|it| it.object)
+        .map(|it| it.object);
+    let silences = unchanged(Kind::Silence)
+        .filter(move |it| DeclaredSilence::of(it).is_some_and(|silence| silence.ends < limit));
+    maintenances.chain(silences)
 }
 
 #[cfg(test)]
@@ -48,6 +52,7 @@ mod tests {
     use super::*;
     use serde_json::{Value, json};
     use watchkeep_model::label::Labels;
+    use watchkeep_store::trusted_time::TrustedTime;
 
     fn day(date: &str) -> UnixMs {
         UnixMs::parse(&format!("{date}T12:00:00Z")).unwrap()
@@ -64,8 +69,8 @@ mod tests {
             let command = Command::new("olga", "", Vec::new(), vec![change]).unwrap();
             store.write(Command { at: day(written), ..command }, DEADLINE).await.unwrap();
         };
-        let left = async |now: &str| {
-            sweep(&store, &store.state(), day(now)).await.unwrap();
+        let left = async || {
+            sweep(&store, &store.state()).await.unwrap();
             let state = store.state();
             state.of(Kind::Maintenance).map(|it| it.name.as_str()).collect::<Vec<_>>().join(" ")
         };
@@ -73,8 +78,28 @@ mod tests {
         put("ended", "2020-01-01", "2020-01-01", json!({"day": 1, "until": "2020-02-01"})).await;
         put("late", "2020-01-01", "2020-06-01", Value::Null).await;
         put("monthly", "2020-01-01", "2020-01-01", json!({"day": 1})).await;
-        assert_eq!(left("2090-01-01").await, "done ended late monthly", "the clock is ahead");
+        assert_eq!(left().await, "done ended late monthly", "the clock is ahead");
         put("new", "2021-06-01", "2019-01-01", Value::Null).await;
-        assert_eq!(left("2021-06-01").await, "late monthly new");
+        assert_eq!(left().await, "late monthly new");
+    }
+
+    #[tokio::test]
+    async fn a_silence_is_deleted_400_days_after_its_end_by_the_trusted_time() {
+        let dir = tempfile::tempdir().unwrap();
+        let store = watchkeep_store::testing::single(dir.path()).await;
+        let silence = |name: &str, ends: &str| Change::Put {
+            kind: Kind::Silence,
+            name: name.parse().unwrap(),
+            labels: Labels::new(),
+            spec: json!({"matchers": [], "startsAt": day("2020-01-01"), "endsAt": day(ends), "comment": ""}),
+        };
+        let time = TrustedTime::confirmed(day("2021-06-01")).put();
+        let changes = vec![silence("old", "2020-04-01"), silence("recent", "2020-05-01"), time];
+        let command = Command::new("admin", "", Vec::new(), changes).unwrap();
+        store.write(Command { at: day("2020-01-01"), ..command }, DEADLINE).await.unwrap();
+        sweep(&store, &store.state()).await.unwrap();
+        let state = store.state();
+        let left: Vec<_> = state.of(Kind::Silence).map(|it| it.name.as_str()).collect();
+        assert_eq!(left, ["recent"]);
     }
 }

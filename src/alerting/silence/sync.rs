@@ -72,8 +72,8 @@ impl Task for Syncer {
             self.execute(step).await;
         }
         // The round does not fail, since its back-off would delay new silences.
-        if let Err(error) = retention::sweep(&self.store, state, now).await {
-            tracing::warn!(error, "finished maintenances were not deleted");
+        if let Err(error) = retention::sweep(&self.store, state).await {
+            tracing::warn!(error, "finished maintenances and silences were not deleted");
         }
         Ok(())
     }

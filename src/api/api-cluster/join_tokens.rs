@@ -139,8 +139,9 @@ async fn make(
         project: new.project.filter(|_| has_project).map(|it| it.to_string()),
     };
     let put = rows::put_token(&id, &token).map_err(|e| Problem::internal(e.to_string()))?;
+    let pruning_time = deps.store.pruning_time()?;
     let expired = rows::tokens(&deps.store)?.into_iter();
-    let expired = expired.filter(|(_, token)| created.since(token.expires) > KEPT_MS);
+    let expired = expired.filter(|(_, token)| pruning_time.since(token.expires) > KEPT_MS);
     let note = identity.note(Verb::JoinTokenMake).about(format!("join-token/{id}"));
     let additions = [put, (&note).into()];
     let changes = expired.map(|(id, _)| rows::delete_token(&id)).chain(additions).collect();

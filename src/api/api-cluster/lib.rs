@@ -1,6 +1,7 @@
 //! Routes for the cluster itself: status, members, upgrades, backups, storage, shards and regions.
 
 mod backups;
+mod clock;
 mod events;
 mod faults;
 mod first_steps;
@@ -28,6 +29,7 @@ use watchkeep_web::router::GuardedRouter;
 pub fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add_all(&[
         backups::routes,
+        clock::routes,
         events::routes,
         faults::routes,
         first_steps::routes,

@@ -47,6 +47,16 @@ a token of `watchkeep token new --role node`.")]
     },
     /// Show whether nodes can return to the previous binary, and end that
     Level(LevelArgs),
+    /// Confirm that the clock is right after it has jumped
+    #[command(after_help = "Example:
+  watchkeep members confirm-clock 2027-03-31
+
+It is refused if the node's clock shows another day. Records that have expired
+by that clock are then deleted for good.")]
+    ConfirmClock {
+        /// Today's date, from a calendar and not from the node
+        date: String,
+    },
 }
 
 /// Flags of `logs`.
@@ -99,6 +109,16 @@ pub(super) fn print_level(client: &Client) -> Result<(), Stop> {
     }
 }
 
+fn confirm_clock(client: &Client, common: &Common, date: &str) -> Outcome {
+    let body = serde_json::json!({ "date": date });
+    let confirmed = client::run(client.change(Method::POST, "/api/v1/clock", &body))?;
+    match common.output {
+        Format::Json => output::json(&confirmed)?,
+        Format::Table => output::line(&format!("clock confirmed: {}", text(&confirmed, "time")))?,
+    }
+    Ok(Exit::Done)
+}
+
 pub(super) fn members(common: &Common, args: &MembersArgs) -> Outcome {
     let client = Client::new(common)?;
     match &args.command {
@@ -106,6 +126,7 @@ pub(super) fn members(common: &Common, args: &MembersArgs) -> Outcome {
             return client::run(remove(&client, common, node));
         }
         Some(MembersCommand::Level(args)) => return level::run(common, args),
+        Some(MembersCommand::ConfirmClock { date }) => return confirm_clock(&client, common, date),
         None => {}
     }
     let members = client::run(client.get("/api/v1/members", &[]))?;

@@ -4,7 +4,6 @@
 use super::{account_data, audit, session, throttle, writes::write};
 use bytes::Bytes;
 use std::time::Duration;
-use watchkeep_base::clock::now;
 use watchkeep_model::UnixMs;
 use watchkeep_store::{
     Store, StoreError,
@@ -26,8 +25,9 @@ impl Task for Housekeeping {
     }
 
     async fn round(&mut self, _: &mut ()) -> RoundResult {
-        let (rows, records) =
-            (sweep(&self.0, now()).await, audit::retention::prune(&self.0, now()).await);
+        let at = self.0.pruning_time()?;
+        let rows = sweep(&self.0, at).await;
+        let records = audit::retention::prune(&self.0, at).await;
         tracing::debug!(?rows, ?records, "expired rows and audit records removed");
         rows?;
         records?;

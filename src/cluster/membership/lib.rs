@@ -27,6 +27,7 @@ pub mod relocation;
 pub mod rows;
 pub mod status;
 pub mod sync;
+pub mod time_keeper;
 
 use std::time::Duration;
 use watchkeep_store::{

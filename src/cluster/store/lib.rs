@@ -34,6 +34,7 @@ mod subscription;
 mod tables;
 #[cfg(any(test, feature = "test-util"))]
 pub mod testing;
+pub mod trusted_time;
 mod types;
 mod view;
 mod vote_guard;

@@ -161,13 +161,15 @@ impl Finder {
         let state = self.store.state();
         let monitored = Coverage::of(state.clone(), Packs::of(&state));
         let dormant = orphans::dormant_by_host(&state);
+        let pruning_time = self.store.pruning_time()?;
         let mut findings = Findings::default();
         for host in state.of(Kind::Host) {
             let Some(Host { agent, .. }) = host.spec::<Host>() else { continue };
             let Some((_, row)) = self.store.row(Space::Host, agent.as_bytes())? else { continue };
             let Ok(stored) = serde_json::from_slice::<StoredHost>(&row) else { continue };
             let dormant = dormant.get(host.name.as_str()).map_or(&[][..], Vec::as_slice);
-            let orphans = orphans::of_host(&state, host, &stored, dormant, now()).into_iter();
+            let orphans =
+                orphans::of_host(&state, host, &stored, dormant, now(), pruning_time).into_iter();
             findings.orphans.extend(orphans.map(|it| (host.clone(), it)));
             if packs.is_empty()
                 && !stored.report.containers.services.iter().any(|it| it.is_application)

@@ -80,6 +80,7 @@ pub(super) fn of_host(
     stored: &StoredHost,
     dormant: &[Dormant<'_>],
     now: UnixMs,
+    pruning_time: UnixMs,
 ) -> Vec<Orphan> {
     let is_own = |exporter: &Resource| {
         exporter.labels.contains_key(SERVICE)
@@ -89,7 +90,7 @@ pub(super) fn of_host(
     };
     let mut found = Vec::new();
     for (position, Dormant { monitor, exporter, pause }) in dormant.iter().enumerate() {
-        let is_expired = now.since(pause.created) >= DORMANT_MS || position >= MAX_DORMANT;
+        let is_expired = pruning_time.since(pause.created) >= DORMANT_MS || position >= MAX_DORMANT;
         if is_running(exporter, stored) {
             found.extend(orphan(exporter, Step::Resume(delete(pause))));
         } else if is_expired && is_own(exporter) && !is_in_maintenance(state, monitor, now) {

@@ -20,6 +20,7 @@ pub mod checker;
 pub mod component;
 pub mod dashboards;
 pub mod database;
+pub mod disk_caps;
 pub mod lease;
 pub mod ledger;
 pub mod muted_parents;

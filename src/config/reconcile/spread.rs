@@ -88,7 +88,14 @@ impl ShardTransition {
             known.complete = known.complete.or(Some(now)).filter(|_| all_have || is_late);
             known.complete.map_or(Duration::ZERO, |since| since.elapsed())
         });
-        match next(&state, overlapped, UnixMs(now_unix_ms())) {
+        let at = match state.meta.settled {
+            // All that is left is to stop the removed shards when their data has expired.
+            Some(settled) if settled.shards == Shard::wanted(&state) => {
+                self.store.pruning_time()?
+            }
+            _ => UnixMs(now_unix_ms()),
+        };
+        match next(&state, overlapped, at) {
             Some(settled) => self.write(settled).await,
             None => Ok(()),
         }

@@ -1,11 +1,16 @@
 //! The facts about a node's machine that rendering needs, as plain data. The caller gathers them.
 
+use crate::placement::most_on_one;
+use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::IpAddr,
     path::PathBuf,
 };
-use watchkeep_model::process::{Bind, RunAs};
+use watchkeep_model::{
+    cluster::DeclaredState,
+    process::{Bind, RunAs},
+};
 
 /// Facts about one node's machine. They should be the same after a restart, since a difference restarts programs.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -43,6 +48,8 @@ pub struct NodeFacts {
     pub memory_bytes: u64,
     /// Size (not free space) of the file system with the data directory, or this node's share.
     pub disk_bytes: u64,
+    /// By component name: what a Prometheus may hold where other files leave it less than its share.
+    pub disk_caps: BTreeMap<String, DiskCap>,
     /// Whether the machine has `node_exporter`'s textfile directory.
     pub has_textfiles: bool,
 }
@@ -51,6 +58,12 @@ impl NodeFacts {
     /// Adds builds, except those that are switched off.
     pub fn add_builds(&mut self, builds: BTreeMap<String, Build>) {
         self.builds.extend(builds.into_iter().filter(|(name, _)| !self.off.contains(name)));
+    }
+
+    /// The most bytes that one Prometheus may hold: those of a node share three fifths of the disk.
+    #[must_use]
+    pub fn disk_share(&self, state: &DeclaredState) -> u64 {
+        self.disk_bytes / 5 * 3 / most_on_one(state)
     }
 
     /// The file that holds the expiry of this node's lease for a component.
@@ -64,6 +77,14 @@ impl NodeFacts {
     pub fn secrets_of(&self, component: &str) -> PathBuf {
         self.secrets_dir.with_extension(component)
     }
+}
+
+/// The limit that free space sets for one Prometheus.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DiskCap {
+    pub bytes: u64,
+    /// It has held about that much.
+    pub was_reached: bool,
 }
 
 /// One installed build of a component.

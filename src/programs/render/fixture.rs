@@ -49,6 +49,7 @@ pub fn facts() -> NodeFacts {
         listen: Ipv4Addr::UNSPECIFIED.into(),
         memory_bytes: 8 << 30,
         disk_bytes: 100 << 30,
+        disk_caps: Default::default(),
         has_textfiles: false,
     }
 }

@@ -59,7 +59,7 @@ pub use alertmanager::ALERTMANAGER;
 pub use blackbox_exporter::{ENCODED_ADDRESS, has_module};
 pub use claims::{job_of_pool, keep_dimensions, may_claim};
 pub use expression_check::expressions;
-pub use facts::{Build, CertificatePaths, Login, NodeFacts};
+pub use facts::{Build, CertificatePaths, DiskCap, Login, NodeFacts};
 pub use known::ComponentKind;
 pub use muted_parents::muted_parents;
 pub use placement::{Placement, Replica};

@@ -188,7 +188,7 @@ fn arguments(context: &Context<'_>, frame: &Frame<'_>, shard: Shard, listen: &st
     arguments.extend(log_flags(frame));
     if !retention::is_in_file(frame.build.minor_version()) {
         let time = retention::time(context, shard);
-        let size = retention::size(context);
+        let size = retention::size(context, shard);
         arguments.push(format!("--storage.tsdb.retention.time={time}"));
         arguments.push(format!("--storage.tsdb.retention.size={size}"));
     }

@@ -115,6 +115,7 @@ fn facts(home: &Path) -> NodeFacts {
         listen: Ipv4Addr::LOCALHOST.into(),
         memory_bytes: 1 << 30,
         disk_bytes: 1 << 34,
+        disk_caps: Default::default(),
         has_textfiles: false,
     }
 }

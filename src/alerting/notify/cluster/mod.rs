@@ -8,7 +8,7 @@ use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use std::{sync::Arc, time::Duration};
 use tokio::sync::{mpsc, watch};
-use watchkeep_model::{NodeId, Revision, cluster::DeclaredState, rpc::CallError};
+use watchkeep_model::{NodeId, Revision, UnixMs, cluster::DeclaredState, rpc::CallError};
 use watchkeep_store::{
     StoreError, WriteError,
     command::{Change, Precondition, Space},
@@ -67,6 +67,11 @@ pub trait Cluster: Rows + 'static {
 
     /// Declared state as last applied here.
     fn state(&self) -> Arc<DeclaredState>;
+
+    /// See [`watchkeep_store::Store::pruning_time`]. Nothing ages in a spool: its rows are handed over.
+    fn pruning_time(&self) -> Result<UnixMs, StoreError> {
+        Ok(UnixMs(0))
+    }
 
     /// On a node that works from its spool without quorum, the cluster's rows as last applied here. Otherwise `None`.
     fn rows_under_spool(&self) -> Option<&dyn Rows> {

@@ -104,6 +104,10 @@ impl Cluster for OverStore {
         self.store.state()
     }
 
+    fn pruning_time(&self) -> Result<UnixMs, StoreError> {
+        self.store.pruning_time()
+    }
+
     fn barrier(&self, deadline: Duration) -> BoxFuture<'_, Result<(), WriteError>> {
         Box::pin(async move { self.store.barrier(deadline).await.map(|_| ()) })
     }

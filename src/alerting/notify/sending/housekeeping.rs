@@ -8,7 +8,6 @@ use crate::{
     secret::is_orphan,
 };
 use bytes::Bytes;
-use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{Revision, UnixMs};
 use watchkeep_store::{
     StoreError,
@@ -28,13 +27,13 @@ const PAGE_ROWS: usize = 500;
 
 /// Deletes expired rows. After a failure the next sweep tries again.
 pub(super) async fn sweep(sending: &SendingTerm) {
-    let now = UnixMs(now_unix_ms());
-    if let Err(error) = sweep_at(sending, now).await {
+    if let Err(error) = try_sweep(sending).await {
         tracing::warn!(%error, "old receipts and episodes not removed");
     }
 }
 
-async fn sweep_at(sending: &SendingTerm, now: UnixMs) -> Result<(), StoreError> {
+async fn try_sweep(sending: &SendingTerm) -> Result<(), StoreError> {
+    let now = sending.cluster.pruning_time()?;
     let oldest = UnixMs(now.0.saturating_sub(RECEIPTS_MS));
     let mut start = DeliveryId::new(oldest, 0).receipt_key().to_vec();
     while let Some((rows, next)) = page(sending, Space::Receipt, &start)? {

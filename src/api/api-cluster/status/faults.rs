@@ -5,6 +5,7 @@ use crate::{backups, regions};
 use watchkeep_admission::kept_fault;
 use watchkeep_base::clock::now;
 use watchkeep_health::failing_rules::FailingRules;
+use watchkeep_membership::time_keeper;
 use watchkeep_model::{
     Kind, Resource,
     cluster::DeclaredState,
@@ -35,6 +36,7 @@ pub(super) fn of(
     faults.extend(backups::fault(deps).as_ref().map(line));
     faults.extend(divergence_faults(reports));
     faults.extend(kept_faults(deps));
+    faults.extend(time_keeper::faults(&deps.store, now()).iter().map(line));
     faults.extend(FailingRules::read(&deps.store).faults(state).iter().map(line));
     faults.extend(regions::faults(deps));
     let templates = failing_template::faults(&deps.store, state).unwrap_or_default();

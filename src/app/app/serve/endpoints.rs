@@ -68,6 +68,7 @@ impl Node {
             listen: self.options.listen,
             memory_bytes: machine::memory_bytes(),
             disk_bytes: machine::disk_bytes(&self.data.path),
+            disk_caps: watchkeep_reconcile::disk_caps::stored(&self.data.join("components")),
             has_textfiles: machine::has_textfiles(),
         };
         Ok((port.router(), facts))

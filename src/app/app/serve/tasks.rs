@@ -26,12 +26,13 @@ use watchkeep_membership::{
     relocation::Relocation,
     status::{absent::AbsenceLog, board::StatusBroadcast, clock::ClockCheck, ports::PortCheck},
     sync::MembershipSync,
+    time_keeper::TimeKeeper,
 };
 use watchkeep_observe::{metadata::MetadataRefresh, rules::FiringTracker};
 use watchkeep_peer::{local_port, renewal::CertificateUsers, server::PeerServer};
 use watchkeep_provision::share::Share;
 use watchkeep_reconcile::{
-    checker::Checkers, dashboards::DashboardFiles, database, lease::Leases,
+    checker::Checkers, dashboards::DashboardFiles, database, disk_caps::DiskCaps, lease::Leases,
     muted_parents::MutedParents, safety::Safety, singleton, spread::ShardTransition,
     uploads::UploadProgress, virtual_ip, worker::Reconciler,
 };
@@ -239,6 +240,7 @@ impl Node {
             leader("availability").round_limit(LONG_ROUND),
             Recorder { store: store(), replicas: self.replicas() },
         );
+        runner.spawn(leader("time"), TimeKeeper(store()));
         runner.spawn(leader("housekeeping"), Housekeeping(store()));
         runner.spawn(
             every_node("refusals"),
@@ -275,6 +277,11 @@ pub(super) fn start_when_unpacked(runner: &Runner, share: Share, leases: Leases)
     runner.spawn(
         every_node("block-uploads"),
         UploadProgress { store: store(), facts: facts.clone() },
+    );
+    let report_fault = Box::new(share.notes.reporter("disk", "WK-3212"));
+    runner.spawn(
+        every_node("disk-caps"),
+        DiskCaps { me: share.me, store: store(), facts: facts.clone(), report_fault },
     );
     runner.spawn(every_node("dashboard-files"), DashboardFiles::new(store(), facts.subscribe()));
     runner.serve(every_node("singletons"), move |stop| {

@@ -2,6 +2,7 @@
 //! did. The remaining records still form a hash chain, which starts at the anchor.
 
 use crate::write;
+use watchkeep_base::clock::now;
 use watchkeep_model::{
     UnixMs,
     audit::{Note, Record, Verb},
@@ -28,7 +29,7 @@ pub async fn prune(store: &Store, at: UnixMs) -> Result<u64, StoreError> {
     loop {
         let before = store.audit_ends()?.anchor.seq;
         let note =
-            Note::done(at, "system", Verb::AuditPrune).about(format!("records below {below}"));
+            Note::done(now(), "system", Verb::AuditPrune).about(format!("records below {below}"));
         let mut changes = vec![Change::PruneAudit(below)];
         if before == first_anchor {
             changes.push((&note).into());
@@ -36,9 +37,9 @@ pub async fn prune(store: &Store, at: UnixMs) -> Result<u64, StoreError> {
         if let Err(error) = write(store, "system", "audit pruned", Vec::new(), changes).await {
             tracing::debug!(%error, "audit not pruned");
         }
-        let now = store.audit_ends()?.anchor.seq;
-        if now == before || now + 1 >= below {
-            return Ok(now - first_anchor);
+        let after = store.audit_ends()?.anchor.seq;
+        if after == before || after + 1 >= below {
+            return Ok(after - first_anchor);
         }
     }
 }
@@ -60,18 +61,14 @@ fn cutoff(store: &Store, limits: &AuditSettings, at: UnixMs) -> Result<Option<u6
     Ok(too_many.max(too_old))
 }
 
-/// The first record in the range that is not older than `limit`; the last one if all are.
+/// The first record in the range that is not older than `limit`; the last one if all are. It does not bisect: one
+/// record from a boot in 1970 would take all earlier ones with it.
 fn first_since(store: &Store, range: (u64, u64), limit: UnixMs) -> Result<u64, StoreError> {
-    let (mut low, mut high) = range;
-    while low < high {
-        let middle = low + (high - low) / 2;
-        if is_older(store, middle, limit)? {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
+    let (mut seq, last) = range;
+    while seq < last && is_older(store, seq, limit)? {
+        seq += 1;
     }
-    Ok(low)
+    Ok(seq)
 }
 
 fn is_older(store: &Store, seq: u64, limit: UnixMs) -> Result<bool, StoreError> {

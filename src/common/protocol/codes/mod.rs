@@ -9,6 +9,7 @@ mod declared;
 mod refused;
 mod request;
 mod sign_in;
+mod time;
 
 use watchkeep_model::language::Language;
 
@@ -53,9 +54,17 @@ impl Page {
 
 /// All pages, sorted by code.
 pub fn pages() -> impl Iterator<Item = &'static Page> {
-    [declared::PAGES, request::PAGES, sign_in::PAGES, refused::PAGES, cluster::PAGES, alerts::PAGES]
-        .into_iter()
-        .flatten()
+    [
+        declared::PAGES,
+        request::PAGES,
+        sign_in::PAGES,
+        refused::PAGES,
+        cluster::PAGES,
+        time::PAGES,
+        alerts::PAGES,
+    ]
+    .into_iter()
+    .flatten()
 }
 
 /// The page of a code.

@@ -85,7 +85,9 @@ fn step(
     };
     let exporter = std::str::from_utf8(&key).ok().and_then(|it| state.get(Kind::Exporter, it));
     let deployment = serde_json::from_slice::<Deployment>(&row).ok();
-    let is_past = |it: &Deployment| it.phase == Phase::Done && now.since(it.since) >= RETENTION_MS;
+    let pruning_time = store.pruning_time()?;
+    let is_past =
+        |it: &Deployment| it.phase == Phase::Done && pruning_time.since(it.since) >= RETENTION_MS;
     let (Some(exporter), Some(deployment)) = (exporter, deployment.filter(|it| !is_past(it)))
     else {
         return write(String::new(), None, Change::DeleteRow(Space::Deployment, key));

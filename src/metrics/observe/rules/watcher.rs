@@ -272,7 +272,7 @@ impl FiringTracker {
 
     async fn sweep(&self, term: &mut Term) -> Result<(), RoundError> {
         let Some(mut log) = term.log.take() else { return Ok(()) };
-        while let Some(draft) = self.log().sweep(&mut log, now())? {
+        while let Some(draft) = self.log().sweep(&mut log, self.store.pruning_time()?)? {
             self.commit(&mut log, draft).await?;
         }
         term.log = Some(log);

@@ -44,7 +44,7 @@ pub(super) fn file(
 ) -> Result<Vec<u8>, RenderError> {
     let settings = &context.settings.prometheus;
     let storage = retention::is_in_file(version).then(|| {
-        let size = retention::size(context);
+        let size = retention::size(context, which.0);
         let time = retention::time(context, which.0);
         json!({"tsdb": {"retention": {"time": time, "size": size}}})
     });

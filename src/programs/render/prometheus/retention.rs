@@ -1,6 +1,6 @@
 //! For how long, and on how much of the disk, Prometheus keeps its series.
 
-use crate::{Context, placement::most_on_one, process::MIB, thanos};
+use crate::{Context, process::MIB, thanos};
 use watchkeep_model::shard::Shard;
 
 const GIB: u64 = 1 << 30;
@@ -17,9 +17,13 @@ pub(super) fn is_in_file(version: (u32, u32)) -> bool {
     version >= (3, 11)
 }
 
-/// All Prometheus instances of a node share three fifths of the disk, so that the store always has room.
-pub(super) fn size(context: &Context<'_>) -> String {
-    let bytes = context.facts.disk_bytes / 5 * 3 / most_on_one(context.state);
+/// Its share of the disk, unless free space caps it.
+pub(super) fn size(context: &Context<'_>, shard: Shard) -> String {
+    let bytes = context.facts.disk_share(context.state);
+    if let Some(cap) = context.facts.disk_caps.get(shard.prometheus()).filter(|it| it.bytes < bytes)
+    {
+        return format!("{}MB", cap.bytes.div_ceil(MIB));
+    }
     if bytes >= 10 * GIB {
         format!("{}GB", bytes / GIB)
     } else {

@@ -182,10 +182,7 @@ impl Recorder {
                     (watermark, watermark.max(end)),
                     midnight,
                 )?;
-                // Only when up to date, so that a clock that jumps ahead does not delete the record at once.
-                let is_up_to_date = target.since(since) <= HOUR_MS;
-                let expired =
-                    if is_up_to_date { rows::prune(&store, watermark)? } else { Vec::new() };
+                let expired = rows::prune(&store, watermark.min(store.pruning_time()?))?;
                 changes.extend(rows::note_owners(
                     &store,
                     &catalog.entries,

@@ -1,5 +1,6 @@
 //! The routes of `watchkeep-api-cluster`.
 
+mod clock;
 mod first_steps;
 mod level;
 mod remote_storages;
