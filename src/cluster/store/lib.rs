@@ -35,6 +35,7 @@ mod subscription;
 mod tables;
 #[cfg(any(test, feature = "test-util"))]
 pub mod testing;
+pub mod trusted_time;
 mod types;
 pub mod verified;
 mod view;

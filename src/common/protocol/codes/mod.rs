@@ -10,6 +10,7 @@ mod declared;
 mod refused;
 mod request;
 mod sign_in;
+mod time;
 
 use watchkeep_model::language::Language;
 
@@ -61,6 +62,7 @@ pub fn pages() -> impl Iterator<Item = &'static Page> {
         refused::PAGES,
         cluster::PAGES,
         damage::PAGES,
+        time::PAGES,
         alerts::PAGES,
     ]
     .into_iter()
