@@ -162,12 +162,16 @@ fn is_replica(process: &str) -> bool {
 pub(super) async fn measure_processes(
     deps: ComponentDeps,
     wanted: watch::Receiver<DesiredComponent>,
+    turn: Arc<tokio::sync::Mutex<()>>,
 ) {
     let mut statuses = deps.supervisor.statuses();
     let mut connection = deps.caught_up.connected.subscribe();
     let mut measured = None;
-    let mut storage =
-        storage::StorageCheck::new(deps.clone(), wanted.borrow().component.process.name.clone());
+    let mut storage = storage::StorageCheck::new(
+        deps.clone(),
+        wanted.borrow().component.process.name.clone(),
+        turn,
+    );
     loop {
         let (name, state) = {
             let component = &wanted.borrow().component;

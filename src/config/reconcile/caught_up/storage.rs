@@ -19,7 +19,10 @@ use std::{
     sync::Arc,
     time::Duration,
 };
-use tokio::time::{Instant, sleep, sleep_until};
+use tokio::{
+    sync::Mutex,
+    time::{Instant, sleep, sleep_until},
+};
 use watchkeep_base::{
     clock::now_unix_ms,
     repairs::{self, Repaired},
@@ -88,14 +91,16 @@ struct QueryData {
 pub(super) struct StorageCheck {
     deps: ComponentDeps,
     process: String,
+    /// Held by whoever reloads or restarts the process.
+    turn: Arc<Mutex<()>>,
     next_check: Instant,
     n_misses: u32,
     has_fault: bool,
 }
 
 impl StorageCheck {
-    pub(super) fn new(deps: ComponentDeps, process: String) -> Self {
-        Self { deps, process, next_check: Instant::now(), n_misses: 0, has_fault: false }
+    pub(super) fn new(deps: ComponentDeps, process: String, turn: Arc<Mutex<()>>) -> Self {
+        Self { deps, process, turn, next_check: Instant::now(), n_misses: 0, has_fault: false }
     }
 
     /// Returns when the process has stopped storing samples.
@@ -184,6 +189,7 @@ impl StorageCheck {
 
     /// Returns only if it fails, with the fault's message.
     async fn repair(&self, data_dir: &Path, what: Repaired, part: Part) -> String {
+        let _turn = self.turn.lock().await;
         tracing::warn!(process = self.process, ?what, ?part, "its newest samples are moved aside");
         let deps = self.deps.clone();
         let process = self.process.clone();
@@ -223,7 +229,9 @@ impl Drop for StorageCheck {
 fn future_message(lead: Duration, will_repair: bool) -> String {
     let next = match will_repair {
         true => "they are about to be moved aside",
-        false => "correct the clock, or if it is right, confirm it with `watchkeep members confirm-clock DATE`",
+        false => {
+            "correct the clock, or if it is right, confirm it with `watchkeep members confirm-clock DATE`"
+        }
     };
     format!(
         "stores no samples, since its newest are up to {} h ahead of the clock: {next}",

@@ -131,14 +131,21 @@ impl ComponentTask {
     /// Runs until shutdown or until the component no longer belongs here (its sender is gone).
     /// The process itself is left running; [`Specs::remove`] stops it.
     pub async fn run(mut self, shutdown: Shutdown) {
-        let watching = caught_up::measure_processes(self.deps.clone(), self.wanted.clone());
+        // A repair restarts the process. In the middle of a reload, that would look like a refused configuration.
+        let turn = Arc::new(tokio::sync::Mutex::new(()));
+        let watching =
+            caught_up::measure_processes(self.deps.clone(), self.wanted.clone(), Arc::clone(&turn));
         let _watching = AbortOnDropHandle::new(tokio::spawn(watching));
         let mut caught_up = self.deps.caught_up.watch();
         loop {
             caught_up.mark_unchanged();
             let wanted = self.wanted.borrow_and_update().clone();
+            let pass = async {
+                let _turn = turn.lock().await;
+                self.pass(&wanted).await;
+            };
             tokio::select! {
-                () = self.pass(&wanted) => {}
+                () = pass => {}
                 () = shutdown.cancelled() => return,
             }
             let Self { wanted: newer, restart, deps, .. } = &mut self;
