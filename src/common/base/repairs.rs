@@ -21,6 +21,8 @@ pub enum Repaired {
     Program,
     Wal,
     FutureSamples,
+    /// A host has renewed its certificate late.
+    HostCertificate,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

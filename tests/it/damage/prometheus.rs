@@ -80,6 +80,9 @@ async fn one_node_is_not_healthy_while_it_is_blind() {
         .await;
     let status = String::from_utf8(trial.config(0).run(&["status"]).stdout).unwrap();
     assert!(!status.contains("is healthy") && status.contains("WK-3202"), "{status}");
-    trial.site.cli(&["members", "confirm-clock", &watchkeep_base::clock::now().to_string()[..10]]).unwrap();
+    trial
+        .site
+        .cli(&["members", "confirm-clock", &watchkeep_base::clock::now().to_string()[..10]])
+        .unwrap();
     trial.is_repaired(0, "prometheus", "the clock 48 h ahead, back, and confirmed").await;
 }

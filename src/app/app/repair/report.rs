@@ -16,6 +16,7 @@ use watchkeep_store::{Store, command::Command};
 use watchkeep_task::{RoundResult, Task, async_trait};
 
 const DEADLINE: Duration = Duration::from_secs(5);
+const RENEWAL_PAUSE_MS: u64 = 3_600_000;
 
 pub(crate) struct RepairReporter {
     pub(crate) node_name: String,
@@ -38,8 +39,10 @@ impl Task for RepairReporter {
         let all = tokio::task::spawn_blocking(move || repairs::all(&data_dir)).await?;
         let suspect = "is suspect after three repairs within a week, and further damage is not repaired: \
                        replace the disk or the machine";
-        self.notes
-            .set("data-disk", repairs::is_disk_suspect(&all).then(|| ("WK-3203", suspect.to_owned())));
+        self.notes.set(
+            "data-disk",
+            repairs::is_disk_suspect(&all).then(|| ("WK-3203", suspect.to_owned())),
+        );
         for repair in all.into_iter().filter(|it| !it.is_reported) {
             self.report(&repair).await?;
             let data_dir = self.data_dir.clone();
@@ -53,25 +56,34 @@ impl RepairReporter {
     /// Both writes are keyed by the repair's id, so a crash in between doubles neither.
     async fn report(&self, repair: &Repair) -> anyhow::Result<()> {
         let node = &self.node_name;
-        let note = Note {
-            why: description(repair, Language::En),
-            ..Note::done(now(), "system", Verb::Repair)
-        };
-        let changes = vec![(&note.about(format!("node/{node}"))).into()];
-        let command =
-            Command::new("system".to_owned(), "a repair".to_owned(), Vec::new(), changes)?;
-        self.store.write(Command { request: repair.id, ..command }, DEADLINE).await?;
+        // A whole site renews at once after a long shutdown, and each renewal has been audited before it was granted.
+        let is_renewal = repair.what == Repaired::HostCertificate;
+        if !is_renewal {
+            let note = Note {
+                why: description(repair, Language::En),
+                ..Note::done(now(), "system", Verb::Repair)
+            };
+            let changes = vec![(&note.about(format!("node/{node}"))).into()];
+            let command = Command::new("system", "a repair", Vec::new(), changes)?;
+            self.store.write(Command { request: repair.id, ..command }, DEADLINE).await?;
+        }
         self.store.barrier(DEADLINE).await?;
         let text = |language| {
             let title = match language {
+                Language::En if is_renewal => "A host has renewed its certificate late".to_owned(),
+                Language::Zh if is_renewal => "有主机逾期续订了证书".to_owned(),
                 Language::En => format!("Node {node} has repaired {}", repair.subject),
                 Language::Zh => format!("节点 {node} 已自动修复 {}", repair.subject),
             };
             (title, description(repair, language))
         };
-        self.pushes
-            .notify_admins(&format!("repair/{:x}", repair.id), u64::MAX, "/cluster", &text)
-            .await?;
+        let key = if is_renewal {
+            "repair/renewals".to_owned()
+        } else {
+            format!("repair/{:x}", repair.id)
+        };
+        let pause_ms = if is_renewal { RENEWAL_PAUSE_MS } else { u64::MAX };
+        self.pushes.notify_admins(&key, pause_ms, "/cluster", &text).await?;
         Ok(())
     }
 }
@@ -93,6 +105,10 @@ fn description(repair: &Repair, language: Language) -> String {
         Repaired::Program => [
             "was damaged, and is unpacked again. Check the disk.",
             "已损坏并已重新解压。请检查磁盘。",
+        ],
+        Repaired::HostCertificate => [
+            "came with a certificate that was not valid at this time. The audit lists all such hosts: delete any that should not be back.",
+            "出示的证书不在有效期内。审计中列出了所有这类主机，请删除不应重新接入的主机。",
         ],
         Repaired::Wal => [
             "had a damaged WAL, and may lack samples of the last three hours. Unless the power failed, check the disk.",

@@ -15,7 +15,6 @@ use watchkeep_agent::service::{
     trial::{self, Trials},
 };
 use watchkeep_base::clock::now_unix_ms;
-use watchkeep_membership::status::clock::ClockCheck;
 use watchkeep_model::UnixMs;
 use watchkeep_peer::{host::HostSide, scrape_port::ScrapePort, server::PeerServer};
 use watchkeep_store::Store;
@@ -28,12 +27,8 @@ impl Node {
             store: self.store.clone(),
             current: self.current.subscribe(),
             refused: audit_refusals(self.state.clone()),
-            clock: ClockCheck {
-                me: self.me.id,
-                board: self.board.clone(),
-                store: self.store.clone(),
-                notes: self.notes.clone(),
-            },
+            clock: self.clock_check(),
+            data_dir: self.data.path.clone(),
         });
         let service = HostService {
             store: self.store.clone(),

@@ -29,7 +29,7 @@ use watchkeep_membership::{
     address_book::AddressBook,
     level::LevelRaiser,
     relocation::Relocation,
-    status::{absent::AbsenceLog, board::StatusBroadcast, clock::ClockCheck, ports::PortCheck},
+    status::{absent::AbsenceLog, board::StatusBroadcast, ports::PortCheck},
     sync::MembershipSync,
     time_keeper::TimeKeeper,
 };
@@ -62,10 +62,9 @@ const fn leader(name: &'static str) -> TaskSpec {
 impl Node {
     /// Before the node is admitted to the cluster.
     pub(super) fn start_first_tasks(&self) {
-        let (board, store, notes) = (self.board.clone(), self.store.clone(), self.notes.clone());
-        let clock = ClockCheck { me: self.me.id, board, store: store.clone(), notes };
+        let clock = self.clock_check();
         self.runner.spawn(every_node("clock"), clock.clone());
-        let quorum = self.caught_up.quorum_watch(store, move || clock.is_outvoted());
+        let quorum = self.caught_up.quorum_watch(self.store.clone(), move || clock.is_outvoted());
         self.runner.spawn(every_node("quorum").vital(), quorum);
     }
 

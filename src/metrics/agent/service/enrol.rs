@@ -37,6 +37,8 @@ pub struct Registry {
     /// Receives an audit note for every refusal.
     pub refused: Refused,
     pub clock: ClockCheck,
+    /// The node's, for its journal of repairs.
+    pub data_dir: std::path::PathBuf,
 }
 
 /// The host's address, or why it may not enrol.

@@ -2,7 +2,10 @@
 
 use super::Registry;
 use std::{net::IpAddr, time::Duration};
-use watchkeep_base::clock::now;
+use watchkeep_base::{
+    clock::now,
+    repairs::{self, Repaired},
+};
 use watchkeep_model::{
     HostId, Kind, Resource,
     audit::{Note, Verb},
@@ -46,6 +49,8 @@ impl Registry {
         let command = Command::new(&object, &text, vec![is_declared], vec![(&note).into()])?;
         self.store.write(command, DEADLINE).await?;
         tracing::warn!(object, %source, "{text}");
-        Ok(())
+        let data_dir = self.data_dir.clone();
+        let record = move || repairs::record(&data_dir, Repaired::HostCertificate, &object);
+        Ok(tokio::task::spawn_blocking(record).await??)
     }
 }
