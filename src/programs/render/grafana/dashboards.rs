@@ -19,6 +19,23 @@ pub fn dashboards_dir(facts: &NodeFacts) -> PathBuf {
     facts.components_dir.join(NAME).join("dashboards")
 }
 
+/// Grafana keeps this title for its root, and stops loading all files at a folder that has it.
+const RESERVED_TITLE: &str = "general";
+/// No project can have this name.
+const SUBSTITUTE_TITLE: &str = "general (project)";
+
+/// The title of a project's folder.
+#[must_use]
+pub fn folder_title(project: &str) -> &str {
+    if project == RESERVED_TITLE { SUBSTITUTE_TITLE } else { project }
+}
+
+/// The inverse of [`folder_title`].
+#[must_use]
+pub fn project_of_folder(title: &str) -> &str {
+    if title == SUBSTITUTE_TITLE { RESERVED_TITLE } else { title }
+}
+
 /// All dashboard files: `PROJECT/UID.json`, or `UID.json` without a project. Grafana names its folders after these
 /// directories. It stops loading all files once two dashboards in a folder have the same title, so titles are made
 /// unique. Built-in dashboards are in `language`, the same for all users.
@@ -48,7 +65,7 @@ pub fn dashboards(state: &DeclaredState, language: Language) -> BTreeMap<String,
         let title = unique_title(&mut titles, project, title, name.as_str());
         let path = match project {
             "" => format!("{uid}.json"),
-            project => format!("{project}/{uid}.json"),
+            project => format!("{}/{uid}.json", folder_title(project)),
         };
         files.insert(path, file(for_grafana(model, project, uid, title)));
     }

@@ -12,8 +12,8 @@ pub mod dashboards;
 mod provisioning;
 mod settings;
 
-pub use dashboards::{dashboards, dashboards_dir, take_link};
-pub use provisioning::is_own_source;
+pub use dashboards::{dashboards, dashboards_dir, folder_title, project_of_folder, take_link};
+pub use provisioning::{is_own_source, source_uids};
 
 use super::{
     Context, File, RenderError, Rendered,

@@ -44,6 +44,12 @@ fn shown_name(region: &str) -> String {
     if region.len() > 180 { regions::source_uid(region) } else { region.to_owned() }
 }
 
+/// The uids of our data sources.
+#[must_use]
+pub fn source_uids(state: &DeclaredState) -> Vec<String> {
+    all_sources(state).into_iter().map(|source| source.uid).collect()
+}
+
 /// Whether the data source with this uid confines each query to its user's projects.
 #[must_use]
 pub fn is_own_source(state: &DeclaredState, uid: &str) -> bool {
@@ -101,7 +107,8 @@ pub(super) fn dashboards(context: &Context<'_>) -> Value {
             "type": "file",
             "disableDeletion": false,
             "allowUiUpdates": true,
-            "updateIntervalSeconds": 5,
+            // With 10 or less, Grafana watches the files instead of polling, and does not repeat a load that failed.
+            "updateIntervalSeconds": 11,
             "options": {
                 "path": dashboards_dir(context.facts),
                 "foldersFromFilesStructure": true,
