@@ -2,6 +2,7 @@
 
 use super::{Fields, inputs, layout, newer, source};
 use serde_json::Value;
+use std::collections::BTreeSet;
 
 /// A dashboard in the classic model.
 #[derive(Debug, Clone, PartialEq)]
@@ -10,6 +11,8 @@ pub struct Classic {
     pub model: Fields,
     /// Notes for the user about what could not be converted.
     pub notes: Vec<String>,
+    /// The uids or names of the Prometheus datasources that were replaced by ours.
+    pub replaced_sources: BTreeSet<String>,
 }
 
 /// Why an export cannot be converted.
@@ -41,10 +44,10 @@ pub fn convert(export: Value) -> Result<Classic, ConvertError> {
     }
     inputs::resolve(&mut model);
     layout::normalize(&mut model);
-    source::rename_prometheus(&mut model);
+    let replaced_sources = source::rename_prometheus(&mut model);
     // The id belongs to the Grafana database that it was exported from.
     model.retain(|field, _| field != "id");
-    Ok(Classic { model, notes })
+    Ok(Classic { model, notes, replaced_sources })
 }
 
 /// Removes the wrappers that Grafana's API and Kubernetes put around a dashboard.

@@ -2,6 +2,7 @@
 
 use super::{Fields, for_each_panel, regions};
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 /// The name of our Prometheus in dashboards, as `type` and as `uid`.
 pub(super) const PROMETHEUS: &str = "prometheus";
@@ -88,9 +89,12 @@ fn variable(text: &str) -> Option<&str> {
     inner.split(':').next()
 }
 
-/// Points every Prometheus datasource of a dashboard to ours, except those of regions.
-pub(super) fn rename_prometheus(model: &mut Fields) {
-    for_each_user(model, &mut rename_in);
+/// Points every Prometheus datasource of a dashboard to ours, except those of regions. Returns the uids or names that
+/// were replaced.
+pub(super) fn rename_prometheus(model: &mut Fields) -> BTreeSet<String> {
+    let mut replaced = BTreeSet::new();
+    for_each_user(model, &mut |user| rename_in(user, &mut replaced));
+    replaced
 }
 
 /// Visits everything that can have a datasource: panels, their queries, variables and annotations.
@@ -106,9 +110,11 @@ pub(super) fn for_each_user(model: &mut Fields, visit: &mut dyn FnMut(&mut Field
     }
 }
 
-fn rename_in(parent: &mut Fields) {
+fn rename_in(parent: &mut Fields, replaced: &mut BTreeSet<String>) {
     let Some(field) = parent.get_mut("datasource") else { return };
     if !field.is_null() && !regions::is_source(field) && Source::of(field) == Source::Prometheus {
+        let before = field.as_str().or(field["uid"].as_str());
+        replaced.extend(before.filter(|it| !["", PROMETHEUS].contains(it)).map(str::to_owned));
         *field = json!({"type": PROMETHEUS, "uid": PROMETHEUS});
     }
 }
