@@ -25,6 +25,10 @@ pub fn dashboards(providers: &[Provider]) -> Vec<Dashboard> {
         gather(dir, "", provider.options.folders_from_files_structure, &mut found);
     }
     found.sort_by(|a, b| (&a.folder, a.uid()).cmp(&(&b.folder, b.uid())));
+    // Grafana refuses this folder, and loads no file after it.
+    if let Some(at) = found.iter().position(|it| it.folder.eq_ignore_ascii_case("general")) {
+        found.truncate(at);
+    }
     found
 }
 

@@ -39,8 +39,8 @@ pub struct Source {
     pub url: String,
     #[serde(default, rename = "isDefault")]
     _is_default: bool,
-    #[serde(default, rename = "editable")]
-    _editable: bool,
+    #[serde(default)]
+    pub editable: bool,
     #[serde(default)]
     pub version: u64,
     #[serde(default)]

@@ -16,6 +16,7 @@ use axum::{
 use serde_json::{Map, Value, json};
 use std::{
     collections::{BTreeMap, BTreeSet},
+    path::PathBuf,
     sync::{Arc, Mutex},
 };
 use tokio::net::TcpListener;
@@ -29,6 +30,8 @@ struct Grafana {
     /// And the one with their role.
     role: String,
     http: reqwest::Client,
+    /// While a test keeps this file, the Prometheus plugin is missing.
+    no_plugin: PathBuf,
     /// What people have of their own, by login.
     own: Mutex<BTreeMap<String, Own>>,
     /// By login, as of each user's last request.
@@ -59,6 +62,7 @@ pub async fn run(settings: Settings, provisioned: Provisioned) -> Result<(), Str
         header,
         role,
         http,
+        no_plugin: PathBuf::from(settings.get("paths", "data")?).join("no-plugin"),
         own: Mutex::default(),
         roles: Mutex::default(),
         created_folders: Mutex::default(),
@@ -73,6 +77,7 @@ pub async fn run(settings: Settings, provisioned: Provisioned) -> Result<(), Str
         .route("/api/folders/{uid}", get(folder))
         .route("/api/dashboards/uid/{uid}", get(dashboard))
         .route("/api/dashboards/db", post(save))
+        .route("/api/datasources", get(list_sources))
         .route("/api/ds/query", post(query))
         .route("/api/datasources/proxy/uid/{uid}/{*rest}", get(proxied))
         .layer(middleware::from_fn_with_state(Arc::clone(&grafana), signed_in))
@@ -146,7 +151,11 @@ async fn search(
     found.extend(all.iter().map(|it| {
         json!({"type": "dash-db", "uid": it.uid(), "title": it.model["title"], "folderTitle": it.folder})
     }));
-    if query.is_some_and(|query| query.contains("starred=true")) {
+    let query = query.unwrap_or_default();
+    if query.contains("type=dash-db") {
+        found.retain(|it| it["type"] == "dash-db");
+    }
+    if query.contains("starred=true") {
         let stars = grafana.own(&headers, |own| own.stars.clone());
         found.retain(|it| it["uid"].as_str().is_some_and(|uid| stars.contains(uid)));
     }
@@ -195,20 +204,54 @@ async fn save(
     Ok(Json(json!({"status": "success", "uid": body["dashboard"]["uid"], "version": 1})))
 }
 
+async fn list_sources(State(grafana): State<Arc<Grafana>>, headers: HeaderMap) -> Answer {
+    if text(&headers, &grafana.role) != "Admin" {
+        return Err((StatusCode::FORBIDDEN, "access denied".into()));
+    }
+    let item = |it: &Source| json!({"uid": it.uid, "name": it.name, "type": it.kind, "readOnly": !it.editable});
+    Ok(Json(grafana.provisioned.sources.iter().map(item).collect()))
+}
+
 async fn query(
     State(grafana): State<Arc<Grafana>>,
     headers: HeaderMap,
     Json(body): Json<Value>,
 ) -> Answer {
+    if grafana.no_plugin.exists() {
+        let error = json!({"statusCode": 404, "messageId": "plugin.notRegistered", "message": "Plugin not registered"});
+        return Err((StatusCode::NOT_FOUND, error.to_string()));
+    }
     let mut results = Map::new();
     for query in body["queries"].as_array().into_iter().flatten() {
         let source = grafana.source(query["datasource"]["uid"].as_str().unwrap_or_default())?;
         let form = [("query", query["expr"].as_str().unwrap_or_default())];
         let request = grafana.http.post(format!("{}/api/v1/query", source.url)).form(&form);
         let answer = said(source, request, &headers).await?;
-        results.insert(query["refId"].as_str().unwrap_or("A").to_owned(), answer);
+        results.insert(query["refId"].as_str().unwrap_or("A").to_owned(), query_result(&answer));
     }
-    Ok(Json(json!({ "results": results })))
+    let has_failed = results.values().any(|result| result["error"].is_string());
+    let body = json!({ "results": results });
+    if has_failed { Err((StatusCode::BAD_REQUEST, body.to_string())) } else { Ok(Json(body)) }
+}
+
+/// Converts Prometheus' response to an instant query into data frames, one for each series.
+fn query_result(response: &Value) -> Value {
+    if response["status"] != "success" {
+        return json!({"status": 400, "error": response["error"]});
+    }
+    let frame = |labels: &Value, sample: &Value| {
+        let time_ms = sample[0].as_f64().unwrap() * 1000.0;
+        let value: f64 = sample[1].as_str().unwrap().parse().unwrap();
+        let fields = json!([{"name": "Time", "type": "time"}, {"name": "Value", "type": "number", "labels": labels}]);
+        json!({"schema": {"fields": fields}, "data": {"values": [[time_ms], [value]]}})
+    };
+    let result = &response["data"]["result"];
+    let frames = if response["data"]["resultType"] == "scalar" {
+        vec![frame(&json!({}), result)]
+    } else {
+        result.as_array().unwrap().iter().map(|it| frame(&it["metric"], &it["value"])).collect()
+    };
+    json!({"status": 200, "frames": frames})
 }
 
 /// A question to a source of data, handed on as it is.

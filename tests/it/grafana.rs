@@ -53,6 +53,41 @@ async fn people_go_on_with_their_dashboards_when_the_node_of_grafana_dies() {
     assert!(others.contains(&node_with_grafana(&site)));
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_grafana_without_its_plugin_is_a_fault_and_stays_open() {
+    let dir = home();
+    let grafana = packed(dir.path(), &needs::grafana());
+    let site = Site::builder()
+        .nodes(1)
+        .programs(&[Prometheus])
+        .start_with(|_, config| symlink(&grafana, config.data().join("grafana.wkb")).unwrap())
+        .await;
+    site.put("projects/general", json!({})).await;
+    site.put("dashboards/misc", json!({"title": "misc", "project": "general", "panels": []})).await;
+    shows(&site, "misc", "general (project)", &[0]).await;
+    let pids = site.pids(0, "grafana");
+    let has_fault = async |text: &str| {
+        let faults = site.faults("WK-3230").await?;
+        let is_named = faults.len() == 1 && faults[0].to_string().contains(text);
+        if is_named { Ok(()) } else { Err(format!("{faults:?}")) }
+    };
+
+    let no_plugin = site.nodes[0].config.data().join("components/grafana/data/no-plugin");
+    fs::write(&no_plugin, "").unwrap();
+    eventually("the fault", TIMEOUT, || has_fault("cannot run a query: Plugin not registered"))
+        .await;
+    // Upgrades and installations wait for this state.
+    site.wait_until_ready(&[("grafana", 1)]).await;
+    shows(&site, "misc", "general (project)", &[0]).await;
+
+    // With the plugin back, the check gets to its last step, and misses this dashboard alone.
+    fs::remove_file(no_plugin).unwrap();
+    let dashboards = site.nodes[0].config.data().join("components/grafana/dashboards");
+    fs::write(dashboards.join("general (project)/misc.json"), "{").unwrap();
+    eventually("the next fault", TIMEOUT, || has_fault("these dashboards: misc. ")).await;
+    assert_eq!(site.pids(0, "grafana"), pids);
+}
+
 async fn declares_two_projects(site: &Site) {
     site.put("scrape-jobs/probe", json!({"scrape_interval": "2s", "scrape_timeout": "1s"})).await;
     for project in ["shop", "bank"] {
@@ -122,9 +157,11 @@ async fn keeps_the_tenant_within_its_scope(site: &Site) {
     for (token, expected) in [(site.token.as_str(), 2), (tenant, 1)] {
         eventually("the series that somebody may see", TIMEOUT, || async {
             let response = grafana_request(site, 1, token, "POST", "/api/ds/query", &up).await?;
-            let found = response["results"]["A"]["data"]["result"].as_array();
+            let found = response["results"]["A"]["frames"].as_array();
             let found = found.ok_or_else(|| response.to_string())?;
-            let is_ours = |one: &Value| token != tenant || one["metric"]["project"] == "shop";
+            let is_ours = |one: &Value| {
+                token != tenant || one["schema"]["fields"][1]["labels"]["project"] == "shop"
+            };
             assert!(found.iter().all(is_ours), "{response}");
             if found.len() == expected { Ok(()) } else { Err(response.to_string()) }
         })

@@ -2,8 +2,13 @@
 //! write it.
 
 use super::{call::Call, visibility::Visibility};
-use axum::{extract::State, response::Response};
+use axum::{
+    extract::{Path, State},
+    response::Response,
+};
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::num::NonZeroU64;
 use watchkeep_access::policy::{self, Ownership};
 use watchkeep_dashboard::uid::uids;
 use watchkeep_model::Kind;
@@ -46,8 +51,35 @@ pub(super) async fn create(
         return call.pass(&state).await;
     }
     let annotation: Annotation = extract::json(&call.body)?;
+    check_writable(&state, &call, &annotation.dashboard)?;
+    // Serialised again: Grafana would also read `dashboardId` or `DashboardUid`, which were not checked.
+    let body =
+        serde_json::to_vec(&annotation).map_err(|error| Problem::internal(error.to_string()))?;
+    call.body = body.into();
+    call.pass(&state).await
+}
+
+/// Edits or deletes one. The stored annotation decides, since Grafana takes neither id nor dashboard from the body.
+pub(super) async fn change(
+    State(state): State<AppState>,
+    Path(id): Path<String>,
+    call: Call,
+) -> Result<Response, Problem> {
+    if !call.visitor.is_admin() {
+        let id: NonZeroU64 = id.parse().map_err(|_| not_writable())?;
+        let response = call.new_request().read(&state, &format!("/api/annotations/{id}")).await?;
+        let stored: Value = serde_json::from_slice(response.body()).unwrap_or_default();
+        if stored["id"] != id.get() {
+            return Err(not_writable());
+        }
+        check_writable(&state, &call, stored["dashboardUID"].as_str().unwrap_or_default())?;
+    }
+    call.pass(&state).await
+}
+
+fn check_writable(state: &AppState, call: &Call, dashboard_uid: &str) -> Result<(), Problem> {
     let declared = state.deps()?.unconfined_state();
-    let name = uids(declared.of(Kind::Dashboard)).remove(&annotation.dashboard);
+    let name = uids(declared.of(Kind::Dashboard)).remove(dashboard_uid);
     let dashboard = name.and_then(|name| declared.get(Kind::Dashboard, name.as_str()));
     let writable =
         |belonging| policy::writable(&call.visitor.identity.access, Kind::Dashboard, belonging);
@@ -55,12 +87,9 @@ pub(super) async fn create(
         Some(project) => writable(Ownership::Projects).holds(project),
         None => writable(Ownership::Shared).is_all(),
     };
-    if !may_write {
-        return Err(Problem::forbidden("you can annotate the dashboards that you may change"));
-    }
-    // Serialised again: Grafana would also read `dashboardId` or `DashboardUid`, which were not checked.
-    let body =
-        serde_json::to_vec(&annotation).map_err(|error| Problem::internal(error.to_string()))?;
-    call.body = body.into();
-    call.pass(&state).await
+    if may_write { Ok(()) } else { Err(not_writable()) }
+}
+
+fn not_writable() -> Problem {
+    Problem::forbidden("you can annotate the dashboards that you may change")
 }

@@ -16,8 +16,8 @@ use watchkeep_replica as replica;
 use watchkeep_scope::Access;
 use watchkeep_web::{AppState, auth::delegation, error::Problem, extract::Raw};
 
-/// No account and no token can have this name.
-const SERVICE_LOGIN: &str = "(watchkeep)";
+/// Where panels send their queries.
+pub(super) const QUERY_PATH: &str = "/api/ds/query";
 
 /// Request headers that are forwarded, besides those that identify the user.
 const PASS_IN: [HeaderName; 6] = [
@@ -117,8 +117,8 @@ impl FromRequest<AppState> for Call {
     type Rejection = Problem;
     async fn from_request(request: Request, state: &AppState) -> Result<Self, Problem> {
         let (mut parts, body) = request.into_parts();
-        if parts.uri.path().starts_with("/api") {
-            // Some responses of the API are parsed here, so they must not be compressed.
+        if parts.uri.path().starts_with("/api") && parts.uri.path() != QUERY_PATH {
+            // Some responses of the API are parsed here, so they must not be compressed. Those of queries never are parsed.
             parts.headers.remove(header::ACCEPT_ENCODING);
         }
         let visitor = parts.extensions.get::<Visitor>().cloned();
@@ -139,16 +139,6 @@ impl Call {
         let json = HeaderValue::from_static("application/json");
         parts.headers = HeaderMap::from_iter([(header::CONTENT_TYPE, json)]);
         Self { visitor: self.visitor.clone(), parts, body: Bytes::new() }
-    }
-
-    /// A new request of Watchkeep's own admin account. It has no cookie, and so reads no metrics.
-    pub(super) fn as_service(&self, state: &AppState) -> Result<Self, Problem> {
-        let mut call = self.new_request();
-        call.visitor.headers = HeaderMap::from_iter([
-            (keys::user_header(&state.deps()?.data_key)?, HeaderValue::from_static(SERVICE_LOGIN)),
-            (HeaderName::from_static(ROLE_HEADER), HeaderValue::from_static("Admin")),
-        ]);
-        Ok(call)
     }
 
     /// Path and query.

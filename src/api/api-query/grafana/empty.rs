@@ -42,3 +42,14 @@ pub(super) async fn library_panels(
     let result = json!({"elements": [], "totalCount": 0, "page": 1, "perPage": 100});
     Ok(Json(json!({ "result": result })).into_response())
 }
+
+/// The suggestions in the editor of an annotation, which come from all projects.
+pub(super) async fn annotation_tags(
+    State(state): State<AppState>,
+    call: Call,
+) -> Result<Response, Problem> {
+    if matches!(Visibility::by(&call.visitor.identity, state.deps()?), Visibility::All) {
+        return call.pass(&state).await;
+    }
+    Ok(Json(json!({"result": {"tags": []}})).into_response())
+}

@@ -12,6 +12,7 @@
 
 mod annotations;
 mod call;
+mod check;
 mod empty;
 mod folders;
 mod gate;
@@ -22,9 +23,12 @@ mod paths;
 mod prepare;
 mod query;
 mod save;
+mod service;
+mod sources;
 mod user_state;
 mod visibility;
 
+pub use check::GrafanaCheck;
 pub use gate::router;
 pub use keys::files;
 pub use link::{is_available, redirect};

@@ -3,7 +3,7 @@
 
 use super::{
     annotations,
-    call::{Call, to_client},
+    call::{Call, QUERY_PATH, to_client},
     empty, folders, gate, library, link, prepare, save, user_state,
     visibility::{self, Visibility},
 };
@@ -102,6 +102,7 @@ const UNCONFINED: &[&str] = &["/apis/dashboard.grafana.app/{version}/namespaces/
 const USER_NAMES: &[&str] = &["/apis/iam.grafana.app/{version}/namespaces/{ns}/display"];
 const REPOSITORIES: &[&str] =
     &["/apis/provisioning.grafana.app/{version}/namespaces/{ns}/settings"];
+const ANNOTATION_TAGS: &[&str] = &["/api/annotations/tags"];
 const LIBRARY: &[&str] = &["/api/library-elements"];
 
 /// Declared objects, which must not be changed in Grafana directly.
@@ -117,8 +118,17 @@ const DECLARED: &[&str] = &[
 #[cfg(feature = "test-util")]
 pub fn paths_with_rules() -> impl Iterator<Item = (&'static str, bool)> {
     let forwarded = [OWN, COMMON, DATA];
-    let filtered =
-        [LISTS, TAGS, FOLDERS, DASHBOARDS, UNCONFINED, USER_NAMES, REPOSITORIES, LIBRARY];
+    let filtered = [
+        LISTS,
+        TAGS,
+        FOLDERS,
+        DASHBOARDS,
+        UNCONFINED,
+        USER_NAMES,
+        REPOSITORIES,
+        ANNOTATION_TAGS,
+        LIBRARY,
+    ];
     let forwarded = forwarded.concat().into_iter().map(|path| (path, true));
     forwarded.chain(filtered.concat().into_iter().map(|path| (path, false)))
 }
@@ -128,8 +138,12 @@ pub(super) fn router(state: &AppState) -> Router {
     let resources = "/apis/dashboard.grafana.app/{version}/namespaces/{ns}/dashboards";
     let mut router = Router::new()
         .route(&format!("{PORTAL}/{{*page}}"), get(portal))
-        .route("/api/ds/query", post(queries))
+        .route(QUERY_PATH, post(queries))
         .route("/api/annotations", get(annotations::list).post(annotations::create))
+        .route(
+            "/api/annotations/{id}",
+            put(annotations::change).patch(annotations::change).delete(annotations::change),
+        )
         .route("/api/dashboards/db", post(save::form))
         .route(resources, post(save::resource))
         .route(&format!("{resources}/{{uid}}"), put(save::resource).get(dashboard));
@@ -144,6 +158,7 @@ pub(super) fn router(state: &AppState) -> Router {
         (UNCONFINED, get(unconfined_only)),
         (USER_NAMES, get(empty::user_names)),
         (REPOSITORIES, get(empty::repositories)),
+        (ANNOTATION_TAGS, get(empty::annotation_tags)),
         (LIBRARY, get(empty::library_panels)),
     ] {
         for path in paths {

@@ -1,6 +1,7 @@
 //! `/query` on the loopback port: the Prometheus API behind Grafana's data source. Grafana forwards a cookie from the
 //! gate that identifies the user, so nobody sees more in Grafana than in the portal.
 
+use super::{check, service};
 use crate::proxy::{self, ProxyRequest};
 use axum::{
     Json, Router,
@@ -35,6 +36,9 @@ async fn query(State(state): State<AppState>, request: Request) -> Response {
 async fn run(state: &AppState, request: Request) -> Result<Response, Problem> {
     let cookie = auth::cookie(request.headers(), PERSON_COOKIE)
         .ok_or_else(|| Problem::sign_in("this source answers people who come through port 8430"))?;
+    if service::owns_cookie(state.deps()?, cookie) {
+        return Ok(Json(check::query_response()).into_response());
+    }
     let identity = delegation::open(state, cookie)?;
     identity.must_be_somewhere(RoleName::Viewer, "a query")?;
     let seen = policy::visible_projects(Policy::Within(RoleName::Viewer), &identity.access);

@@ -3,7 +3,7 @@
 
 use super::{
     call::{Call, to_client},
-    folders, library,
+    folders, library, sources,
 };
 use axum::{
     extract::{Path, State},
@@ -20,6 +20,7 @@ use watchkeep_dashboard::{self as dashboard, Fields, uid};
 use watchkeep_import as import;
 use watchkeep_model::{Kind, resource::Declared};
 use watchkeep_render::grafana;
+use watchkeep_scope::params;
 use watchkeep_web::{
     AppState,
     change::{self, Author, reason},
@@ -132,6 +133,7 @@ pub(super) async fn resource(
 
 /// Declares the dashboard in the user's name, and returns its uid.
 async fn declare(state: &AppState, call: &Call, saved: SaveRequest) -> Result<String, Problem> {
+    refuse_dry_run(call)?;
     let uid = match saved.uid.as_str() {
         "" => HEXLOWER.encode(&unguessable::bytes::<7>()),
         uid if uid::is_valid(uid) => saved.uid,
@@ -142,7 +144,9 @@ async fn declare(state: &AppState, call: &Call, saved: SaveRequest) -> Result<St
         None => None,
     };
     let classic = dashboard::convert(saved.dashboard);
-    let mut model = classic.map_err(|refused| Problem::malformed(refused.to_string()))?.model;
+    let classic = classic.map_err(|refused| Problem::malformed(refused.to_string()))?;
+    sources::check_replaced(state.deps()?, &classic.replaced_sources).await?;
+    let mut model = classic.model;
     model.retain(|field, _| !["project", "version"].contains(&field.as_str()));
     grafana::take_link(&mut model);
     dashboard::regions::take_variable(&mut model);
@@ -177,14 +181,26 @@ async fn declare(state: &AppState, call: &Call, saved: SaveRequest) -> Result<St
     Ok(uid)
 }
 
-/// The project of a folder, whose title is the project's name.
+/// It is not forwarded either: a Grafana that ignored the parameter would keep a dashboard that is not declared.
+fn refuse_dry_run(call: &Call) -> Result<(), Problem> {
+    let query = call.parts.uri.query().unwrap_or_default();
+    let params = params::read("the address", query.as_bytes())
+        .map_err(|refused| Problem::bad_query(refused.to_string()))?;
+    if params.iter().any(|(name, _)| name == "dryRun") {
+        return Err(Problem::malformed("`dryRun` is not supported here; nothing was saved"));
+    }
+    Ok(())
+}
+
+/// The project of a folder.
 async fn project(state: &AppState, call: &Call, folder: &str) -> Result<Option<String>, Problem> {
     if ["", "general"].contains(&folder) {
         return Ok(None);
     }
     let title = folders::title(state, call, folder).await?;
-    match state.deps()?.unconfined_state().get(Kind::Project, &title) {
-        Some(_) => Ok(Some(title)),
+    let project = grafana::project_of_folder(&title);
+    match state.deps()?.unconfined_state().get(Kind::Project, project) {
+        Some(_) => Ok(Some(project.to_owned())),
         None => {
             Err(Problem::missing(format!("project `{title}`: save it in the folder of a project")))
         }

@@ -12,11 +12,12 @@ use watchkeep_dashboard::{
     uid::{of_built_in, uids},
 };
 use watchkeep_model::{Kind, cluster::DeclaredState};
+use watchkeep_render::grafana::project_of_folder;
 use watchkeep_scope::params;
 use watchkeep_web::{deps::Deps, error::Problem};
 
 /// The largest page that Grafana returns.
-const MAX_LIMIT: usize = 5000;
+pub(super) const MAX_LIMIT: usize = 5000;
 /// Grafana's page size when the request gives none.
 const DEFAULT_LIMIT: usize = 1000;
 
@@ -27,7 +28,7 @@ pub(super) enum Visibility {
     Part {
         /// The uids of the visible dashboards.
         uids: BTreeSet<String>,
-        /// The confined state. A folder is visible if a project in it has the folder's title as its name.
+        /// The confined state. A folder is visible if its project is in it.
         state: Arc<DeclaredState>,
     },
 }
@@ -69,7 +70,7 @@ impl Visibility {
                 first(&["/uid", "/name"]).is_some_and(|uid| uids.contains(uid))
             }
             Some("dash-folder" | "folders" | "Folder") | None => first(&["/title", "/spec/title"])
-                .is_some_and(|title| state.get(Kind::Project, title).is_some()),
+                .is_some_and(|title| state.get(Kind::Project, project_of_folder(title)).is_some()),
             Some(_) => false,
         }
     }

@@ -16,6 +16,7 @@ use watchkeep_access::{
 };
 use watchkeep_admission::{address_passwords::PasswordMover, built_in, pack_alerts};
 use watchkeep_agent::service::{Deployments, Roster, VersionRollouts};
+use watchkeep_api_query::grafana::GrafanaCheck;
 use watchkeep_api_status::Publisher;
 use watchkeep_discovery::{Finder, Puller};
 use watchkeep_health::{failing_rules, monitor::record::Recorder, unnotified};
@@ -205,6 +206,8 @@ impl Node {
             every_node("metric-metadata"),
             MetadataRefresh { metadata: deps.metadata.clone(), prometheus: prometheus() },
         );
+        let report = Box::new(self.notes.reporter("grafana/check", "WK-3230"));
+        runner.spawn(every_node("grafana-check"), GrafanaCheck { deps: deps.clone(), report });
         let (secrets, lookup) = (self.notify.secrets.source(), notifier::lookup());
         runner.spawn(
             leader("sources"),

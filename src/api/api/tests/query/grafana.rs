@@ -478,3 +478,92 @@ async fn a_change_from_another_port_of_this_host_is_refused() {
     let refused = send(&olga.proxy, request.unwrap()).await;
     assert_eq!(refused.status, StatusCode::FORBIDDEN);
 }
+
+#[tokio::test]
+async fn a_save_neither_replaces_an_added_data_source_nor_ignores_a_dry_run() {
+    let site = site().await;
+    let admin = Client::new(&site, "cookie", site.cookie("admin").await);
+    let sources =
+        json!([{"uid": "prometheus", "name": "Prometheus"}, {"uid": "mimir-eu", "name": "Mimir"}]);
+    site.cluster.set_response(1, "grafana", "/api/datasources", &sources);
+    let by_uid = |uid: &str| json!({"type": "prometheus", "uid": uid});
+    for (query, source, status) in [
+        ("", by_uid("mimir-eu"), 403),
+        ("", json!("Mimir"), 403),
+        ("?dryRun=All", by_uid("prometheus"), 400),
+        ("?fieldValidation=Ignore", by_uid("prometheus"), 200),
+        ("", json!("Prometheus"), 200),
+        ("", by_uid("of-another-grafana"), 200),
+    ] {
+        let path = format!("/apis/dashboard.grafana.app/v1/namespaces/default/dashboards{query}");
+        let model = json!({"title": "Web", "panels": [{"type": "stat", "datasource": source}]});
+        let response =
+            admin.request("POST", &path, json!({"metadata": {"name": "web"}, "spec": model})).await;
+        assert_eq!(response.status.as_u16(), status, "{query} {source}");
+        assert_eq!(site.store.state().get(Kind::Dashboard, "web").is_some(), status == 200);
+    }
+}
+
+#[tokio::test]
+async fn a_developer_of_the_project_general_saves_in_its_folder() {
+    let site = site().await;
+    site.put(Kind::Project, "general", json!({})).await;
+    site.put(Kind::User, "vera", json!({"role": "developer", "scope": ["project=\"general\""]}))
+        .await;
+    let vera = Client::new(&site, "cookie", site.cookie("vera").await);
+    site.cluster.set_response(
+        1,
+        "grafana",
+        "/api/folders/f1",
+        &json!({"title": "general (project)"}),
+    );
+    let form = json!({"dashboard": {"title": "Web", "panels": []}, "folderUid": "f1"});
+    assert_eq!(vera.request("POST", "/api/dashboards/db", form).await.status, StatusCode::OK);
+    assert_eq!(site.store.state().get(Kind::Dashboard, "web").unwrap().spec["project"], "general");
+}
+
+#[tokio::test]
+async fn a_developer_changes_the_annotations_of_their_own_dashboards_only() {
+    let tenants = Tenants::new().await;
+    let site = &tenants.site;
+    let dev = Client::new(site, "authorization", format!("Bearer {}", tenants.developer));
+    let mine = named(Kind::Dashboard, "of-shop");
+    for (id, stored, status) in [
+        (1, json!({"id": 1, "dashboardUID": mine}), 200),
+        (2, json!({"id": 2, "dashboardUID": named(Kind::Dashboard, CANARY)}), 403),
+        (3, json!({"id": 3, "dashboardUID": null}), 403),
+        (4, json!({"message": "Annotation not found"}), 403),
+        (0, json!({"id": 1, "dashboardUID": mine}), 403),
+    ] {
+        let path = format!("/api/annotations/{id}");
+        site.cluster.set_response(1, "grafana", &path, &stored);
+        for method in ["PUT", "PATCH", "DELETE"] {
+            let response = dev.request(method, &path, json!({"id": 1, "dashboardUID": mine})).await;
+            assert_eq!(response.status.as_u16(), status, "{method} {path}");
+        }
+    }
+    let tags = dev.request("GET", "/api/annotations/tags", Value::Null).await;
+    assert_eq!(tags.json(), json!({"result": {"tags": []}}));
+    let admin = Client::new(site, "cookie", site.cookie("admin").await);
+    for (method, path) in [("GET", "/api/annotations/2"), ("POST", "/api/annotations/graphite")] {
+        assert_eq!(dev.request(method, path, json!({})).await.status, StatusCode::FORBIDDEN);
+        assert_eq!(admin.request(method, path, json!({})).await.status, StatusCode::OK);
+    }
+}
+
+#[tokio::test]
+async fn grafana_may_compress_the_results_of_queries_but_not_lists() {
+    let site = site().await;
+    let vera = Client::new(&site, "cookie", site.cookie("vera").await);
+    for (request, may_compress) in
+        [(Request::post("/api/ds/query"), true), (Request::get("/api/search"), false)]
+    {
+        let request = request
+            .header("host", "mon1:8430")
+            .header("origin", "http://mon1:8430")
+            .header("cookie", &vera.credential.1)
+            .header("accept-encoding", "gzip");
+        send(&vera.proxy, request.body(Body::from(r#"{"queries": []}"#)).unwrap()).await;
+        assert_eq!(vera.last().headers().contains_key("accept-encoding"), may_compress);
+    }
+}

@@ -3,6 +3,7 @@
 mod clients;
 mod dashboards;
 mod grafana;
+mod grafana_check;
 mod monitor_order;
 mod observed;
 mod overview;
