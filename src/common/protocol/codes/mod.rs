@@ -7,6 +7,7 @@ mod alerts;
 mod cluster;
 mod damage;
 mod declared;
+mod grafana;
 mod refused;
 mod request;
 mod sign_in;
@@ -63,6 +64,7 @@ pub fn pages() -> impl Iterator<Item = &'static Page> {
         cluster::PAGES,
         damage::PAGES,
         time::PAGES,
+        grafana::PAGES,
         alerts::PAGES,
     ]
     .into_iter()
