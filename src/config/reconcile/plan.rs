@@ -29,7 +29,7 @@ pub enum Step {
     Check,
     /// Put the candidate tree in place.
     Swap,
-    /// Make the running program reload, and verify it. Put the old tree back if that fails.
+    /// Make the running program reload, and verify it. Put the old tree back if it refuses.
     Reload,
     /// Hand the spec to the supervisor and wait until it is ready; put the old one back if the
     /// program does not come up.

@@ -152,6 +152,16 @@ pub fn swap(config_dir: &Path, hash: &str) -> Result<(), TreeError> {
     Ok(())
 }
 
+/// Makes a generation the newest, so that the next swap does not remove it.
+pub fn keep(config_dir: &Path, hash: &str) {
+    let dir = fs::File::open(generations_of(config_dir).join(hash));
+    let now = std::time::UNIX_EPOCH
+        + std::time::Duration::from_millis(watchkeep_base::clock::now_unix_ms());
+    if let Err(error) = dir.and_then(|it| it.set_modified(now)) {
+        tracing::debug!(%error, "cannot keep the last good configuration");
+    }
+}
+
 /// Hash of the live generation; `None` before the first.
 #[must_use]
 pub fn live_hash(config_dir: &Path) -> Option<String> {

@@ -94,12 +94,12 @@ pub(super) const PAGES: &[Page] = &[
     p(
         "WK-3013",
         "Configuration could not be installed",
-        "The files could not be written, or the checker could not be started on this node: for example because of a full disk or missing permissions.",
+        "The files could not be written, or the checker could not be started on this node: for example because of a full disk or missing permissions. Or the program was too busy to confirm the reload.",
         "Free some space or correct the permissions; it is retried every fifteen seconds.",
     )
     .zh(
         "无法安装配置",
-        "在此节点上无法写入文件，或者无法启动检查程序，例如磁盘已满或权限不足。",
+        "在此节点上无法写入文件，或者无法启动检查程序，例如磁盘已满或权限不足。也可能是程序太忙，未能确认重新加载。",
         "释放空间或改正权限，每十五秒会自动重试一次。",
     ),
     p(

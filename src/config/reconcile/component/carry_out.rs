@@ -14,7 +14,6 @@ use crate::{
     tree::{self, TreeError},
 };
 use std::sync::Arc;
-use watchkeep_model::observed::RefusedBy;
 use watchkeep_render::Component;
 
 /// How much of the wanted version is live.
@@ -40,11 +39,15 @@ impl ComponentTask {
         let may_start =
             self.current.refused.as_ref() != Some(version) && self.failing(version).is_none();
         let is_outdated = may_start && self.lacks_required_args(component);
+        let mut current = self.current.clone();
+        if let Some(live) = current.live.as_mut().filter(|_| self.is_unverified) {
+            live.files.clear();
+        }
         let steps = match is_outdated {
             true => vec![Step::Check, Step::Swap, Step::Start],
-            false => plan(version, &self.current, component.reload.is_some()),
+            false => plan(version, &current, component.reload.is_some()),
         };
-        if steps.is_empty() && self.current.live.as_ref() != Some(version) {
+        if steps.is_empty() && current.live.as_ref() != Some(version) {
             return Ok(Progress::Nothing);
         }
         if steps.is_empty() {
@@ -107,7 +110,7 @@ impl ComponentTask {
         let (Some(live), Some(spec)) = (self.current.live.clone(), self.live_spec.clone()) else {
             return Ok(Progress::Nothing);
         };
-        if live.files == version.files {
+        if live.files == version.files && !self.is_unverified {
             return Ok(Progress::Files);
         }
         let is_deferred = self.deferred_files.as_ref() == Some(&version.files);
@@ -166,6 +169,7 @@ impl ComponentTask {
     /// Records what is live now, in the ledger too.
     pub(super) async fn note_live(&mut self, component: &Component, version: &Version, index: u64) {
         self.current.live = Some(version.clone());
+        self.is_unverified = false;
         self.live_spec = Some(component.process.clone());
         let failed = self.failed.clone().filter(|failed| failed.process != version.process);
         let (version, spec) = (version.clone(), component.process.clone());
@@ -202,15 +206,22 @@ impl ComponentTask {
     }
 
     pub(super) async fn reload(
-        &self,
+        &mut self,
         component: &Component,
         before: Option<&Version>,
     ) -> Result<(), Refusal> {
         let Some(endpoint) = &component.reload else { return Ok(()) };
         let Err(failure) = reload::reload(&self.deps.http, endpoint).await else { return Ok(()) };
-        let (by, mut message) = match failure {
-            ReloadFailure::Refused(message) => (Some(RefusedBy::Program), message),
-            ReloadFailure::Inconclusive(message) => (None, message),
+        let mut message = match failure {
+            ReloadFailure::Refused(message) => message,
+            ReloadFailure::Inconclusive(message) => {
+                // The previous files may be why it is too busy, as with a harmful rule that was just deleted.
+                self.is_unverified = true;
+                if let Some(before) = before {
+                    tree::keep(&component.config_dir, &before.files);
+                }
+                return Err(Refusal::unverified(&message));
+            }
         };
         // Prometheus's response only says that the reload failed; the cause is in its log.
         let log = self.deps.supervisor.log_path(&component.process.name);
@@ -228,6 +239,6 @@ impl ComponentTask {
                 );
             }
         }
-        Err(Refusal::rolled_back(by, message))
+        Err(Refusal::rolled_back(message))
     }
 }

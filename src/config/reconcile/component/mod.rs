@@ -88,6 +88,8 @@ pub struct ComponentTask {
     failed: Option<FailedProcess>,
     /// Hash of files that the running build refused; they wait for the new build.
     deferred_files: Option<String>,
+    /// The last reload had no clear outcome, so the program may run other files than `current.live`.
+    is_unverified: bool,
     restart: Restart,
     /// A fault for each secret that it needs and cannot get.
     missing_secrets: Vec<Fault>,
@@ -118,6 +120,7 @@ impl ComponentTask {
             refused_since: known.as_ref().and_then(|entry| entry.refused_since),
             failed: known.as_ref().and_then(|entry| entry.failed.clone()),
             deferred_files: None,
+            is_unverified: false,
             restart: Restart::default(),
             missing_secrets: Vec::new(),
             live_spec: known.map(|entry| entry.spec),

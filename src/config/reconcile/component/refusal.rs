@@ -59,11 +59,15 @@ impl Refusal {
         }
     }
 
-    /// The previous version was restored. `by` is `None` if it is not certain that the program refused
-    /// the configuration: it did not respond, or was already down. Retried after a while, in case it
-    /// was only busy.
-    pub(super) fn rolled_back(by: Option<RefusedBy>, message: String) -> Self {
-        Self::new("WK-3012", by, message, Some(RETRY_AFTER_ROLLBACK))
+    /// The program refused it, and the previous version was restored.
+    pub(super) fn rolled_back(message: String) -> Self {
+        Self::new("WK-3012", Some(RefusedBy::Program), message, Some(RETRY_AFTER_ROLLBACK))
+    }
+
+    /// The program neither confirmed nor refused the reload. The new files stay, also for its next start.
+    pub(super) fn unverified(reason: &str) -> Self {
+        let message = format!("it has not confirmed the reload, which is retried: {reason}");
+        Self::new("WK-3013", None, message, Some(RECHECK_INTERVAL))
     }
 
     /// A process failed to start or kept crashing; the previous one runs.

@@ -11,7 +11,7 @@ use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use watchkeep_admission::{Checker as _, blame};
 use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_model::{
-    NodeId, Revision,
+    Kind, NodeId, Revision,
     cluster::DeclaredState,
     observed::{ConfigRefusal, ConfigStatus},
 };
@@ -149,7 +149,19 @@ pub(crate) fn to_blame(
         })
         .collect();
     let revision = culprit(&judged, !traced.is_empty(), now())?;
-    suspected.into_iter().map(|it| it.0).find(|change| change.revision == revision)
+    suspected
+        .into_iter()
+        .map(|it| it.0)
+        .find(|change| change.revision == revision)
+        .filter(|it| !only_deletes_load(it))
+}
+
+/// Fewer rules or targets cannot make a configuration invalid, and may be what saves Prometheus.
+fn only_deletes_load(change: &Change) -> bool {
+    change
+        .entries
+        .iter()
+        .all(|it| it.after.is_none() && matches!(it.key.kind, Kind::RuleGroup | Kind::Target))
 }
 
 /// The changes up to `since` that altered the component's configuration, newest first, each with the
