@@ -44,6 +44,7 @@ mod jobs;
 mod join;
 mod keys;
 mod last_message;
+mod limits;
 mod machines;
 mod monitors;
 mod move_in;

@@ -21,6 +21,7 @@ pub mod declared;
 pub mod describe;
 pub mod failing_rules;
 pub mod firings;
+pub mod limits;
 pub mod monitor;
 pub mod past_alert;
 pub mod pending;

@@ -13,8 +13,10 @@ use std::{
     time::Duration,
 };
 use watchkeep_base::clock::now;
-use watchkeep_model::{Kind, NodeId, UnixMs, cluster::DeclaredState, label::Labels};
-use watchkeep_render::{OWN_JOB, job_of_pool};
+use watchkeep_model::{
+    Kind, NodeId, UnixMs, cluster::DeclaredState, label::Labels, limits::Excess,
+};
+use watchkeep_render::{OWN_JOB, job_of_pool, limits::Limits};
 use watchkeep_replica::{self as replica, Replicas};
 
 /// A Prometheus that takes longer is left out.
@@ -28,6 +30,12 @@ pub struct ObservedScrape {
     pub last_scrape: Option<String>,
     pub scrape_ms: Option<f64>,
     pub error: Option<String>,
+    /// The job of its scrape pool.
+    pub scrape_job: String,
+    /// Its response exceeded the default limit. Its health is then unknown.
+    pub is_oversized: bool,
+    /// Set while its metrics are dropped.
+    pub excess: Option<Box<Excess>>,
 }
 
 /// By job, then by address.
@@ -69,6 +77,30 @@ impl ObservedScrapes {
         }
     }
 
+    pub(crate) fn all(&self) -> impl Iterator<Item = &ObservedScrape> {
+        self.by_address.values().flat_map(HashMap::values).flatten()
+    }
+
+    fn with_limits(mut self, state: &DeclaredState) -> Self {
+        let Some(limits) = Limits::of(state) else { return self };
+        let over: HashMap<&Labels, &Excess> =
+            limits.usage.over.iter().map(|it| (&it.target, it)).collect();
+        for scrape in self.by_address.values_mut().flat_map(HashMap::values_mut).flatten() {
+            if scrape.error.as_deref() == Some("body size limit exceeded")
+                && limits.of_job(&scrape.scrape_job).is_some()
+            {
+                scrape.is_oversized = true;
+                "unknown".clone_into(&mut scrape.health);
+            }
+            if !over.is_empty() {
+                scrape.excess = over
+                    .get(&crate::limits::identity(&scrape.labels))
+                    .map(|it| Box::new((*it).clone()));
+            }
+        }
+        self
+    }
+
     pub(crate) fn read(responses: &[(NodeId, Response<Bytes>)]) -> Self {
         let mut scrapes = Self::default();
         for (node, response) in responses {
@@ -107,7 +139,7 @@ pub async fn observe_scrapes(replicas: &Replicas, state: &DeclaredState) -> Obse
     let responses =
         replica::query_each_shard(replicas, state, &request, TIMEOUT + extra_timeout(state)).await;
     let read = tokio::task::spawn_blocking(move || ObservedScrapes::read(&responses)).await;
-    read.unwrap_or_default()
+    read.unwrap_or_default().with_limits(state)
 }
 
 /// Extra time for listing the targets of a large site: a second for every 10,000.
@@ -187,6 +219,8 @@ fn to_scrape(active: Active) -> Option<((String, String), ObservedScrape)> {
         last_scrape: scraped.then_some(active.last_scrape),
         scrape_ms: scraped.then_some(active.last_scrape_duration * 1000.0),
         error: (!active.last_error.is_empty()).then_some(active.last_error),
+        scrape_job: job_of_pool(&active.scrape_pool).to_owned(),
+        ..ObservedScrape::default()
     };
     Some((key, scrape))
 }

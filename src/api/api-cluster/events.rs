@@ -250,6 +250,7 @@ mod tests {
             formed: UnixMs(1),
             feature_level: 1,
             settled: None,
+            usage: None,
         };
         let (members, resources) = Default::default();
         let whole =

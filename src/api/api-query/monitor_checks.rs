@@ -170,6 +170,8 @@ async fn metrics(deps: &Deps, monitor: &Monitor) -> BTreeSet<String> {
         format!("group by (__name__) (last_over_time({{{}}}[1h]))", matchers.join(","));
     let samples = query(deps, &expression).await.into_iter();
     let names = samples.filter_map(|mut sample| sample.metric.remove("__name__"));
+    // The alerts about limits read it as their default, and would be listed for every monitor.
+    let names = names.filter(|name| name != "scrape_samples_scraped");
     names.chain(["up".to_owned()]).collect()
 }
 
@@ -243,6 +245,8 @@ impl CheckWording {
         let (en, zh) = match alert {
             "WatchkeepExporterDown" => ("Exporter is down", "采集器不可用"),
             "WatchkeepTargetUnreadable" => ("Metrics cannot be read", "无法读取指标"),
+            "WatchkeepTargetOverLimit" => ("Too many series", "序列过多"),
+            "WatchkeepTargetNearLimit" => ("Near its series limit", "序列数接近上限"),
             "WatchkeepNodeCannotRead" => ("One node cannot read it", "有节点无法读取"),
             _ => return None,
         };

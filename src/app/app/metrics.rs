@@ -20,6 +20,7 @@ use watchkeep_health::failing_rules::FailingRules;
 use watchkeep_membership::status::ports::blocked_port;
 use watchkeep_model::{label::Labels, observed::Fault};
 use watchkeep_notify as notify;
+use watchkeep_render::limits::Limits;
 use watchkeep_store::Store;
 use watchkeep_telemetry::metrics::{
     Family, Latency, Metrics, configs, processes, refusals, to_f64,
@@ -57,6 +58,8 @@ pub fn of(
     metrics.view(move || vec![held_lists(&lists)]);
     let groups = store.clone();
     metrics.view(move || vec![failing_groups(&groups)]);
+    let limits = store.clone();
+    metrics.view(move || series_limits(&limits));
     let backups = store.clone();
     metrics.view(move || backup_age(&backups));
     let (_, timed) = source.parts();
@@ -215,6 +218,23 @@ fn failing_groups(store: &Store) -> Family {
         counter: false,
         samples: failing.alerting(&store.state()).into_iter().map(sample).collect(),
     }
+}
+
+/// Nothing while the limits are being measured.
+fn series_limits(store: &Store) -> Vec<Family> {
+    let state = store.state();
+    let Some(limits) = Limits::of(&state).filter(|it| !it.is_measuring()) else {
+        return Vec::new();
+    };
+    let gauge = |name, help, value| Family::single(name, help, false, to_f64(value));
+    vec![
+        gauge("watchkeep_max_series", "Limit of series in each Prometheus", limits.total_series()),
+        gauge(
+            "watchkeep_max_target_series",
+            "Default limit of series of a target",
+            limits.target_series(),
+        ),
+    ]
 }
 
 /// Nothing without a schedule.

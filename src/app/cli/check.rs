@@ -53,6 +53,7 @@ pub fn empty_state() -> DeclaredState {
         formed: UnixMs(0),
         feature_level: 0,
         settled: None,
+        usage: None,
     };
     DeclaredState {
         index: 0,

@@ -231,6 +231,9 @@ fn print(common: &Common, response: &Value) -> Result<(), Stop> {
         output::line(summary)?;
         if comparison["targets"]["total"] != 0 || comparison["rules"]["total"] != 0 {
             output::line(
+                "Imported targets and rules are measured for a day. Their limits then begin above what they use.",
+            )?;
+            output::line(
                 "That compares the files. Before you switch the old Prometheus off, compare what both do: \
                  `watchkeep import --compare http://OLD:9090`",
             )?;

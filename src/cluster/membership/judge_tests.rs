@@ -58,6 +58,7 @@ impl Scenario {
             formed: UnixMs(1),
             feature_level: self.level,
             settled: None,
+            usage: None,
         };
         judge(&Facts {
             request: &self.request,

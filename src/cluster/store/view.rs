@@ -98,6 +98,7 @@ fn empty(index: u64) -> DeclaredState {
         formed: UnixMs(0),
         feature_level: 0,
         settled: None,
+        usage: None,
     };
     DeclaredState {
         index,

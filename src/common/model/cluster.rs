@@ -191,6 +191,9 @@ pub struct ClusterMeta {
     /// Level 4.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub settled: Option<super::shard::Settled>,
+    /// The inputs of the limits; `None` until the leader has first recorded them. Level 8.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub usage: Option<Arc<super::limits::Usage>>,
 }
 
 /// Everything rendering reads, as of one log index. Cheap to clone: resources share their specs.

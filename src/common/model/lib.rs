@@ -23,6 +23,7 @@ pub mod kind;
 pub mod label;
 pub mod language;
 pub mod level;
+pub mod limits;
 pub mod maintenance;
 pub mod matcher;
 pub mod metric;

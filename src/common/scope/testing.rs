@@ -15,6 +15,7 @@ pub fn state(objects: &[(&str, &str)]) -> DeclaredState {
         formed: UnixMs(1),
         feature_level: 1,
         settled: None,
+        usage: None,
     };
     let (members, resources) = (BTreeMap::new(), BTreeMap::new());
     let mut state =

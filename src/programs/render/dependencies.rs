@@ -1,7 +1,7 @@
 //! Dependencies: one alert for each parent that is down, and inhibitions by which it replaces the alerts of the parent
 //! and of all behind it. `DESIGN.md` has the reasons for the times.
 
-use super::{Context, File, RenderError, rules, yaml};
+use super::{Context, File, RenderError, limits::rules::RuleLimits, rules, yaml};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use watchkeep_model::{
@@ -43,7 +43,11 @@ pub(super) fn rule_file(
     let language = context.settings.language.unwrap_or_default();
     let rules = with_parents(context.state, |parents| {
         let packs = Packs::of(context.state);
-        parents.iter().map(|it| rule(it, parents, &packs, language, version)).collect::<Vec<_>>()
+        let limits = RuleLimits::of(context.state);
+        parents
+            .iter()
+            .map(|it| rule(it, parents, &packs, &limits, language, version))
+            .collect::<Vec<_>>()
     });
     let Some(rules) = rules else { return Ok(None) };
     // No declared group can have this name.
@@ -56,6 +60,7 @@ fn rule(
     parent: &Parent<'_>,
     all: &[Parent<'_>],
     packs: &Packs,
+    limits: &RuleLimits,
     language: Language,
     version: (u32, u32),
 ) -> Value {
@@ -68,6 +73,7 @@ fn rule(
         let projects = Matcher::any_of("project", &projects);
         expr = format!(r#"{expr} unless on () ALERTS{{alertstate="pending",{above},{projects}}}"#);
     }
+    limits.skip_unknown_targets(ALERT, &mut expr);
     let mut rule = json!({
         "alert": ALERT,
         "expr": expr,

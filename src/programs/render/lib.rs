@@ -20,6 +20,7 @@ pub mod garage;
 pub mod grafana;
 pub mod host_probes;
 pub mod known;
+pub mod limits;
 pub mod node_exporter;
 pub mod placement;
 pub mod rendered;

@@ -16,6 +16,7 @@ use super::{
     Check, CheckArgument, Component, Context, File, ProgramState, Reload, RenderError, Rendered,
     Replica, dependencies, heartbeat,
     known::{ComponentKind, ControlRequest, Port},
+    limits,
     placement::most_on_one,
     process::{Frame, MIB, Process, socket},
     region_rules, rules, secrets, targets, thanos, web_config,
@@ -99,6 +100,7 @@ fn component(
         component.files = rules::files(context, rules::Evaluator::Prometheus)?;
         component.files.extend(region_rules::rule_file(context)?);
         component.files.extend(dependencies::rule_file(context, version)?);
+        component.files.extend(limits::rules::rule_file(context)?);
     }
     component.files.extend(heartbeat::rule_file(context, which.0.prometheus())?);
     let config = config::file(context, which, version, &live_dir)?;

@@ -4,6 +4,7 @@ use super::{
     Build, Context, File, PROMETHEUS, RenderError,
     cross_target::Groups,
     exemptions::Exemptions,
+    limits::rules::RuleLimits,
     parts::Parts,
     spec, thanos,
     thresholds::{Thresholds, link},
@@ -51,8 +52,8 @@ struct Group<'a> {
 /// Which rules of a group are wanted.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Which<'a> {
-    /// The enabled rules, with thresholds and exemptions applied.
-    Enabled(&'a Thresholds),
+    /// The enabled rules, with thresholds, exemptions and limits applied.
+    Enabled(&'a Thresholds, &'a RuleLimits),
     /// All rules, disabled ones too, and without thresholds. For rule tests.
     All,
 }
@@ -78,6 +79,7 @@ struct Inputs {
     /// The cluster's name, if `cluster` is not an external label.
     cluster: Option<String>,
     is_sharded: bool,
+    limits: RuleLimits,
 }
 
 /// Relative path → file, for the groups of one evaluator.
@@ -87,10 +89,12 @@ pub(super) fn files(
 ) -> Result<BTreeMap<String, File>, RenderError> {
     let (state, build) = (context.state, context.facts.builds.get(PROMETHEUS.build));
     let version = build.map(Build::minor_version).unwrap_or_default();
+    let limits = RuleLimits::of(state);
     let inputs = || Inputs {
         version,
         cluster: thanos::has_own_labels(context).then(|| state.meta.name.clone()),
         is_sharded: Spread::of(state).scraping() > 1,
+        limits: limits.clone(),
     };
     let render = |outdated: Option<&RuleFiles>| {
         let outdated = outdated.filter(|it| it.inputs == inputs());
@@ -114,7 +118,10 @@ pub(super) fn files(
                 // Every version of Thanos reads the format of Prometheus 2.
                 let version =
                     if evaluator(group) == Evaluator::ThanosRule { (2, 0) } else { version };
-                Ok((evaluator(group), file(context, group, version, Which::Enabled(&thresholds))?))
+                Ok((
+                    evaluator(group),
+                    file(context, group, version, Which::Enabled(&thresholds, &limits))?,
+                ))
             })?;
         Ok(RuleFiles { inputs: inputs(), thresholds, exemptions, files })
     };
@@ -138,9 +145,10 @@ pub(super) fn file(
     if !dimensions.is_empty() && !group.read_all_projects {
         group.rules.iter_mut().for_each(|rule| repair_joins(rule, &group.project, &dimensions));
     }
-    if let Which::Enabled(thresholds) = which {
+    if let Which::Enabled(thresholds, limits) = which {
         thresholds.apply(context.state, &mut group);
         Exemptions::of(context.state).apply(resource.name.as_str(), &mut group);
+        limits.apply(resource, &mut group);
     }
     for rule in &mut group.rules {
         // Our own field, which Prometheus does not know.

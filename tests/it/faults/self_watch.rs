@@ -29,6 +29,9 @@ const GROUP: &str = "/api/v1/rule-groups/watchkeep";
 /// These need Thanos. The tests in `storage` make uploads fail, and make Compact fail and halt.
 const NEED_THANOS: [&str; 3] =
     ["WatchkeepUploadsFailing", "WatchkeepCompactFailing", "WatchkeepCompactHalted"];
+/// The tests in `limits` flood Prometheus, and promtool tests the last rule.
+const NEED_A_FLOOD: [&str; 3] =
+    ["WatchkeepTargetOverLimit", "WatchkeepTargetNearLimit", "WatchkeepSeriesNearLimit"];
 /// Needs a slow device, which the pack case `snmp` has.
 const NEEDS_A_DEVICE: &str = "WatchkeepTargetUnreadable";
 /// `hosts::central` locks the account of one node.
@@ -143,6 +146,7 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
     let fired = rules.fired.lock().unwrap().clone();
     let is_shown = |rule: &&String| {
         fired.contains(*rule)
+            || NEED_A_FLOOD.contains(&rule.as_str())
             || NEED_THANOS.contains(&rule.as_str())
             || [NEEDS_A_BUG, NEEDS_A_DATABASE, NEEDS_A_DEVICE, NEEDS_A_FIREWALL]
                 .contains(&rule.as_str())

@@ -43,6 +43,7 @@ fn declared(address: &str) -> DeclaredState {
         formed: UnixMs(1),
         feature_level: 1,
         settled: None,
+        usage: None,
     };
     let here = Ipv4Addr::LOCALHOST.into();
     let member = Member {

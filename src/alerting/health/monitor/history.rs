@@ -154,7 +154,8 @@ fn check_parts(monitors: &[&Status<'_>], packs: &Packs, range_ms: u64, until: Un
     let selection = Selection::of(monitors, packs);
     let part = |(function, metric)| {
         let results = results(&selection.series(metric), range_ms, until);
-        (format!("{function}:{metric}"), format!("{function}_over_time({results})"))
+        let checks = format!("{function}_over_time({results})");
+        (format!("{function}:{metric}"), selection.without_oversized(&checks, range_ms))
     };
     queries.into_iter().map(part).collect()
 }

@@ -6,6 +6,7 @@ use watchkeep_model::{
     language::Language,
     spec::{AGENT_PROGRAMS, HttpCheck},
 };
+use watchkeep_render::limits::describe;
 
 pub(super) fn pick(language: Language, (en, zh): (&str, &str)) -> String {
     if language == Language::Zh { zh } else { en }.to_owned()
@@ -83,6 +84,10 @@ impl Status<'_> {
             }
             Reason::ProberUnreachable => {
                 ("Not checked: the prober does not respond", "未能检查：探测程序没有响应")
+            }
+            Reason::OverLimit(excess) => {
+                let text = pick(language, ("Its metrics are dropped", "它的指标已被丢弃"));
+                return with_detail(language, &text, Some(&describe(excess, language)));
             }
             Reason::ScrapeFailed => self.scrape_failure(),
             Reason::ServerUnreachable

@@ -3,6 +3,7 @@
 use super::{Status, history::selector};
 use std::collections::BTreeSet;
 use watchkeep_pack::{FailedScrape, Packs, without_poller_outages};
+use watchkeep_render::limits::{OVERSIZED, on_target};
 
 const SCRAPE: &str = "up";
 /// The name for `up` of a polled device, without the polls that failed because its exporter was down.
@@ -37,6 +38,14 @@ impl<'p> Selection<'p> {
         let pollers =
             monitors.iter().filter_map(|it| Some(it.entry.monitor.poller()?.exporter)).collect();
         Self { packs, instances: selector(monitors), pollers }
+    }
+
+    /// Leaves out the results of `expression` in whose range a scrape failed only for the size of its response. That is
+    /// recorded up to a minute after the first such scrape.
+    pub(super) fn without_oversized(&self, expression: &str, range_ms: u64) -> String {
+        let marks =
+            format!("{OVERSIZED}{{{}}}[{}ms] offset -1m", self.instances, range_ms + 60_000);
+        format!("{expression} unless {} count_over_time({marks})", on_target())
     }
 
     pub(super) fn series(&self, metric: &str) -> Series {

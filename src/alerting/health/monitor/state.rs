@@ -2,6 +2,7 @@
 
 use super::signals::Signal;
 use crate::{alert::KnownAlert, targets::ObservedScrape};
+use watchkeep_model::limits::Excess;
 
 /// The worst first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -58,6 +59,8 @@ pub enum Reason<'o> {
     NoPrometheus,
     NotChecked,
     ProberUnreachable,
+    /// Its metrics are dropped, and nothing says that it is down.
+    OverLimit(&'o Excess),
     ScrapeFailed,
     ProbeFailed(ProbeFailure),
     /// The exporter responds, but cannot reach its server.
@@ -78,6 +81,7 @@ impl Reason<'_> {
             Self::NoPrometheus
             | Self::NotChecked
             | Self::ProberUnreachable
+            | Self::OverLimit(_)
             | Self::ProbeFailed(ProbeFailure::JobReportLost) => State::Unknown,
             Self::Alert(_) | Self::Recovering | Self::ProbeFailed(ProbeFailure::Unreadable) => {
                 State::Degraded
@@ -105,12 +109,16 @@ pub(super) struct Facts<'o> {
 }
 
 pub(super) fn decide<'o>(facts: &Facts<'o>) -> Reason<'o> {
+    let over_limit = facts.scrape.and_then(|it| it.excess.as_deref()).map(Reason::OverLimit);
     match facts.scrape.map(|scrape| scrape.health.as_str()) {
         _ if !facts.prometheus => return Reason::NoPrometheus,
         Some("up") => {}
         Some("down") if facts.is_probe => return Reason::ProberUnreachable,
         Some("down") => return Reason::ScrapeFailed,
-        _ => return Reason::NotChecked,
+        _ => return over_limit.unwrap_or(Reason::NotChecked),
+    }
+    if let Some(reason) = over_limit.filter(|_| facts.signal.is_none_or(|it| it.is_up)) {
+        return reason;
     }
     match (facts.signal, facts.alert) {
         (Some(Signal { is_up: false, failure, .. }), _) => {

@@ -339,7 +339,7 @@ fn share_parts(monitors: &[&Status<'_>], packs: &Packs, step_ms: u64) -> Parts {
         // A step without a check has the state of the check before it.
         let share =
             computed.unwrap_or_else(|| format!("avg_over_time({stored}[{step_ms}ms]) or {stored}"));
-        (format!("down:{metric}"), format!("({share}) < 1"))
+        (format!("down:{metric}"), selection.without_oversized(&format!("({share}) < 1"), step_ms))
     };
     used.collect::<BTreeSet<_>>().into_iter().map(part).collect()
 }

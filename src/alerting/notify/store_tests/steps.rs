@@ -60,6 +60,7 @@ async fn declare_steps(three: &Three, bot: &StandIn) {
         formed: UnixMs(0),
         feature_level: FEATURE_LEVEL,
         settled: None,
+        usage: None,
     };
     let meta = serde_json::to_vec(&meta).unwrap().into();
     let changes = vec![

@@ -36,6 +36,7 @@ pub(super) fn of(
     faults.extend(divergence_faults(reports));
     faults.extend(kept_faults(deps));
     faults.extend(FailingRules::read(&deps.store).faults(state).iter().map(line));
+    faults.extend(watchkeep_health::limits::faults(state).iter().map(line));
     faults.extend(regions::faults(deps));
     let templates = failing_template::faults(&deps.store, state).unwrap_or_default();
     faults.extend(templates.iter().map(line));

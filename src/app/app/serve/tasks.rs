@@ -18,7 +18,7 @@ use watchkeep_admission::{address_passwords::PasswordMover, built_in, pack_alert
 use watchkeep_agent::service::{Deployments, Roster, VersionRollouts};
 use watchkeep_api_status::Publisher;
 use watchkeep_discovery::{Finder, Puller};
-use watchkeep_health::{failing_rules, monitor::record::Recorder, unnotified};
+use watchkeep_health::{failing_rules, limits::LimitCheck, monitor::record::Recorder, unnotified};
 use watchkeep_job::JobClock;
 use watchkeep_membership::{
     address_book::AddressBook,
@@ -179,6 +179,15 @@ impl Node {
         runner.spawn(
             leader("failing-rules"),
             failing_rules::RuleHealthCheck { store: store(), prometheus: prometheus() },
+        );
+        runner.spawn(
+            leader("series-limits"),
+            LimitCheck {
+                store: store(),
+                prometheus: prometheus(),
+                replicas: self.replicas(),
+                memory_bytes: crate::machine::memory_bytes(),
+            },
         );
         let report = Box::new(self.notes.reporter("unnotified", "WK-3080"));
         runner.spawn(

@@ -186,6 +186,7 @@ impl Record {
             formed: self.formed,
             feature_level: self.level,
             settled: None,
+            usage: None,
         }
     }
 

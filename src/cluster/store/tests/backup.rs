@@ -28,6 +28,7 @@ fn meta(cluster_id: &str) -> Change {
         formed: UnixMs(1),
         feature_level: 2,
         settled: None,
+        usage: None,
     };
     let value = serde_json::to_vec(&meta).unwrap();
     Change::PutRow(Space::Cluster, Bytes::from_static(b"meta"), value.into())

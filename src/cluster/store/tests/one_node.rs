@@ -154,6 +154,7 @@ async fn meta_data_reaches_the_state_and_malformed_rows_are_refused() {
         formed: UnixMs(7),
         feature_level: 1,
         settled: None,
+        usage: None,
     };
     let row = |space, key: &'static [u8], value: Vec<u8>| {
         command(vec![Change::PutRow(space, Bytes::from_static(key), value.into())])

@@ -100,6 +100,15 @@ pub struct PrometheusSettings {
     /// none = five minutes and the longest `for` of an alerting rule.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shard_overlap: Option<String>,
+    /// Series in each Prometheus; none = derived from the nodes' memory.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub max_series: Option<u32>,
+    /// Series of each target; none = derived from the nodes' memory.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub max_target_series: Option<u32>,
+    /// Alerts of each of a project's own rules; none = derived from the nodes' memory.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub max_rule_alerts: Option<u32>,
 }
 
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes references")]
@@ -116,6 +125,9 @@ impl Default for PrometheusSettings {
             retention_time: "15d".into(),
             shards: 1,
             shard_overlap: None,
+            max_series: None,
+            max_target_series: None,
+            max_rule_alerts: None,
         }
     }
 }

@@ -6,6 +6,7 @@
 mod alerts;
 mod cluster;
 mod declared;
+mod limits;
 mod refused;
 mod request;
 mod sign_in;
@@ -53,9 +54,17 @@ impl Page {
 
 /// All pages, sorted by code.
 pub fn pages() -> impl Iterator<Item = &'static Page> {
-    [declared::PAGES, request::PAGES, sign_in::PAGES, refused::PAGES, cluster::PAGES, alerts::PAGES]
-        .into_iter()
-        .flatten()
+    [
+        declared::PAGES,
+        limits::PAGES,
+        request::PAGES,
+        sign_in::PAGES,
+        refused::PAGES,
+        cluster::PAGES,
+        alerts::PAGES,
+    ]
+    .into_iter()
+    .flatten()
 }
 
 /// The page of a code.

@@ -79,6 +79,38 @@ groups:
             Its other alerts have no data. {{ if eq $value 504.0 }}Reading it takes longer than the timeout; the page of
             its pack says how to raise that.{{ else }}The exporter repeats a series; the agent's log names it.{{ end }}
 
+      - alert: WatchkeepTargetOverLimit
+        # The nodes render a recording rule for each such target. With a default, its end is a recovery.
+        expr: (watchkeep_target_over_limit or scrape_samples_scraped * 0) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The metrics of {{ $labels.instance }} are dropped: {{ $labels.usage }}"
+          description: >-
+            An outage is still notified, but its other alerts have no data. It returns by itself once it has fewer
+            series, or an admin has raised the limit.
+
+      - alert: WatchkeepTargetNearLimit
+        expr: (watchkeep_target_near_limit or scrape_samples_scraped * 0) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is near its limit: {{ $labels.usage }}"
+          description: >-
+            Above the limit its metrics are dropped. Export fewer series, or ask an admin to raise
+            `prometheus.max_target_series`.
+
+      - alert: WatchkeepSeriesNearLimit
+        # Prometheus frees ended series every two hours, which must not end the alert each time.
+        expr: >-
+          max by (job) (max_over_time(prometheus_tsdb_head_series{job="watchkeep", project=""}[2h]))
+          / max by (job) (watchkeep_max_series{job="watchkeep", project=""}) > 0.8
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus has reached {{ $value | humanizePercentage }} of its series limit"
+          description: >-
+            The dashboard Prometheus shows who uses them. Drop metrics, add memory or shards, or raise
+            `prometheus.max_series`.
+
       - alert: WatchkeepNodeCannotRead
         # The scrape port adds this series for exporters on the nodes. It is 0 if the metrics are from the other node.
         expr: watchkeep_node_reads_target == 0

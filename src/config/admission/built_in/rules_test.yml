@@ -115,6 +115,22 @@ tests:
               description: >-
                 There are no metrics from mysqld_exporter. The machine's page shows its last error and log lines.
 
+  - name: a Prometheus that fills, and has just freed its ended series
+    interval: 1m
+    input_series:
+      - {series: 'prometheus_tsdb_head_series{job="watchkeep",node="a"}', values: 90x10 50x10}
+      - {series: 'watchkeep_max_series{job="watchkeep",node="b"}', values: 100x20}
+    alert_rule_test:
+      - eval_time: 18m
+        alertname: WatchkeepSeriesNearLimit
+        exp_alerts:
+          - exp_labels: {severity: warning, job: watchkeep}
+            exp_annotations:
+              summary: Prometheus has reached 90% of its series limit
+              description: >-
+                The dashboard Prometheus shows who uses them. Drop metrics, add memory or shards, or raise
+                `prometheus.max_series`.
+
   - name: a device that is too slow, and one that is slow now and then
     interval: 1m
     input_series:

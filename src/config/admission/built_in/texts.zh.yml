@@ -17,6 +17,15 @@ WatchkeepExporterDown:
 WatchkeepTargetUnreadable:
   summary: "{{ $labels.instance }} 正在运行，但 {{ $labels.job }} 无法读取它"
   description: "它的其他告警没有数据。{{ if eq $value 504.0 }}读取时间超过了超时限制；监控包的手册页说明了如何调高。{{ else }}采集器输出了重复的序列；详见 agent 的日志。{{ end }}"
+WatchkeepTargetOverLimit:
+  summary: "{{ $labels.instance }} 的指标已被丢弃：{{ $labels.usage }}"
+  description: "中断仍会通知，但它的其他告警没有数据。序列减少或管理员调高上限后，它会自动恢复。"
+WatchkeepTargetNearLimit:
+  summary: "{{ $labels.instance }} 接近上限：{{ $labels.usage }}"
+  description: "超过上限后，它的指标会被丢弃。请减少序列，或请管理员调高 `prometheus.max_target_series`。"
+WatchkeepSeriesNearLimit:
+  summary: "Prometheus 的序列数已达上限的 {{ $value | humanizePercentage }}"
+  description: "Prometheus 仪表盘显示了各项目的用量。请丢弃指标、增加内存或分片，或调高 `prometheus.max_series`。"
 WatchkeepNodeCannotRead:
   summary: "节点 {{ $labels.reader }} 无法读取 {{ $labels.instance }}：请检查 {{ $labels.reader_address }} 的账号"
   description: "另一个节点可以读取它，因此监控仍在继续；但失去那个节点后，它会被视为中断。请在服务器的账号和防火墙中允许这个地址。如果已经允许，请查看本节点上采集器的日志。"

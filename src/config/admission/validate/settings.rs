@@ -171,4 +171,17 @@ fn prometheus(settings: &Settings, findings: &mut Findings) {
         let message = format!("must not be above scrape_interval ({})", prometheus.scrape_interval);
         findings.spec("prometheus/scrape_timeout", Code::Duration, message);
     }
+    for (name, limit, min) in [
+        ("max_series", prometheus.max_series, 10_000),
+        ("max_target_series", prometheus.max_target_series, 1_000),
+        ("max_rule_alerts", prometheus.max_rule_alerts, 10),
+    ] {
+        if limit.is_some_and(|it| it < min) {
+            findings.spec(
+                format_args!("prometheus/{name}"),
+                Code::BadValue,
+                format!("must be at least {min}"),
+            );
+        }
+    }
 }

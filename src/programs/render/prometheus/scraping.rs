@@ -3,8 +3,13 @@
 use super::regions;
 use crate::{
     CENTRAL_JOB, Context, EXPORTERS_JOB, HOSTS_JOB, OWN_JOB, PROMETHEUS, RenderError,
-    blackbox_exporter, claims::Claims, process::socket, secrets, share::Share, spec, targets,
-    web_config, website_checks, yaml,
+    blackbox_exporter,
+    claims::Claims,
+    limits::{self, Limits},
+    process::socket,
+    secrets,
+    share::Share,
+    spec, targets, web_config, website_checks, yaml,
 };
 use serde_json::{Map, Value, json};
 use std::path::{Path, PathBuf};
@@ -50,6 +55,11 @@ pub(super) fn jobs(
         configs.push(Value::Object(senders));
     }
     configs.extend(declared(context, live_dir)?.into_iter().flat_map(|pool| share.part_of(pool)));
+    if let Some(limits) = Limits::of(context.state) {
+        for pool in &mut configs {
+            limits::scraping::apply(&limits, pool);
+        }
+    }
     configs.extend(regions::jobs(context, shard)?);
     Ok(configs)
 }

@@ -14,6 +14,7 @@ use watchkeep_model::{
     cluster::DeclaredState,
     duration::duration_ms,
     label::Labels,
+    limits::OVER_LIMIT,
     matcher::Matcher,
     monitor::{IDENTITY, UNREADABLE, relay_jobs},
     promql,
@@ -246,7 +247,7 @@ impl Signals {
             (self.down(instances, ""), UnixSeconds(before(held, lookback_ms() / 2)));
         format!(
             "up{{{instances}}} == 0 or {signals} or {UNREADABLE}{{{instances}}} \
-             or watchkeep_check_state{{{instances}}} == 3 \
+             or {OVER_LIMIT}{{{instances}}} or watchkeep_check_state{{{instances}}} == 3 \
              or watchkeep_sender_last_push_timestamp_seconds{{{instances}}} < {pushed}"
         )
     }

@@ -1,0 +1,112 @@
+//! The limits in rule files.
+
+use super::{Limits, OVERSIZED, describe, liveness_metrics, matchers, on_target, value};
+use crate::{Context, File, RenderError, rules, thresholds::link, yaml};
+use promql_parser::parser::{VectorSelector, value::ValueType};
+use serde_json::json;
+use std::collections::BTreeSet;
+use watchkeep_model::{
+    Resource,
+    cluster::DeclaredState,
+    limits::{Excess, LimitKind, OVER_LIMIT},
+    matcher::{Matcher, Op},
+    promql,
+    spec::{Rule, RuleGroup},
+};
+
+const NEAR_LIMIT: &str = "watchkeep_target_near_limit";
+/// Recorded for each target that is over a limit, and is not known to be down.
+const UNKNOWN: &str = "watchkeep_target_unknown";
+
+/// Records which targets have reached a limit; `None` if none has.
+pub(crate) fn rule_file(context: &Context<'_>) -> Result<Option<(String, File)>, RenderError> {
+    let usage = context.state.meta.usage.as_deref();
+    let Some(usage) = usage.filter(|it| !it.over.is_empty() || !it.near.is_empty()) else {
+        return Ok(None);
+    };
+    let language = context.settings.language.unwrap_or_default();
+    let record = |name: &str, it: &Excess| {
+        json!({"record": name, "expr": format!("up{{{}}} * 0 + 1", matchers(&it.target)),
+            "labels": {"usage": describe(it, language)}})
+    };
+    let mut all = Vec::from_iter(usage.near.iter().map(|it| record(NEAR_LIMIT, it)));
+    all.extend(usage.over.iter().map(|it| record(OVER_LIMIT, it)));
+    let oversized = usage.over.iter().filter(|it| it.kind == LimitKind::Response);
+    all.extend(oversized.map(|it| record(OVERSIZED, it)));
+    let down = format!(r#"{{__name__=~"{}"}} == 0"#, liveness_metrics(context.state).join("|"));
+    let unknown = format!("{OVERSIZED} or ({OVER_LIMIT} unless {} {down})", on_target());
+    all.push(json!({"record": UNKNOWN, "expr": unknown}));
+    // No declared group can have this name.
+    let path = format!("{}/_limits.yml", rules::DIR);
+    let bytes = yaml::file(&path, &json!({"groups": [{"name": "_limits", "rules": all}]}))?;
+    Ok(Some((path, File::new(bytes, None))))
+}
+
+/// All that the limits change in other rules.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct RuleLimits {
+    alerts: Option<u64>,
+    /// Those with a target that is over a limit.
+    projects: BTreeSet<String>,
+    liveness_metrics: Vec<String>,
+}
+
+impl RuleLimits {
+    pub(crate) fn of(state: &DeclaredState) -> Self {
+        Limits::of(state).map_or_else(Self::default, |limits| Self {
+            alerts: limits.rule_alerts(),
+            projects: limits
+                .usage
+                .over
+                .iter()
+                .map(|it| value(&it.target, "project").to_owned())
+                .collect(),
+            liveness_metrics: liveness_metrics(state),
+        })
+    }
+
+    pub(crate) fn apply(&self, resource: &Resource, group: &mut RuleGroup) {
+        let is_own =
+            !group.project.is_empty() && !resource.labels.contains_key(watchkeep_pack::PACK);
+        if is_own && self.alerts.is_some() && group.rules.iter().all(|it| self.may_limit(it)) {
+            group.limit = group.limit.or(self.alerts);
+        }
+        if group.project.is_empty()
+            || group.read_all_projects
+            || self.projects.contains(&group.project)
+        {
+            for rule in &mut group.rules {
+                if let Some(alert) = &rule.alert {
+                    self.skip_unknown_targets(alert, &mut rule.expr);
+                }
+            }
+        }
+    }
+
+    /// Past its group's limit a rule has no result at all. That must not happen to an outage rule, nor to a recording
+    /// rule, which one may read.
+    fn may_limit(&self, rule: &Rule) -> bool {
+        let is_other = |it: &VectorSelector| {
+            it.name.as_ref().is_some_and(|name| !self.liveness_metrics.contains(name))
+        };
+        rule.alert.is_some()
+            && promql::read(&rule.expr).is_ok_and(|it| promql::selectors(&it).iter().all(is_other))
+    }
+
+    /// Keeps a rule from taking dropped metrics for an outage. An alert that fires already is left alone, or it would
+    /// look recovered.
+    pub(crate) fn skip_unknown_targets(&self, alert: &str, expr: &mut String) {
+        if self.projects.is_empty()
+            || [OVER_LIMIT, NEAR_LIMIT].iter().any(|it| expr.contains(it))
+            || !promql::read(expr).is_ok_and(|it| it.value_type() == ValueType::Vector)
+        {
+            return;
+        }
+        let on = on_target();
+        let name = Matcher::new("alertname", Op::Equal, alert);
+        *expr = format!(
+            r#"({}) unless {on} ({UNKNOWN} unless {on} ALERTS{{{name},alertstate="firing"}})"#,
+            link::mark(expr)
+        );
+    }
+}
