@@ -8,6 +8,7 @@ mod cluster;
 mod damage;
 mod declared;
 mod grafana;
+mod limits;
 mod refused;
 mod request;
 mod sign_in;
@@ -58,6 +59,7 @@ impl Page {
 pub fn pages() -> impl Iterator<Item = &'static Page> {
     [
         declared::PAGES,
+        limits::PAGES,
         request::PAGES,
         sign_in::PAGES,
         refused::PAGES,
