@@ -152,6 +152,9 @@ pub enum Action {
     /// The node's clock goes two days ahead.
     StepClock(usize),
     ReturnClock(usize),
+    /// A target of a third project exports more series than it may.
+    Flood,
+    EndFlood,
     StopCluster,
     StartCluster,
     /// Two nodes stop. The third has a Prometheus, and goes on.
@@ -196,6 +199,8 @@ impl Action {
             | Self::Damage(..)
             | Self::StepClock(_)
             | Self::ReturnClock(_)
+            | Self::Flood
+            | Self::EndFlood
             | Self::StopCluster
             | Self::StartCluster
             | Self::LoseQuorum

@@ -86,6 +86,9 @@ pub fn subject(labels: &Value) -> Option<Subject> {
         ("EndpointDown" | "ProbeFails" | "SenderRefused", _) => return None,
         ("DependencyDown", Some(parent)) => Subject::Dependency { parent },
         ("WatchkeepDiskFilling", _) => return None,
+        ("WatchkeepTargetOverLimit", _) if label("project") == super::flood::PROJECT => {
+            return None;
+        }
         // The tests in `damage` count these notices.
         (name, _) if name.contains(" has repaired ") => return None,
         (name, _) if name.starts_with("Host") && name != "HostDown" => return None,

@@ -5,6 +5,7 @@
 mod agent;
 mod cluster;
 mod estate;
+mod flood;
 mod inbox;
 mod player;
 mod routing;

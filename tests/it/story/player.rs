@@ -4,6 +4,7 @@ use super::{
     agent::{self, Agent},
     cluster::RunningNodes,
     estate::{self, Estate},
+    flood,
     inbox::Inboxes,
     routing,
     rules::Rules,
@@ -63,7 +64,9 @@ impl Recorder<'_> {
     fn lane(&self, action: Action) -> Lane {
         match action {
             Action::StopAgent(_) | Action::StartAgent(_) => Lane::Agents,
-            Action::BreakChannel(_) | Action::MendChannel(_) => Lane::Outside,
+            Action::BreakChannel(_) | Action::MendChannel(_) | Action::Flood | Action::EndFlood => {
+                Lane::Outside
+            }
             _ if action.monitor().is_none() || self.plan.needs_cluster(action) => Lane::Cluster,
             _ => Lane::Outside,
         }
@@ -99,6 +102,7 @@ pub async fn play(plan: &Story, interval: Ms) -> usize {
     let sites = sources.serve_sites(plan).await;
     let mut cluster = RunningNodes::take_from(&mut site);
     routing::declare(&cluster, &inboxes, interval).await;
+    let n_series = flood::declare(&cluster).await;
     let mut agents = enrol_agents(plan, &cluster, site.dir()).await;
     let mut rules = Rules::declare(plan, &cluster, &sources, &sites, interval).await;
     let mut estate = Estate::declare(plan, &cluster, sites).await;
@@ -126,6 +130,8 @@ pub async fn play(plan: &Story, interval: Ms) -> usize {
         _ => unreachable!("{action:?}"),
     });
     let outside = recorder.run(Lane::Outside, async |action| match action {
+        Action::Flood => n_series.send(2 * flood::LIMIT).unwrap(),
+        Action::EndFlood => n_series.send(1).unwrap(),
         Action::BreakChannel(project) => inboxes.respond_with(Receiver::Team(project), 503),
         Action::MendChannel(project) => inboxes.respond_with(Receiver::Team(project), 200),
         _ => {

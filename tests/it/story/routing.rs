@@ -23,6 +23,7 @@ pub async fn declare(cluster: &RunningNodes, inboxes: &Inboxes, interval: Ms) {
         "safety": {"undo": false},
         "prometheus": {
             "scrape_interval": interval, "scrape_timeout": interval, "evaluation_interval": interval,
+            "max_target_series": super::flood::LIMIT,
         },
         "alertmanager": {
             "group_wait": duration(GROUP_WAIT), "group_interval": duration(GROUP_INTERVAL),

@@ -53,6 +53,14 @@ impl Writer<'_> {
         }
     }
 
+    pub(super) fn flood(&mut self) {
+        if self.has(Feature::Damage) {
+            let at = self.options.length / 3;
+            self.push(at, Action::Flood);
+            self.push(at + 2 * self.options.period, Action::EndFlood);
+        }
+    }
+
     pub(super) fn restart_agents(&mut self) {
         if !self.has(Feature::AgentRestarts) {
             return;

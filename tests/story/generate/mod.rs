@@ -32,6 +32,7 @@ pub fn generate(seed: u64, options: &Options) -> Story {
     writer.story.monitors = (0..options.monitors).map(|index| writer.monitor(index)).collect();
     writer.restart_nodes();
     writer.restart_agents();
+    writer.flood();
     writer.disturb_routing();
     for monitor in 0..options.monitors {
         writer.life(monitor);

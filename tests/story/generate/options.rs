@@ -33,7 +33,7 @@ pub enum Feature {
     ReceiverEdits,
     QuorumLoss,
     Restore,
-    /// Damaged files and stepped clocks. Not in [`Feature::ALL`], since only real nodes have these.
+    /// Damaged files, stepped clocks and a flood. Not in [`Feature::ALL`], since only real nodes have these.
     Damage,
 }
 
