@@ -77,7 +77,8 @@ mod tests {
 
     #[test]
     fn a_full_disk_is_not_taken_for_damage() {
-        let error = classify(Path::new("a"), redb::Error::Io(ErrorKind::StorageFull.into()));
+        let error =
+            classify(Path::new("a"), redb::Error::Io(std::io::Error::from_raw_os_error(28)));
         assert!(
             matches!(&error, StoreError::Open { reason, .. } if reason.contains("make room")),
             "{error}"

@@ -122,6 +122,8 @@ const WRITERS: &[&str] = &[
     "metrics/job/report.rs",
     "config/provision/share.rs",
     "metrics/push/gateway/mod.rs",
+    "cluster/membership/comparison.rs",
+    "cluster/membership/rejoin.rs",
     "cluster/membership/keys/mod.rs",
     "cluster/membership/keys/replacer.rs",
     "cluster/membership/level.rs",

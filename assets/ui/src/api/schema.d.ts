@@ -451,6 +451,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/clock": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Confirm the clock of the responding node after a jump. What has expired by it is then deleted. */
+        post: operations["confirm_clock"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/codes": {
         parameters: {
             query?: never;
@@ -5423,6 +5440,11 @@ export interface components {
             /** @description `{}` stands for the number; without it, the number is not shown. */
             text: string;
         };
+        /** @description What the admin knows to be true. */
+        ClockConfirmation: {
+            /** @description Today's date in any time zone, as `2027-03-31`. */
+            date: string;
+        };
         /** @description The Raft group. */
         ClusterLine: {
             /**
@@ -5527,6 +5549,11 @@ export interface components {
              * @description Index that was rendered.
              */
             rendered_index: number;
+        };
+        /** @description The time that the cluster trusts now. */
+        ConfirmedClock: {
+            /** @description RFC 3339. */
+            time: string;
         };
         /** @description What people set for themselves. An empty text removes the field. */
         ContactDetails: {
@@ -12656,6 +12683,21 @@ export interface components {
              *     none = five minutes and the longest `for` of an alerting rule.
              */
             shard_overlap?: string | null;
+            /**
+             * Format: uint32
+             * @description Series in each Prometheus; none = derived from the nodes' memory.
+             */
+            max_series?: number | null;
+            /**
+             * Format: uint32
+             * @description Series of each target; none = derived from the nodes' memory.
+             */
+            max_target_series?: number | null;
+            /**
+             * Format: uint32
+             * @description Alerts of each of a project's own rules; none = derived from the nodes' memory.
+             */
+            max_rule_alerts?: number | null;
         };
         /** @description Part of [`super::Settings`]: where blocks of series are kept for years. Needs Thanos. */
         StorageSettings: {
@@ -14857,6 +14899,57 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["ChannelTest"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    confirm_clock: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ClockConfirmation"];
+            };
+        };
+        responses: {
+            /** @description Confirmed */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConfirmedClock"];
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
                 };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */

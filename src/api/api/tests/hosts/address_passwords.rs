@@ -241,12 +241,13 @@ async fn undoing_a_removal_returns_the_password_or_says_that_it_is_gone() {
     let form = json!({"name": "front", "values": {"targets": "https://app:hunter1@a.example/"}});
     dev.call(200, "POST", WEBSITES, form).await;
     for is_swept in [false, true] {
-        let removed = dev.call(200, "DELETE", &format!("{WEBSITES}/front"), Value::Null).await;
+        dev.call(204, "DELETE", &format!("{WEBSITES}/front"), Value::Null).await;
+        let removal = site.store.history(None, None, 1).unwrap()[0].revision;
         if is_swept {
             let sweep = Change::DeleteRow(Space::Secret, "front-password".into());
             site.state.deps().unwrap().write("test", "", Vec::new(), vec![sweep]).await.unwrap();
         }
-        let path = format!("/api/v1/history/{}/revert", removed["index"].as_str().unwrap());
+        let path = format!("/api/v1/history/{removal}/revert");
         let undone = dev.call(200, "POST", &path, Value::Null).await;
         assert_eq!(
             undone["warnings"].to_string().contains("without its value"),

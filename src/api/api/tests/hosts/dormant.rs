@@ -101,7 +101,9 @@ async fn a_monitor_is_deleted_after_thirty_dormant_days_outside_of_a_maintenance
             labels: [(dormant::LABEL.to_owned(), "cache".to_owned())].into(),
             spec: json!({"project": project, "monitor": ID}),
         };
-        let mut command = Command::new("system", "", Vec::new(), vec![pause]).unwrap();
+        // Without a stored time, this backdated write would look like a clock that has jumped since.
+        let time = watchkeep_store::trusted_time::TrustedTime::confirmed(now()).put();
+        let mut command = Command::new("system", "", Vec::new(), vec![pause, time]).unwrap();
         command.at = UnixMs(now().0 - days * 24 * 60 * MINUTE_MS);
         site.store.write(command, WRITE_DEADLINE).await.unwrap();
         report(&site, Some(container("other", "redis"))).await;
