@@ -135,7 +135,10 @@ async fn a_developer_sees_their_part(site: &Site) {
     let list = developer.get(rules).await.unwrap();
     let names: Vec<&Value> =
         list["items"].as_array().unwrap().iter().map(|it| &it["rule"]).collect();
-    assert_eq!(names, ["Gone", "MemoryShort", "Quiet"]);
+    assert_eq!(
+        names,
+        ["Gone", "MemoryShort", "Quiet", "WatchkeepTargetNearLimit", "WatchkeepTargetOverLimit"]
+    );
     let firing = &list["items"][1];
     assert_eq!((&firing["n_active"], &firing["fired_7d"]), (&json!(1), &json!(1)));
     assert_eq!(firing["shared"]["expr"], FIRING);
