@@ -40,6 +40,9 @@ export const groups: Record<keyof typeof texts.group, Field[]> = {
     field("prometheus.evaluation_interval", "evaluation_interval", "text", "15s"),
     field("prometheus.retention_time", "retention_time", "text", "15d"),
     field("prometheus.shard_overlap", "shard_overlap"),
+    field("prometheus.max_target_series", "max_target_series", "number"),
+    field("prometheus.max_series", "max_series", "number"),
+    field("prometheus.max_rule_alerts", "max_rule_alerts", "number"),
     field("monitor", "monitor", "list"),
   ],
   notifications: [
