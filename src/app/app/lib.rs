@@ -1,6 +1,7 @@
 //! The composition root: builds every part and owns the order of start and shutdown.
 
 pub mod boot;
+mod bootstrap;
 pub mod cluster;
 pub mod conf;
 mod first;

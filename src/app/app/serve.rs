@@ -16,13 +16,14 @@ mod upgrading;
 mod virtual_ip;
 
 use super::{
+    bootstrap::{OpenNode, Unpacking},
     cluster::view::ClusterView,
     installer::OwnProgram,
     leftovers,
     listeners::PublicListener,
     login::Login,
     machine::{self, DataDir},
-    node::{self, OpenNode, PublicSide, Signals, Unpacking},
+    node::{self, PublicSide, Signals},
     notifier,
     options::NodeOptions,
     renewal::Renewal,

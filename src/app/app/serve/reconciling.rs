@@ -1,7 +1,7 @@
 //! The tasks that make the machine match what is declared, and the components they need.
 
 use super::{Node, tasks};
-use crate::node::Unpacking;
+use crate::bootstrap::Unpacking;
 use std::{sync::Arc, time::Duration};
 use tokio::{
     sync::{Notify, watch},
