@@ -154,7 +154,7 @@ fn values_of(
         }
         ParameterKind::Expression => values
             .iter()
-            .map(|expression| promql::confine(expression, projects))
+            .map(|expression| promql::confine_query(expression, projects))
             .collect::<Result<_, _>>()
             .map_err(|fault| Refusal::Expression { parameter: name.to_owned(), fault }),
     }

@@ -4,6 +4,7 @@
 //! prefixes of the text. A prefix is *viable* if some continuation makes it parse, and the first token after the longest
 //! viable prefix is the wrong one. The final check is that of the promtool which comes with the running Prometheus.
 
+mod duration_arithmetic;
 mod durations;
 mod edit;
 mod experimental;
@@ -27,6 +28,8 @@ use std::fmt;
 /// The longest accepted expression, in bytes. Nesting and chains of operators deepen the parser's tree, which is
 /// walked recursively.
 const MAX_BYTES: usize = 16 * 1024;
+/// A dashboard's variable can put thousands of names into one string.
+const MAX_QUERY_BYTES: usize = 128 * 1024;
 /// The most tokens that are accepted, for the same reason.
 const MAX_TOKENS: usize = 2_000;
 /// promql-parser's message for any syntax error.
@@ -63,7 +66,7 @@ pub fn check(expression: &str) -> Result<(), Fault> {
 /// might accept it.
 #[must_use]
 pub fn may_be_newer(expression: &str) -> bool {
-    sized(expression).is_ok() && read(expression).is_err()
+    sized(expression, MAX_BYTES).is_ok() && read(expression).is_err()
 }
 
 /// The tree of an expression of bounded size without experimental parts. Walking it recursively
@@ -72,7 +75,20 @@ pub fn may_be_newer(expression: &str) -> bool {
 /// # Errors
 /// The first fault.
 pub fn read(expression: &str) -> Result<Expr, Fault> {
-    let tokens = sized(expression)?;
+    read_within(expression, MAX_BYTES)
+}
+
+/// Like [`read`], for a query, which is not stored: it may be longer, and may calculate its ranges.
+///
+/// # Errors
+/// The first fault.
+pub fn read_query(expression: &str) -> Result<Expr, Fault> {
+    let tokens = sized(expression, MAX_QUERY_BYTES)?;
+    read_within(&duration_arithmetic::evaluated(expression, &tokens), MAX_QUERY_BYTES)
+}
+
+fn read_within(expression: &str, max_bytes: usize) -> Result<Expr, Fault> {
+    let tokens = sized(expression, max_bytes)?;
     let fault = |offset: usize, reason: String| Fault {
         place: Some(line_and_column(expression, offset)),
         reason,
@@ -87,6 +103,8 @@ pub fn read(expression: &str) -> Result<Expr, Fault> {
                 Err(fault(place.map_or(0, |token| token.0), reason))
             }
         },
+        // Finding the place parses the text many times.
+        Err(reason) if expression.len() > MAX_BYTES => Err(Fault { place: None, reason }),
         Err(reason) => {
             let spelled = self::tokens(&common);
             let (offset, reason) = explain(&common, &spelled, reason);
@@ -99,13 +117,13 @@ pub fn read(expression: &str) -> Result<Expr, Fault> {
 }
 
 /// The tokens of an expression, if it is within the limits that keep the parser and recursive walks from crashing.
-fn sized(expression: &str) -> Result<Vec<(usize, usize)>, Fault> {
+fn sized(expression: &str, max_bytes: usize) -> Result<Vec<(usize, usize)>, Fault> {
     let whole = |reason: String| Err(Fault { place: None, reason });
     if expression.trim().is_empty() {
         return whole("an expression is needed".to_owned());
     }
-    if expression.len() > MAX_BYTES {
-        return whole(format!("is longer than {MAX_BYTES} bytes; split it with recording rules"));
+    if expression.len() > max_bytes {
+        return whole(format!("is longer than {max_bytes} bytes; split it with recording rules"));
     }
     let tokens = tokens(expression);
     if tokens.len() > MAX_TOKENS {

@@ -28,8 +28,19 @@ const MAX_EXPRESSION_BYTES: usize = 4 << 20;
 
 /// The expression confined to `projects`. For [`Projects::All`] it is returned unchecked.
 pub fn confine(expression: &str, projects: &Projects) -> Result<String, Fault> {
+    confine_with(promql::read, expression, projects)
+}
+
+/// Like [`confine`], for what [`promql::read_query`] accepts.
+pub fn confine_query(expression: &str, projects: &Projects) -> Result<String, Fault> {
+    confine_with(promql::read_query, expression, projects)
+}
+
+type Parser = fn(&str) -> Result<Expr, Fault>;
+
+fn confine_with(parser: Parser, expression: &str, projects: &Projects) -> Result<String, Fault> {
     match projects.matcher() {
-        Some(matcher) => confined(&read(expression)?, projects, &matcher),
+        Some(matcher) => confined(&read(parser, expression)?, projects, &matcher),
         None => Ok(expression.to_owned()),
     }
 }
@@ -83,8 +94,8 @@ fn print(
     })
 }
 
-fn read(expression: &str) -> Result<Expr, Fault> {
-    let tree = promql::read(expression)?;
+fn read(parser: Parser, expression: &str) -> Result<Expr, Fault> {
+    let tree = parser(expression)?;
     match find_high_byte_escape(expression) {
         None => Ok(tree),
         Some(place) => {
@@ -95,7 +106,7 @@ fn read(expression: &str) -> Result<Expr, Fault> {
 }
 
 fn selector(text: &str) -> Result<Expr, Fault> {
-    let tree = read(text)?;
+    let tree = read(promql::read_query, text)?;
     match &tree {
         Expr::VectorSelector(selector) if selector.at.is_none() && selector.offset.is_none() => {
             Ok(tree)
