@@ -1,15 +1,20 @@
-//! One project floods a real Prometheus, with series or with alerts. It gets one message, nothing counts as an outage
+//! One project floods a real Prometheus, with series, alerts or a query. It gets one message, nothing counts as an outage
 //! that is none, and the other project's alerts arrive.
 
 use crate::harness::{
+    client::query_path,
     network::SERVER,
+    remote_write,
     site::{Site, program::ALERTING},
     wait::{always, eventually},
 };
 use axum::{Router, http::StatusCode};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
-use std::{fmt::Write as _, time::Duration};
+use std::{
+    fmt::Write as _,
+    time::{Duration, Instant},
+};
 use tokio::{net::TcpListener, sync::watch};
 use watchkeep_base::clock::now_unix_ms;
 
@@ -66,7 +71,13 @@ impl Projects {
     async fn expect(&mut self, alerts: &[&str], status: &str) {
         self.expected.extend(alerts.iter().map(|it| format!("{it} {status}")));
         self.expected.sort();
+        let began = Instant::now();
         eventually("the wanted messages", TIMEOUT, || async { self.compare() }).await;
+        println!(
+            "| {} | {alerts:?} {status} | {} s |",
+            self.site.nodes.len(),
+            began.elapsed().as_secs()
+        );
     }
 
     fn compare(&self) -> Result<(), String> {
@@ -100,6 +111,36 @@ impl Projects {
     }
 }
 
+/// Returns the address of a sender of this project, with its token.
+async fn add_sender(site: &Site, project: &str, number: u8) -> reqwest::RequestBuilder {
+    let job = format!("jobs/{project}-{number}");
+    site.put(&job, json!({"project": project, "schedule": "1d", "push": {}})).await;
+    let status = site.get(&format!("/api/v1/{job}/status")).await.unwrap();
+    let node = site.on(usize::from(number) % site.nodes.len());
+    node.http
+        .post(format!("{}/push/write", node.url))
+        .bearer_auth(status["token"].as_str().unwrap())
+}
+
+/// The text of the refusal, if there is one. Like any sender, it repeats what the cluster cannot take yet.
+async fn push(sender: &reqwest::RequestBuilder, n_series: u32) -> String {
+    eventually("a Prometheus that takes pushes", TIMEOUT, || async {
+        let series =
+            (0..n_series).map(|n| [("__name__", "pushed".to_owned()), ("n", n.to_string())]);
+        let response = sender
+            .try_clone()
+            .unwrap()
+            .body(remote_write::request(series, 1.0))
+            .send()
+            .await
+            .unwrap();
+        let is_final = !response.status().is_server_error();
+        let text = response.text().await.unwrap();
+        if is_final { Ok(text) } else { Err(text) }
+    })
+    .await
+}
+
 async fn add_project(site: &Site, name: &str, port: u16) -> watch::Sender<Exports> {
     let (sender, exports) = watch::channel(Exports::Series(1));
     let metrics = move || std::future::ready(exports.borrow().response());
@@ -114,9 +155,32 @@ async fn add_project(site: &Site, name: &str, port: u16) -> watch::Sender<Export
     sender
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_flood_is_dropped_and_named_and_neither_invents_nor_hides_an_outage() {
-    let mut projects = Projects::start(3, json!({"max_target_series": 5_000})).await;
+macro_rules! on_one_node_and_on_three {
+    ($($test:ident),*) => {$(
+        mod $test {
+            #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+            async fn one_node() {
+                super::$test(1).await;
+            }
+
+            #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+            async fn three_nodes() {
+                super::$test(3).await;
+            }
+        }
+    )*};
+}
+
+on_one_node_and_on_three!(
+    a_flood_neither_invents_nor_hides_an_outage,
+    an_oversized_response_is_no_outage_and_churn_is_stopped,
+    a_rule_over_its_limit_ends_nothing_and_stays_deleted,
+    a_query_many_senders_and_many_targets_leave_room_for_the_other_project
+);
+
+async fn a_flood_neither_invents_nor_hides_an_outage(n_nodes: usize) {
+    let mut projects = Projects::start(n_nodes, json!({"max_target_series": 5_000})).await;
+    projects.add_shop_rule("Gone", "absent(queue)").await;
     projects.add_shop_rule("Queue", "queue > 0").await;
     projects.expect(&["shop Queue"], "firing").await;
 
@@ -130,10 +194,10 @@ async fn a_flood_is_dropped_and_named_and_neither_invents_nor_hides_an_outage() 
     projects.bank_fails_and_recovers().await;
 
     projects.shop.send_replace(Exports::Failure);
-    projects.expect(&["shop Down"], "firing").await;
+    projects.expect(&["shop Down", "shop Gone"], "firing").await;
     projects.wait_for_shop("down", "").await;
     projects.shop.send_replace(Exports::Series(1));
-    projects.expect(&["shop Down", OVER], "resolved").await;
+    projects.expect(&["shop Down", "shop Gone", OVER], "resolved").await;
 
     projects.shop.send_replace(Exports::Series(4_500));
     projects.expect(&["shop WatchkeepTargetNearLimit"], "firing").await;
@@ -141,10 +205,9 @@ async fn a_flood_is_dropped_and_named_and_neither_invents_nor_hides_an_outage() 
     projects.expect(&["shop WatchkeepTargetNearLimit"], "resolved").await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_oversized_response_is_no_outage_and_churn_is_stopped() {
+async fn an_oversized_response_is_no_outage_and_churn_is_stopped(n_nodes: usize) {
     let mut projects =
-        Projects::start(1, json!({"max_target_series": 5_000, "max_series": 20_000})).await;
+        Projects::start(n_nodes, json!({"max_target_series": 5_000, "max_series": 20_000})).await;
     projects.shop.send_replace(Exports::Oversized);
     projects.expect(&[OVER], "firing").await;
     projects.wait_for_shop("unknown", "a response of more than 16 MB").await;
@@ -167,17 +230,19 @@ async fn an_oversized_response_is_no_outage_and_churn_is_stopped() {
     projects.site.wait_for_series("delta(prometheus_tsdb_head_series[5s]) < 500", 1).await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_rule_over_its_limit_ends_nothing_and_its_deletion_outlasts_a_hanging_prometheus() {
-    let mut projects = Projects::start(1, json!({"max_rule_alerts": 10})).await;
+async fn a_rule_over_its_limit_ends_nothing_and_stays_deleted(n_nodes: usize) {
+    let mut projects = Projects::start(n_nodes, json!({"max_rule_alerts": 10})).await;
     projects.add_shop_rule("Orders", "requests_total > 0").await;
     projects.expect(&["shop Orders"], "firing").await;
     projects.shop.send_replace(Exports::Series(500));
     always("no message", Duration::from_secs(30), || async { projects.compare() }).await;
     projects.expect(&["shop WatchkeepRulesFailing"], "firing").await;
+    assert!(projects.site.faults("WK-1048").await.unwrap()[0].to_string().contains("limit of 10"));
+    projects.bank_fails_and_recovers().await;
 
     let site = &projects.site;
-    let prometheus = Pid::from_raw(site.pids(0, "prometheus")[0].cast_signed()).unwrap();
+    let node = site.with_prometheus().await[0];
+    let prometheus = Pid::from_raw(site.pids(node, "prometheus")[0].cast_signed()).unwrap();
     kill_process(prometheus, Signal::STOP).unwrap();
     site.delete("rule-groups/orders").await;
     eventually("the reload to time out", TIMEOUT, || async {
@@ -186,8 +251,65 @@ async fn a_rule_over_its_limit_ends_nothing_and_its_deletion_outlasts_a_hanging_
     .await;
     kill_process(prometheus, Signal::CONT).unwrap();
     eventually("the rule to be gone", TIMEOUT, || async {
-        let rules = site.get("/prometheus/api/v1/rules").await?.to_string();
+        let rules = site.nodes[node].config.program_json(9090, "/api/v1/rules").await?.to_string();
         (!rules.contains("requests_total")).then_some(()).ok_or_else(|| "it is loaded".to_owned())
     })
     .await;
+}
+
+async fn a_query_many_senders_and_many_targets_leave_room_for_the_other_project(n_nodes: usize) {
+    let limits =
+        json!({"max_target_series": 15_000, "max_series": 30_000, "max_query_samples": 100_000});
+    let mut projects = Projects::start(n_nodes, limits).await;
+    a_query_is_refused_and_the_same_rule_runs(&mut projects).await;
+    senders_share_their_limit(&mut projects).await;
+
+    // Each of three targets is far below its own limit.
+    projects.shop.send_replace(Exports::Series(10_500));
+    for copy in ["second", "third"] {
+        projects.site.put(&format!("scrape-jobs/{copy}"), json!({})).await;
+        let target = json!({"job": copy, "project": "shop", "targets": [format!("{SERVER}:9001")]});
+        projects.site.put(&format!("targets/{copy}"), target).await;
+    }
+    projects.expect(&[OVER], "firing").await;
+    assert!(projects.site.faults("WK-1070").await.unwrap()[0].to_string().contains("grew most"));
+    projects.bank_fails_and_recovers().await;
+    projects.shop.send_replace(Exports::Series(1));
+    projects.expect(&[OVER], "resolved").await;
+}
+
+async fn a_query_is_refused_and_the_same_rule_runs(projects: &mut Projects) {
+    projects.shop.send_replace(Exports::Series(500));
+    let site = &projects.site;
+    site.wait_for_series("count(requests_total) > 500", 1).await;
+    let query = "sum(count_over_time(requests_total[5s:20ms]))";
+    let shop = site.with_token(&site.project_token("shop", "developer").await);
+    let (status, body) =
+        shop.call("GET", &format!("/prometheus{}", query_path(query)), Value::Null).await.unwrap();
+    assert!(status == 422 && body.to_string().contains("125,500 samples, limit 100,000"), "{body}");
+    let bank = site.with_token(&site.project_token("bank", "developer").await);
+    assert_eq!(bank.query(query).await.unwrap().len(), 1);
+    assert_eq!(bank.query("count_over_time(queue[1m*2])").await.unwrap().len(), 1);
+    projects.add_shop_rule("Large", &format!("{query} > 100000")).await;
+    projects.expect(&["shop Large"], "firing").await;
+    projects.site.delete("rule-groups/large").await;
+    projects.expect(&["shop Large"], "resolved").await;
+}
+
+async fn senders_share_their_limit(projects: &mut Projects) {
+    let site = &projects.site;
+    let first = add_sender(site, "shop", 0).await;
+    let second = add_sender(site, "shop", 1).await;
+    let other = add_sender(site, "bank", 2).await;
+    assert_eq!(push(&first, 10_000).await, "");
+    assert_eq!(push(&second, 1).await, "");
+    site.wait_for_series("watchkeep_sender_max_series == 5000", 1).await;
+    let refusal = push(&second, 9_000).await;
+    assert!(
+        refusal.contains("4000 series were refused") && refusal.contains("all senders"),
+        "{refusal}"
+    );
+    projects.expect(&["shop SenderRefused"], "firing").await;
+    assert_eq!(push(&other, 1_000).await, "");
+    assert_eq!(push(&first, 10_000).await, "");
 }

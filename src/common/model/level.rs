@@ -173,6 +173,7 @@ pub const LATER: &[Later] = &[
     Later { since: 8, kind: Kind::Settings, path: "prometheus/max_series" },
     Later { since: 8, kind: Kind::Settings, path: "prometheus/max_target_series" },
     Later { since: 8, kind: Kind::Settings, path: "prometheus/max_rule_alerts" },
+    Later { since: 8, kind: Kind::Settings, path: "prometheus/max_query_samples" },
     Later { since: 8, kind: Kind::RuleGroup, path: "fallback" },
     Later { since: 8, kind: Kind::RuleGroup, path: "replaces_packs" },
     Later { since: 8, kind: Kind::StatusPage, path: "groups/*/services/*/degraded_by_alerts" },

@@ -14,6 +14,7 @@ mod metrics;
 mod queue;
 mod receiver;
 mod remote_write;
+mod room;
 mod sender;
 mod series;
 

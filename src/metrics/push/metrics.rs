@@ -1,6 +1,6 @@
 //! The metrics page of a sender, which Prometheus scrapes: its state, and the groups that it has pushed.
 
-use crate::{Sender, gateway};
+use crate::{Sender, gateway, room};
 use std::fmt::Write as _;
 use watchkeep_base::clock::now;
 use watchkeep_job::JobState;
@@ -30,14 +30,18 @@ fn text(store: &Store, sender: &Sender, state: &JobState) -> Result<String, Stor
     let groups: Vec<_> = groups.filter(|group| group.is_live(sender, now)).collect();
     let (last, is_late) = (state.last.as_ref(), state.timing.is_late);
     let written = last.and_then(|it| it.series).filter(|_| !is_late).unwrap_or(0);
-    let series = written + groups.iter().map(|group| group.series).sum::<usize>();
+    let in_groups: usize = groups.iter().map(|group| group.series).sum();
+    let series = written + in_groups;
+    // Only remote write counts against the limit of all senders.
+    let room =
+        if written > 0 { room::of(store, sender)?.saturating_add(in_groups) } else { usize::MAX };
     let is_refused = state.log.as_ref().is_some_and(|it| now.since(it.at) < REFUSED_MS);
     let mut text = String::new();
     for (name, value) in [
         (SENDER_UP, (is_late || last.is_some()).then_some(u64::from(!is_late))),
         ("watchkeep_sender_refused", Some(is_refused.into())),
         ("watchkeep_sender_series", Some(series as u64)),
-        ("watchkeep_sender_max_series", Some(sender.limits.max_series as u64)),
+        ("watchkeep_sender_max_series", Some(sender.limits.max_series.min(room) as u64)),
         ("watchkeep_sender_last_push_timestamp_seconds", last.map(|it| it.at.0 / 1000)),
     ] {
         if let Some(value) = value {

@@ -1,7 +1,8 @@
 //! Receives the pushes that arrive at one node, and reports them as runs of their job.
 
 use crate::{
-    GroupRequest, PushError, Sender, gateway, queue::Queues, remote_write, series::ActiveSeries,
+    GroupRequest, PushError, Sender, gateway, queue::Queues, remote_write, room,
+    series::ActiveSeries,
 };
 use bytes::Bytes;
 use std::{
@@ -17,6 +18,8 @@ use watchkeep_store::{Store, command::Command};
 
 /// A sender writes many times a second; the store needs to know only that it is alive.
 const REPORT_EVERY_MS: u64 = 10_000;
+/// Growth by this many series is reported at once, since it takes room from the other senders.
+const REPORT_EVERY_SERIES: usize = 2_000;
 const REPORT_DEADLINE: Duration = Duration::from_secs(25);
 const FORGET_AFTER_MS: u64 = 30 * 60_000;
 
@@ -38,6 +41,7 @@ struct Activity {
     series: Arc<tokio::sync::Mutex<ActiveSeries>>,
     last_request: UnixMs,
     last_report: UnixMs,
+    reported_series: usize,
     last_refusal: UnixMs,
 }
 
@@ -57,8 +61,9 @@ impl Receiver {
         let stored = async {
             let series = self.with(sender, |activity| activity.series.clone());
             let (mut series, owned) = (series.lock_owned().await, sender.clone());
+            let room = room::of(store, sender)?;
             let rewrite = tokio::task::spawn_blocking(move || {
-                series.advance(now());
+                series.advance(now(), room);
                 let oldest_ms = now().0.saturating_sub(remote_write::MAX_AGE_MS);
                 (remote_write::rewrite(&body, &owned, &mut series, oldest_ms), series.len())
             });
@@ -114,8 +119,14 @@ impl Receiver {
         let at = now();
         let is_due = self.with(sender, |it| {
             let last = if event == Event::Log { &mut it.last_refusal } else { &mut it.last_report };
-            let is_due = at.0.abs_diff(last.0) >= REPORT_EVERY_MS.min(sender.grace_ms / 2);
-            *last = if is_due { at } else { *last };
+            let series =
+                if let Event::Push(Some(series)) = event { series } else { it.reported_series };
+            let is_due = at.0.abs_diff(last.0) >= REPORT_EVERY_MS.min(sender.grace_ms / 2)
+                || series >= it.reported_series + REPORT_EVERY_SERIES;
+            if is_due {
+                *last = at;
+                it.reported_series = series;
+            }
             is_due
         });
         let command = || {

@@ -68,9 +68,12 @@ pub(crate) fn rewrite(
             true => Err("native histograms are not stored"),
             false => labels::confine(&mut labels, &sender.labels),
         };
-        if confined.is_ok() {
+        let admitted = confined.map(|()| {
             write_labels(&mut series, &labels);
-            if active.admit(&series, sender.limits.max_series) {
+            active.admit(&series, sender.limits.max_series)
+        });
+        match admitted {
+            Ok(Ok(())) => {
                 for sample in Fields(fields).only(SAMPLE) {
                     match timestamp(sample) < oldest_ms {
                         true => too_old += 1,
@@ -80,12 +83,12 @@ pub(crate) fn rewrite(
                 put(&mut output, SERIES, &series);
                 continue;
             }
-        }
+            Ok(Err(limit)) => first.get_or_insert_with(|| sender.over_limit(limit)),
+            Err(reason) => {
+                first.get_or_insert_with(|| format!("`{}`: {reason}", labels::shown(name)))
+            }
+        };
         refused += 1;
-        first.get_or_insert_with(|| match confined {
-            Ok(()) => sender.over_limit(),
-            Err(reason) => format!("`{}`: {reason}", labels::shown(name)),
-        });
     }
     let compress = || Encoder::new().compress_vec(&output).map_err(|_| too_large("fewer labels"));
     let of_age = (too_old > 0).then(|| {
@@ -238,7 +241,9 @@ mod tests {
             grace_ms: 1,
         };
         let body = Encoder::new().compress_vec(message).unwrap();
-        let Rewritten { body, refusal } = rewrite(&body, &sender, &mut ActiveSeries::default(), 1)?;
+        let mut active = ActiveSeries::default();
+        active.advance(UnixMs(0), usize::MAX);
+        let Rewritten { body, refusal } = rewrite(&body, &sender, &mut active, 1)?;
         let message = body.map(|body| Decoder::new().decompress_vec(&body).unwrap());
         Ok((WriteRequest::decode(&*message.unwrap_or_default()).unwrap().series, refusal))
     }

@@ -1,5 +1,6 @@
 //! The settings of a job that pushes metrics.
 
+use crate::series::Limit;
 use watchkeep_model::{
     Name, Resource, UnixMs,
     cluster::DeclaredState,
@@ -42,7 +43,11 @@ impl Sender {
         &self.name
     }
 
-    pub(crate) fn over_limit(&self) -> String {
+    pub(crate) fn over_limit(&self, limit: Limit) -> String {
+        if limit == Limit::AllSenders {
+            return "all senders together have reached their limit of series, and this project has used its share: send \
+                    fewer, or ask an admin to raise `prometheus.max_series`".to_owned();
+        }
         let limit = self.limits.max_series;
         format!(
             "it has reached its limit of {limit} series: send fewer, or raise `push.max_series`"

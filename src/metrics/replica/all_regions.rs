@@ -1,6 +1,6 @@
 //! Sends queries to the Thanos Query over all regions.
 
-use crate::{Replicas, copy, ready, replicas::RECENT_MS, sorted, thanos_query};
+use crate::{Instance, Replicas, copy, ready, replicas::RECENT_MS, sorted, thanos_query};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::{Request, Response};
@@ -36,8 +36,8 @@ pub fn send<'a>(
     request: &'a Request<Bytes>,
 ) -> BoxFuture<'a, Option<(NodeId, Response<Bytes>)>> {
     Box::pin(async move {
-        for (is_not_ready, .., node) in sorted(replicas, REGIONS) {
-            if is_not_ready {
+        for Instance { is_unready, node, .. } in sorted(replicas, REGIONS) {
+            if is_unready {
                 break;
             }
             let Ok(response) = replicas.cluster.forward(node, REGIONS, copy(request)).await else {

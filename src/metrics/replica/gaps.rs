@@ -6,6 +6,7 @@
 //! time that the expression looks back, or else from the one whose gap is oldest. A point never mixes replicas: a sum over
 //! the targets that a restarted one has scraped so far would be too low. If neither has the data, the gap is shown.
 
+use crate::parameters::{Parameters, instant_ms, length_ms};
 use bytes::Bytes;
 use futures_util::future::join_all;
 use http::{Method, Request, Response, header::CONTENT_TYPE};
@@ -16,13 +17,11 @@ use std::{
 };
 use watchkeep_base::clock::now;
 use watchkeep_model::duration::duration_ms;
-use watchkeep_model::{NodeId, UnixMs, cluster::DeclaredState, promql::reach};
+use watchkeep_model::{NodeId, cluster::DeclaredState, promql::reach};
 use watchkeep_observe::prometheus::{Prometheus, QueryRequest, Replica};
 use watchkeep_render::OWN_JOB;
-use watchkeep_scope::params;
 
 const PATH: &str = "/api/v1/query_range";
-const INSTANT_PATH: &str = "/api/v1/query";
 /// A replica that takes longer to report its scrape counts is not chosen.
 const SCRAPE_COUNT_TIMEOUT: Duration = Duration::from_secs(2);
 /// A series keeps its last value for this long, unless the request sets `lookback_delta`.
@@ -112,21 +111,11 @@ struct RangeRequest {
 impl RangeRequest {
     fn read(request: &Request<Bytes>) -> Option<Self> {
         let path = request.uri().path_and_query()?;
-        let is_instant = path.path() == INSTANT_PATH;
-        if path.path() != PATH && !is_instant {
-            return None;
-        }
+        let parameters = Parameters::of(request)?;
+        let is_instant = parameters.is_instant;
         let form = (request.method() == Method::POST).then(|| request.body().to_vec());
         let form = form.map(String::from_utf8).transpose().ok()?;
-        // As in Prometheus, a parameter in the form wins over one in the URL.
-        let parameters = form.as_deref().unwrap_or_default();
-        let mut parameters = params::read("the body", parameters.as_bytes()).ok()?;
-        parameters
-            .extend(params::read("the address", path.query().unwrap_or_default().as_bytes()).ok()?);
-        let field = |wanted: &str| {
-            let found = parameters.iter().find(|(name, _)| name == wanted);
-            found.map(|(_, value)| value.as_str())
-        };
+        let field = |name: &str| parameters.get(name);
         let lookback_ms =
             field("lookback_delta").and_then(length_ms).unwrap_or(DEFAULT_LOOKBACK_MS);
         let max_reach = if is_instant { MAX_INSTANT_REACH } else { MAX_REACH };
@@ -200,22 +189,6 @@ pub(crate) fn not_before_formation(state: &DeclaredState, at_ms: u64) -> u64 {
 /// An instant as Prometheus reads it.
 pub(crate) fn seconds(at_ms: u64) -> String {
     format!("{}.{:03}", at_ms / 1_000, at_ms % 1_000)
-}
-
-/// A number of seconds, rounded as Prometheus does.
-fn seconds_ms(text: &str) -> Option<u64> {
-    let since = Duration::try_from_secs_f64(text.parse().ok()?).ok()?;
-    u64::try_from(since.saturating_add(Duration::from_micros(500)).as_millis()).ok()
-}
-
-/// An instant in either form that Prometheus takes.
-fn instant_ms(text: &str) -> Option<u64> {
-    seconds_ms(text).or_else(|| UnixMs::parse(text).ok().map(|at| at.0))
-}
-
-/// A duration in either form that Prometheus takes.
-fn length_ms(text: &str) -> Option<u64> {
-    seconds_ms(text).or_else(|| duration_ms(text))
 }
 
 /// Positive floats sort like their bits, and all replicas print equal timestamps alike.

@@ -19,9 +19,11 @@ pub mod complete;
 mod federate;
 mod gaps;
 mod merge;
+mod parameters;
 mod probe;
 pub mod remote_read;
 mod replicas;
+pub mod sample_limit;
 mod sharded;
 mod thanos_query;
 
@@ -51,33 +53,46 @@ pub enum QueryError {
 }
 
 /// Nodes with an instance of `component`: the ready ones first, and this node first among equals.
-/// Those that are not ready are included, since a status may be out of date. So is a Prometheus that stores nothing,
-/// which still has the past.
+/// Those that are not ready are included, since a status may be out of date. A Prometheus that stores nothing is left out,
+/// unless there is no other: it still has the past.
 pub fn candidates(replicas: &Replicas, component: &str) -> Vec<NodeId> {
-    sorted(replicas, component).into_iter().map(|(.., id)| id).collect()
+    sorted(replicas, component).into_iter().map(|it| it.node).collect()
 }
 
 /// The first candidate, if it is ready.
 fn ready(replicas: &Replicas, component: &str) -> Option<NodeId> {
-    let first = sorted(replicas, component).into_iter().next();
-    first.filter(|(is_not_ready, ..)| !is_not_ready).map(|(.., id)| id)
+    sorted(replicas, component).first().filter(|it| !it.is_unready).map(|it| it.node)
 }
 
-/// Sorted by: not ready or stale, not this node, age of the status, node.
-fn sorted(replicas: &Replicas, component: &str) -> Vec<(bool, bool, u64, NodeId)> {
-    let mut instances: Vec<_> = replicas
-        .cluster
-        .nodes()
-        .iter()
-        .filter_map(|node| {
-            let found = node.status.components.iter().find(|c| c.name == component)?;
-            let is_blind = node.status.faults.iter().any(|it| {
-                it.code == STORES_NOTHING && it.object.strip_prefix("component/") == Some(component)
-            });
-            let ready = found.state == ProcessState::Ready && node.age_ms < 10_000 && !is_blind;
-            Some((!ready, node.status.id != replicas.me, node.age_ms, node.status.id))
+/// The fields are in the order of their weight, and the smallest instance is the best.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Instance {
+    is_blind: bool,
+    is_unready: bool,
+    is_remote: bool,
+    status_age_ms: u64,
+    node: NodeId,
+}
+
+fn sorted(replicas: &Replicas, component: &str) -> Vec<Instance> {
+    let nodes = replicas.cluster.nodes();
+    let instances = nodes.iter().filter_map(|node| {
+        let found = node.status.components.iter().find(|it| it.name == component)?;
+        let is_blind = node.status.faults.iter().any(|it| {
+            it.code == STORES_NOTHING && it.object.strip_prefix("component/") == Some(component)
+        });
+        Some(Instance {
+            is_blind,
+            is_unready: found.state != ProcessState::Ready || node.age_ms >= 10_000 || is_blind,
+            is_remote: node.status.id != replicas.me,
+            status_age_ms: node.age_ms,
+            node: node.status.id,
         })
-        .collect();
+    });
+    let mut instances: Vec<Instance> = instances.collect();
+    if instances.iter().any(|it| !it.is_blind) {
+        instances.retain(|it| !it.is_blind);
+    }
     instances.sort_unstable();
     instances
 }

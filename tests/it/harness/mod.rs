@@ -18,6 +18,7 @@ pub mod node;
 pub mod nodes;
 pub mod probe;
 pub mod processes;
+pub mod remote_write;
 pub mod site;
 pub mod steady;
 pub mod systemd;

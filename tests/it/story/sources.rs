@@ -1,14 +1,13 @@
 //! What the cluster watches: sites, exporters, relays and senders, all inside the test's process.
 
 use super::estate::name;
-use crate::harness::{network::SERVER, shared_http};
+use crate::harness::{network::SERVER, remote_write, shared_http};
 use axum::{Router, http::StatusCode, routing::get};
 use std::{
     sync::{Arc, Mutex},
     time::Duration,
 };
 use tokio::{net::TcpListener, time::sleep};
-use watchkeep_base::clock::now_unix_ms;
 use watchkeep_story::{Action, Kind, Shape, Story};
 
 const PUSH_INTERVAL: Duration = Duration::from_secs(1);
@@ -123,24 +122,11 @@ impl Sources {
     }
 }
 
-/// Remote write 1.0, with one sample.
 fn write_request(monitor: usize, value: u8) -> Vec<u8> {
-    use prost::encoding::{bytes, double, string, uint64};
-    let (mut request, mut series, mut sample) = (Vec::new(), Vec::new(), Vec::new());
     let labels = [
         ("__name__", metric(monitor)),
         ("instance", format!("far{monitor}")),
         ("job", "remote".to_owned()),
     ];
-    for (name, value) in labels {
-        let mut label = Vec::new();
-        string::encode(1, &name.to_owned(), &mut label);
-        string::encode(2, &value, &mut label);
-        bytes::encode(1, &label, &mut series);
-    }
-    double::encode(1, &f64::from(value), &mut sample);
-    uint64::encode(2, &now_unix_ms(), &mut sample);
-    bytes::encode(2, &sample, &mut series);
-    bytes::encode(1, &series, &mut request);
-    snap::raw::Encoder::new().compress_vec(&request).unwrap()
+    remote_write::request([labels], value.into())
 }

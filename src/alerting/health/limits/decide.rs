@@ -122,18 +122,21 @@ impl Round<'_> {
     fn stays_over(&self, excess: &Excess, room: &mut u64) -> bool {
         let Some(target) = self.measured.targets.get(&excess.target) else { return false };
         let Some(limits) = self.limits.of_job(&target.scrape_job) else { return false };
+        if excess.kind == LimitKind::Response {
+            return matches!(target.scrape, Scrape::Oversized | Scrape::Pending);
+        }
+        let Some(limit) = limits.series else { return false };
         // The job may drop the offending metric now, which shows only without our own dropping.
         let job = self.state.get(Kind::ScrapeJob, &target.scrape_job);
         let is_job_edited =
             job.is_some_and(|it| excess.since < it.updated && it.updated <= self.now);
         let series = target.scraped.saturating_sub(excess.dropped_by_job);
         match excess.kind {
-            LimitKind::Response => matches!(target.scrape, Scrape::Oversized | Scrape::Pending),
             _ if target.scrape == Scrape::Oversized || is_job_edited => false,
             // A failed scrape has no series, and mends nothing.
             _ if target.scrape != Scrape::Succeeded || target.scraped == 0 => true,
-            LimitKind::Series if limits.series > excess.limit => series > limits.series,
-            LimitKind::Series => series > return_level(limits.series),
+            LimitKind::Series if limit > excess.limit => series > limit,
+            LimitKind::Series | LimitKind::Response => series > return_level(limit),
             LimitKind::Churn => {
                 let level = return_level(warning_level(self.limits.total_series()));
                 self.measured.head_series > level
@@ -149,9 +152,12 @@ impl Round<'_> {
 
     fn stays_near(&self, excess: &Excess) -> bool {
         let Some(target) = self.measured.targets.get(&excess.target) else { return false };
-        let Some(limits) = self.limits.of_job(&target.scrape_job) else { return false };
-        target.scrape != Scrape::Succeeded
-            || target.stored > return_level(warning_level(limits.series))
+        let Some(limit) = self.series_limit(target) else { return false };
+        target.scrape != Scrape::Succeeded || target.stored > return_level(warning_level(limit))
+    }
+
+    fn series_limit(&self, target: &Target) -> Option<u64> {
+        self.limits.of_job(&target.scrape_job)?.series
     }
 
     fn check_target(&self, id: &Labels, target: &Target, usage: &mut Usage) {
@@ -164,13 +170,15 @@ impl Round<'_> {
             }
         };
         if target.scrape == Scrape::Oversized {
-            add(&mut usage.over, LimitKind::Response, limits.response_mb);
-        } else if target.stored > limits.series {
-            add(&mut usage.over, LimitKind::Series, limits.series);
-        } else if is_filling && target.hourly_churn > limits.series {
-            add(&mut usage.over, LimitKind::Churn, limits.series);
-        } else if target.stored > warning_level(limits.series) && !lists(&usage.over, id) {
-            add(&mut usage.near, LimitKind::Series, limits.series);
+            return add(&mut usage.over, LimitKind::Response, limits.response_mb);
+        }
+        let Some(limit) = limits.series else { return };
+        if target.stored > limit {
+            add(&mut usage.over, LimitKind::Series, limit);
+        } else if is_filling && target.hourly_churn > limit {
+            add(&mut usage.over, LimitKind::Churn, limit);
+        } else if target.stored > warning_level(limit) && !lists(&usage.over, id) {
+            add(&mut usage.near, LimitKind::Series, limit);
         }
     }
 
@@ -195,7 +203,7 @@ impl Round<'_> {
         grown.retain(|(id, it)| {
             id.get("project") == project
                 && it.growth > it.stored / 10
-                && self.limits.of_job(&it.scrape_job).is_some()
+                && self.series_limit(it).is_some()
         });
         grown.sort_by_key(|(_, it)| Reverse(it.growth));
         for (id, target) in grown {

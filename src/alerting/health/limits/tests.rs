@@ -113,16 +113,18 @@ fn limits_begin_above_what_an_upgrade_or_an_import_has_brought() {
 }
 
 #[test]
-fn jobs_with_own_limits_or_foreign_labels_are_left_alone() {
-    for spec in [
-        json!({"sample_limit": 0}),
-        json!({"body_size_limit": "1GB"}),
-        json!({"honor_labels": true}),
+fn no_series_are_dropped_in_jobs_with_own_limits_or_foreign_labels() {
+    for (spec, when_oversized) in [
+        (json!({"sample_limit": 0}), ""),
+        (json!({"body_size_limit": "1GB"}), ""),
+        (json!({"honor_labels": true}), "shop-1 Response"),
     ] {
         let mut site = Site::new();
         fixture::put(&mut site.state, Kind::ScrapeJob, "app", spec);
         site.target("shop-1", 310_000);
         assert_eq!(site.round(), "");
+        site.target("shop-1", 0).scrape = Scrape::Oversized;
+        assert_eq!(site.round(), when_oversized);
     }
 }
 

@@ -6,7 +6,7 @@ use serde_json::json;
 use watchkeep_model::{Kind, NodeId};
 use watchkeep_region::{MissingRegion, union};
 use watchkeep_render::{PROMETHEUS, known, thanos};
-use watchkeep_replica::{self as replica, all_regions};
+use watchkeep_replica::{self as replica, all_regions, sample_limit};
 use watchkeep_scope::paths::Path;
 use watchkeep_web::{deps::Deps, error::Problem};
 
@@ -64,7 +64,12 @@ impl<'a> Destination<'a> {
             // Editors also request metadata and the version, which the Store API does not have.
             Self::AllRegions => PROMETHEUS.name(),
         };
-        Ok(replica::send(&deps.replicas(), &deps.unconfined_state(), component, request).await?)
+        let replicas = deps.replicas();
+        let state = deps.unconfined_state();
+        if let Some(refusal) = sample_limit::refusal(&replicas, &state, request).await {
+            return Ok((deps.node, refusal));
+        }
+        Ok(replica::send(&replicas, &state, component, request).await?)
     }
 }
 

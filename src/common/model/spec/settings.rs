@@ -109,6 +109,9 @@ pub struct PrometheusSettings {
     /// Alerts of each of a project's own rules; none = derived from the nodes' memory.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_rule_alerts: Option<u32>,
+    /// Samples that a query may hold in memory; none = derived from the nodes' memory. Rules are not limited by it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub max_query_samples: Option<u32>,
 }
 
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes references")]
@@ -128,6 +131,7 @@ impl Default for PrometheusSettings {
             max_series: None,
             max_target_series: None,
             max_rule_alerts: None,
+            max_query_samples: None,
         }
     }
 }

@@ -28,12 +28,12 @@ pub(super) const PAGES: &[Page] = &[
     p(
         "WK-3202",
         "A Prometheus stores no samples",
-        "It runs, but its rules see no outage. Its clock was set back, or it cannot write. Its alerts do not count, and it is queried only if no other replica responds.",
+        "It runs, but its rules see no outage. Its clock was set back, or it cannot write. Its alerts do not count, and it is queried only if there is no other replica.",
         "The message has the cause and the next step. Samples from the future are moved aside once the clock can be trusted.",
     )
     .zh(
         "Prometheus 没有存储样本",
-        "它在运行，但规则发现不了故障。原因是时钟被调回，或它无法写入。它的告警不被采纳，只有其他副本都无响应时才会查询它。",
+        "它在运行，但规则发现不了故障。原因是时钟被调回，或它无法写入。它的告警不被采纳，只有没有其他副本时才会查询它。",
         "消息中有原因和下一步操作。时钟可信之后，来自未来的样本会被移到一旁。",
     ),
     p(

@@ -175,6 +175,7 @@ fn prometheus(settings: &Settings, findings: &mut Findings) {
         ("max_series", prometheus.max_series, 10_000),
         ("max_target_series", prometheus.max_target_series, 1_000),
         ("max_rule_alerts", prometheus.max_rule_alerts, 10),
+        ("max_query_samples", prometheus.max_query_samples, 100_000),
     ] {
         if limit.is_some_and(|it| it < min) {
             findings.spec(

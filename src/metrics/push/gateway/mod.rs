@@ -5,7 +5,7 @@ mod request;
 
 pub use request::{GroupRequest, MAX_BODY_BYTES};
 
-use crate::{PushError, Sender};
+use crate::{PushError, Sender, series::Limit};
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
 use http::Method;
@@ -135,7 +135,7 @@ fn command(
         let group = Group { at: now, series: metrics.samples.len(), text: metrics.to_string() };
         let value = serde_json::to_vec(&group).map_err(internal)?;
         if series + group.series > sender.limits.max_series {
-            return Err(PushError::Invalid(sender.over_limit()));
+            return Err(PushError::Invalid(sender.over_limit(Limit::Own)));
         } else if value.len() > MAX_ROW_BYTES || bytes + group.text.len() > MAX_STORED_BYTES {
             return Err(request::too_large());
         }

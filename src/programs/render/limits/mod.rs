@@ -6,7 +6,7 @@ pub(crate) mod scraping;
 mod tests;
 mod text;
 
-pub use text::describe;
+pub use text::{describe, with_commas};
 
 use crate::{CENTRAL_JOB, EXPORTERS_JOB, HOSTS_JOB, placement::most_on_one};
 use std::{collections::BTreeMap, sync::Arc};
@@ -26,6 +26,10 @@ pub const OVERSIZED: &str = "watchkeep_target_oversized";
 const MACHINE_BYTES_PER_SERIES: u64 = 5_000;
 const MIN_TOTAL_SERIES: u64 = 100_000;
 const MIN_RULE_ALERTS: u64 = 5_000;
+/// A sample of a result takes up to 80 bytes, so a query at the limit takes a third of the machine.
+const QUERY_SAMPLES_PER_SERIES: u64 = 20;
+/// Prometheus' own limit, which holds for rules too.
+const MAX_QUERY_SAMPLES: u64 = 50_000_000;
 /// A limit is at least this many times what was measured.
 const HEADROOM: u64 = 2;
 /// Several times a usual line, so that the series limit is reached first.
@@ -44,7 +48,8 @@ pub struct Limits<'a> {
 /// The limits of each target of a scrape job.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TargetLimits {
-    pub series: u64,
+    /// `None` with `honor_labels`: a series then does not say which target it came from, so it cannot be dropped.
+    pub series: Option<u64>,
     pub response_mb: u64,
 }
 
@@ -104,6 +109,24 @@ impl<'a> Limits<'a> {
         set.map_or_else(|| self.capacity() / 4, u64::from)
     }
 
+    /// For the remote write of all senders together; `None` while the cluster is being measured.
+    #[must_use]
+    pub fn pushed_series(&self) -> Option<u64> {
+        let total = self.total_series();
+        let limit = (self.usage.peak_series * HEADROOM).clamp(total / 2, total);
+        self.usage.measuring_since.is_none().then_some(limit)
+    }
+
+    /// `None` if only Prometheus' own limit holds. That is the default after an upgrade or an import, since a day
+    /// of measuring would miss the report that somebody opens once a month.
+    #[must_use]
+    pub fn query_samples(&self) -> Option<u64> {
+        let set = self.state.settings().prometheus.max_query_samples;
+        let has_older_queries = self.is_measuring() || self.usage.peak_series > 0;
+        let default = (!has_older_queries).then(|| self.capacity() * QUERY_SAMPLES_PER_SERIES);
+        set.map(u64::from).or(default).filter(|it| *it < MAX_QUERY_SAMPLES)
+    }
+
     /// A measured target with fewer series raises no limit.
     #[must_use]
     pub fn smallest_peak(&self) -> u64 {
@@ -113,19 +136,16 @@ impl<'a> Limits<'a> {
     /// `None` if the job is not limited.
     #[must_use]
     pub fn of_job(&self, job: &str) -> Option<TargetLimits> {
-        let is_limited = match self.state.get(Kind::ScrapeJob, job) {
-            // With `honor_labels`, a series does not say which target it came from.
-            Some(it) => {
-                it.spec["honor_labels"] != true
-                    && it.spec["sample_limit"].is_null()
-                    && it.spec["body_size_limit"].is_null()
-            }
+        let declared = self.state.get(Kind::ScrapeJob, job);
+        let can_drop = declared.is_none_or(|it| it.spec["honor_labels"] != true);
+        let is_limited = match declared {
+            Some(it) => it.spec["sample_limit"].is_null() && it.spec["body_size_limit"].is_null(),
             None => [HOSTS_JOB, EXPORTERS_JOB, CENTRAL_JOB].contains(&job),
         };
         let peak = self.usage.peak_by_job.get(job).copied().unwrap_or(0);
         let bytes = (self.target_series() * LINE_BYTES).max(peak * MEASURED_LINE_BYTES);
         (is_limited && !self.is_measuring_job(job)).then(|| TargetLimits {
-            series: self.target_series().max(peak * HEADROOM),
+            series: can_drop.then(|| self.target_series().max(peak * HEADROOM)),
             response_mb: bytes.div_ceil(1 << 20).max(MIN_RESPONSE_MB),
         })
     }

@@ -2,9 +2,8 @@
 
 use super::{Limits, OVERSIZED, describe, liveness_metrics, matchers, on_target, value};
 use crate::{Context, File, RenderError, rules, thresholds::link, yaml};
-use promql_parser::parser::{VectorSelector, value::ValueType};
+use promql_parser::parser::{Expr, VectorSelector, value::ValueType};
 use serde_json::json;
-use std::collections::BTreeSet;
 use watchkeep_model::{
     Resource,
     cluster::DeclaredState,
@@ -17,6 +16,8 @@ use watchkeep_model::{
 const NEAR_LIMIT: &str = "watchkeep_target_near_limit";
 /// Recorded for each target that is over a limit, and is not known to be down.
 const UNKNOWN: &str = "watchkeep_target_unknown";
+/// Each lengthens every rule with `absent`.
+const MAX_TARGETS_IN_ABSENT: usize = 20;
 
 /// Records which targets have reached a limit; `None` if none has.
 pub(crate) fn rule_file(context: &Context<'_>) -> Result<Option<(String, File)>, RenderError> {
@@ -46,8 +47,7 @@ pub(crate) fn rule_file(context: &Context<'_>) -> Result<Option<(String, File)>,
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct RuleLimits {
     alerts: Option<u64>,
-    /// Those with a target that is over a limit.
-    projects: BTreeSet<String>,
+    over: Vec<Excess>,
     liveness_metrics: Vec<String>,
 }
 
@@ -55,12 +55,7 @@ impl RuleLimits {
     pub(crate) fn of(state: &DeclaredState) -> Self {
         Limits::of(state).map_or_else(Self::default, |limits| Self {
             alerts: limits.rule_alerts(),
-            projects: limits
-                .usage
-                .over
-                .iter()
-                .map(|it| value(&it.target, "project").to_owned())
-                .collect(),
+            over: limits.usage.over.clone(),
             liveness_metrics: liveness_metrics(state),
         })
     }
@@ -71,15 +66,23 @@ impl RuleLimits {
         if is_own && self.alerts.is_some() && group.rules.iter().all(|it| self.may_limit(it)) {
             group.limit = group.limit.or(self.alerts);
         }
-        if group.project.is_empty()
-            || group.read_all_projects
-            || self.projects.contains(&group.project)
-        {
-            for rule in &mut group.rules {
-                if let Some(alert) = &rule.alert {
-                    self.skip_unknown_targets(alert, &mut rule.expr);
-                }
+        let reads_all = group.project.is_empty() || group.read_all_projects;
+        let is_read = |it: &&Excess| reads_all || value(&it.target, "project") == group.project;
+        let over: Vec<&Excess> =
+            self.over.iter().filter(is_read).take(MAX_TARGETS_IN_ABSENT).collect();
+        if over.is_empty() {
+            return;
+        }
+        for rule in &mut group.rules {
+            let Some(alert) = &rule.alert else { continue };
+            for absence in absences(&rule.expr, &over) {
+                rule.expr = format!(
+                    "({}) unless ({absence} unless on () {})",
+                    link::mark(&rule.expr),
+                    firing(alert)
+                );
             }
+            self.skip_unknown_targets(alert, &mut rule.expr);
         }
     }
 
@@ -96,17 +99,57 @@ impl RuleLimits {
     /// Keeps a rule from taking dropped metrics for an outage. An alert that fires already is left alone, or it would
     /// look recovered.
     pub(crate) fn skip_unknown_targets(&self, alert: &str, expr: &mut String) {
-        if self.projects.is_empty()
+        if self.over.is_empty()
             || [OVER_LIMIT, NEAR_LIMIT].iter().any(|it| expr.contains(it))
             || !promql::read(expr).is_ok_and(|it| it.value_type() == ValueType::Vector)
         {
             return;
         }
         let on = on_target();
-        let name = Matcher::new("alertname", Op::Equal, alert);
-        *expr = format!(
-            r#"({}) unless {on} ({UNKNOWN} unless {on} ALERTS{{{name},alertstate="firing"}})"#,
-            link::mark(expr)
-        );
+        *expr =
+            format!("({}) unless {on} ({UNKNOWN} unless {on} {})", link::mark(expr), firing(alert));
     }
+}
+
+fn firing(alert: &str) -> String {
+    format!(r#"ALERTS{{{},alertstate="firing"}}"#, Matcher::new("alertname", Op::Equal, alert))
+}
+
+/// For each `absent` in the rule, its result while the limit is the reason. That result names no target, so the reason is
+/// found in the past: a target that still responds had the series when it was dropped.
+fn absences(expr: &str, over: &[&Excess]) -> Vec<String> {
+    let tree = promql::read(expr).ok().filter(|it| it.value_type() == ValueType::Vector);
+    let Some(mut tree) = tree else { return Vec::new() };
+    let absence = |call: &Expr| {
+        let selector = promql::selectors(call).into_iter().next()?;
+        let series = promql::print(&Expr::VectorSelector(VectorSelector {
+            at: None,
+            offset: None,
+            ..selector
+        }))
+        .ok()?;
+        let had_series = |it: &&Excess| {
+            // A series that is not dropped, such as `redis_up`, still tells the truth.
+            let responds = if it.kind == LimitKind::Response {
+                String::new()
+            } else {
+                format!(" == 1 unless {series}")
+            };
+            let since = it.since.0 / 1_000;
+            format!(
+                "last_over_time({series}[10m] @ {since}) and {} up{{{}}}{responds}",
+                on_target(),
+                matchers(&it.target)
+            )
+        };
+        let had: Vec<String> = over.iter().map(had_series).collect();
+        Some(format!("{} and on () ({})", promql::print(call).ok()?, had.join(" or ")))
+    };
+    let mut found = Vec::new();
+    promql::visit(&mut tree, &mut |node| {
+        if matches!(node, Expr::Call(call) if call.func.name.starts_with("absent")) {
+            found.extend(absence(node));
+        }
+    });
+    found
 }

@@ -39,7 +39,9 @@ pub fn describe(excess: &Excess, language: Language) -> String {
     std::iter::once(figures).chain(metric).chain(label).collect()
 }
 
-fn with_commas(number: u64) -> String {
+/// Such as "310,000".
+#[must_use]
+pub fn with_commas(number: u64) -> String {
     match number / 1_000 {
         0 => number.to_string(),
         thousands => format!("{},{:03}", with_commas(thousands), number % 1_000),

@@ -123,10 +123,10 @@ impl Site {
 
     /// Waits for the pair of Prometheus, and returns its nodes.
     pub async fn with_prometheus(&self) -> Vec<usize> {
-        eventually("two Prometheus", TIMEOUT, || async {
+        eventually("each replica", TIMEOUT, || async {
             let runs = |n: &usize| !self.pids(*n, "prometheus").is_empty();
             let pair: Vec<usize> = (0..self.nodes.len()).filter(runs).collect();
-            if pair.len() == 2 { Ok(pair) } else { Err(format!("{pair:?}")) }
+            if pair.len() == self.nodes.len().min(2) { Ok(pair) } else { Err(format!("{pair:?}")) }
         })
         .await
     }

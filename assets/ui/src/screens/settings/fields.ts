@@ -43,6 +43,7 @@ export const groups: Record<keyof typeof texts.group, Field[]> = {
     field("prometheus.max_target_series", "max_target_series", "number"),
     field("prometheus.max_series", "max_series", "number"),
     field("prometheus.max_rule_alerts", "max_rule_alerts", "number"),
+    field("prometheus.max_query_samples", "max_query_samples", "number"),
     field("monitor", "monitor", "list"),
   ],
   notifications: [

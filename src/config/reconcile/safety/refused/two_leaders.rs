@@ -276,3 +276,26 @@ async fn nodes_that_all_act_as_leader_undo_a_change_once() {
     cluster.assert_undone_once().await;
     cluster.close().await;
 }
+
+#[tokio::test]
+async fn a_refusal_is_never_blamed_on_the_deletion_of_a_rule_group() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = watchkeep_store::testing::single(dir.path()).await;
+    let start = write(&store, "ann", shop_changes()).await;
+    let blamed = |good, bad| {
+        let state = store.state();
+        let node = Placement::of(&state).prometheus.into_values().next().unwrap();
+        let mut config = refusing(node, good, bad).configs.remove(0);
+        config.refused = Some("the reload has failed".into());
+        let entries = store.history_since(Revision(good)).unwrap();
+        to_blame(&state, entries, &config, Revision(bad), node, &fixture::facts())
+            .map(|it| it.revision)
+    };
+    let group = json!({"rules": [{"alert": "Harmful", "expr": "orders > 0"}]});
+    let added = write(&store, "bob", vec![put(Kind::RuleGroup, "harmful", group)]).await;
+    assert_eq!(blamed(start, added), Some(Revision(added)));
+    let key = store.state().get(Kind::RuleGroup, "harmful").unwrap().key();
+    let deleted = write(&store, "bob", vec![Write::Delete(key)]).await;
+    assert_eq!(blamed(added, deleted), None);
+    store.close().await.unwrap();
+}
