@@ -8,10 +8,11 @@ use serde_json::Value;
 use std::sync::LazyLock;
 use watchkeep_model::language::Language;
 
-const FILES: [(&str, &str); 5] = [
+const FILES: [(&str, &str); 6] = [
     ("machines", include_str!("../../../assets/dashboards/machines.json")),
     ("probes", include_str!("../../../assets/dashboards/probes.json")),
     ("prometheus", include_str!("../../../assets/dashboards/prometheus.json")),
+    ("series", include_str!("../../../assets/dashboards/series.json")),
     ("alertmanager", include_str!("../../../assets/dashboards/alertmanager.json")),
     ("watchkeep", include_str!("../../../assets/dashboards/watchkeep.json")),
 ];

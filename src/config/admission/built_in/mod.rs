@@ -26,7 +26,7 @@ pub const ORIGIN: (&str, &str) = ("origin", "watchkeep");
 
 /// Increase it with every change of [`RULES`] and every update of a pack. It keeps an older release in the cluster
 /// from reverting them.
-const EDITION: u32 = 22;
+const EDITION: u32 = 23;
 const RULES: &str = include_str!("rules.yml");
 
 /// The state of a built-in rule.

@@ -108,7 +108,7 @@ groups:
         annotations:
           summary: "Prometheus has reached {{ $value | humanizePercentage }} of its series limit"
           description: >-
-            The dashboard Prometheus shows who uses them. Drop metrics, add memory or shards, or raise
+            The dashboard "Series and limits" shows who uses them. Drop metrics, add memory or shards, or raise
             `prometheus.max_series`.
 
       - alert: WatchkeepNodeCannotRead

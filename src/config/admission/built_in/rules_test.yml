@@ -128,7 +128,7 @@ tests:
             exp_annotations:
               summary: Prometheus has reached 90% of its series limit
               description: >-
-                The dashboard Prometheus shows who uses them. Drop metrics, add memory or shards, or raise
+                The dashboard "Series and limits" shows who uses them. Drop metrics, add memory or shards, or raise
                 `prometheus.max_series`.
 
   - name: a device that is too slow, and one that is slow now and then

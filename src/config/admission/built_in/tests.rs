@@ -16,7 +16,7 @@ const DEADLINE: Duration = testing::PATIENCE;
 #[test]
 fn a_change_of_the_rules_comes_with_a_new_edition() {
     let hash = data_encoding::HEXLOWER.encode(&Sha256::digest(RULES)[..8]);
-    let known = (22, "151f12a8cb7d1db9");
+    let known = (23, "cbf87bd551313571");
     assert_eq!((EDITION, hash.as_str()), known, "count EDITION up and write the new hash here");
 }
 

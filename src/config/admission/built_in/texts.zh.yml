@@ -25,7 +25,7 @@ WatchkeepTargetNearLimit:
   description: "超过上限后，它的指标会被丢弃。请减少序列，或请管理员调高 `prometheus.max_target_series`。"
 WatchkeepSeriesNearLimit:
   summary: "Prometheus 的序列数已达上限的 {{ $value | humanizePercentage }}"
-  description: "Prometheus 仪表盘显示了各项目的用量。请丢弃指标、增加内存或分片，或调高 `prometheus.max_series`。"
+  description: "“序列与上限”仪表盘显示了各项目的用量。请丢弃指标、增加内存或分片，或调高 `prometheus.max_series`。"
 WatchkeepNodeCannotRead:
   summary: "节点 {{ $labels.reader }} 无法读取 {{ $labels.instance }}：请检查 {{ $labels.reader_address }} 的账号"
   description: "另一个节点可以读取它，因此监控仍在继续；但失去那个节点后，它会被视为中断。请在服务器的账号和防火墙中允许这个地址。如果已经允许，请查看本节点上采集器的日志。"

@@ -19,7 +19,7 @@ fn walk<'v>(value: &'v Value, field: &'v str, visit: &mut dyn FnMut(&'v str, &'v
 #[test]
 fn built_in_dashboards_are_translated_and_fully_supported() {
     let names: Vec<&str> = built_in::all().iter().map(|it| it.name).collect();
-    assert_eq!(names, ["machines", "probes", "prometheus", "alertmanager", "watchkeep"]);
+    assert_eq!(names, ["machines", "probes", "prometheus", "series", "alertmanager", "watchkeep"]);
     for it in built_in::all() {
         let [en, zh] = [Language::En, Language::Zh].map(|language| it.model(language));
         assert_ne!(en, zh);

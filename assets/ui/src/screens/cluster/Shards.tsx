@@ -1,5 +1,5 @@
 /** Each shard's load and its main sources. */
-import { Text } from "@mantine/core";
+import { Group, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { shards } from "../../api/topology";
@@ -36,9 +36,14 @@ export default function Shards() {
         data?.before ? t("topology.shards.moving", { before: data.before, wanted: data.wanted }) : undefined
       }
       action={
-        <ButtonLink to="/system/topology" search={true} variant="default" size="xs">
-          {t("topology.title")}
-        </ButtonLink>
+        <Group gap="xs">
+          <ButtonLink to="/dashboards/built-in/$name" params={{ name: "series" }} variant="default" size="xs">
+            {t("topology.shards.limits")}
+          </ButtonLink>
+          <ButtonLink to="/system/topology" search={true} variant="default" size="xs">
+            {t("topology.title")}
+          </ButtonLink>
+        </Group>
       }
       flush
     >

@@ -30,7 +30,7 @@ async fn the_list_has_dashboards_in_scope_shared_ones_and_built_in_ones() {
     ] {
         assert_eq!(first[field], value, "{first}");
     }
-    assert_eq!((&all.json()["total"], &all.json()["next"]), (&json!(7), &json!("2")));
+    assert_eq!((&all.json()["total"], &all.json()["next"]), (&json!(8), &json!("2")));
     let chinese = tenants.get("/api/v1/dashboard-list?language=zh&q=node_exporter").await;
     assert_eq!(titles(&chinese), ["主机"]);
     let of_bank = tenants.get("/api/v1/dashboard-list?project=bank&language=en&limit=1").await;
