@@ -90,6 +90,28 @@ impl<T> StoredValue<T> {
     }
 }
 
+/// The values of all accounts under `key`. It reads all their rows, and is only for data that its owner has shared.
+pub fn of_all_accounts<T: DeserializeOwned>(
+    store: &Store,
+    key: &str,
+) -> Result<Vec<T>, StoreError> {
+    let suffix = format!("/{key}");
+    let mut values = Vec::new();
+    let mut start = Vec::new();
+    loop {
+        let page = store.rows(Space::Account, &start, 256)?;
+        let Some((last, ..)) = page.last() else { return Ok(values) };
+        start = [&last[..], &[0]].concat();
+        let rows = page.iter().filter(|(key, ..)| {
+            key.strip_suffix(suffix.as_bytes()).is_some_and(|owner| !owner.contains(&b'/'))
+        });
+        values.extend(
+            rows.filter_map(|(.., row)| serde_json::from_slice::<StoredValue<T>>(row).ok())
+                .map(|it| it.value),
+        );
+    }
+}
+
 /// Whether a row can be removed: its account is gone, or it has expired.
 pub(super) fn has_ended(state: &DeclaredState, key: &[u8], row: &[u8], at: UnixMs) -> bool {
     let owner = key.split(|byte| *byte == b'/').next().unwrap_or_default();

@@ -196,7 +196,7 @@ pub(super) fn to_client(response: http::Response<Bytes>) -> Response {
 }
 
 /// Reduces a `Location` to its path and query, so that Grafana can redirect only within this port.
-fn local_redirect(location: &HeaderValue) -> Option<HeaderValue> {
+pub(super) fn local_redirect(location: &HeaderValue) -> Option<HeaderValue> {
     let uri: Uri = location.to_str().ok()?.parse().ok()?;
     let target = uri.path_and_query()?.as_str();
     // Browsers read both as the start of a host name.

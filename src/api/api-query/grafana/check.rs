@@ -1,8 +1,8 @@
 //! Checks that Grafana does its job: it has our data sources, runs a query, and lists our dashboards. Its own
 //! `/api/health` covers only its database.
 //!
-//! The only effect is a fault. Restarts, routing, alerts and upgrades follow the state of the process, which stays as
-//! it is, since the check may be wrong about a version of Grafana that it has never met.
+//! A failure is a fault, and the status shows Grafana as unhealthy. Restarts and routing follow the state of the process
+//! alone, since the check may be wrong about a version of Grafana that it has never met.
 
 use super::{call::QUERY_PATH, service, sources, visibility::MAX_LIMIT};
 use axum::http::Response;

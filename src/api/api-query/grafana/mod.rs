@@ -24,6 +24,7 @@ mod prepare;
 mod query;
 mod save;
 mod service;
+mod short_links;
 mod sources;
 mod user_state;
 mod visibility;

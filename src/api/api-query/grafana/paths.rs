@@ -4,7 +4,7 @@
 use super::{
     annotations,
     call::{Call, QUERY_PATH, to_client},
-    empty, folders, gate, library, link, prepare, save, user_state,
+    empty, folders, gate, library, link, prepare, save, short_links, user_state,
     visibility::{self, Visibility},
 };
 use axum::{
@@ -138,6 +138,7 @@ pub(super) fn router(state: &AppState) -> Router {
     let resources = "/apis/dashboard.grafana.app/{version}/namespaces/{ns}/dashboards";
     let mut router = Router::new()
         .route(&format!("{PORTAL}/{{*page}}"), get(portal))
+        .route("/goto/{uid}", get(short_links::follow))
         .route(QUERY_PATH, post(queries))
         .route("/api/annotations", get(annotations::list).post(annotations::create))
         .route(
@@ -202,13 +203,14 @@ fn foreign_source() -> Problem {
     Problem::forbidden("only admins query other sources of data than Watchkeep's")
 }
 
-/// Copies changed stars and preferences to the store before it responds.
+/// Copies changed stars, preferences and links to the store before it responds.
 async fn pass_own(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
-    let response = call.pass(&state).await?;
+    let response = call.send(&state, &call.parts.method, call.target(), call.body.clone()).await?;
     if response.status().is_success() {
         user_state::copy(&state, &call).await?;
+        short_links::copy(&state, &call, response.body()).await?;
     }
-    Ok(response)
+    Ok(to_client(response))
 }
 
 /// The fallback for all paths without a rule.

@@ -567,3 +567,25 @@ async fn grafana_may_compress_the_results_of_queries_but_not_lists() {
         assert_eq!(vera.last().headers().contains_key("accept-encoding"), may_compress);
     }
 }
+
+#[tokio::test]
+async fn a_shared_link_needs_no_database_of_grafana_and_never_leaves_it() {
+    let site = site().await;
+    let olga = Client::new(&site, "cookie", site.cookie("olga").await);
+    let vera = Client::new(&site, "cookie", site.cookie("vera").await);
+    let newer = "/apis/shorturl.grafana.app/v1beta1/namespaces/default/shorturls";
+    for (api, response, path) in [
+        ("/api/short-urls", json!({"uid": "a"}), "d/web?from=now-1h"),
+        (newer, json!({"metadata": {"name": "b"}, "spec": {"path": "explore"}}), ""),
+        ("/api/short-urls", json!({"uid": "c"}), "/elsewhere.example"),
+    ] {
+        site.cluster.set_response(1, "grafana", api, &response);
+        assert_eq!(olga.request("POST", api, json!({"path": path})).await.json(), response);
+    }
+    for (uid, location) in
+        [("a", "/d/web?from=now-1h"), ("b", "/explore"), ("c", ""), ("unknown", "")]
+    {
+        let response = vera.request("GET", &format!("/goto/{uid}?orgId=1"), Value::Null).await;
+        assert_eq!(response.header("location"), location);
+    }
+}
