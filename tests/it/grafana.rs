@@ -76,8 +76,8 @@ async fn a_grafana_without_its_plugin_is_a_fault_and_stays_open() {
     fs::write(&no_plugin, "").unwrap();
     eventually("the fault", TIMEOUT, || has_fault("cannot run a query: Plugin not registered"))
         .await;
-    // Upgrades and installations wait for this state.
-    site.wait_until_ready(&[("grafana", 1)]).await;
+    let status = String::from_utf8(site.nodes[0].config.run(&["status"]).stdout).unwrap();
+    assert!(status.contains("grafana unhealthy"), "{status}");
     shows(&site, "misc", "general (project)", &[0]).await;
 
     // With the plugin back, the check gets to its last step, and misses this dashboard alone.

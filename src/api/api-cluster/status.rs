@@ -1,6 +1,7 @@
 //! `/api/v1/status`: the cluster as this node sees it.
 
 mod alerting;
+mod causes;
 mod faults;
 mod lines;
 mod reach;

@@ -16,6 +16,7 @@ use watchkeep_base::{clock::now, time::UnixMs};
 use watchkeep_bundle::build::progress_text;
 
 const START_TIMEOUT: Duration = Duration::from_secs(30);
+const REPAIRS_SHOWN_MS: u64 = 24 * 3_600_000;
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Flags of `status`.
@@ -59,6 +60,7 @@ pub(super) fn run(common: &Common) -> Outcome {
             "\n{count} {monitors} no outage alert. `watchkeep monitor list` shows which; {remedy}."
         ))?;
     }
+    print_repairs(&client)?;
     print_downloads(&status)?;
     if let Some(table) = remote_storages::table(&storages) {
         output::line(&table)?;
@@ -151,6 +153,9 @@ fn sentence(status: &Value, n_faults: usize) -> String {
         }
         _ if status["cluster"]["quorum"] != true => {
             format!("Cluster {name} has NO QUORUM and accepts no changes: {nodes}.")
+        }
+        0 if list(status, "components").next().is_none() && ready == all => {
+            format!("Cluster {name} has started no program yet, and monitors nothing: {nodes}.")
         }
         0 if ready == all => format!("Cluster {name} is healthy: {nodes}."),
         // A confined account sees the states of nodes, but not their faults.
@@ -246,6 +251,20 @@ fn print_details(client: &Client, status: &Value) -> Result<(), Stop> {
     Ok(output::line(&output::table(&fields, &components))?)
 }
 
+/// Most repairs are over before anybody could see a fault. An older node has none, and not every account may read them.
+fn print_repairs(client: &Client) -> Result<(), Stop> {
+    let since = UnixMs(now().0.saturating_sub(REPAIRS_SHOWN_MS)).to_string();
+    let query = [("verb", "repair"), ("since", since.as_str()), ("limit", "3")];
+    let audit = client::run(client.get("/api/v1/audit", &query)).unwrap_or_default();
+    for record in list(&audit, "items") {
+        let ago = table::relative_time(&text(record, "at"), now()).unwrap_or_default();
+        let sentence =
+            format!("Repaired on {} ({ago}): {}", text(record, "about"), text(record, "why"));
+        output::line(&format!("\n{}", table::wrap(&sentence, table::MAX_WIDTH).join("\n")))?;
+    }
+    Ok(())
+}
+
 /// Programs that are being downloaded, and those that could be.
 fn print_downloads(status: &Value) -> Result<(), Stop> {
     for download in list(status, "downloads") {
@@ -293,6 +312,13 @@ mod tests {
             text.contains("1 ready, prometheus starting") && text.lines().count() == 6,
             "{text}"
         );
+    }
+
+    #[test]
+    fn a_cluster_that_still_unpacks_its_programs_is_not_healthy() {
+        let status =
+            json!({"cluster": {"name": "main", "quorum": true}, "nodes": [{"state": "ready"}]});
+        assert!(sentence(&status, 0).contains("monitors nothing"));
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Once a day the nodes compare what they have stored. One that a majority contradicts stops, and rejoins at its next start.
+//! Once a day the nodes compare what they have stored. One that a majority contradicts restarts, and rejoins.
 
 use super::{command, status::notes::Notes};
 use bytes::Bytes;

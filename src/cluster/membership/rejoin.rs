@@ -32,7 +32,10 @@ const SILENT: Duration = Duration::from_secs(5);
 const DEADLINE: Duration = Duration::from_secs(3);
 /// Every admission writes this row, so of two at once one fails.
 const TURN: &[u8] = b"membership/rejoin";
-const FAULT_PREFIX: &str = "store/";
+/// The code of the fault that a member reports for a damaged one.
+pub const DAMAGED: &str = "WK-3200";
+/// Its object is this and the name of the damaged node.
+pub const FAULT_PREFIX: &str = "store/";
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct RejoinRequest {
@@ -154,7 +157,7 @@ impl RejoinGate {
             });
             self.notes.set(
                 &fault_object(old),
-                Some(("WK-3200", format!("{:.500}; {next}", request.damage))),
+                Some((DAMAGED, format!("{:.500}; {next}", request.damage))),
             );
         }
         Ok(serde_json::to_vec(&admitted?)?.into())

@@ -43,12 +43,10 @@ impl Filter {
                     .objects
                     .iter()
                     .any(|object| is(&query.kind, &object.kind) && is(&query.name, &object.name)))
-            && self.in_time(line)
             && self.text.as_deref().is_none_or(|text| mentions(line, text))
     }
 
-    fn in_time(&self, line: &AuditLine) -> bool {
-        let Ok(at) = UnixMs::parse(&line.at) else { return true };
+    pub(super) fn is_in_time(&self, at: UnixMs) -> bool {
         self.since.is_none_or(|since| at >= since) && self.until.is_none_or(|until| at < until)
     }
 }

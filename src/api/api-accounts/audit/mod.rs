@@ -123,6 +123,8 @@ fn page(
             before = Some(row.seq);
             n_scanned += 1;
             let record = serde_json::from_str::<Record>(&row.text).ok();
+            // Before confining, which is slow. Whoever sees a record sees its time.
+            let record = record.filter(|it| filter.is_in_time(it.note.at));
             let line = record.and_then(|record| line::line(store, reader, row.hash, record));
             // Filter after confining, so that a filter cannot reveal hidden fields.
             items.extend(line.filter(|line| filter.matches(line)));

@@ -1,6 +1,6 @@
 //! Collects the faults of the status from all their sources.
 
-use super::{DownloadLine, FaultLine, NodeLine, reach, replicas, secrets};
+use super::{DownloadLine, FaultLine, NodeLine, causes, reach, replicas, secrets};
 use crate::{backups, regions};
 use watchkeep_admission::kept_fault;
 use watchkeep_base::clock::now;
@@ -49,7 +49,7 @@ pub(super) fn of(
     let unconfined = deps.unconfined_state();
     faults.extend(state.of(Kind::Rotation).filter_map(|it| on_call_fault(&unconfined, it)));
     secrets::add_faults(deps, &unconfined, &mut faults);
-    faults
+    causes::without_symptoms(faults)
 }
 
 /// Removes "import a bundle" for programs that are being downloaded, or whose download has a fault of its own.

@@ -3,12 +3,14 @@
 use super::{ComponentLine, ConfigLine, DownloadLine, NodeLine, SILENT_AGE_MS};
 use crate::members::role;
 use watchkeep_base::clock::now;
-use watchkeep_membership::status::ports::BLOCKED;
+use watchkeep_membership::{rejoin::DAMAGED, status::ports::BLOCKED};
 use watchkeep_model::{
     UnixMs,
     cluster::Member,
-    observed::{ComponentStatus, ProcessState},
+    heartbeat::STORES_NOTHING,
+    observed::{ComponentStatus, Fault, ProcessState},
 };
+use watchkeep_render::grafana::FAILS_CHECK;
 use watchkeep_store::RaftStatus;
 use watchkeep_web::deps::ObservedNode;
 
@@ -16,7 +18,8 @@ pub(super) fn node(member: &Member, raft: &RaftStatus, report: Option<&ObservedN
     let role = role(member.id, raft);
     let is_degraded = |report: &ObservedNode| {
         let ready = |c: &ComponentStatus| c.state == ProcessState::Ready;
-        report.status.faults.iter().any(|it| it.code != BLOCKED)
+        // These two are about other nodes.
+        report.status.faults.iter().any(|it| it.code != BLOCKED && it.code != DAMAGED)
             || !report.status.components.iter().all(ready)
     };
     let state = match report {
@@ -66,6 +69,24 @@ fn component_line(component: &ComponentStatus, node: &ObservedNode) -> Component
         since: component.since.to_string(),
         error: component.error.clone(),
     };
+    let fails_its_job = |it: &&Fault| {
+        [STORES_NOTHING, FAILS_CHECK].contains(&it.code.as_str())
+            && it.object.strip_prefix("component/") == Some(&component.name)
+    };
+    if let Some(fault) = node
+        .status
+        .faults
+        .iter()
+        .find(fails_its_job)
+        .filter(|_| component.state == ProcessState::Ready)
+    {
+        return ComponentLine {
+            state: state_text(ProcessState::Unhealthy).into(),
+            since: fault.since.to_string(),
+            error: Some(fault.message.clone()),
+            ..line
+        };
+    }
     let config = node.status.configs.iter().find(|config| config.component == component.name);
     let Some(failed) = config.and_then(|config| config.failed_build.as_ref()) else { return line };
     ComponentLine {

@@ -244,7 +244,9 @@ impl Node {
             every_node("metric-metadata"),
             MetadataRefresh { metadata: deps.metadata.clone(), prometheus: prometheus() },
         );
-        let report = Box::new(self.notes.reporter("grafana/check", "WK-3230"));
+        let report = Box::new(
+            self.notes.reporter("component/grafana", watchkeep_render::grafana::FAILS_CHECK),
+        );
         runner.spawn(every_node("grafana-check"), GrafanaCheck { deps: deps.clone(), report });
         let (secrets, lookup) = (self.notify.secrets.source(), notifier::lookup());
         runner.spawn(

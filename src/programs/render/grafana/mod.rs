@@ -28,6 +28,8 @@ use std::{
 
 /// Its name, as a component and as a build.
 pub const NAME: &str = "grafana";
+/// The code of the fault of a Grafana that runs, but fails a query or lacks a dashboard.
+pub const FAILS_CHECK: &str = "WK-3230";
 
 /// The path of its database.
 #[must_use]

@@ -11,6 +11,8 @@ import { Card } from "../../parts/Card";
 import { Coded } from "../../parts/Coded";
 import { useProblemText } from "../../parts/problemText";
 import { Table } from "../../parts/Table";
+import style from "./Cluster.module.css";
+import { distinctFaults } from "./distinctFaults";
 
 /** Stays until its object changes or it is dismissed; other faults clear with their cause. */
 const KEPT = "WK-3018";
@@ -19,8 +21,9 @@ export function Faults({ faults }: { faults: Fault[] }) {
   const { t } = useTranslation();
   const may = useMayEverywhere("operator");
   if (faults.length === 0) return null;
+  const distinct = distinctFaults(faults);
   return (
-    <Card title={t("cluster.faults")} note={t("cluster.faults_count", { count: faults.length })} flush>
+    <Card title={t("cluster.faults")} note={t("cluster.faults_count", { count: distinct.length })} flush>
       <Table
         label={t("cluster.faults")}
         head={
@@ -32,14 +35,17 @@ export function Faults({ faults }: { faults: Fault[] }) {
           </tr>
         }
       >
-        {faults.map((fault) => (
-          <tr key={`${fault.code} ${fault.object}`}>
+        {distinct.map(({ key, fault, nodes }) => (
+          <tr key={key}>
             <td data-nowrap>
               <Anchor href={address(`/help/${fault.code}`)} target="_blank" rel="noreferrer" size="sm">
                 {fault.code}
               </Anchor>
             </td>
-            <td>{fault.object}</td>
+            <td>
+              {fault.object}
+              <div className={style.under}>{nodes.join(", ")}</div>
+            </td>
             <td>
               <Coded said={fault} /> {fault.code === KEPT && may ? <Dismiss fault={fault} /> : null}
             </td>
