@@ -14,6 +14,8 @@ use watchkeep_model::{
 };
 use watchkeep_pack::Packs;
 
+/// Alertmanager's flag, up to its value.
+pub const START_DELAY_FLAG: &str = "--dispatch.start-delay=";
 /// Below the two minutes that the packs' alerts wait.
 const FOR: &str = "1m";
 pub(super) const SEVERITY: &str = "critical";
@@ -143,7 +145,7 @@ pub(super) fn inhibitions(state: &DeclaredState, muted: &BTreeSet<String>) -> Ve
 /// Keeps an Alertmanager that has started from notifying until it has received the parents' alerts again.
 pub(super) fn start_delay(context: &Context<'_>, version: (u32, u32)) -> Option<String> {
     let seconds = start_delay_ms(context.state) / 1_000;
-    (seconds > 0 && version >= (0, 30)).then(|| format!("--dispatch.start-delay={seconds}s"))
+    (seconds > 0 && version >= (0, 30)).then(|| format!("{START_DELAY_FLAG}{seconds}s"))
 }
 
 fn texts(matchers: impl IntoIterator<Item = Matcher>) -> Vec<String> {

@@ -59,6 +59,7 @@ pub(crate) mod tests;
 pub use alertmanager::ALERTMANAGER;
 pub use blackbox_exporter::{ENCODED_ADDRESS, has_module};
 pub use claims::{job_of_pool, keep_dimensions, may_claim};
+pub use dependencies::START_DELAY_FLAG;
 pub use expression_check::expressions;
 pub use facts::{Build, CertificatePaths, DiskCap, Login, NodeFacts};
 pub use known::ComponentKind;

@@ -27,7 +27,7 @@ impl Writer<'_> {
                     at += self.duration(50..100);
                     (Action::StopCluster, Action::RestoreBackup, 5..30, 400..600)
                 }
-                None if self.has(Feature::Damage) && self.rng.chance(25) => {
+                None if self.has(Feature::Damage) && self.restarts.len() % 6 == 1 => {
                     (Action::StepClock(node), Action::ReturnClock(node), 40..80, 300..400)
                 }
                 None if self.has(Feature::Damage) && self.rng.chance(75) => {

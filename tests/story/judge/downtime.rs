@@ -31,7 +31,8 @@ impl Reader<'_> {
         self.story.events.iter().enumerate().filter_map(stop)
     }
 
-    /// When the cluster may have been unable to see the monitor.
+    /// When the cluster may have been unable to see the monitor. A flood, damage or one wrong clock is no such time,
+    /// whatever the status says. That demands more than "while it says healthy, an outage is notified".
     pub(super) fn blind(self, monitor: usize) -> Spans {
         let Tolerances { cluster_start, agent_start, failover, .. } = *self.tolerances;
         let kind = self.story.monitors[monitor].kind;

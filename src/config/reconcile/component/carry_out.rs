@@ -211,7 +211,12 @@ impl ComponentTask {
         before: Option<&Version>,
     ) -> Result<(), Refusal> {
         let Some(endpoint) = &component.reload else { return Ok(()) };
-        let Err(failure) = reload::reload(&self.deps.http, endpoint).await else { return Ok(()) };
+        self.hold = self.reload_hold(component).await;
+        let reloaded = match self.hold {
+            Some(_) => Err(ReloadFailure::Inconclusive("it is in its start delay".to_owned())),
+            None => reload::reload(&self.deps.http, endpoint).await,
+        };
+        let Err(failure) = reloaded else { return Ok(()) };
         let mut message = match failure {
             ReloadFailure::Refused(message) => message,
             ReloadFailure::Inconclusive(message) => {

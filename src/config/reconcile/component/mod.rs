@@ -6,6 +6,7 @@ mod refusal;
 mod restart;
 mod specs;
 mod start;
+mod start_delay;
 
 pub use specs::Specs;
 
@@ -92,6 +93,8 @@ pub struct ComponentTask {
     deferred_files: Option<String>,
     /// The last reload had no clear outcome, so the program may run other files than `current.live`.
     is_unverified: bool,
+    /// For how long the reload of this pass was held back.
+    hold: Option<Duration>,
     restart: Restart,
     /// A fault for each secret that it needs and cannot get.
     missing_secrets: Vec<Fault>,
@@ -123,6 +126,7 @@ impl ComponentTask {
             failed: known.as_ref().and_then(|entry| entry.failed.clone()),
             deferred_files: None,
             is_unverified: false,
+            hold: None,
             restart: Restart::default(),
             missing_secrets: Vec::new(),
             live_spec: known.map(|entry| entry.spec),
@@ -151,13 +155,14 @@ impl ComponentTask {
                 () = pass => {}
                 () = shutdown.cancelled() => return,
             }
+            let pause = self.hold.take().map_or(RECHECK_INTERVAL, |it| it.min(RECHECK_INTERVAL));
             let Self { wanted: newer, restart, deps, .. } = &mut self;
             let event = tokio::select! {
                 changed = newer.changed() => if changed.is_err() { return } else { None },
                 event = restart.next_event(deps, &wanted.component.process.name) => Some(event),
                 // A new pass publishes it to the other nodes.
                 _ = caught_up.changed() => None,
-                () = tokio::time::sleep(RECHECK_INTERVAL) => None,
+                () = tokio::time::sleep(pause) => None,
                 () = shutdown.cancelled() => return,
             };
             tokio::select! {
@@ -234,6 +239,7 @@ impl ComponentTask {
                 }
             }
             Ok(Progress::Nothing) => {}
+            Err(_) if self.hold.is_some() => {}
             Err(refusal) => {
                 tracing::warn!(
                     component = component.name,
