@@ -17,6 +17,7 @@ mod invariants;
 mod nemesis;
 mod net;
 mod node;
+mod rejoin;
 #[path = "../../../../../tests/chaos/rng.rs"]
 #[allow(unreachable_pub, missing_docs, dead_code, reason = "shared with the fault harness")]
 mod rng;
@@ -117,6 +118,8 @@ fn invariants_hold_under_random_faults() {
             });
         }
     }
+    let n_rejoins: u64 = outcomes.values().filter_map(|it| it.faults.get(rejoin::FAULT)).sum();
+    assert!(n_rejoins >= n / 10, "only {n_rejoins} nodes have rejoined");
     let idle: Vec<_> = outcomes
         .iter()
         .filter(|(_, outcome)| outcome.n_answered * 2 < outcome.n_ops || outcome.n_ops < 15)

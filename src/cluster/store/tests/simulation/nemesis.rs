@@ -19,7 +19,7 @@ use watchkeep_model::NodeId;
 /// How often each kind of fault was injected, for the summary.
 pub(super) type Count = Arc<Mutex<std::collections::BTreeMap<&'static str, u64>>>;
 
-fn count(counts: &Count, what: &'static str) {
+pub(super) fn count(counts: &Count, what: &'static str) {
     *counts.lock().unwrap().entry(what).or_default() += 1;
 }
 
@@ -42,14 +42,14 @@ pub(super) async fn node_faults(world: Arc<World>, mut rng: Rng, until: Instant,
             }
             65..75 => {
                 count(&counts, "full disk");
-                world.trace.note(format_args!("the disk of {} is full", node.id));
+                world.trace.note(format_args!("the disk of {} is full", node.id()));
                 incarnation.power.fill();
                 sleep(rng.millis(100..1500)).await;
             }
             _ => {
                 count(&counts, "slow disk");
                 let longest_ms = rng.within(50..2500);
-                world.trace.note(format_args!("the disk of {} takes {longest_ms} ms", node.id));
+                world.trace.note(format_args!("the disk of {} takes {longest_ms} ms", node.id()));
                 node.set_slow(Some(longest_ms));
                 sleep(rng.millis(500..4000)).await;
                 node.set_slow(None);
@@ -129,22 +129,22 @@ pub(super) async fn membership_changes(
 /// Moves `node` one step along the cycle non-member, learner, voter, non-member, or finishes a pending change.
 async fn change_members(world: &World, node: &Node, store: &crate::Store) {
     let membership = store.membership();
-    let one = BTreeSet::from([node.id]);
+    let one = BTreeSet::from([node.id()]);
     let done = if membership.joint {
         store.change_voters(&membership, &VoterChange::default()).await
-    } else if membership.learners.contains(&node.id) {
+    } else if membership.learners.contains(&node.id()) {
         let change = VoterChange { add: one, ..VoterChange::default() };
         store.change_voters(&membership, &change).await
-    } else if membership.voters.contains(&node.id) {
+    } else if membership.voters.contains(&node.id()) {
         if membership.voters.len() <= 2 {
             return;
         }
         let change = VoterChange { remove: one, ..VoterChange::default() };
         store.change_voters(&membership, &change).await
     } else {
-        store.add_learner(node.id).await
+        store.add_learner(node.id()).await
     };
-    world.trace.note(format_args!("membership of {}: {done:?}", node.id));
+    world.trace.note(format_args!("membership of {}: {done:?}", node.id()));
 }
 
 /// Changes the membership until every node is a voter again.
@@ -153,7 +153,7 @@ pub(super) async fn restore_voters(world: &World, until: Instant) -> bool {
         sleep(Duration::from_millis(200)).await;
         let Some((_, incarnation)) = world.leader() else { continue };
         let members = incarnation.store.membership();
-        let missing = world.nodes.iter().find(|node| !members.voters.contains(&node.id));
+        let missing = world.nodes.iter().find(|node| !members.voters.contains(&node.id()));
         match missing {
             None if !members.joint => return true,
             None => change_members(world, &world.nodes[0], &incarnation.store).await,

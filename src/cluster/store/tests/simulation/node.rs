@@ -30,7 +30,7 @@ const CACHE_BYTES: usize = 2 << 20;
 const USUAL_MS: u64 = 4;
 
 pub(super) struct Node {
-    pub(super) id: NodeId,
+    id: Mutex<NodeId>,
     dir: PathBuf,
     rng: Mutex<Rng>,
     /// Its disk's current maximum latency.
@@ -62,7 +62,27 @@ impl Node {
     pub(super) fn new(id: NodeId, dir: &Path, rng: Rng, lies: bool) -> Self {
         let slowest_ms = Arc::new(AtomicU64::new(USUAL_MS));
         let dir = dir.join(id.to_string());
-        Self { id, dir, rng: Mutex::new(rng), slowest_ms, lies, current: Mutex::default() }
+        Self {
+            id: Mutex::new(id),
+            dir,
+            rng: Mutex::new(rng),
+            slowest_ms,
+            lies,
+            current: Mutex::default(),
+        }
+    }
+
+    pub(super) fn id(&self) -> NodeId {
+        *self.id.lock().unwrap()
+    }
+
+    /// Gives a stopped node empty disks and a new id.
+    pub(super) fn set_files_aside(&self) {
+        self.id.lock().unwrap().0 += 100;
+        let mut current = self.current.lock().unwrap();
+        current.state.clear();
+        current.log.clear();
+        fs::remove_dir_all(self.snapshots(current.n_incarnations + 1)).unwrap();
     }
 
     pub(super) fn incarnation(&self) -> Option<Arc<Incarnation>> {
@@ -88,7 +108,7 @@ impl Node {
             current.n_incarnations += 1;
             (current.n_incarnations, mem::take(&mut current.state), mem::take(&mut current.log))
         };
-        world.trace.note(format_args!("{} starts its life {n}", self.id));
+        world.trace.note(format_args!("{} starts its life {n}", self.id()));
         let snapshots = self.snapshots(n);
         fs::create_dir_all(&snapshots).unwrap();
         let (state, log) = (self.disk(state, &power), self.disk(log, &power));
@@ -99,14 +119,14 @@ impl Node {
             self.work(),
         )
         .unwrap();
-        world.invariants.reopened(self.id, &mut storage.log).await;
+        world.invariants.reopened(self.id(), &mut storage.log).await;
         let tuning = Tuning { snapshot_every: 40, keep_entries: 10, ..Profile::Fast.into() };
-        let transport = world.net.transport(self.id, n, &power);
-        let store = Store::of(open::start(self.id, storage, transport, tuning).await.unwrap());
-        world.net.serve(self.id, n, &power, store.service());
+        let transport = world.net.transport(self.id(), n, &power);
+        let store = Store::of(open::start(self.id(), storage, transport, tuning).await.unwrap());
+        world.net.serve(self.id(), n, &power, store.service());
         let incarnation = Arc::new(Incarnation { n, store, power, state, log, snapshots });
         self.current.lock().unwrap().incarnation = Some(incarnation.clone());
-        world.observe(self.id, incarnation);
+        world.observe(self.id(), incarnation);
     }
 
     fn disk(&self, data: Vec<u8>, power: &Power) -> Disk {
@@ -117,7 +137,7 @@ impl Node {
         let mut builder = Builder::new();
         builder.set_cache_size(CACHE_BYTES);
         let database = builder.create_with_backend(disk.clone()).unwrap();
-        Arc::new(File::own(&self.dir.join(name), database, self.id).unwrap())
+        Arc::new(File::own(&self.dir.join(name), database, self.id()).unwrap())
     }
 
     fn work(&self) -> Work {
@@ -141,7 +161,7 @@ impl Node {
             return false;
         };
         incarnation.power.cut();
-        world.trace.note(format_args!("{} ends its life {}: {end:?}", self.id, incarnation.n));
+        world.trace.note(format_args!("{} ends its life {}: {end:?}", self.id(), incarnation.n));
         let mut rng = Xorshift(self.fork().next() | 1);
         let (state, log) = (
             incarnation.state.content_after(end, &mut rng),

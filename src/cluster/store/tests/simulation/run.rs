@@ -8,6 +8,7 @@ use super::{
     nemesis::{self, Count},
     net::{HEALTHY, Net},
     node::Node,
+    rejoin,
     rng::Rng,
     trace::Trace,
     world::World,
@@ -108,7 +109,18 @@ async fn inject_faults(world: &Arc<World>, seed: u64) -> Count {
         tokio::spawn(nemesis::node_faults(world.clone(), part(4), until, faults.clone())),
         tokio::spawn(nemesis::network_faults(world.clone(), part(5), until, faults.clone())),
         tokio::spawn(nemesis::network_faults(world.clone(), part(6), until, faults.clone())),
-        tokio::spawn(nemesis::membership_changes(world.clone(), part(7), until, faults.clone())),
+        // The members admit no rejoin during another change of voters.
+        match part(8).chance(25) {
+            true => {
+                tokio::spawn(rejoin::damage_nodes(world.clone(), part(7), until, faults.clone()))
+            }
+            false => tokio::spawn(nemesis::membership_changes(
+                world.clone(),
+                part(7),
+                until,
+                faults.clone(),
+            )),
+        },
     ];
     for task in clients.into_iter().chain(all) {
         task.await.unwrap();
@@ -127,10 +139,10 @@ async fn recover(world: &World) -> Vec<Snapshot> {
     let mut last = 0;
     for node in &world.nodes {
         let incarnation = node.incarnation().unwrap();
-        match incarnation.store.write(command_of(node.id), RECOVERY).await {
+        match incarnation.store.write(command_of(node.id()), RECOVERY).await {
             Ok(written) => last = written.index,
             Err(error) => {
-                world.invariants.violated(format!("node {} is not served: {error}", node.id))
+                world.invariants.violated(format!("node {} is not served: {error}", node.id()))
             }
         }
     }
@@ -138,7 +150,7 @@ async fn recover(world: &World) -> Vec<Snapshot> {
     for node in &world.nodes {
         let store = &node.incarnation().unwrap().store;
         if !store.wait_applied(last, RECOVERY).await {
-            world.invariants.violated(format!("node {} does not catch up", node.id));
+            world.invariants.violated(format!("node {} does not catch up", node.id()));
         }
         let keys = (0..3).map(|n| format!("k{n}"));
         shown.push(keys.filter_map(|key| Some((key.clone(), seen(store, &key)?))).collect());

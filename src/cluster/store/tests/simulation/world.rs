@@ -26,7 +26,7 @@ pub(super) struct World {
 
 impl World {
     pub(super) fn ids(&self) -> Vec<NodeId> {
-        self.nodes.iter().map(|node| node.id).collect()
+        self.nodes.iter().map(|node| node.id()).collect()
     }
 
     /// A node that believes it is the leader.
