@@ -29,7 +29,9 @@ pub enum IdentityError {
     #[error("cannot use {path}")]
     File { path: PathBuf, source: io::Error },
     /// A file is damaged.
-    #[error("{path} is damaged: restore it from a backup, or start with an empty data directory")]
+    #[error(
+        "{path} is damaged: empty the data directory, and add this machine to its cluster again. A single node needs `watchkeep snapshot restore`"
+    )]
     Damaged { path: PathBuf, source: serde_json::Error },
     /// node.json is gone although the directory was in use.
     #[error(

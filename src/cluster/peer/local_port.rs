@@ -89,8 +89,11 @@ pub struct LocalPort {
 /// The file cannot be read or written.
 pub fn ensure_token(path: &Path, reader: Option<RunAs>) -> Result<Secret<String>, IdentityError> {
     let failed = |source| IdentityError::File { path: path.to_owned(), source };
-    match fs::read_to_string(path) {
-        Ok(text) if text.trim().len() >= 32 => return Ok(Secret::new(text.trim().to_owned())),
+    let is_whole = |text: &[u8]| text.len() >= 32 && text.iter().all(u8::is_ascii_graphic);
+    match fs::read(path) {
+        Ok(text) if is_whole(text.trim_ascii()) => {
+            return Ok(Secret::new(String::from_utf8_lossy(text.trim_ascii()).into_owned()));
+        }
         Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(failed(error)),
         _ => {}
     }

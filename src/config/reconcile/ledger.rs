@@ -16,6 +16,9 @@ use std::{
 use watchkeep_base::atomic_file;
 use watchkeep_model::{UnixMs, process::ProcessSpec};
 
+/// In the data directory.
+pub const FILE: &str = "run/live.json";
+
 /// The last good version of one component.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {

@@ -1,10 +1,12 @@
 //! Nodes that run, but are wrong. Each fault prints a row: nodes, fault, what the status has named, time until whole.
 
 mod prometheus;
+mod time;
 mod trial;
 
 use crate::harness::{
     damage::{self, Harm},
+    node::NodeConfig,
     site::Site,
 };
 use serde_json::json;
@@ -112,9 +114,6 @@ async fn a_contradicted_node_rejoins_and_a_suspect_disk_is_not_repaired() {
     trial.site.add_channel("spare").await;
     trial.site.on(2).get("/api/v1/channels/spare?consistency=strong").await.unwrap();
     trial.while_stopped(2, |config| damage::falsify(&config.data(), "channel/spare"));
-    assert!(!trial.site.nodes[2].ended().await.success());
-    // As systemd does.
-    trial.site.restart(2);
     trial.is_repaired(2, STATE, "a wrong value with right checksums").await;
     is_repaired(&mut trial, 2, LOG, Harm::Empty).await;
 
@@ -129,4 +128,61 @@ async fn a_contradicted_node_rejoins_and_a_suspect_disk_is_not_repaired() {
             .await;
     }
     trial.site.put("projects/later", json!({})).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_damaged_node_keeps_its_files_and_programs_until_the_others_are_a_quorum() {
+    let mut trial = Trial::start(Site::builder().nodes(3).real_timers()).await;
+    let pair = trial.site.with_prometheus().await;
+    let programs = trial.site.pids(pair[0], "prometheus");
+    trial.site.kill(pair[1]);
+    trial.site.kill(pair[0]);
+    trial.while_stopped(pair[0], |config| damage::inflict(&config.data(), STATE, Harm::Cut));
+    let survivor = trial.site.on(3 - pair[0] - pair[1]);
+    survivor
+        .get_until("/api/v1/status", |it| {
+            it["faults"].to_string().contains("too few other nodes respond")
+        })
+        .await;
+    assert_eq!(trial.site.pids(pair[0], "prometheus"), programs);
+    assert!(!trial.config(pair[0]).data().join("repairs").exists());
+    trial.site.restart(pair[1]);
+    trial.is_repaired(pair[0], STATE, "state.redb: Cut, while another node is down").await;
+}
+
+async fn files_of_programs_are_replaced(n_nodes: usize) {
+    let mut trial = Trial::start(Site::builder().nodes(n_nodes)).await;
+    let node = trial.site.with_prometheus().await[0];
+    let garble = |config: &NodeConfig, name: &str| {
+        fs::write(config.data().join("components").join(name), [0xfe; 300]).unwrap()
+    };
+    for (name, subject) in [
+        ("alertmanager/data/nflog", "alertmanager/nflog"),
+        ("alertmanager/data/silences", "alertmanager/silences"),
+        ("prometheus/data/chunks_head/000001", "prometheus"),
+    ] {
+        trial.while_stopped(node, |config| garble(config, name));
+        trial.is_repaired(node, subject, name).await;
+    }
+    // These are made at each start, so there is nothing to report.
+    let names = [
+        "web.password",
+        "local.token",
+        "tls/component.pem",
+        "../tls/node.pem",
+        "../run/children.json",
+    ];
+    trial.while_stopped(node, |config| names.into_iter().for_each(|name| garble(config, name)));
+    trial.change_canary();
+    trial.until_whole(node).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn each_file_of_a_program_is_replaced_on_three_nodes() {
+    files_of_programs_are_replaced(3).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn each_file_of_a_program_is_replaced_on_one_node() {
+    files_of_programs_are_replaced(1).await;
 }

@@ -64,7 +64,7 @@ impl Trial {
         self.site.nodes.insert(node, config.start());
     }
 
-    fn change_canary(&mut self) {
+    pub fn change_canary(&mut self) {
         self.n_changes += 1;
         self.canary.send_modify(|it| *it = !*it);
     }
@@ -85,6 +85,8 @@ impl Trial {
         assert_eq!(self.notices().last(), Some(&expected));
         let channel = self.site.on(node).get("/api/v1/channels/shop").await.unwrap();
         assert!(channel["spec"]["url"].as_str().unwrap().ends_with("/hook/shop"), "{channel}");
+        let status = String::from_utf8(self.config(node).run(&["status"]).stdout).unwrap();
+        assert!(status.contains(&format!("): {subject} ")), "{status}");
         println!(
             "| {} | {fault} | {codes:?} | {} s |",
             self.site.nodes.len(),

@@ -80,6 +80,10 @@ impl Agent {
         self.child = Some(child.unwrap());
     }
 
+    pub fn pid(&self) -> u32 {
+        self.child.as_ref().unwrap().id()
+    }
+
     pub async fn stop(&mut self) {
         let child = self.child.take().unwrap();
         tokio::task::spawn_blocking(move || end_all(&mut [child])).await.unwrap();

@@ -2,7 +2,7 @@
 //!
 //! `scripts/chaos --story` plays other seeds and lengths, through the variables that are read here.
 
-mod agent;
+pub mod agent;
 mod cluster;
 mod estate;
 mod flood;

@@ -1,6 +1,7 @@
 //! Repairs of the data directory that need several parts of the node. `DESIGN.md` lists all repairs.
 
 mod member_list;
+mod program_files;
 mod programs;
 mod rejoin;
 mod report;

@@ -1,7 +1,7 @@
 //! Compares a program that keeps failing with its archive, and unpacks it again if it is damaged. Comparing all programs
-//! at each start would cost every start many seconds.
+//! at each start would cost every start many seconds. Its own files are left to [`program_files`].
 
-use super::INTERVAL;
+use super::{INTERVAL, program_files};
 use crate::status::StatusSource;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -9,7 +9,7 @@ use std::{
 };
 use watchkeep_base::repairs::{self, Repaired};
 use watchkeep_bundle::{Library, Trust};
-use watchkeep_model::heartbeat::STORES_NOTHING;
+use watchkeep_model::{heartbeat::STORES_NOTHING, observed::NodeStatus};
 use watchkeep_render::known;
 use watchkeep_task::{RoundResult, Task, async_trait};
 
@@ -32,7 +32,12 @@ impl Task for ProgramRepair {
     }
 
     async fn round(&mut self, rounds: &mut Self::State) -> RoundResult {
-        let faults = self.status.now().faults;
+        let NodeStatus { faults, components, .. } = self.status.now();
+        for component in components.into_iter().filter(|it| it.error.is_some()) {
+            let data_dir = self.data_dir.clone();
+            tokio::task::spawn_blocking(move || program_files::repair(&data_dir, &component))
+                .await??;
+        }
         let components = faults
             .iter()
             .filter(|it| it.code != STORES_NOTHING)

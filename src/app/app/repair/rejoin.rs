@@ -26,6 +26,7 @@ use watchkeep_peer::{
     formation::{self, FormedNode, Record},
     identity::NodeDir,
 };
+use watchkeep_reconcile::ledger;
 
 const FOLDER: &str = "rejoin.tmp";
 const TIMEOUT: Duration = Duration::from_secs(10);
@@ -69,6 +70,8 @@ impl Rejoin<'_> {
         )?;
         // Programs are marked with the id of their node, so the new id would not adopt them.
         leftovers::end_all_of(self.data, self.me.id).await?;
+        // Or they would start with the old id in their arguments, and restart once more.
+        let _ = fs::remove_file(self.data.join(ledger::FILE));
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         repairs::record_as(new.node_id().0.into(), data_dir, Repaired::Store, &name)?;
         let aside = swap::begin(data_dir, new.dir(), now_unix_ms())?;

@@ -11,6 +11,8 @@ use watchkeep_membership::status::board;
 use watchkeep_model::observed::Fault;
 use watchkeep_peer::{client::Expulsion, identity::NodeDir};
 use watchkeep_reconcile::secret_files;
+use watchkeep_store::verified::DAMAGE_MARKER;
+use watchkeep_supervise::inherited_sockets::PersistentListeners;
 
 /// For handing leadership over before the end.
 const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(2);
@@ -120,7 +122,18 @@ impl Node {
                 let fault = Fault { code: STORAGE_FAILED.into(), object, message, since: now() };
                 board::send_last(&self.board, &self.store, &*self.transport, self.me.id, fault)
                     .await;
-                anyhow::bail!("storage in {dir} failed, the node must be started again: {reason}");
+                let can_rejoin =
+                    self.data.join(DAMAGE_MARKER).exists() && self.options.embedded.is_none();
+                anyhow::ensure!(
+                    can_rejoin,
+                    "storage in {dir} failed, the node must be started again: {reason}"
+                );
+                // It rejoins at its next start, and there may be no service manager to start it.
+                self.signals
+                    .stop_signal
+                    .exec_into(std::env::current_exe()?, PersistentListeners::default());
+                self.shutdown.cancel();
+                self.signals.public.cancel();
             }
         }
         Ok(())

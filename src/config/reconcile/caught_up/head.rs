@@ -8,7 +8,7 @@ use std::{fs, io, path::Path};
 const CHUNKS: [&str; 2] = ["chunks_head", "wbl"];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Part {
+pub enum Part {
     Chunks,
     /// The chunks and the WAL.
     Head,
@@ -25,7 +25,7 @@ struct BlockMeta {
 }
 
 /// Samples from the future are kept for good, a damaged head until the next one.
-pub(super) fn move_aside(data_dir: &Path, part: Part) -> io::Result<()> {
+pub fn move_aside(data_dir: &Path, part: Part) -> io::Result<()> {
     let aside = match part {
         Part::After { now_ms } => {
             data_dir.with_file_name(format!("future-samples-{}", now_ms / 1000))

@@ -11,7 +11,7 @@
 //! So does a Prometheus that has stopped storing samples.
 
 mod alertmanager;
-mod head;
+pub mod head;
 mod prometheus;
 mod storage;
 
