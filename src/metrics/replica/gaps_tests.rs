@@ -130,7 +130,7 @@ async fn a_restart_right_after_the_formation_leaves_no_gap_either() {
 #[tokio::test]
 async fn an_instant_query_over_an_hour_goes_to_the_replica_that_has_all_of_it() {
     let at = START + 3_600;
-    let path = format!("{INSTANT_PATH}?query=increase%28up%5B1h%5D%29&time={at}");
+    let path = format!("/api/v1/query?query=increase%28up%5B1h%5D%29&time={at}");
     let mut prometheus = Scripted::new(&[1, 2], move |node, query| {
         if query.path != PATH {
             return Ok((200, node.to_string()));
