@@ -87,9 +87,13 @@ impl Projects {
         };
         let mut received: Vec<String> = self.site.notified_alerts().iter().map(line).collect();
         received.sort();
-        (received == self.expected)
-            .then_some(())
-            .ok_or_else(|| format!("{received:?} instead of {:?}", self.expected))
+        (received == self.expected).then_some(()).ok_or_else(|| {
+            format!(
+                "{received:?} instead of {:?}: {}",
+                self.expected,
+                json!(self.site.notified_alerts())
+            )
+        })
     }
 
     async fn wait_for_shop(&self, state: &str, text: &str) {
@@ -148,7 +152,7 @@ async fn add_project(site: &Site, name: &str, port: u16) -> watch::Sender<Export
     tokio::spawn(async { axum::serve(listener, Router::new().fallback(metrics)).await });
     site.add_notified_project(name).await;
     // Like some packs, it also takes a missing metric for an outage.
-    let rule = json!({"alert": "Down", "expr": "up == 0 or (up unless queue)", "for": "15s"});
+    let rule = json!({"alert": "Down", "expr": r#"up == 0 or (up{job="app"} unless queue)"#, "for": "15s"});
     site.put(&format!("rule-groups/{name}"), json!({"project": name, "rules": [rule]})).await;
     let target = json!({"job": "app", "project": name, "targets": [format!("{SERVER}:{port}")]});
     site.put(&format!("targets/{name}"), target).await;

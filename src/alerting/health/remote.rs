@@ -8,8 +8,8 @@ pub use diagnosis::Diagnosis;
 use futures_util::{StreamExt as _, future::join_all};
 use serde::Deserialize;
 use std::{collections::BTreeMap, time::Duration};
-use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, label::Labels, shard::Shard};
-use watchkeep_observe::prometheus::{self, QueryRequest};
+use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, shard::Shard};
+use watchkeep_observe::prometheus::{self, QueryRequest, Series};
 use watchkeep_peer::cluster::Cluster;
 use watchkeep_render::Placement;
 use watchkeep_replica::Replicas;
@@ -72,17 +72,6 @@ pub struct LastError {
     pub message: String,
 }
 
-#[derive(Deserialize)]
-struct Vector {
-    result: Vec<Sample>,
-}
-
-#[derive(Deserialize)]
-struct Sample {
-    metric: Labels,
-    value: (f64, String),
-}
-
 /// Every Prometheus that sends to a remote storage, by the storage's name. Logs are read only if `with_errors` is set.
 pub async fn observe(
     replicas: &Replicas,
@@ -111,11 +100,8 @@ pub async fn observe(
     storages
 }
 
-async fn query_samples(replicas: &Replicas, query: &str) -> Vec<Sample> {
-    let request = QueryRequest::post("/api/v1/query", &[("query", query)]);
-    let response = prometheus::first::<Vector>(replicas, &request, TIMEOUT).await;
-    let data = response.ok().and_then(|(_, response)| response.data);
-    data.map(|data| data.result).unwrap_or_default()
+async fn query_samples(replicas: &Replicas, query: &str) -> Vec<Series> {
+    prometheus::series(replicas, &QueryRequest::instant(query), TIMEOUT).await.unwrap_or_default()
 }
 
 /// The end of a Prometheus' log; empty where it cannot be read.
@@ -134,8 +120,8 @@ async fn log(cluster: &dyn Cluster, node: NodeId, shard: Shard) -> String {
 /// The state of every Prometheus that should send, according to the metrics.
 fn evaluate(
     state: &DeclaredState,
-    queues: &[Sample],
-    lost: &[Sample],
+    queues: &[Series],
+    lost: &[Series],
 ) -> BTreeMap<String, Vec<Sender>> {
     let placed = Placement::of(state).prometheus;
     let senders = |storage: &str| -> Vec<Sender> {
@@ -159,26 +145,24 @@ struct Queue<'a> {
 
 impl Queue<'_> {
     /// Series of the first shard have no label `shard`.
-    fn matches(&self, sample: &Sample) -> bool {
-        let label = |name: &str| sample.metric.get(name).map_or("", String::as_str);
+    fn matches(&self, sample: &Series) -> bool {
+        let label = |name: &str| sample.label(name);
         let shard = label("shard").parse().unwrap_or(Shard::FIRST.number());
         (label("remote_name"), label("node"), shard)
             == (self.storage, self.node, self.shard.number())
     }
 
-    fn evaluate(&self, node: NodeId, queues: &[Sample], lost: &[Sample]) -> Sender {
+    fn evaluate(&self, node: NodeId, queues: &[Series], lost: &[Series]) -> Sender {
         let gauge = |name: &str| {
-            let matches = |it: &&Sample| {
-                it.metric.get("__name__").is_some_and(|known| known == name) && self.matches(it)
-            };
-            queues.iter().find(matches).map(|it| (it.value.0, number(it)))
+            let matches = |it: &&Series| it.label("__name__") == name && self.matches(it);
+            queues.iter().find(matches)?.value.map(|it| (it.at_s, it.value))
         };
         // Dropped samples have a label `reason`; those that the storage refused have none.
         let lost = |by_storage: bool| {
             let own = lost
                 .iter()
                 .filter(|it| self.matches(it) && it.metric.contains_key("reason") != by_storage);
-            own.map(number).sum::<f64>()
+            own.filter_map(Series::number).sum::<f64>()
         };
         let (failed, dropped) = (lost(true), lost(false));
         let (state, behind, pending) = match (gauge(PENDING), gauge(SENT)) {
@@ -207,10 +191,6 @@ impl Queue<'_> {
             error: None,
         }
     }
-}
-
-fn number(sample: &Sample) -> f64 {
-    sample.value.1.parse().unwrap_or_default()
 }
 
 #[expect(
@@ -243,7 +223,7 @@ mod tests {
     use serde_json::json;
     use watchkeep_model::fixture;
 
-    fn samples(all: serde_json::Value) -> Vec<Sample> {
+    fn samples(all: serde_json::Value) -> Vec<Series> {
         serde_json::from_value(all).unwrap()
     }
 

@@ -6,7 +6,6 @@ use http::{
     HeaderValue, Response,
     header::{ACCEPT_ENCODING, CONTENT_ENCODING},
 };
-use serde::Deserialize;
 use std::{
     collections::HashMap,
     io::{BufReader, Read as _},
@@ -16,6 +15,7 @@ use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind, NodeId, UnixMs, cluster::DeclaredState, label::Labels, limits::Excess,
 };
+use watchkeep_observe::prometheus::{ACTIVE_TARGETS, Envelope, Health, Target, TargetList};
 use watchkeep_render::{OWN_JOB, job_of_pool, limits::Limits};
 use watchkeep_replica::{self as replica, Replicas};
 
@@ -25,7 +25,7 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 /// The last scrape of one target.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct ObservedScrape {
-    pub health: String,
+    pub health: Health,
     pub labels: Labels,
     pub last_scrape: Option<String>,
     pub scrape_ms: Option<f64>,
@@ -90,7 +90,7 @@ impl ObservedScrapes {
                 && limits.of_job(&scrape.scrape_job).is_some()
             {
                 scrape.is_oversized = true;
-                "unknown".clone_into(&mut scrape.health);
+                scrape.health = Health::Unknown;
             }
             if !over.is_empty() {
                 scrape.excess = over
@@ -120,11 +120,11 @@ impl ObservedScrapes {
     }
 
     /// A target that moves between shards is in both; the one that has scraped it wins.
-    fn add(&mut self, active: Active) {
+    fn add(&mut self, active: Target) {
         let Some(((job, address), scrape)) = to_scrape(active) else { return };
         let known = self.by_address.entry(job).or_default().entry(address).or_default();
         match known.iter_mut().find(|known| known.labels == scrape.labels) {
-            Some(known) if known.health == "unknown" => *known = scrape,
+            Some(known) if known.health == Health::Unknown => *known = scrape,
             Some(_) => {}
             None => known.push(scrape),
         }
@@ -133,7 +133,7 @@ impl ObservedScrapes {
 
 /// Queries one Prometheus of each shard. The targets of a shard that does not respond are missing.
 pub async fn observe_scrapes(replicas: &Replicas, state: &DeclaredState) -> ObservedScrapes {
-    let mut request = replica::get("/api/v1/targets?state=active");
+    let mut request = replica::get(ACTIVE_TARGETS);
     // Uncompressed, the list of 100,000 targets exceeds the limit for a response.
     request.headers_mut().insert(ACCEPT_ENCODING, HeaderValue::from_static("gzip"));
     let responses =
@@ -147,11 +147,11 @@ pub fn extra_timeout(state: &DeclaredState) -> Duration {
     Duration::from_secs(state.of(Kind::Target).count() as u64 / 10_000)
 }
 
-fn active(response: &Response<Bytes>) -> serde_json::Result<Vec<Active>> {
+fn active(response: &Response<Bytes>) -> serde_json::Result<Vec<Target>> {
     let body = &response.body()[..];
     let is_gzip =
         response.headers().get(CONTENT_ENCODING).is_some_and(|encoding| encoding == "gzip");
-    let response: TargetsResponse = if is_gzip {
+    let response: Envelope<TargetList> = if is_gzip {
         // A large site's list is streamed. It is held in memory only if an error quotes bytes that are not UTF-8.
         serde_json::from_reader(BufReader::new(GzDecoder::new(body))).or_else(|error| {
             let mut text = Vec::new();
@@ -161,60 +161,27 @@ fn active(response: &Response<Bytes>) -> serde_json::Result<Vec<Active>> {
     } else {
         serde_json::from_slice(body)?
     };
-    Ok(response.data.active)
-}
-
-#[derive(Deserialize)]
-struct TargetsResponse {
-    data: Data,
-}
-
-#[derive(Deserialize)]
-struct Data {
-    #[serde(rename = "activeTargets")]
-    active: Vec<Active>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Active {
-    #[serde(default)]
-    discovered_labels: Discovered,
-    #[serde(default)]
-    labels: Labels,
-    scrape_pool: String,
-    #[serde(default)]
-    last_error: String,
-    #[serde(default)]
-    last_scrape: String,
-    #[serde(default)]
-    last_scrape_duration: f64,
-    health: String,
-}
-
-/// The one discovered label that is needed, of about a dozen.
-#[derive(Default, Deserialize)]
-struct Discovered {
-    #[serde(rename = "__address__")]
-    address: Option<String>,
+    Ok(response.into_data()?.active_targets)
 }
 
 const NODE_RESTARTS: [&str; 3] = ["status 503", "connection refused", "connection reset"];
 
-fn to_scrape(active: Active) -> Option<((String, String), ObservedScrape)> {
+fn to_scrape(active: Target) -> Option<((String, String), ObservedScrape)> {
     let mut key = (job_of_pool(&active.scrape_pool).to_owned(), active.discovered_labels.address?);
-    let mut is_known = matches!(&*active.health, "up" | "down");
+    let mut health = active.health;
     // All exporters of a host share its address, and central ones have another one on each node.
     if key.0.strip_prefix(OWN_JOB).is_some_and(|rest| rest.starts_with(':')) {
         // An outbound host is scraped through a node, whose restart says nothing about it.
         let is_outbound = key.1.parse::<watchkeep_model::HostId>().is_ok();
-        is_known &= !is_outbound || !NODE_RESTARTS.iter().any(|it| active.last_error.contains(it));
+        if is_outbound && NODE_RESTARTS.iter().any(|it| active.last_error.contains(it)) {
+            health = Health::Unknown;
+        }
         key = (active.labels.get("job")?.clone(), active.labels.get("instance")?.clone());
     }
     // Prometheus' zero time means: never.
     let scraped = !active.last_scrape.is_empty() && !active.last_scrape.starts_with("0001-");
     let scrape = ObservedScrape {
-        health: if is_known { active.health } else { "unknown".into() },
+        health,
         labels: active.labels,
         last_scrape: scraped.then_some(active.last_scrape),
         scrape_ms: scraped.then_some(active.last_scrape_duration * 1000.0),
@@ -250,8 +217,8 @@ mod tests {
             response(2, &[("node", "b:1", "unknown"), ("node", "c:1", "down")]),
             response(3, &[("node@@moving", "c:1", "unknown")]),
         ]);
-        let health = |address| &*scrapes.find("node", address, Labels::new).unwrap().health;
-        assert_eq!(["a:1", "b:1", "c:1"].map(health), ["up", "up", "down"]);
+        let health = |address| scrapes.find("node", address, Labels::new).unwrap().health;
+        assert_eq!(["a:1", "b:1", "c:1"].map(health), [Health::Up, Health::Up, Health::Down]);
         assert_eq!(scrapes.replica, Some(NodeId(1)));
     }
 
@@ -276,11 +243,11 @@ mod tests {
           {"discoveredLabels":{"__address__":"127.0.0.12:9100"},"labels":{},"scrapePool":"node",
            "lastError":"","lastScrape":"0001-01-01T00:00:00Z","lastScrapeDuration":0,"health":"unknown"}],
           "droppedTargets":[],"droppedTargetCounts":{}}}"#;
-        let response: TargetsResponse = serde_json::from_str(text).unwrap();
+        let response: Envelope<TargetList> = serde_json::from_str(text).unwrap();
         let scrapes: HashMap<_, _> =
-            response.data.active.into_iter().filter_map(to_scrape).collect();
+            response.data.unwrap().active_targets.into_iter().filter_map(to_scrape).collect();
         let up = &scrapes[&("node".to_owned(), "127.0.0.11:9100".to_owned())];
-        assert_eq!((up.health.as_str(), up.scrape_ms), ("up", Some(12.5)));
+        assert_eq!((up.health, up.scrape_ms), (Health::Up, Some(12.5)));
         let never = &scrapes[&("node".to_owned(), "127.0.0.12:9100".to_owned())];
         assert_eq!((never.last_scrape.as_deref(), never.scrape_ms), (None, None));
     }

@@ -11,10 +11,9 @@ use watchkeep_channel::format_time;
 use watchkeep_health::{
     declared::{DeclaredProjects, Project},
     monitor::{
-        Catalog, MetricsError, Observation, Signals, Status, history::History, load::Load,
+        Freshness, MetricsError, Observation, Observer, Status, history::History, load::Load,
         outage_lines, uptime::Uptime,
     },
-    targets::observe_scrapes,
 };
 use watchkeep_model::{
     UnixMs,
@@ -99,6 +98,7 @@ enum Coverage {
 pub async fn message(
     store: &Store,
     replicas: &Replicas,
+    observer: &Observer,
     spec: &ScheduledReport,
     period: Window,
 ) -> Result<Push, ReportError> {
@@ -108,9 +108,10 @@ pub async fn message(
     let incidents = move || critical_incidents(&of, period, &projects, now());
     let incidents = tokio::task::spawn_blocking(incidents).await?;
     let zone = zone(spec, settings)?;
+    let observation = observer.observe(replicas, &state, Freshness::Complete).await?;
     let report = Report {
         incidents: incidents?,
-        ..measure((store, replicas), &state, spec, (period, &zone)).await?
+        ..measure((store, replicas), &state, observation, spec, (period, &zone)).await?
     };
     let [first, last] = [period.start, UnixMs(period.end.0.saturating_sub(1))]
         .map(|at| wall_clock::to_local(&zone, at).0);
@@ -139,23 +140,12 @@ pub(crate) fn zone(spec: &ScheduledReport, settings: &Settings) -> Result<TimeZo
 async fn measure(
     (store, replicas): (&Store, &Replicas),
     state: &Arc<DeclaredState>,
+    observation: Observation,
     spec: &ScheduledReport,
     (period, zone): (Window, &TimeZone),
 ) -> Result<Report, ReportError> {
     let of = Arc::clone(state);
-    let (declared, scrapes, signals, past_signals) = tokio::join!(
-        tokio::task::spawn_blocking(move || (Catalog::of(&of), DeclaredProjects::of(&of))),
-        observe_scrapes(replicas, state),
-        Signals::current(replicas, state),
-        Signals::past(replicas, state),
-    );
-    let (catalog, declared) = declared?;
-    let observation = Observation {
-        catalog: catalog.into(),
-        scrapes: scrapes.into(),
-        signals: signals.into(),
-        past_signals: past_signals.into(),
-    };
+    let declared = tokio::task::spawn_blocking(move || DeclaredProjects::of(&of)).await?;
     let (now, of, changes) = (observation.clone(), Arc::clone(state), store.clone());
     let past =
         tokio::task::spawn_blocking(move || now.of_removed(&changes, &of, period.start)).await;

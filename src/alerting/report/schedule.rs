@@ -12,6 +12,7 @@ use serde_json::json;
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use watchkeep_base::clock::now;
 use watchkeep_base::error_chain::ErrorChain;
+use watchkeep_health::monitor::Observer;
 use watchkeep_model::{
     PRODUCT, UnixMs,
     cluster::DeclaredState,
@@ -61,6 +62,7 @@ pub struct ScheduledMessages {
     pub store: Store,
     /// For the metrics in reports.
     pub replicas: Replicas,
+    pub observer: Arc<Observer>,
     /// Queues the messages.
     pub pushes: Pushes,
     /// The sender that the messages show: the product's name on this site.
@@ -120,9 +122,10 @@ impl ScheduledMessages {
             Job::Summary(spec, due, projects) => {
                 self.summary(spec, *due, projects.clone(), settings, now).await?
             }
-            Job::Report(spec, period) => {
-                Some(periodic::message(&self.store, &self.replicas, spec, *period).await?)
-            }
+            Job::Report(spec, period) => Some(
+                periodic::message(&self.store, &self.replicas, &self.observer, spec, *period)
+                    .await?,
+            ),
             Job::Reminder(language) => Some(reminder(*language, settings)),
         };
         let Some(push) = push else { return Ok(()) };

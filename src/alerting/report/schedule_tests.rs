@@ -82,7 +82,13 @@ fn leader(store: &Store) -> ScheduledMessages {
     let cluster = OverStore::new(store.clone(), transport, NodeId(1));
     let pushes = Pushes::new(cluster, Arc::default());
     let replicas = Replicas { cluster: Arc::new(NoPrograms), me: NodeId(1) };
-    ScheduledMessages { store: store.clone(), replicas, pushes, sender: "Watchkeep".into() }
+    ScheduledMessages {
+        store: store.clone(),
+        replicas,
+        observer: Arc::default(),
+        pushes,
+        sender: "Watchkeep".into(),
+    }
 }
 
 fn at(text: &str) -> UnixMs {

@@ -32,6 +32,7 @@ use watchkeep_model::{
 };
 use watchkeep_notify::record::episode::Episode;
 use watchkeep_observe::rules::{AlertLog, Transition};
+use watchkeep_observe::single_flight::{SingleFlight, Staleness};
 use watchkeep_region::{MissingRegion, union};
 use watchkeep_render::thresholds::{Thresholds, link};
 use watchkeep_silence::DeclaredSilence;
@@ -43,7 +44,6 @@ use watchkeep_web::{
     list::Page,
     router::GuardedRouter,
     routes,
-    single_flight::{SingleFlight, Staleness},
 };
 use watchkeep_web_alerts::notifier;
 

@@ -52,9 +52,15 @@ async fn test_report(
     let (end, days) = (now(), if report.schedule == ReportSchedule::Weekly { 7 } else { 30 });
     let period = Window { start: UnixMs(end.0.saturating_sub(days * DAY_MS)), end };
     let replicas = deps.replicas();
-    let push = watchkeep_report::message(&deps.store, &replicas, &report, period)
-        .await
-        .map_err(|error| Problem::no_replica(ErrorChain(&error).to_string()))?;
+    let push = watchkeep_report::message(
+        &deps.store,
+        &replicas,
+        &state.cache::<watchkeep_health::monitor::Observer>(),
+        &report,
+        period,
+    )
+    .await
+    .map_err(|error| Problem::no_replica(ErrorChain(&error).to_string()))?;
     let sender = state.settings().brand.name.to_string();
     let push = Push { sender, ..push };
     let pushed = notifier::of(&deps).push(push).await.map_err(refused)?;

@@ -2,7 +2,7 @@
 
 use super::program;
 use futures_util::future::join_all;
-use serde::Serialize;
+use serde::{Serialize, de::DeserializeOwned};
 use serde_json::Value;
 use watchkeep_access::Policy;
 use watchkeep_model::{
@@ -11,7 +11,7 @@ use watchkeep_model::{
     shard::{Shard, Spread},
     spec::RoleName,
 };
-use watchkeep_observe::prometheus::form;
+use watchkeep_observe::prometheus::{self, QueryRequest, QueryResult, Series};
 use watchkeep_render::Placement;
 use watchkeep_web::{deps::Deps, extract::ScopedDeps, router::GuardedRouter, routes};
 
@@ -101,7 +101,7 @@ async fn line(deps: &Deps, state: &DeclaredState, shard: Shard, nodes: Vec<&Memb
     };
     let mut errors = Vec::new();
     for node in nodes {
-        match get_data(deps, node.id, shard, "/api/v1/status/tsdb?limit=10").await {
+        match get_data::<Value>(deps, node.id, shard, "/api/v1/status/tsdb?limit=10").await {
             Ok(stats) => {
                 line.series = stats["headStats"]["numSeries"].as_f64();
                 line.metrics = metrics(&stats);
@@ -112,7 +112,8 @@ async fn line(deps: &Deps, state: &DeclaredState, shard: Shard, nodes: Vec<&Memb
                     query(deps, node.id, shard, &rate),
                 );
                 line.owners = owners(&owned);
-                (line.targets, line.samples) = (first(&counted), first(&rated));
+                line.targets = counted.first().and_then(Series::number);
+                line.samples = rated.first().and_then(Series::number);
                 return line;
             }
             Err(why) => errors.push(why),
@@ -135,36 +136,33 @@ fn samples(node: &Member, shard: Shard) -> String {
     )
 }
 
-async fn query(deps: &Deps, node: NodeId, shard: Shard, text: &str) -> Value {
-    let path = format!("/api/v1/query?{}", form(&[("query", text)]));
-    get_data(deps, node, shard, &path).await.unwrap_or_default()
+async fn query(deps: &Deps, node: NodeId, shard: Shard, text: &str) -> Vec<Series> {
+    get_data::<QueryResult>(deps, node, shard, &QueryRequest::instant(text).url())
+        .await
+        .unwrap_or_default()
+        .result
 }
 
 /// The `data` of a successful response.
-async fn get_data(deps: &Deps, node: NodeId, shard: Shard, path: &str) -> Result<Value, String> {
+async fn get_data<T: DeserializeOwned>(
+    deps: &Deps,
+    node: NodeId,
+    shard: Shard,
+    path: &str,
+) -> Result<T, String> {
     let response = program::fetch(deps, node, shard.prometheus(), path).await?;
-    let mut response: Value =
-        serde_json::from_slice(&response).map_err(|error| error.to_string())?;
-    Ok(response.get_mut("data").map(Value::take).unwrap_or_default())
+    prometheus::parse(&response).map_err(|error| error.to_string())
 }
 
-fn value(item: &Value) -> Option<f64> {
-    item["value"][1].as_str()?.parse().ok()
-}
-
-fn first(data: &Value) -> Option<f64> {
-    value(&data["result"][0])
-}
-
-fn owners(data: &Value) -> Vec<ShardOwner> {
-    let text =
-        |item: &Value, name: &str| item["metric"][name].as_str().unwrap_or_default().to_owned();
-    let owner = |item: &Value| {
-        let (project, job) = (text(item, "project"), text(item, "job"));
-        Some(ShardOwner { project, job, samples: value(item)? })
+fn owners(all: &[Series]) -> Vec<ShardOwner> {
+    let owner = |it: &Series| {
+        Some(ShardOwner {
+            project: it.label("project").to_owned(),
+            job: it.label("job").to_owned(),
+            samples: it.number()?,
+        })
     };
-    let items = data["result"].as_array().into_iter().flatten();
-    let mut owners: Vec<ShardOwner> = items.filter_map(owner).collect();
+    let mut owners: Vec<ShardOwner> = all.iter().filter_map(owner).collect();
     owners.sort_by(|a, b| b.samples.total_cmp(&a.samples));
     owners
 }
@@ -191,7 +189,7 @@ mod tests {
             {"metric": {"job": "node"}, "value": [1, "20"]},
             {"metric": {"job": "web", "project": "shop"}, "value": [1, "300"]},
         ]});
-        let found = owners(&data);
+        let found = owners(&serde_json::from_value::<QueryResult>(data).unwrap().result);
         assert_eq!((found[0].project.as_str(), found[0].samples), ("shop", 300.0));
         assert_eq!((found[1].project.as_str(), found[1].job.as_str()), ("", "node"));
         let data = json!({"seriesCountByMetricName": [{"name": "up", "value": 7}]});

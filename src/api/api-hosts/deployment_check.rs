@@ -1,10 +1,7 @@
 //! Checks whether hosts can run an exporter, before it is deployed to any of them.
 
-use serde::{Deserialize, Serialize};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    time::Duration,
-};
+use serde::Serialize;
+use std::{collections::BTreeSet, time::Duration};
 use watchkeep_admission::programs;
 use watchkeep_model::{
     Resource,
@@ -75,22 +72,11 @@ pub(super) async fn check_hosts(
     chosen.iter().map(check).collect()
 }
 
-#[derive(Deserialize)]
-struct Vector {
-    result: Vec<Series>,
-}
-
-#[derive(Deserialize)]
-struct Series {
-    metric: BTreeMap<String, String>,
-}
-
 /// The hosts that Prometheus cannot reach. Empty if Prometheus does not respond, which is not the hosts' fault.
 async fn down_hosts(deps: &Deps) -> BTreeSet<String> {
     let query = format!("up{{job=\"{HOST_EXPORTER}\"}} == 0");
-    let request = QueryRequest::post("/api/v1/query", &[("query", &query)]);
-    let response = prometheus::first::<Vector>(&deps.replicas(), &request, QUERY_TIMEOUT).await;
-    let series = response.ok().and_then(|(_, response)| response.data).map(|data| data.result);
+    let series =
+        prometheus::series(&deps.replicas(), &QueryRequest::instant(&query), QUERY_TIMEOUT).await;
     let series = series.unwrap_or_default().into_iter();
     series.filter_map(|mut series| series.metric.remove("instance")).collect()
 }

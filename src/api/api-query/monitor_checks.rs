@@ -2,20 +2,19 @@
 
 use futures_util::{StreamExt as _, stream};
 use http::HeaderMap;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use std::{collections::BTreeSet, time::Duration};
 use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind, Resource,
     cluster::DeclaredState,
-    label::Labels,
     language::Language,
     matcher::{Matcher, Op},
     monitor::{self, IDENTITY, Monitor},
     spec::{RoleName, Rule, RuleGroup},
 };
-use watchkeep_observe::prometheus::{self, QueryRequest};
+use watchkeep_observe::prometheus::{self, QueryRequest, Series};
 use watchkeep_pack::{CheckText, PACK, Pack, Packs};
 use watchkeep_render::exemptions::Exemptions;
 use watchkeep_render::thresholds::{AlertRule, Override, Thresholds};
@@ -134,26 +133,11 @@ async fn monitor_checks(
     Ok(axum::Json(checks))
 }
 
-#[derive(Deserialize)]
-struct Vector {
-    result: Vec<Sample>,
-}
-
-#[derive(Deserialize)]
-struct Sample {
-    metric: Labels,
-    value: (f64, String),
-}
-
 /// Empty if Prometheus does not respond.
-async fn query(deps: &Deps, expression: &str) -> Vec<Sample> {
-    let request = QueryRequest::post("/api/v1/query", &[("query", expression)]);
-    let response = prometheus::first::<Vector>(&deps.replicas(), &request, TIMEOUT).await;
-    response
-        .into_iter()
-        .filter_map(|(_, response)| response.data)
-        .flat_map(|it| it.result)
-        .collect()
+async fn query(deps: &Deps, expression: &str) -> Vec<Series> {
+    prometheus::series(&deps.replicas(), &QueryRequest::instant(expression), TIMEOUT)
+        .await
+        .unwrap_or_default()
 }
 
 async fn blocking<T: Send + 'static>(
@@ -267,8 +251,8 @@ impl MonitorCheck {
         // A rule for all projects may join series that the client must not read.
         let Ok(series) = promql::confine(&series, &deps.visible) else { return };
         let part = text.as_ref().and_then(|it| it.part.as_ref());
-        let value = |mut sample: Sample| {
-            let value = sample.value.1.parse().ok().filter(|it: &f64| it.is_finite())?;
+        let value = |mut sample: Series| {
+            let value = sample.number().filter(|it: &f64| it.is_finite())?;
             let value = text.as_ref().map_or(value, |it| it.comparable(value, now()));
             Some(CheckValue { part: part.and_then(|label| sample.metric.remove(label)), value })
         };

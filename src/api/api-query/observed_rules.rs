@@ -21,6 +21,7 @@ use watchkeep_observe::rules::{
     log::FiredByRule,
     observed::{self, ExternalLabels},
 };
+use watchkeep_observe::single_flight::{FRESH, SingleFlight, Staleness};
 use watchkeep_scope::Projects;
 use watchkeep_store::StoreError;
 use watchkeep_web::{
@@ -31,7 +32,6 @@ use watchkeep_web::{
     list::{self, Page},
     router::GuardedRouter,
     routes,
-    single_flight::{FRESH, SingleFlight, Staleness},
 };
 
 const TIMEOUT: Duration = Duration::from_secs(5);

@@ -15,12 +15,15 @@ use axum::{
 };
 use bytes::Bytes;
 use destination::Destination;
-use serde::{Deserialize, de::DeserializeOwned};
+use serde::de::DeserializeOwned;
 use std::{borrow::Cow, collections::BTreeMap};
 use utoipa::openapi::{HttpMethod, path::Operation};
 use watchkeep_access::Policy;
 use watchkeep_model::spec::RoleName;
-use watchkeep_observe::metadata::{self, Metric};
+use watchkeep_observe::{
+    metadata::{self, Metric},
+    prometheus,
+};
 use watchkeep_render::{ALERTMANAGER, ComponentKind, PROMETHEUS, thresholds::link};
 use watchkeep_replica as replica;
 use watchkeep_scope::{
@@ -82,10 +85,6 @@ async fn query_data<T: DeserializeOwned>(
     path: &str,
     query: Option<&str>,
 ) -> Result<T, Problem> {
-    #[derive(Deserialize)]
-    struct Envelope<T> {
-        data: T,
-    }
     let entry = entry(&PROMETHEUS, path, &Method::GET)
         .ok_or_else(|| Problem::internal(format!("{path} does not pass")))?;
     let (_, response) = if deps.visible.is_all() {
@@ -95,8 +94,7 @@ async fn query_data<T: DeserializeOwned>(
         let call = Call { entry, path, query, form: None };
         scoped::forward(deps, destination, &call, &deps.visible).await?
     };
-    let read = serde_json::from_slice::<Envelope<T>>(response.body());
-    read.map(|response| response.data)
+    prometheus::parse(response.body())
         .map_err(|error| Problem::internal(format!("{path}: {error}")))
 }
 

@@ -1,6 +1,6 @@
 //! A cache for one value that is read from the store, shared by concurrent requests.
 //!
-//! Unlike [`crate::single_flight`], which is for queries to the programs, it never returns an outdated value while it
+//! Unlike [`watchkeep_observe::single_flight`], which is for queries to the programs, it never returns an outdated value while it
 //! fetches a new one.
 
 use std::{

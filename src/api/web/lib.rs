@@ -37,7 +37,6 @@ pub mod preferences;
 pub mod proxies;
 pub mod route;
 pub mod router;
-pub mod single_flight;
 pub mod socket;
 #[cfg(any(test, feature = "test-util"))]
 pub mod testing;

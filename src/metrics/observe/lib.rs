@@ -8,4 +8,5 @@ pub mod preview;
 pub mod prometheus;
 pub mod range_query;
 pub mod rules;
+pub mod single_flight;
 pub mod templates;

@@ -1,9 +1,6 @@
 //! Runs a range query, and returns its series as numbers.
 
-use super::{
-    preview::samples::{Matrix, Sample, Series},
-    prometheus::{Prometheus, QueryError, QueryRequest, first},
-};
+use super::prometheus::{self, Prometheus, QueryError, QueryRequest, Sample, Series};
 use std::time::Duration;
 use watchkeep_model::label::Labels;
 
@@ -35,22 +32,12 @@ pub async fn series(
     max_series: usize,
     timeout: Duration,
 ) -> Result<Vec<RangeSeries>, QueryError> {
-    let Span { from_s, to_s, step_s } = span;
-    let [start, end, step] = [from_s, to_s, step_s].map(|seconds| seconds.to_string());
-    let (limit, timeout_text) = (max_series.to_string(), format!("{}ms", timeout.as_millis()));
-    let fields = [
-        ("query", expression),
-        ("start", start.as_str()),
-        ("end", end.as_str()),
-        ("step", step.as_str()),
-        ("limit", limit.as_str()),
-        ("timeout", timeout_text.as_str()),
-    ];
-    let request = QueryRequest::post("/api/v1/query_range", &fields);
-    let (_, envelope) = first::<Matrix>(prometheus, &request, timeout).await?;
-    let found = envelope.data.map(|matrix| matrix.result).unwrap_or_default();
+    let request = QueryRequest::range(expression, span.from_s, span.to_s, span.step_s)
+        .with("limit", max_series)
+        .with("timeout", format!("{}ms", timeout.as_millis()));
+    let found = prometheus::series(prometheus, &request, timeout).await?;
     let point = |sample: Sample| (sample.at_s, sample.value);
-    let convert = |Series { metric, values }: Series| RangeSeries {
+    let convert = |Series { metric, values, .. }: Series| RangeSeries {
         labels: metric,
         points: values.into_iter().map(point).collect(),
     };

@@ -37,7 +37,7 @@ struct Selector {
     series: VectorSelector,
 }
 
-/// The response to an instant query.
+/// The response to an instant query. Unlike the client's types, it keeps each value as Prometheus has written it.
 #[derive(Deserialize)]
 struct QueryResponse {
     data: Data,

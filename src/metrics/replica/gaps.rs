@@ -17,11 +17,12 @@ use std::{
 };
 use watchkeep_base::clock::now;
 use watchkeep_model::duration::duration_ms;
-use watchkeep_model::{NodeId, cluster::DeclaredState, promql::reach};
-use watchkeep_observe::prometheus::{Prometheus, QueryRequest, Replica};
+use watchkeep_model::{NodeId, UnixMs, cluster::DeclaredState, promql::reach};
+use watchkeep_observe::prometheus::{
+    Prometheus, QueryRequest, QueryResult, Replica, UnixSeconds, data,
+};
 use watchkeep_render::OWN_JOB;
 
-const PATH: &str = "/api/v1/query_range";
 /// A replica that takes longer to report its scrape counts is not chosen.
 const SCRAPE_COUNT_TIMEOUT: Duration = Duration::from_secs(2);
 /// A series keeps its last value for this long, unless the request sets `lookback_delta`.
@@ -175,9 +176,7 @@ pub(crate) fn scrape_count_query(
     step_ms: u64,
 ) -> QueryRequest {
     let query = format!("max(count_over_time(up{{job=\"{OWN_JOB}\"}}[{counted_ms}ms]))");
-    let (start, step) = (seconds(start_ms), format!("{step_ms}ms"));
-    let fields = [("query", &*query), ("start", &*start), ("end", end), ("step", &*step)];
-    QueryRequest::post(PATH, &fields)
+    QueryRequest::range(&query, seconds(start_ms), end, format!("{step_ms}ms"))
 }
 
 /// The later of `at_ms` and the cluster's formation, before which nothing was scraped. The time at which the first replicas
@@ -188,7 +187,7 @@ pub(crate) fn not_before_formation(state: &DeclaredState, at_ms: u64) -> u64 {
 
 /// An instant as Prometheus reads it.
 pub(crate) fn seconds(at_ms: u64) -> String {
-    format!("{}.{:03}", at_ms / 1_000, at_ms % 1_000)
+    UnixSeconds(UnixMs(at_ms)).to_string()
 }
 
 /// Positive floats sort like their bits, and all replicas print equal timestamps alike.
@@ -208,12 +207,9 @@ pub(crate) async fn scrape_counts(
     replica: Replica,
     query: &QueryRequest,
 ) -> BTreeMap<PointTime, f64> {
-    let response =
-        tokio::time::timeout(SCRAPE_COUNT_TIMEOUT, prometheus.send(replica, query)).await;
-    let Ok(Ok((200, response))) = response else { return BTreeMap::new() };
-    let response: Value = serde_json::from_slice(&response).unwrap_or_default();
-    let points = response["data"]["result"][0]["values"].as_array().into_iter().flatten();
-    points.filter_map(|point| Some((at(point), point[1].as_str()?.parse().ok()?))).collect()
+    let counts: QueryResult =
+        data(prometheus, replica, query, SCRAPE_COUNT_TIMEOUT).await.unwrap_or_default();
+    counts.result.iter().flat_map(|it| &it.values).map(|it| (it.at_s.to_bits(), it.value)).collect()
 }
 
 /// Chooses a replica for each point. `counts` has each replica's scrape counts, and a replica has a gap where another has

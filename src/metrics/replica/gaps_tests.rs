@@ -4,6 +4,7 @@ use super::*;
 use watchkeep_model::fixture;
 use watchkeep_observe::prometheus::testing::Scripted;
 
+const PATH: &str = "/api/v1/query_range";
 const START: u64 = 1_800_000_000;
 const STEP: u64 = 60;
 

@@ -39,6 +39,7 @@ use tokio::time::timeout;
 use watchkeep_model::{
     NodeId, cluster::DeclaredState, heartbeat::STORES_NOTHING, observed::ProcessState, shard::Shard,
 };
+use watchkeep_observe::prometheus::{self, QueryRequest, QueryResult, Series};
 use watchkeep_peer::cluster::ReachError;
 
 /// Why a query failed.
@@ -69,6 +70,8 @@ fn ready(replicas: &Replicas, component: &str) -> Option<NodeId> {
 struct Instance {
     is_blind: bool,
     is_unready: bool,
+    /// A Prometheus that has just started lists its targets as unknown.
+    is_catching_up: bool,
     is_remote: bool,
     status_age_ms: u64,
     node: NodeId,
@@ -84,6 +87,8 @@ fn sorted(replicas: &Replicas, component: &str) -> Vec<Instance> {
         Some(Instance {
             is_blind,
             is_unready: found.state != ProcessState::Ready || node.age_ms >= 10_000 || is_blind,
+            is_catching_up: Shard::of_prometheus(component).is_some()
+                && !replicas::has_caught_up(&node.status, component),
             is_remote: node.status.id != replicas.me,
             status_age_ms: node.age_ms,
             node: node.status.id,
@@ -119,6 +124,22 @@ pub fn send<'a>(
         }
         let (node, response) = without_thanos(replicas, state, request).await?;
         Ok((node, thanos_query::warn_of_storage(state, request, response)))
+    })
+}
+
+/// The result of a query that is sent as by [`send`].
+pub async fn series(
+    replicas: &Replicas,
+    state: &DeclaredState,
+    request: &QueryRequest,
+) -> Result<Vec<Series>, QueryError> {
+    let (_, response) = send(replicas, state, "prometheus", &request.to_http()).await?;
+    let data = prometheus::parse::<QueryResult>(response.body());
+    data.map(|it| it.result).map_err(|_| {
+        QueryError::Unavailable(format!(
+            "Prometheus responds with {} to a query",
+            response.status()
+        ))
     })
 }
 
@@ -203,9 +224,5 @@ fn copy(request: &Request<Bytes>) -> Request<Bytes> {
 
 /// A GET on a path of a component.
 pub fn get(path: &str) -> Request<Bytes> {
-    let mut request = Request::new(Bytes::new());
-    if let Ok(uri) = path.parse() {
-        *request.uri_mut() = uri;
-    }
-    request
+    QueryRequest::get(path).to_http()
 }

@@ -1,10 +1,9 @@
 //! The instances of the programs as seen from one node. Implements `observe`'s access to the Prometheus
 //! replicas, through the cluster's forwarder.
 
-use crate::{candidates, get};
+use crate::candidates;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
-use http::{HeaderValue, Method, header};
 use std::sync::Arc;
 use watchkeep_base::http_client::RequestError;
 use watchkeep_model::{
@@ -84,13 +83,7 @@ impl Prometheus for Replicas {
         replica: Replica,
         query: &QueryRequest,
     ) -> BoxFuture<'_, Result<(u16, Bytes), RequestError>> {
-        let mut request = get(&query.path);
-        if let Some(form) = &query.form {
-            *request.method_mut() = Method::POST;
-            *request.body_mut() = form.clone().into();
-            let form = HeaderValue::from_static("application/x-www-form-urlencoded");
-            request.headers_mut().insert(header::CONTENT_TYPE, form);
-        }
+        let request = query.to_http();
         Box::pin(async move {
             let response = self.cluster.forward(replica.node, replica.component, request).await;
             let response = response.map_err(RequestError::new)?;

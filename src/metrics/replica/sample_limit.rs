@@ -6,7 +6,7 @@
 
 use crate::{
     Replicas,
-    gaps::{interval_ms, seconds},
+    gaps::interval_ms,
     parameters::{Parameters, instant_ms, length_ms},
 };
 use bytes::Bytes;
@@ -15,15 +15,12 @@ use promql_parser::{
     parser::{Expr, MatrixSelector},
     util::{ExprVisitor, walk_expr},
 };
-use serde_json::{Value, json};
+use serde_json::json;
 use std::{convert::Infallible, time::Duration};
 use watchkeep_base::clock::now_unix_ms;
-use watchkeep_model::{cluster::DeclaredState, promql};
-use watchkeep_render::{
-    PROMETHEUS,
-    limits::{Limits, with_commas},
-};
-use watchkeep_scope::params;
+use watchkeep_model::{UnixMs, cluster::DeclaredState, promql};
+use watchkeep_observe::prometheus::QueryRequest;
+use watchkeep_render::limits::{Limits, with_commas};
 
 /// The response for a query that is over the limit, in the form of Prometheus' errors, which every client shows.
 pub async fn refusal(
@@ -38,11 +35,8 @@ pub async fn refusal(
     if estimate.points().saturating_mul(limits.total_series()) <= limit {
         return None;
     }
-    let (_, response) =
-        crate::send(replicas, state, PROMETHEUS.name(), &estimate.request()?).await.ok()?;
-    let body: Value = serde_json::from_slice(response.body()).ok()?;
-    let samples: u64 =
-        body.pointer("/data/result/0/value/1")?.as_str()?.parse().ok().filter(|it| *it > limit)?;
+    let result = crate::series(replicas, state, &estimate.request()).await.ok()?;
+    let samples = result.first().map(|it| it.count() as u64).filter(|it| *it > limit)?;
     let error = format!(
         "the query needs about {} samples, limit {}. Select fewer series, or choose a shorter range or a longer step. \
          An admin can raise `prometheus.max_query_samples`",
@@ -104,17 +98,12 @@ impl Estimate {
     }
 
     /// The query whose result is the number of samples.
-    fn request(&self) -> Option<Request<Bytes>> {
+    fn request(&self) -> QueryRequest {
         let term = |it: &Selection| {
             format!("(count({}) or vector(0)) * {}", it.selector, it.points_per_series)
         };
         let query = self.selections.iter().map(term).collect::<Vec<_>>().join(" + ");
-        let form =
-            params::write(&[("query", query), ("time", seconds(self.end_ms.min(now_unix_ms())))]);
-        Request::post("/api/v1/query")
-            .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
-            .body(form.into())
-            .ok()
+        QueryRequest::instant(&query).at(UnixMs(self.end_ms.min(now_unix_ms())))
     }
 }
 
@@ -153,6 +142,7 @@ fn millis(duration: Duration) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use watchkeep_scope::params;
 
     #[test]
     fn each_selector_counts_with_the_points_that_are_held_for_it() {

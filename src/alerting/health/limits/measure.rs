@@ -5,7 +5,6 @@ use super::{
     identity,
 };
 use crate::targets::observe_scrapes;
-use serde::{Deserialize, de::DeserializeOwned};
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
@@ -17,12 +16,13 @@ use watchkeep_model::{
     limits::{Excess, LimitKind},
     shard::Spread,
 };
-use watchkeep_observe::prometheus::{Prometheus, QueryRequest, first};
+use watchkeep_observe::prometheus::{self, Health, Prometheus, QueryRequest, Series, first};
 use watchkeep_render::limits::{Limits, matchers};
 use watchkeep_replica::Replicas;
 
 const TIMEOUT: Duration = Duration::from_secs(5);
 const OWN: &str = r#"{job="watchkeep",component="prometheus",project=""}"#;
+const NAME: &str = "__name__";
 const SCRAPED: &str = "scrape_samples_scraped";
 const STORED: &str = "scrape_samples_post_metric_relabeling";
 const MAX_NAME_BYTES: usize = 200;
@@ -60,8 +60,8 @@ pub(super) async fn all(
     }
     // Both are of the same scrape only if they are read at once.
     let sizes = vector(prometheus, &format!(r#"{{__name__=~"{SCRAPED}|{STORED}"}}"#)).await?;
-    let scraped = by_target(sizes.iter().filter(|it| it.name() == SCRAPED));
-    let stored = by_target(sizes.iter().filter(|it| it.name() == STORED));
+    let scraped = by_target(sizes.iter().filter(|it| it.label(NAME) == SCRAPED));
+    let stored = by_target(sizes.iter().filter(|it| it.label(NAME) == STORED));
     let mut earlier = BTreeMap::new();
     let mut churn = BTreeMap::new();
     if is_filling {
@@ -77,11 +77,11 @@ pub(super) async fn all(
         let figure = |all: &BTreeMap<Labels, u64>| all.get(&id).copied().unwrap_or(0);
         let target = Target {
             scrape_job: observed.scrape_job.clone(),
-            scrape: match observed.health.as_str() {
+            scrape: match observed.health {
                 _ if observed.is_oversized => Scrape::Oversized,
-                "up" => Scrape::Succeeded,
-                "down" => Scrape::Failed,
-                _ => Scrape::Pending,
+                Health::Up => Scrape::Succeeded,
+                Health::Down => Scrape::Failed,
+                Health::Unknown => Scrape::Pending,
             },
             scraped: figure(&scraped),
             stored: figure(&stored),
@@ -110,14 +110,17 @@ pub(super) async fn explain(prometheus: &dyn Prometheus, excess: &mut Excess) ->
     let top = vector(prometheus, &format!("topk(1, count by (__name__) ({{{target}}}))")).await?;
     let metric = top
         .first()
-        .map(Sample::name)
+        .map(|it| it.label(NAME))
         .filter(|it| is_metric_name(it) && it.len() < MAX_NAME_BYTES)?;
     excess.metric = Some(metric.to_owned());
 
     let selector = format!("{metric}{{{target}}}");
-    let start = (excess.since.0 / 1_000).saturating_sub(300).to_string();
-    let fields = [("match[]", selector.as_str()), ("start", start.as_str()), ("limit", "2000")];
-    let series: Vec<Labels> = post(prometheus, "/api/v1/series", &fields).await?;
+    let start = (excess.since.0 / 1_000).saturating_sub(300);
+    let request = QueryRequest::get("/api/v1/series")
+        .with("match[]", selector)
+        .with("start", start)
+        .with("limit", 2_000);
+    let series: Vec<Labels> = first(prometheus, &request, TIMEOUT).await.ok()?.1.data?;
     let mut values: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for (name, value) in series.iter().flatten() {
         values.entry(name).or_default().insert(value);
@@ -130,35 +133,16 @@ pub(super) async fn explain(prometheus: &dyn Prometheus, excess: &mut Excess) ->
     Some(())
 }
 
-#[derive(Deserialize)]
-struct Vector {
-    result: Vec<Sample>,
+/// Capped, so that sums and multiples cannot overflow.
+fn capped(series: &Series) -> u64 {
+    (series.count() as u64).min(u32::MAX.into())
 }
 
-#[derive(Deserialize)]
-struct Sample {
-    metric: Labels,
-    /// Time and value. A histogram has none.
-    #[serde(default)]
-    value: (f64, String),
-}
-
-impl Sample {
-    fn name(&self) -> &str {
-        self.metric.get("__name__").map_or("", String::as_str)
-    }
-
-    /// Capped, so that sums and multiples cannot overflow.
-    fn count(&self) -> u64 {
-        self.value.1.parse::<u64>().unwrap_or(0).min(u32::MAX.into())
-    }
-}
-
-fn by_target<'s>(samples: impl IntoIterator<Item = &'s Sample>) -> BTreeMap<Labels, u64> {
+fn by_target<'s>(samples: impl IntoIterator<Item = &'s Series>) -> BTreeMap<Labels, u64> {
     let mut counts = BTreeMap::new();
     for sample in samples {
         let count = counts.entry(identity(&sample.metric)).or_default();
-        *count = sample.count().max(*count);
+        *count = capped(sample).max(*count);
     }
     counts
 }
@@ -166,18 +150,10 @@ fn by_target<'s>(samples: impl IntoIterator<Item = &'s Sample>) -> BTreeMap<Labe
 /// 0 without any series.
 async fn highest(prometheus: &dyn Prometheus, query: &str) -> Option<u64> {
     let query = format!("max(({query}) < {})", u32::MAX);
-    Some(vector(prometheus, &format!("ceil({query})")).await?.first().map_or(0, Sample::count))
+    Some(vector(prometheus, &format!("ceil({query})")).await?.first().map_or(0, capped))
 }
 
-async fn vector(prometheus: &dyn Prometheus, query: &str) -> Option<Vec<Sample>> {
-    Some(post::<Vector>(prometheus, "/api/v1/query", &[("query", query)]).await?.result)
-}
-
-async fn post<T: DeserializeOwned>(
-    prometheus: &dyn Prometheus,
-    path: &str,
-    fields: &[(&str, &str)],
-) -> Option<T> {
-    let response = first(prometheus, &QueryRequest::post(path, fields), TIMEOUT).await;
-    response.inspect_err(|error| tracing::debug!(%error, "series cannot be counted")).ok()?.1.data
+async fn vector(prometheus: &dyn Prometheus, query: &str) -> Option<Vec<Series>> {
+    let result = prometheus::series(prometheus, &QueryRequest::instant(query), TIMEOUT).await;
+    result.inspect_err(|error| tracing::debug!(%error, "series cannot be counted")).ok()
 }

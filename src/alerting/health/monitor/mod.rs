@@ -13,6 +13,7 @@ pub mod history;
 mod job_text;
 pub mod load;
 pub mod missing_alerts;
+mod observer;
 mod outages;
 mod reason_text;
 pub mod record;
@@ -30,6 +31,7 @@ pub mod uptime;
 pub use catalog::{Catalog, Entry};
 pub use job_text::job_detail;
 pub(crate) use job_text::refusal;
+pub use observer::{Freshness, Observer, site_staleness};
 pub use outages::{Measured, OutageLine, outage_lines};
 pub use reason_text::with_detail;
 pub use rules::{OutageAlert, Rules, WatchingRule};
@@ -47,6 +49,7 @@ use crate::{
 use state::Facts;
 use std::{collections::HashMap, sync::Arc};
 use watchkeep_model::{Kind, UnixMs, dependency, label::Labels};
+use watchkeep_observe::prometheus::Health;
 use watchkeep_pack::{FailedScrape, PROBE_SUCCESS, Pack, signal_of};
 
 /// The inputs from which the states of monitors are decided.
@@ -154,7 +157,7 @@ impl Observation {
             FailedScrape::DownUnlessPollerIs(poller) => {
                 let labels = || [("exporter".to_owned(), poller.exporter.to_owned())].into();
                 let scrape = self.scrapes.find(&entry.scrape_job, poller.instance, labels);
-                scrape.is_some_and(|it| it.health != "up")
+                scrape.is_some_and(|it| it.health != Health::Up)
             }
             FailedScrape::Down => false,
         }

@@ -1,12 +1,9 @@
 //! Several expressions in one query to Prometheus, with the results indexed by `instance`.
 
 use super::Entry;
-use bytes::Bytes;
-use http::{HeaderValue, Method, Request, header::CONTENT_TYPE};
-use serde::Deserialize;
 use std::{collections::HashMap, time::Duration};
 use watchkeep_model::{UnixMs, cluster::DeclaredState, label::Labels};
-use watchkeep_observe::prometheus::form;
+use watchkeep_observe::prometheus::{self, Envelope, QueryRequest, QueryResult, UnixSeconds};
 use watchkeep_replica::{self as replica, QueryError, Replicas};
 
 /// The label that marks which expression a series is from. Without it, `or` would drop series that differ only in their names.
@@ -34,28 +31,6 @@ pub enum MetricsError {
     /// The task that parses the response has panicked.
     #[error(transparent)]
     Task(#[from] tokio::task::JoinError),
-}
-
-#[derive(Debug, Deserialize)]
-struct Response {
-    data: Option<Data>,
-    #[serde(default)]
-    error: String,
-    #[serde(default)]
-    warnings: Vec<String>,
-}
-
-#[derive(Debug, Deserialize)]
-struct Data {
-    result: Vec<RawSeries>,
-}
-
-#[derive(Debug, Deserialize)]
-struct RawSeries {
-    metric: Labels,
-    value: Option<(f64, String)>,
-    #[serde(default)]
-    values: Vec<(f64, String)>,
 }
 
 #[derive(Debug)]
@@ -94,7 +69,7 @@ impl Samples {
         if parts.is_empty() {
             return Ok(Self { has_succeeded: true, is_complete: true, ..Self::default() });
         }
-        let request = request(parts, evaluation, lookback_ms);
+        let request = request(parts, evaluation, lookback_ms).to_http();
         let response = replica::send(replicas, state, "prometheus", &request);
         let response = tokio::time::timeout(timeout, response).await;
         let (_, response) = response.map_err(|_| MetricsError::Timeout(timeout))??;
@@ -102,19 +77,19 @@ impl Samples {
     }
 
     pub(super) fn parse(body: &[u8]) -> Result<Self, MetricsError> {
-        let response: Response = serde_json::from_slice(body)?;
+        let response: Envelope<QueryResult> = serde_json::from_slice(body)?;
         let data = response.data.ok_or(MetricsError::Failed(response.error))?;
         let mut samples = Self {
             has_succeeded: true,
             is_complete: response.warnings.is_empty(),
             ..Self::default()
         };
-        for RawSeries { metric: mut labels, value, values } in data.result {
+        for prometheus::Series { metric: mut labels, value, values } in data.result {
             let Some(part) = labels.remove(PART) else { continue };
             let Some(instance) = labels.get("instance").cloned() else { continue };
             let points = value.into_iter().chain(values);
-            let points = points.filter_map(|(at, value)| Some((at, value.parse::<f64>().ok()?)));
-            let points = points.filter(|(_, value)| value.is_finite()).collect();
+            let points =
+                points.filter(|it| it.value.is_finite()).map(|it| (it.at_s, it.value)).collect();
             samples.by_instance.entry(instance).or_default().push(Series { part, labels, points });
         }
         Ok(samples)
@@ -144,30 +119,21 @@ pub(super) fn value(series: &[(&str, &[(f64, f64)])], part: &str) -> Option<f64>
     of_part.filter_map(|(_, points)| Some(points.first()?.1)).reduce(f64::min)
 }
 
-fn request(parts: &Parts, evaluation: Evaluation, lookback_ms: Option<u64>) -> Request<Bytes> {
+fn request(parts: &Parts, evaluation: Evaluation, lookback_ms: Option<u64>) -> QueryRequest {
     let tagged = parts.iter().map(|(name, expression)| {
         format!(r#"label_replace({expression}, "{PART}", "{name}", "", "")"#)
     });
-    let mut fields = vec![("query", tagged.collect::<Vec<_>>().join(" or "))];
-    fields.extend(lookback_ms.map(|ms| ("lookback_delta", seconds(ms))));
-    let mut request = replica::get("/api/v1/query");
-    match evaluation {
-        Evaluation::Now => {}
-        Evaluation::At(at) => fields.push(("time", seconds(at.0))),
+    let query = tagged.collect::<Vec<_>>().join(" or ");
+    let seconds = |ms| UnixSeconds(UnixMs(ms));
+    let request = match evaluation {
+        Evaluation::Now => QueryRequest::instant(&query),
+        Evaluation::At(at) => QueryRequest::instant(&query).at(at),
         Evaluation::Range { first, last, step_ms } => {
-            request = replica::get("/api/v1/query_range");
-            let range = [("start", first.0), ("end", last.0), ("step", step_ms)];
-            fields.extend(range.map(|(name, ms)| (name, seconds(ms))));
+            QueryRequest::range(&query, UnixSeconds(first), UnixSeconds(last), seconds(step_ms))
         }
+    };
+    match lookback_ms {
+        Some(ms) => request.with("lookback_delta", seconds(ms)),
+        None => request,
     }
-    let fields: Vec<_> = fields.iter().map(|(name, value)| (*name, value.as_str())).collect();
-    *request.method_mut() = Method::POST;
-    *request.body_mut() = form(&fields).into();
-    let content_type = HeaderValue::from_static("application/x-www-form-urlencoded");
-    request.headers_mut().insert(CONTENT_TYPE, content_type);
-    request
-}
-
-fn seconds(ms: u64) -> String {
-    format!("{}.{:03}", ms / 1000, ms % 1000)
 }

@@ -3,6 +3,7 @@
 use super::signals::Signal;
 use crate::{alert::KnownAlert, targets::ObservedScrape};
 use watchkeep_model::limits::Excess;
+use watchkeep_observe::prometheus::Health;
 
 /// The worst first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -110,11 +111,11 @@ pub(super) struct Facts<'o> {
 
 pub(super) fn decide<'o>(facts: &Facts<'o>) -> Reason<'o> {
     let over_limit = facts.scrape.and_then(|it| it.excess.as_deref()).map(Reason::OverLimit);
-    match facts.scrape.map(|scrape| scrape.health.as_str()) {
+    match facts.scrape.map(|scrape| scrape.health) {
         _ if !facts.prometheus => return Reason::NoPrometheus,
-        Some("up") => {}
-        Some("down") if facts.is_probe => return Reason::ProberUnreachable,
-        Some("down") => return Reason::ScrapeFailed,
+        Some(Health::Up) => {}
+        Some(Health::Down) if facts.is_probe => return Reason::ProberUnreachable,
+        Some(Health::Down) => return Reason::ScrapeFailed,
         _ => return over_limit.unwrap_or(Reason::NotChecked),
     }
     if let Some(reason) = over_limit.filter(|_| facts.signal.is_none_or(|it| it.is_up)) {

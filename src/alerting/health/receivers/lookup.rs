@@ -2,7 +2,6 @@
 
 use super::{AlertingRule, Audience, watched};
 use futures_util::{StreamExt as _, stream};
-use serde::Deserialize;
 use std::{
     collections::{BTreeSet, HashMap},
     sync::{Arc, Mutex, MutexGuard, PoisonError, Weak},
@@ -15,7 +14,7 @@ use watchkeep_model::{
     label::{self, DIMENSIONS, Labels},
     matcher::Matcher,
 };
-use watchkeep_observe::prometheus::{Prometheus, QueryRequest, first};
+use watchkeep_observe::prometheus::{self, Prometheus, QueryRequest};
 use watchkeep_render::routing::{self, Branch, Matching};
 
 /// Each query costs as much as an evaluation of its rule.
@@ -39,16 +38,6 @@ struct Entry {
     state: Weak<Version>,
     at: Instant,
     audiences: Arc<[Audience]>,
-}
-
-#[derive(Deserialize)]
-struct Vector {
-    result: Vec<Series>,
-}
-
-#[derive(Deserialize)]
-struct Series {
-    metric: Labels,
 }
 
 impl AudienceCache {
@@ -146,8 +135,7 @@ async fn series(
     if Instant::now() >= deadline {
         return None;
     }
-    let request = QueryRequest::post("/api/v1/query", &[("query", query.as_str())]);
-    let response = timeout_at(deadline, first::<Vector>(prometheus, &request, TIMEOUT)).await;
-    let vector = response.ok().and_then(|response| response.ok()?.1.data);
-    Some(vector.into_iter().flat_map(|it| it.result).map(|series| series.metric).collect())
+    let request = QueryRequest::instant(&query);
+    let result = timeout_at(deadline, prometheus::series(prometheus, &request, TIMEOUT)).await;
+    Some(result.into_iter().flatten().flatten().map(|series| series.metric).collect())
 }

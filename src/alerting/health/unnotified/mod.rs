@@ -7,10 +7,7 @@ mod firings;
 mod monitors;
 mod suppression;
 
-use crate::{
-    monitor::{Catalog, Observation, Signals},
-    targets::observe_scrapes,
-};
+use crate::monitor::{Freshness, Observation, Observer};
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
@@ -46,6 +43,7 @@ const NOTICE_PAUSE_MS: u64 = 3_600_000;
 pub struct OutageCheck {
     pub store: Store,
     pub replicas: Replicas,
+    pub observer: Arc<Observer>,
     pub pushes: Pushes,
     /// Sets the fault's message, or clears it.
     pub report: Box<dyn Fn(Option<String>) + Send + Sync>,
@@ -139,22 +137,12 @@ impl OutageCheck {
         }
         let (store, state) = (self.store.clone(), self.store.state());
         let monitors = match next.monitors.is_due(&state, now()) {
-            true => Some(tokio::join!(
-                observe_scrapes(replicas, &state),
-                Signals::current(replicas, &state),
-                Signals::past(replicas, &state)
-            )),
+            true => self.observer.observe(replicas, &state, Freshness::Current).await.ok(),
             false => None,
         };
         let sent =
             if next.firings.is_waiting(now()) { self.sent_alerts(&state).await } else { None };
         let compare = move || {
-            let monitors = monitors.map(|(scrapes, signals, past)| Observation {
-                catalog: Catalog::cached(&state),
-                scrapes: scrapes.into(),
-                signals: signals.into(),
-                past_signals: past.into(),
-            });
             let table = AlertLog::new(store.clone()).active()?;
             let (monitors, sent) = (monitors.as_ref(), sent.as_ref());
             let facts =

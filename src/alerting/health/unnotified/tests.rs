@@ -1,6 +1,7 @@
 //! One endpoint whose scrapes fail, and a rule that reports that after a minute.
 
 use super::*;
+use crate::monitor::Catalog;
 use crate::targets::ObservedScrapes;
 use serde_json::{Value, json};
 use watchkeep_model::{Kind, NodeId, fixture};

@@ -9,12 +9,8 @@ use tokio::time::sleep;
 use watchkeep_base::clock::now;
 use watchkeep_health::monitor::{State, Status};
 use watchkeep_model::{Kind, UnixMs, language::Language};
-use watchkeep_web::{
-    AppState,
-    deps::off_runtime,
-    error::Problem,
-    single_flight::{SingleFlight, Staleness},
-};
+use watchkeep_observe::single_flight::{SingleFlight, Staleness};
+use watchkeep_web::{AppState, deps::off_runtime, error::Problem};
 use watchkeep_web_alerts::observation::observe;
 
 /// A result stays valid this long while Prometheus has none, so that its restart takes no service out of use.

@@ -11,8 +11,10 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
+use watchkeep_health::monitor::Freshness;
 use watchkeep_health::monitor::State as MonitorState;
 use watchkeep_model::{UnixMs, spec::RoleName};
+use watchkeep_observe::single_flight::FRESH;
 use watchkeep_web::{
     AppState,
     error::Problem,
@@ -20,7 +22,6 @@ use watchkeep_web::{
     language,
     router::GuardedRouter,
     routes,
-    single_flight::{FRESH, Staleness},
 };
 use watchkeep_web_alerts::observation::observe_within;
 
@@ -58,7 +59,7 @@ async fn check_monitor(
     loop {
         let observation = match fresh {
             // Cached metrics may be older than the scrape that was just seen.
-            true => observe_within(&state, &deps, Staleness::None).await?,
+            true => observe_within(&state, &deps, Freshness::Current).await?,
             false => observe(&state, &deps).await?,
         };
         let status = find(&deps, observation.statuses(Some(&[]), now()), &id)?;

@@ -5,12 +5,8 @@ use std::{collections::HashMap, sync::Arc, time::Duration};
 use watchkeep_base::clock::now;
 use watchkeep_health::monitor::{Observation, Status, history::History, load::Usage};
 use watchkeep_model::monitor::Monitor;
-use watchkeep_web::{
-    AppState,
-    deps::Deps,
-    error::Problem,
-    single_flight::{SingleFlight, Staleness},
-};
+use watchkeep_observe::single_flight::{SingleFlight, Staleness};
+use watchkeep_web::{AppState, deps::Deps, error::Problem};
 
 /// Up to so many monitors are queried for each request, so that a search or a small project does not wait for the
 /// whole site.

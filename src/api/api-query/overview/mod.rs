@@ -42,7 +42,7 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
-use watchkeep_web_alerts::{notifier, observation::site_staleness};
+use watchkeep_web_alerts::notifier;
 
 /// The period over which notifications are counted.
 const NOTIFIED_PERIOD_MS: u64 = 86_400_000;
@@ -192,7 +192,7 @@ async fn current_snapshot(
     strong: bool,
 ) -> Result<Arc<Snapshot>, Problem> {
     let cache = &state.cache::<Cache>();
-    let staleness = site_staleness(&deps.unconfined_state());
+    let staleness = watchkeep_health::monitor::site_staleness(&deps.unconfined_state());
     let (monitors, rules, alerts, past) = tokio::join!(
         monitors::observe(state, deps),
         observed_rules::observe(state, deps, staleness),

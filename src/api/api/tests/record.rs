@@ -76,7 +76,10 @@ impl Pair {
     /// The first round of a new leader. Returns whether it has succeeded.
     async fn record(&self) -> bool {
         let replicas = self.site.state.deps().unwrap().replicas();
-        Recorder { store: self.site.store.clone(), replicas }.round(&mut None).await.is_ok()
+        Recorder { store: self.site.store.clone(), replicas, observer: Default::default() }
+            .round(&mut None)
+            .await
+            .is_ok()
     }
 
     /// The project, observed seconds and downtime of each monitor in the hour.

@@ -224,6 +224,7 @@ impl Node {
             leader("unnotified-outages"),
             unnotified::OutageCheck {
                 store: store(),
+                observer: self.state.cache(),
                 replicas: self.replicas(),
                 pushes: pushes(),
                 report,
@@ -235,6 +236,7 @@ impl Node {
             leader("summaries").round_limit(LONG_ROUND),
             ScheduledMessages {
                 store: store(),
+                observer: self.state.cache(),
                 replicas: self.replicas(),
                 pushes: pushes(),
                 sender,
@@ -280,7 +282,7 @@ impl Node {
         let (runner, store) = (&self.runner, || self.store.clone());
         runner.spawn(
             leader("availability").round_limit(LONG_ROUND),
-            Recorder { store: store(), replicas: self.replicas() },
+            Recorder { store: store(), observer: self.state.cache(), replicas: self.replicas() },
         );
         runner.spawn(leader("time"), TimeKeeper(store()));
         runner.spawn(leader("housekeeping"), Housekeeping(store()));

@@ -4,12 +4,16 @@
 //! Alerts that fired before the restart fire again at the third.
 
 use super::{get_or_empty, poll_pause};
-use serde::Deserialize;
+use serde::de::IgnoredAny;
 use std::{collections::HashSet, time::Duration};
 use tokio::time::{Instant, sleep};
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{UnixMs, duration::duration_ms};
-use watchkeep_observe::{exposition::samples, http::LocalHttp};
+use watchkeep_observe::{
+    exposition::samples,
+    http::LocalHttp,
+    prometheus::{self, ACTIVE_TARGETS, Target, TargetList},
+};
 
 /// Evaluations until a group fires again what it fired.
 const EVALUATIONS: f64 = 3.0;
@@ -20,31 +24,9 @@ const SLOW: Duration = Duration::from_mins(1);
 /// Nor are targets with a longer timeout, such as network devices.
 const SLOW_SCRAPE: Duration = Duration::from_secs(30);
 
-#[derive(Deserialize)]
-struct QueryResponse<T> {
-    data: T,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Targets {
-    active_targets: Vec<Target>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Target {
-    /// 0 = never.
-    last_scrape: UnixMs,
-    #[serde(default)]
-    scrape_interval: String,
-    #[serde(default)]
-    scrape_timeout: String,
-}
-
 /// Returns once it has scraped every target after `since`, and then evaluated. `url`: `http://address:port`.
 pub(super) async fn catch_up(http: &LocalHttp, url: &str, since: UnixMs) {
-    let targets = format!("{url}/api/v1/targets?state=active");
+    let targets = format!("{url}{ACTIVE_TARGETS}");
     let metrics = format!("{url}/metrics");
     loop {
         let began = Instant::now();
@@ -81,15 +63,17 @@ fn all_discovered(metrics: &str) -> bool {
 
 /// A shard may have no targets, so an empty list counts once discovery has run.
 fn all_scraped(response: &str, discovered: bool, since: UnixMs) -> bool {
-    let Ok(response) = serde_json::from_str::<QueryResponse<Targets>>(response) else {
+    let Ok(response) = prometheus::parse::<TargetList<IgnoredAny>>(response.as_bytes()) else {
         return false;
     };
-    let targets = response.data.active_targets;
+    let targets = response.active_targets;
     let exceeds = |text: &str, limit| duration_ms(text).map(Duration::from_millis) > Some(limit);
-    let is_slow = |it: &Target| {
+    let is_slow = |it: &Target<_>| {
         exceeds(&it.scrape_interval, SLOW) || exceeds(&it.scrape_timeout, SLOW_SCRAPE)
     };
-    let scraped = |target: &Target| target.last_scrape > since || is_slow(target);
+    let scraped = |target: &Target<_>| {
+        UnixMs::parse(&target.last_scrape).is_ok_and(|at| at > since) || is_slow(target)
+    };
     (discovered || !targets.is_empty()) && targets.iter().all(scraped)
 }
 

@@ -11,8 +11,6 @@ use super::{
     head::{self, Part},
 };
 use crate::component::ComponentDeps;
-use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use serde::{Deserialize, de::IgnoredAny};
 use std::{
     fs, io,
     path::{Path, PathBuf},
@@ -28,7 +26,10 @@ use watchkeep_base::{
     repairs::{self, Repaired},
 };
 use watchkeep_model::heartbeat::{self, EVERY_MS};
-use watchkeep_observe::exposition::sample;
+use watchkeep_observe::{
+    exposition::sample,
+    prometheus::{self, QueryRequest, QueryResult},
+};
 
 const INTERVAL: Duration = Duration::from_secs(5);
 /// A new process records its first heartbeat long before this many checks.
@@ -75,16 +76,6 @@ fn inspect(metrics: &str, now: Duration) -> Option<Finding> {
     }
     let lead = (time("prometheus_tsdb_head_max_time")? / 1000).saturating_sub(now);
     (lead >= MIN_LEAD).then_some(Finding::FutureSamples { lead })
-}
-
-#[derive(Deserialize)]
-struct QueryResponse {
-    data: QueryData,
-}
-
-#[derive(Deserialize)]
-struct QueryData {
-    result: Vec<IgnoredAny>,
 }
 
 /// Follows the processes of one component. Its methods are cancel safe.
@@ -169,11 +160,9 @@ impl StorageCheck {
 
     /// `None` if it does not respond. One that has no heartbeat, as beside the site's own Alertmanager, passes.
     async fn stores_samples(&self, url: &str) -> Option<bool> {
-        let query = utf8_percent_encode(&heartbeat::stores_samples(2 * EVERY_MS), NON_ALPHANUMERIC)
-            .to_string();
-        let response =
-            self.deps.http.get(&format!("{url}/api/v1/query?query={query}")).await.ok()?;
-        if !serde_json::from_str::<QueryResponse>(&response).ok()?.data.result.is_empty() {
+        let query = QueryRequest::instant(&heartbeat::stores_samples(2 * EVERY_MS)).url();
+        let response = self.deps.http.get(&format!("{url}{query}")).await.ok()?;
+        if !prometheus::parse::<QueryResult>(response.as_bytes()).ok()?.result.is_empty() {
             return Some(true);
         }
         let rules = format!("{url}/api/v1/rules?type=record&rule_name%5B%5D={}", heartbeat::SERIES);

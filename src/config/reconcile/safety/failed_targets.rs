@@ -1,5 +1,7 @@
 //! Counts the targets of a revision that went down, and decides whether it is the cause. Pure.
 
+pub use watchkeep_observe::prometheus::Health;
+
 use super::scope::{Affected, Scope};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -17,17 +19,6 @@ pub struct Baseline {
     pub known: BTreeSet<Id>,
     /// Those of them that were up.
     pub healthy: BTreeSet<Id>,
-}
-
-/// A target as it is now.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Health {
-    /// Its last scrape was good.
-    Up,
-    /// Its last scrape failed.
-    Down,
-    /// Not scraped yet.
-    Unknown,
 }
 
 /// Targets of one Prometheus now: those in its target list.

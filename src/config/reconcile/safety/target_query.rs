@@ -4,10 +4,11 @@ use super::{
     Fleet,
     failed_targets::{Baseline, Health, Id, Now},
 };
-use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use serde::Deserialize;
 use std::{collections::BTreeSet, time::Duration};
-use watchkeep_model::{NodeId, shard::Shard};
+use watchkeep_model::{NodeId, label::Labels, shard::Shard};
+use watchkeep_observe::prometheus::{
+    self, ACTIVE_TARGETS, QueryRequest, QueryResult, Scalar, Series, Target, TargetList,
+};
 
 /// For one request.
 const TIMEOUT: Duration = Duration::from_secs(5);
@@ -23,62 +24,21 @@ pub(super) struct Prometheus<'a> {
     pub(super) shard: Shard,
 }
 
-#[derive(Deserialize)]
-struct QueryResponse<T> {
-    data: T,
-}
-
-#[derive(Deserialize)]
-struct Vector {
-    result: Vec<Sample>,
-}
-
-#[derive(Deserialize)]
-struct Sample {
-    metric: Labels,
-    value: (f64, String),
-}
-
-#[derive(Deserialize, Default)]
-#[serde(default)]
-struct Labels {
-    job: String,
-    instance: String,
-}
-
-#[derive(Deserialize)]
-struct Scalar {
-    result: (f64, String),
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Targets {
-    active_targets: Vec<Target>,
-}
-
-#[derive(Deserialize)]
-struct Target {
-    labels: Labels,
-    health: String,
-}
-
 impl Prometheus<'_> {
     /// Its own clock, in seconds.
     pub(super) async fn time(&self) -> Result<f64, String> {
-        let response: QueryResponse<Scalar> = self.query("time()").await?;
-        response.data.result.1.parse().map_err(|_| "no time".to_owned())
+        Ok(self.query::<Scalar>("time()").await?.result.value)
     }
 
     /// The targets of `jobs` as they were at `at`, in seconds of its clock. This reads stored samples, so
     /// it works after the revision, and can be repeated.
     pub(super) async fn baseline(&self, jobs: &[&str], at: f64) -> Result<Baseline, String> {
         let query = format!("up{{job=~\"{}\"}} @ {at:.3}", alternatives(jobs));
-        let response: QueryResponse<Vector> = self.query(&query).await?;
+        let response: QueryResult = self.query(&query).await?;
         let mut baseline = Baseline::default();
-        for sample in response.data.result {
-            let id = (sample.metric.job, sample.metric.instance);
-            if sample.value.1 == "1" {
+        for sample in response.result {
+            let id = id(&sample.metric);
+            if sample.count() == 1 {
                 baseline.healthy.insert(id.clone());
             }
             baseline.known.insert(id);
@@ -95,22 +55,20 @@ impl Prometheus<'_> {
             false => vec![String::new()],
         };
         for pool in pools {
-            let response: QueryResponse<Targets> =
-                self.get(format!("/api/v1/targets?state=active{pool}")).await?;
-            if is_separate && response.data.active_targets.is_empty() {
+            let response: TargetList = self.get(format!("{ACTIVE_TARGETS}{pool}")).await?;
+            if is_separate && response.active_targets.is_empty() {
                 // Its targets may be in separate pools, one for each project.
                 return self.all_now().await;
             }
-            now.extend(response.data.active_targets.into_iter().map(id_and_health));
+            now.extend(response.active_targets.into_iter().map(id_and_health));
         }
         Ok(now)
     }
 
     /// The health of all its targets. A Prometheus lists none for some seconds after its start.
     pub(super) async fn all_now(&self) -> Result<Now, String> {
-        let response: QueryResponse<Targets> =
-            self.get("/api/v1/targets?state=active".to_owned()).await?;
-        let now: Now = response.data.active_targets.into_iter().map(id_and_health).collect();
+        let response: TargetList = self.get(ACTIVE_TARGETS.to_owned()).await?;
+        let now: Now = response.active_targets.into_iter().map(id_and_health).collect();
         if now.is_empty() { Err("it has no targets yet".to_owned()) } else { Ok(now) }
     }
 
@@ -123,14 +81,12 @@ impl Prometheus<'_> {
     }
 
     async fn count(&self, expression: &str) -> Result<usize, String> {
-        let response: QueryResponse<Vector> = self.query(&format!("count({expression})")).await?;
-        let count = response.data.result.first().map(|sample| sample.value.1.parse());
-        count.unwrap_or(Ok(0)).map_err(|_| "no count".to_owned())
+        let response: QueryResult = self.query(&format!("count({expression})")).await?;
+        Ok(response.result.first().map_or(0, Series::count))
     }
 
     async fn query<T: serde::de::DeserializeOwned>(&self, query: &str) -> Result<T, String> {
-        let query = utf8_percent_encode(query, NON_ALPHANUMERIC);
-        self.get(format!("/api/v1/query?query={query}")).await
+        self.get(QueryRequest::instant(query).url()).await
     }
 
     async fn get<T: serde::de::DeserializeOwned>(&self, path: String) -> Result<T, String> {
@@ -138,17 +94,16 @@ impl Prometheus<'_> {
         let response = tokio::time::timeout(TIMEOUT, request).await;
         let body = response.map_err(|_| "no answer in time".to_owned())?;
         let body = body.map_err(|error| error.to_string())?;
-        serde_json::from_slice(&body).map_err(|error| error.to_string())
+        prometheus::parse(&body).map_err(|error| error.to_string())
     }
 }
 
 fn id_and_health(target: Target) -> (Id, Health) {
-    let health = match target.health.as_str() {
-        "up" => Health::Up,
-        "down" => Health::Down,
-        _ => Health::Unknown,
-    };
-    ((target.labels.job, target.labels.instance), health)
+    (id(&target.labels), target.health)
+}
+
+fn id(labels: &Labels) -> Id {
+    ["job", "instance"].map(|name| labels.get(name).cloned().unwrap_or_default()).into()
 }
 
 /// A pattern that matches exactly these names; the only special character in a name is the dot.

@@ -5,14 +5,14 @@
 //! samples, so that the graph and the list of firings agree. Whatever happened between two points of the grid is
 //! missed; a warning says so where it matters.
 
-pub(super) mod samples;
 mod spans;
 
 pub use spans::{AlertState, Span, Timing, spans};
 use watchkeep_model::threshold::{Op, Split, Threshold, split};
 
-use super::prometheus::{Envelope, Prometheus, QueryError, QueryRequest, first};
-use samples::{Instant, Matrix, Sample, Series};
+use super::prometheus::{
+    self, Envelope, Prometheus, QueryError, QueryRequest, QueryResult, Sample, Series, first,
+};
 use std::{cmp::Ordering, time::Duration};
 use watchkeep_model::label::Labels;
 
@@ -197,36 +197,21 @@ async fn count(prometheus: &dyn Prometheus, split: &Split) -> Result<usize, Quer
         return Ok(1);
     }
     let query = format!("count({}\n)", split.series);
-    let fields = [("query", query.as_str()), ("timeout", QUERY_TIMEOUT)];
-    let request = QueryRequest::post("/api/v1/query", &fields);
-    let (_, envelope) = first::<Instant>(prometheus, &request, REQUEST_TIMEOUT).await?;
-    let series = envelope.data.and_then(|data| data.result.first().map(|one| one.value.value));
-    #[expect(
-        clippy::cast_possible_truncation,
-        clippy::cast_sign_loss,
-        reason = "a count; floats saturate"
-    )]
-    let count = series.unwrap_or(0.0) as usize;
-    Ok(count)
+    let request = QueryRequest::instant(&query).with("timeout", QUERY_TIMEOUT);
+    Ok(prometheus::series(prometheus, &request, REQUEST_TIMEOUT)
+        .await?
+        .first()
+        .map_or(0, Series::count))
 }
 
 async fn range(
     prometheus: &dyn Prometheus,
     query: &str,
     grid: Grid,
-) -> Result<Envelope<Matrix>, QueryError> {
-    let limit = (MAX_SERIES + 1).to_string();
-    let (start, end) = (grid.from_s.to_string(), grid.to_s.to_string());
-    let step = grid.step_s.to_string();
-    let fields = [
-        ("query", query),
-        ("start", start.as_str()),
-        ("end", end.as_str()),
-        ("step", step.as_str()),
-        ("timeout", QUERY_TIMEOUT),
-        ("limit", limit.as_str()),
-    ];
-    let request = QueryRequest::post("/api/v1/query_range", &fields);
+) -> Result<Envelope<QueryResult>, QueryError> {
+    let request = QueryRequest::range(query, grid.from_s, grid.to_s, grid.step_s)
+        .with("timeout", QUERY_TIMEOUT)
+        .with("limit", MAX_SERIES + 1);
     Ok(first(prometheus, &request, REQUEST_TIMEOUT).await?.1)
 }
 

@@ -17,10 +17,7 @@ use super::{
     snapshot::Snapshot,
     track::{Active, Transition},
 };
-use crate::{
-    preview::samples::{Matrix, Series},
-    prometheus::{Prometheus, QueryError, QueryRequest, each, first},
-};
+use crate::prometheus::{self, Prometheus, QueryError, QueryRequest, QueryResult, Series, each};
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
@@ -72,11 +69,10 @@ impl Gap {
     ) -> Result<Evaluations, QueryError> {
         let span = self.now.since(self.from);
         let query = format!("ALERTS{{alertname!=\"{}\"}}[{span}ms]", heartbeat::ALERT);
-        let time = UnixSeconds(self.now).to_string();
-        let request = QueryRequest::post("/api/v1/query", &[("query", &query), ("time", &time)]);
+        let request = QueryRequest::instant(&query).at(self.now);
         let mut best: BTreeMap<&str, Vec<Series>> = BTreeMap::new();
         let mut last_error = QueryError::NoReplica("none is installed".to_owned());
-        for (replica, response) in each::<Matrix>(prometheus, &request, timeout).await {
+        for (replica, response) in each::<QueryResult>(prometheus, &request, timeout).await {
             match response {
                 Ok(matrix) => {
                     let known = best.entry(replica.component).or_default();
@@ -94,10 +90,8 @@ impl Gap {
         if prometheus.replicas().iter().any(|it| it.component == shard::RULE) {
             let of_rule =
                 query.replacen('{', &format!("{{{}=\"{}\",", shard::LABEL, shard::OF_RULE), 1);
-            let request =
-                QueryRequest::post("/api/v1/query", &[("query", &of_rule), ("time", &time)]);
-            let (_, response) = first::<Matrix>(prometheus, &request, timeout).await?;
-            best.extend(response.data.map(|matrix| (shard::RULE, matrix.result)));
+            let request = QueryRequest::instant(&of_rule).at(self.now);
+            best.insert(shard::RULE, prometheus::series(prometheus, &request, timeout).await?);
         }
         Ok(evaluations(best.into_values().flatten().collect(), external))
     }
@@ -233,7 +227,7 @@ fn n_samples(series: &[Series]) -> usize {
 
 pub(super) fn evaluations(series: Vec<Series>, external: &ExternalLabels) -> Evaluations {
     let mut evaluations = Evaluations::new();
-    for Series { mut metric, values } in series {
+    for Series { mut metric, values, .. } in series {
         metric.remove("__name__");
         let state = match metric.remove("alertstate").as_deref() {
             Some("firing") => State::Firing,
@@ -260,15 +254,6 @@ pub(super) fn evaluations(series: Vec<Series>, external: &ExternalLabels) -> Eva
 )]
 fn milliseconds(at_s: f64) -> UnixMs {
     UnixMs((at_s * 1000.0).round() as u64)
-}
-
-/// Formats an instant for Prometheus: seconds with decimals.
-pub(super) struct UnixSeconds(pub(super) UnixMs);
-
-impl std::fmt::Display for UnixSeconds {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{}.{:03}", self.0.0 / 1000, self.0.0 % 1000)
-    }
 }
 
 #[cfg(test)]

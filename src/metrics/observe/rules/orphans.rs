@@ -4,8 +4,8 @@
 //! evaluating the last samples for five minutes, and fires alerts about something that it no longer watches. If the target
 //! is added again, they go on until it has been scraped, and the rules have been evaluated after that.
 
-use super::{cause::plan::instance_matcher, missed::UnixSeconds, snapshot::LOOKBACK_MS};
-use crate::prometheus::QueryRequest;
+use super::{cause::plan::instance_matcher, snapshot::LOOKBACK_MS};
+use crate::prometheus::{QueryRequest, Target, TargetList, UnixSeconds};
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use watchkeep_model::{
@@ -15,21 +15,6 @@ use watchkeep_model::{
     label::Labels,
     spec::{Region, ScrapeJob},
 };
-
-/// The response of `/api/v1/targets`.
-#[derive(Debug, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(super) struct TargetList {
-    active_targets: Vec<Target>,
-}
-
-#[derive(Debug, Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Target {
-    labels: Labels,
-    #[serde(default)]
-    scrape_interval: String,
-}
 
 /// Of one replica: for each instance with an orphan, all its targets, and whether they are orphans.
 #[derive(Debug)]
@@ -130,10 +115,7 @@ impl Search {
             "(timestamp({up} offset {lag_ms}ms) or timestamp({up} @ {at})) and {up} @ {at} \
              unless max_over_time({up}[{range}ms] offset {lag_ms}ms) == 1"
         );
-        QueryRequest::post(
-            "/api/v1/query",
-            &[("query", &query), ("time", &UnixSeconds(now).to_string())],
-        )
+        QueryRequest::instant(&query).at(now)
     }
 
     /// Whether a target that was last scraped then is still being scraped. A failed scrape, too, can be the last one
@@ -160,7 +142,7 @@ impl Orphans {
         }
         let last_scrapes: HashMap<Labels, UnixMs> = unscraped.into_iter().collect();
         let previous = std::mem::replace(&mut suspects.confirmed, last_scrapes.clone());
-        for Target { labels, scrape_interval } in list.active_targets {
+        for Target { labels, scrape_interval, .. } in list.active_targets {
             let Some(targets) = all.get_mut(&instance(&labels)) else { continue };
             let idle_ms = |at: &UnixMs| search.evaluated_until().since(search.started.max(*at));
             let is_overdue = (last_scrapes.get(&labels).zip(duration_ms(&scrape_interval)))
@@ -236,7 +218,11 @@ mod tests {
         let search = Search { started, since: started, now, lag_ms: 16_000, interval_ms: 15_000 };
         let (backup, mut suspects) = (labels("backup", &[]), Suspects::default());
         let mut is_orphan = |is_listed: bool, last_scrape: u64| {
-            let target = Target { labels: backup.clone(), scrape_interval: "15s".into() };
+            let target = Target {
+                labels: backup.clone(),
+                scrape_interval: "15s".into(),
+                ..Target::default()
+            };
             let list =
                 TargetList { active_targets: is_listed.then_some(target).into_iter().collect() };
             let unscraped = vec![(backup.clone(), UnixMs(last_scrape))];
@@ -271,7 +257,11 @@ mod tests {
             (labels("failed, then restored", &[]), "15s"),
             (labels("failing slowly", &[]), "30s"),
         ];
-        let target = |(labels, it): (Labels, &str)| Target { labels, scrape_interval: it.into() };
+        let target = |(labels, it): (Labels, &str)| Target {
+            labels,
+            scrape_interval: it.into(),
+            ..Target::default()
+        };
         let list = TargetList { active_targets: listed.map(target).into() };
         assert_eq!(
             [500, 80_000, 81_000].map(|at| search.is_recent(UnixMs(at))),

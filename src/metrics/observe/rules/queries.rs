@@ -5,16 +5,15 @@
 
 use super::{
     ending::ReplicaRules,
-    missed::UnixSeconds,
     observed::{ExternalLabels, SeenRules, merge_alert},
     orphans::{self, Orphans, Search, Suspects, SuspectsByReplica},
     response,
     snapshot::{Alerts, Coverage, Gaps, Snapshot},
     unreadable::ReadFailures,
 };
-use crate::{
-    preview::samples::{Instant as Vector, Series},
-    prometheus::{Prometheus, QueryError, QueryRequest, Replica, data, first, form},
+use crate::prometheus::{
+    self, ACTIVE_TARGETS, Prometheus, QueryError, QueryRequest, QueryResult, Replica, Series, data,
+    form,
 };
 use futures_util::future::join_all;
 use std::{
@@ -91,17 +90,18 @@ impl<'a> RoundQueries<'a> {
             interval_ms: orphans::unlisted_interval_ms(self.state),
         };
         let request = search.request(suspects.instances.as_ref());
-        let found = self.query::<Vector>(replica, &request).await.ok()?.result;
+        let found = self.query::<QueryResult>(replica, &request).await.ok()?.result;
         suspects.instances =
             Some(found.iter().filter_map(|it| it.metric.get("instance").cloned()).collect());
         #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a timestamp")]
         let time = |seconds: f64| UnixMs((seconds * 1_000.0) as u64);
-        let last_scrapes = found.into_iter().map(|it| (it.metric, time(it.value.value)));
+        let last_scrapes =
+            found.into_iter().filter_map(|it| Some((it.metric, time(it.value?.value))));
         let unscraped: Vec<_> = last_scrapes.filter(|(_, at)| !search.is_recent(*at)).collect();
         if unscraped.is_empty() {
             return None;
         }
-        let request = QueryRequest::get("/api/v1/targets?state=active");
+        let request = QueryRequest::get(ACTIVE_TARGETS);
         let list = self.query(replica, &request).await.ok()?;
         Some(Orphans::new(search, unscraped, list, suspects))
     }
@@ -199,13 +199,11 @@ impl<'a> RoundQueries<'a> {
         query: &str,
         at: UnixMs,
     ) -> Result<Vec<Series>, QueryError> {
-        let time = UnixSeconds(at).to_string();
-        let request = QueryRequest::post("/api/v1/query", &[("query", query), ("time", &time)]);
-        let response: Option<response::QueryResult> = match replica.component {
-            shard::RULE => first(self.prometheus, &request, QUERY_TIMEOUT).await?.1.data,
-            _ => Some(self.query(replica, &request).await?),
-        };
-        Ok(response.map(|it| it.result).unwrap_or_default())
+        let request = QueryRequest::instant(query).at(at);
+        match replica.component {
+            shard::RULE => prometheus::series(self.prometheus, &request, QUERY_TIMEOUT).await,
+            _ => Ok(self.query::<QueryResult>(replica, &request).await?.result),
+        }
     }
 
     pub(super) fn into_failures(self) -> ReadFailures {

@@ -1,6 +1,5 @@
 //! The responses of Prometheus and Thanos Rule.
 
-use crate::preview::samples::Series;
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeMap;
 use watchkeep_model::{UnixMs, label::Labels};
@@ -57,12 +56,6 @@ pub(super) struct Rule {
 pub(super) struct Alerts {
     #[serde(default, alias = "Alerts", deserialize_with = "list")]
     pub(super) alerts: Vec<ActiveAlert>,
-}
-
-/// `data` of `/api/v1/query`. The series of a vector are without their value.
-#[derive(Debug, Deserialize)]
-pub(super) struct QueryResult {
-    pub(super) result: Vec<Series>,
 }
 
 /// One pending or firing alert.

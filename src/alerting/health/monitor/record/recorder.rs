@@ -9,13 +9,10 @@ use super::{
     rows::{self, IMPORTED, Mark, RESCAN, WATERMARK},
     spans::{self, Span},
 };
-use crate::{
-    monitor::{
-        Catalog, MetricsError, Observation, Signals, Status,
-        history::History,
-        uptime::{MAX_STEP_MS, Steps},
-    },
-    targets::observe_scrapes,
+use crate::monitor::{
+    Catalog, Freshness, MetricsError, Observation, Observer, Status,
+    history::History,
+    uptime::{MAX_STEP_MS, Steps},
 };
 use bytes::Bytes;
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
@@ -53,6 +50,7 @@ fn has_level(state: &DeclaredState) -> bool {
 pub struct Recorder {
     pub store: Store,
     pub replicas: Replicas,
+    pub observer: Arc<Observer>,
 }
 
 #[async_trait]
@@ -210,9 +208,8 @@ impl Recorder {
         state: &Arc<DeclaredState>,
         since: UnixMs,
     ) -> Result<(Observation, Observation), MetricsError> {
-        let scrapes = observe_scrapes(&self.replicas, state).await;
-        let signals = Signals::current(&self.replicas, state).await;
-        let past_signals = Signals::past(&self.replicas, state).await;
+        let current = self.observer.observe(&self.replicas, state, Freshness::Complete).await?;
+        let Observation { scrapes, signals, past_signals, .. } = &current;
         // A shard that is up must say what its monitors are, or the wrong series would be recorded for good.
         let n_shards = if self.are_replicas_ready(state) { Shard::count(state) } else { 1 };
         if scrapes.n_shards < n_shards || !signals.0.has_succeeded || !past_signals.0.has_succeeded
@@ -221,12 +218,6 @@ impl Recorder {
         }
         let (store, state) = (self.store.clone(), Arc::clone(state));
         let both = spawn_blocking(move || {
-            let current = Observation {
-                catalog: Catalog::cached(&state),
-                scrapes: scrapes.into(),
-                signals: signals.into(),
-                past_signals: past_signals.into(),
-            };
             current.of_removed(&store, &state, since).map(|removed| (current, removed))
         });
         Ok(both.await??)

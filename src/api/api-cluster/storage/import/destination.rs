@@ -2,18 +2,20 @@
 
 use super::sink::Sink;
 use crate::program;
-use serde::Deserialize;
 use std::collections::BTreeMap;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{
     Kind, NodeId,
     cluster::DeclaredState,
     duration::duration_ms,
-    label::{Labels, of_target},
+    label::of_target,
     shard::Shard,
     spec::{RuleGroup, ScrapeJob, StorageRetention, Target},
 };
-use watchkeep_observe::exposition::sample;
+use watchkeep_observe::{
+    exposition::sample,
+    prometheus::{QueryRequest, Series},
+};
 use watchkeep_replica as replica;
 use watchkeep_tsdb::{
     owners::{Owners, ProjectLabels},
@@ -82,33 +84,15 @@ fn of_prometheus(metrics: &str, now: i64) -> Option<Destination> {
     })
 }
 
-#[derive(Deserialize)]
-struct QueryResponse {
-    data: QueryData,
-}
-
-#[derive(Deserialize)]
-struct QueryData {
-    result: Vec<Sample>,
-}
-
-#[derive(Deserialize)]
-struct Sample {
-    metric: Labels,
-}
-
 /// Targets are read from `up`, since only Prometheus knows their `job` and `instance` after relabelling.
 async fn owners(deps: &Deps) -> Result<Owners, String> {
-    let (state, replicas, request) =
-        (deps.unconfined_state(), deps.replicas(), replica::get("/api/v1/query?query=up"));
-    let (_, response) = replica::send(&replicas, &state, "prometheus", &request)
+    let state = deps.unconfined_state();
+    let targets = replica::series(&deps.replicas(), &state, &QueryRequest::instant("up"))
         .await
         .map_err(|error| error.to_string())?;
-    let targets: QueryResponse = serde_json::from_slice(response.body())
-        .map_err(|_| format!("Prometheus responds with {} to a query", response.status()))?;
     let mut owners = Owners::default();
     owners.projects = projects(&state);
-    for Sample { metric: mut labels } in targets.data.result {
+    for Series { metric: mut labels, .. } in targets {
         let [job, instance, project] =
             ["job", "instance", "project"].map(|name| labels.remove(name).unwrap_or_default());
         owners.add_target(&job, &instance, &state.project_labels(&project));

@@ -112,7 +112,10 @@ impl<'c> Cell<'c> {
             .write(vec![Change::PutRow(Space::Availability, "watermark".into(), watermark.into())])
             .await;
         let replicas = site.state.deps().unwrap().replicas();
-        Recorder { store: site.store.clone(), replicas }.round(&mut None).await.unwrap();
+        Recorder { store: site.store.clone(), replicas, observer: Default::default() }
+            .round(&mut None)
+            .await
+            .unwrap();
     }
 
     async fn edit(&self, author: Author, edit: Edit) -> TestResponse {

@@ -169,3 +169,27 @@ async fn logs_and_receipts_and_intake_reach_their_owners() {
         assert_eq!(response.status, StatusCode::BAD_REQUEST, "{bad}");
     }
 }
+
+#[tokio::test]
+async fn a_replica_that_has_just_started_comes_last_and_a_blind_one_is_left_out() {
+    let site = site().await;
+    let cookie = site.cookie("vera").await;
+    let query =
+        async || site.call(&cookie, "GET", "/prometheus/api/v1/query?query=up", Value::Null).await;
+    site.cluster.component(1, "prometheus", ProcessState::Ready, Some((200, "{}".into())));
+    site.cluster.component(2, "prometheus", ProcessState::Ready, Some((200, "{}".into())));
+    assert_eq!(query().await.header("x-wk-replica"), "1");
+
+    let config =
+        json!({"component": "prometheus", "rendered_index": 1, "live_index": 1, "live_hash": ""});
+    site.cluster.nodes.lock().unwrap()[1].status.configs =
+        vec![serde_json::from_value(config).unwrap()];
+    site.cluster.nodes.lock().unwrap()[0].status.configs.clear();
+    assert_eq!(query().await.header("x-wk-replica"), "2");
+
+    let fault = json!({"code": "WK-3202", "object": "component/prometheus", "message": "", "since": "2027-01-01T00:00:00Z"});
+    site.cluster.nodes.lock().unwrap()[1].status.faults =
+        vec![serde_json::from_value(fault).unwrap()];
+    site.cluster.component(1, "prometheus", ProcessState::Ready, Some((503, "{}".into())));
+    assert_eq!(query().await.status, StatusCode::SERVICE_UNAVAILABLE);
+}

@@ -6,7 +6,7 @@ use super::{
     lookback_ms,
     scope::label_list,
 };
-use crate::rules::{SeenRules, missed::UnixSeconds};
+use crate::{prometheus::UnixSeconds, rules::SeenRules};
 use promql_parser::parser::{Expr, VectorSelector};
 use std::collections::BTreeSet;
 use watchkeep_model::{

@@ -1,10 +1,17 @@
-//! Sends queries to the Prometheus replicas, wherever they run, and parses their responses.
+//! The client for Prometheus: requests, the types of its responses, and the way to the replicas, wherever they run.
 //!
 //! The caller provides a [`Prometheus`], which knows the replicas and how to reach them.
 
+mod request;
+mod results;
+mod targets;
+
+pub use request::{QueryRequest, UnixSeconds, form};
+pub use results::{QueryResult, Sample, Scalar, Series};
+pub use targets::{ACTIVE_TARGETS, DiscoveredLabels, Health, Target, TargetList};
+
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
-use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::{Deserialize, de::DeserializeOwned};
 use std::time::Duration;
 use watchkeep_base::http_client::RequestError;
@@ -28,37 +35,6 @@ pub struct Replica {
     pub ready_since: Option<UnixMs>,
     /// Its node has measured that it scraped and evaluated since it started or was cut off.
     pub has_caught_up: bool,
-}
-
-/// A request to the query API.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct QueryRequest {
-    /// `/api/v1/…`, with the query of a GET.
-    pub path: String,
-    /// Body of a POST (a form); `None` = GET.
-    pub form: Option<String>,
-}
-
-impl QueryRequest {
-    /// A GET; `path` may carry a query.
-    #[must_use]
-    pub fn get(path: impl Into<String>) -> Self {
-        Self { path: path.into(), form: None }
-    }
-
-    /// A POST with a form: expressions may be long.
-    #[must_use]
-    pub fn post(path: impl Into<String>, fields: &[(&str, &str)]) -> Self {
-        Self { path: path.into(), form: Some(form(fields)) }
-    }
-}
-
-/// `name=value&…`, percent-encoded.
-#[must_use]
-pub fn form(fields: &[(&str, &str)]) -> String {
-    let encode = |text| utf8_percent_encode(text, NON_ALPHANUMERIC).to_string();
-    let pairs = fields.iter().map(|(name, value)| format!("{}={}", encode(*name), encode(*value)));
-    pairs.collect::<Vec<_>>().join("&")
 }
 
 /// Access to the replicas.
@@ -100,11 +76,37 @@ pub struct Envelope<T> {
     pub data: Option<T>,
     /// Set if there is no data.
     #[serde(default)]
-    error: String,
+    pub error: String,
     #[serde(default)]
     pub warnings: Vec<String>,
     #[serde(default)]
     pub infos: Vec<String>,
+}
+
+impl<T> Envelope<T> {
+    /// # Errors
+    /// It has no data. The error has Prometheus' own message.
+    pub fn into_data(self) -> serde_json::Result<T> {
+        self.data.ok_or_else(|| serde::de::Error::custom(format!("no data: {}", self.error)))
+    }
+}
+
+/// The `data` of a response.
+pub fn parse<T: DeserializeOwned>(body: &[u8]) -> serde_json::Result<T> {
+    serde_json::from_slice::<Envelope<T>>(body)?.into_data()
+}
+
+/// The result of an instant or range query, from the [`first`] instance that responds.
+pub async fn series(
+    prometheus: &dyn Prometheus,
+    request: &QueryRequest,
+    timeout: Duration,
+) -> Result<Vec<Series>, QueryError> {
+    let (node, response) = first::<QueryResult>(prometheus, request, timeout).await?;
+    let data = response
+        .into_data()
+        .map_err(|error| QueryError::Unreadable { node, reason: error.to_string() })?;
+    Ok(data.result)
 }
 
 /// Tries the instances that know all series, one after the other, until one responds.
@@ -142,15 +144,16 @@ pub async fn each<T: DeserializeOwned>(
 }
 
 /// Queries one replica.
-pub(crate) async fn data<T: DeserializeOwned>(
+pub async fn data<T: DeserializeOwned>(
     prometheus: &dyn Prometheus,
     replica: Replica,
     request: &QueryRequest,
     timeout: Duration,
 ) -> Result<T, QueryError> {
     let envelope = query_replica::<T>(prometheus, replica, request, timeout).await?;
-    let reason = "it has no data".to_owned();
-    envelope.data.ok_or(QueryError::Unreadable { node: replica.node, reason })
+    envelope
+        .into_data()
+        .map_err(|error| QueryError::Unreadable { node: replica.node, reason: error.to_string() })
 }
 
 /// Whether a replica of every shard responded. If not, missing data proves nothing.
