@@ -266,7 +266,6 @@ async fn a_query_many_senders_and_many_targets_leave_room_for_the_other_project(
         json!({"max_target_series": 15_000, "max_series": 30_000, "max_query_samples": 100_000});
     let mut projects = Projects::start(n_nodes, limits).await;
     a_query_is_refused_and_the_same_rule_runs(&mut projects).await;
-    senders_share_their_limit(&mut projects).await;
 
     // Each of three targets is far below its own limit.
     projects.shop.send_replace(Exports::Series(10_500));
@@ -280,6 +279,18 @@ async fn a_query_many_senders_and_many_targets_leave_room_for_the_other_project(
     projects.bank_fails_and_recovers().await;
     projects.shop.send_replace(Exports::Series(1));
     projects.expect(&[OVER], "resolved").await;
+    senders_share_their_limit(&mut projects).await;
+
+    // Pushed and recorded series cannot be dropped, so they are named.
+    let group = json!({"project": "shop", "rules": [{"record": "copy", "expr": "pushed"}]});
+    projects.site.put("rule-groups/copy", group).await;
+    projects
+        .site
+        .get_until("/api/v1/status", |it| {
+            it["faults"].to_string().contains("belong to project shop")
+        })
+        .await;
+    projects.bank_fails_and_recovers().await;
 }
 
 async fn a_query_is_refused_and_the_same_rule_runs(projects: &mut Projects) {

@@ -21,6 +21,7 @@ fn expressions_of_built_in_dashboards_parse_and_use_metrics_that_we_export() {
         include_str!("../../src/app/app/metrics/machine.rs"),
         include_str!("../../src/common/telemetry/metrics.rs"),
         include_str!("../../src/metrics/push/metrics.rs"),
+        include_str!("../../src/common/model/limits.rs"),
     ]
     .concat();
     let mut n_expressions = 0;

@@ -58,10 +58,16 @@ impl FailingRules {
     #[must_use]
     pub fn faults(&self, state: &DeclaredState) -> Vec<Fault> {
         let fault = |(name, Failure { rule, error, since }): (&String, &Failure)| {
+            let advice = match error.starts_with("exceeded limit of") {
+                true => {
+                    ". Let it match fewer series, for example with `sum by`. The limit is the group's `limit`, or else the setting `prometheus.max_rule_alerts`"
+                }
+                false => "",
+            };
             Some(Fault {
                 code: "WK-1048".to_owned(),
                 object: state.get(Kind::RuleGroup, name)?.key().to_string(),
-                message: format!("its rule {rule} fails to evaluate: {error}"),
+                message: format!("its rule {rule} fails to evaluate: {error}{advice}"),
                 since: *since,
             })
         };

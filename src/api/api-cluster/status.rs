@@ -231,7 +231,10 @@ pub fn of(deps: &Deps) -> Status {
     let line = |member: &Member| {
         lines::node(member, &raft, reports.iter().find(|node| node.status.id == member.id))
     };
-    let mut nodes: Vec<NodeLine> = state.members.values().map(line).collect();
+    // A node that rejoins is a member under both its ids for a moment.
+    let is_current =
+        |it: &&Member| !state.members.values().any(|other| other.former_ids.contains(&it.id));
+    let mut nodes: Vec<NodeLine> = state.members.values().filter(is_current).map(line).collect();
     nodes.sort_by(|a, b| a.name.cmp(&b.name));
     let mut faults = faults::of(deps, &state, &reports, &mut nodes);
     let responding = || reports.iter().filter(|node| node.age_ms < SILENT_AGE_MS);

@@ -254,12 +254,12 @@ fn print_details(client: &Client, status: &Value) -> Result<(), Stop> {
 /// Most repairs are over before anybody could see a fault. An older node has none, and not every account may read them.
 fn print_repairs(client: &Client) -> Result<(), Stop> {
     let since = UnixMs(now().0.saturating_sub(REPAIRS_SHOWN_MS)).to_string();
-    let query = [("verb", "repair"), ("since", since.as_str()), ("limit", "3")];
+    let query = [("verb", "repair"), ("since", since.as_str()), ("limit", "10")];
     let audit = client::run(client.get("/api/v1/audit", &query)).unwrap_or_default();
     for record in list(&audit, "items") {
         let ago = table::relative_time(&text(record, "at"), now()).unwrap_or_default();
         let sentence =
-            format!("Repaired on {} ({ago}): {}", text(record, "about"), text(record, "why"));
+            format!("Repair of {}, {ago}: {}", text(record, "about"), text(record, "why"));
         output::line(&format!("\n{}", table::wrap(&sentence, table::MAX_WIDTH).join("\n")))?;
     }
     Ok(())

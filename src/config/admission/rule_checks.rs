@@ -80,6 +80,7 @@ impl Admission {
 /// Warnings about the objects that a plan changes.
 pub(super) fn warnings(plan: &Plan, facts: &dyn MetricFacts) -> Vec<String> {
     let mut warnings = settings::losses(plan);
+    warnings.extend(settings::delayed_limits(plan));
     warnings.extend(across_projects(plan));
     warnings.extend(crate::shadowed::warnings(plan));
     warnings.extend(crate::validate::unmatched_monitors(plan));

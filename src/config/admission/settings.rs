@@ -132,6 +132,21 @@ pub(super) fn losses(plan: &Plan) -> Vec<String> {
     warnings
 }
 
+/// Warns that a changed limit of series has no effect yet.
+pub(super) fn delayed_limits(plan: &Plan) -> Option<String> {
+    let since = plan.candidate.meta.usage.as_ref()?.measuring_since?;
+    let object = plan.objects.iter().find(|it| it.key.kind == Kind::Settings)?;
+    let before = object.before.as_ref().map_or(&Value::Null, |it| &it.spec["prometheus"]);
+    let after = &object.after.as_ref()?.spec["prometheus"];
+    ["max_series", "max_target_series"].iter().any(|it| before[it] != after[it]).then(|| {
+        format!(
+            "{}: the limits of series begin a day after {since}. Until then the cluster measures its scrape jobs, and each \
+             keeps room for twice its largest target",
+            object.key
+        )
+    })
+}
+
 fn trusted_keys(settings: &Value) -> BTreeSet<&str> {
     let keys = settings.pointer(TRUSTED_KEYS).and_then(Value::as_array);
     keys.into_iter().flatten().filter_map(Value::as_str).collect()

@@ -45,8 +45,7 @@ impl Sender {
 
     pub(crate) fn over_limit(&self, limit: Limit) -> String {
         if limit == Limit::AllSenders {
-            return "all senders together have reached their limit of series, and this project has used its share: send \
-                    fewer, or ask an admin to raise `prometheus.max_series`".to_owned();
+            return "all senders together are at their limit: send fewer series, or ask an admin to raise `prometheus.max_series`".to_owned();
         }
         let limit = self.limits.max_series;
         format!(

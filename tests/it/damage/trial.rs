@@ -86,7 +86,7 @@ impl Trial {
         let channel = self.site.on(node).get("/api/v1/channels/shop").await.unwrap();
         assert!(channel["spec"]["url"].as_str().unwrap().ends_with("/hook/shop"), "{channel}");
         let status = String::from_utf8(self.config(node).run(&["status"]).stdout).unwrap();
-        assert!(status.contains(&format!("): {subject} ")), "{status}");
+        assert!(status.contains(&format!(" ({subject}), ")), "{status}");
         println!(
             "| {} | {fault} | {codes:?} | {} s |",
             self.site.nodes.len(),

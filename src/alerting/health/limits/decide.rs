@@ -8,13 +8,15 @@ use watchkeep_model::{
     limits::{Excess, LimitKind, Usage},
     shard::Spread,
 };
-use watchkeep_render::limits::Limits;
+use watchkeep_render::limits::{Limits, with_commas};
 
 pub(super) const HOUR_MS: u64 = 3_600_000;
 /// A day has the peak of most applications.
 const MEASURING_MS: u64 = 24 * HOUR_MS;
 /// Churn cannot be seen while it is dropped. After this time Prometheus has freed the series, and can afford a retry.
 const CHURN_RETRY_MS: u64 = 3 * HOUR_MS;
+/// Dropping a target with fewer series makes no room.
+const MIN_DROPPED_SERIES: u64 = 100;
 /// Each is in the row, and is a recording rule.
 const MAX_LISTED: usize = 500;
 
@@ -81,6 +83,36 @@ pub(super) fn next(
     usage.over.truncate(MAX_LISTED);
     usage.near.truncate(MAX_LISTED);
     usage
+}
+
+/// The fault's message, if all series together stay above their limit without the targets that are `over`.
+pub(super) fn overflow(
+    state: &DeclaredState,
+    limits: &Limits<'_>,
+    measured: &Measured,
+    over: &[Excess],
+) -> Option<String> {
+    let mut by_project: BTreeMap<Option<&String>, u64> = BTreeMap::new();
+    for (id, target) in measured.targets.iter().filter(|(id, _)| !lists(over, id)) {
+        *by_project.entry(id.get("project")).or_default() += target.stored;
+    }
+    let total: u64 = by_project.values().sum();
+    let limit = cluster_limit(state, limits);
+    let (project, series) = by_project.into_iter().max_by_key(|(_, series)| *series)?;
+    (total > limit && !limits.is_measuring()).then(|| {
+        format!(
+            "{} series, limit {}; {} belong to {}. The dashboard \"Series and limits\" shows their sources: reduce them, \
+             or raise `prometheus.max_series` if the nodes have the memory",
+            with_commas(total),
+            with_commas(limit),
+            with_commas(series),
+            project.map_or_else(|| "no project".to_owned(), |it| format!("project {it}"))
+        )
+    })
+}
+
+fn cluster_limit(state: &DeclaredState, limits: &Limits<'_>) -> u64 {
+    limits.total_series() * u64::from(Spread::of(state).scraping())
 }
 
 fn lists(all: &[Excess], target: &Labels) -> bool {
@@ -202,6 +234,7 @@ impl Round<'_> {
         };
         grown.retain(|(id, it)| {
             id.get("project") == project
+                && it.stored > MIN_DROPPED_SERIES
                 && it.growth > it.stored / 10
                 && self.series_limit(it).is_some()
         });
@@ -216,7 +249,7 @@ impl Round<'_> {
     }
 
     fn cluster_limit(&self) -> u64 {
-        self.limits.total_series() * u64::from(Spread::of(self.state).scraping())
+        cluster_limit(self.state, self.limits)
     }
 
     /// The series of all targets but these.

@@ -10,6 +10,7 @@ use std::{
     time::Duration,
 };
 use watchkeep_model::{
+    Kind,
     cluster::DeclaredState,
     duration::duration_ms,
     label::{Labels, is_label_name, is_metric_name},
@@ -25,6 +26,7 @@ const OWN: &str = r#"{job="watchkeep",component="prometheus",project=""}"#;
 const NAME: &str = "__name__";
 const SCRAPED: &str = "scrape_samples_scraped";
 const STORED: &str = "scrape_samples_post_metric_relabeling";
+const PUSHED: &str = r#"watchkeep_sender_series{job="watchkeep:senders"}"#;
 const MAX_NAME_BYTES: usize = 200;
 
 /// `None` if a query fails.
@@ -61,11 +63,15 @@ pub(super) async fn all(
     // Both are of the same scrape only if they are read at once.
     let sizes = vector(prometheus, &format!(r#"{{__name__=~"{SCRAPED}|{STORED}"}}"#)).await?;
     let scraped = by_target(sizes.iter().filter(|it| it.label(NAME) == SCRAPED));
-    let stored = by_target(sizes.iter().filter(|it| it.label(NAME) == STORED));
+    // A sender is a target too, whose own count includes its remote write.
+    let pushed = vector(prometheus, PUSHED).await?;
+    let stored = by_target(sizes.iter().filter(|it| it.label(NAME) == STORED).chain(&pushed));
     let mut earlier = BTreeMap::new();
     let mut churn = BTreeMap::new();
     if is_filling {
-        earlier = by_target(&vector(prometheus, &format!("{STORED} offset 1h")).await?);
+        earlier = by_target(
+            &vector(prometheus, &format!("{PUSHED} offset 1h or {STORED} offset 1h")).await?,
+        );
         // The longer window is for targets with a longer interval of their own.
         let query = [4, 20].map(|scrapes| hourly_churn(interval_ms * scrapes)).join(" or ");
         churn = by_target(&vector(prometheus, &query).await?);
@@ -90,7 +96,46 @@ pub(super) async fn all(
         };
         measured.targets.insert(id, target);
     }
+    measured.targets.extend(rule_groups(prometheus, state).await?);
     Some(measured)
+}
+
+/// The results of each group take room like a target that cannot be dropped.
+async fn rule_groups(
+    prometheus: &dyn Prometheus,
+    state: &DeclaredState,
+) -> Option<BTreeMap<Labels, Target>> {
+    let read = async |offset: &str| {
+        // The label is `FILE;NAME`.
+        let query = format!(
+            r#"max by (name) (label_replace(prometheus_rule_group_last_evaluation_samples{OWN} {offset} > 0, "name", "$1", "rule_group", ".*;(.*)"))"#
+        );
+        let all = vector(prometheus, &query).await?;
+        Some(
+            all.iter()
+                .map(|it| (it.label("name").to_owned(), capped(it)))
+                .collect::<BTreeMap<_, _>>(),
+        )
+    };
+    let earlier = read("offset 1h").await?;
+    let as_target = |(name, series): (String, u64)| {
+        let project = state.get(Kind::RuleGroup, &name).and_then(|it| it.spec["project"].as_str());
+        let growth = series.saturating_sub(earlier.get(&name).copied().unwrap_or(0));
+        let mut id = Labels::from([("rule_group".to_owned(), name)]);
+        id.extend(project.map(|it| ("project".to_owned(), it.to_owned())));
+        (
+            id,
+            Target {
+                scrape_job: String::new(),
+                scrape: Scrape::Succeeded,
+                scraped: series,
+                stored: series,
+                growth,
+                hourly_churn: 0,
+            },
+        )
+    };
+    Some(read("").await?.into_iter().map(as_target).collect())
 }
 
 /// After a restart or reload, all series count as added once. The minimum of three or more scrapes ignores that.

@@ -45,6 +45,8 @@ pub struct LimitCheck {
     pub replicas: Replicas,
     /// Of this machine.
     pub memory_bytes: u64,
+    /// Sets or clears the fault of more series than can be dropped.
+    pub report: Box<dyn Fn(Option<String>) + Send + Sync>,
 }
 
 #[async_trait]
@@ -74,12 +76,17 @@ impl Task for LimitCheck {
         let Some(measured) = measured else { return Ok(()) };
         let now = now();
         let mut next = decide::next(&state, &limits, &measured, now);
+        (self.report)(decide::overflow(&state, &limits, &measured, &next.over));
         next.memory_bytes = next.memory_bytes.max(self.memory_bytes);
         let new = next.over.iter_mut().chain(&mut next.near).filter(|it| it.since == now);
         let explained: Vec<_> =
             new.take(MAX_EXPLAINED).map(|it| measure::explain(&*self.prometheus, it)).collect();
         futures_util::future::join_all(explained).await;
         if next == *limits.usage { Ok(()) } else { self.write(&next).await }
+    }
+
+    async fn stop(&mut self, _: Duration) {
+        (self.report)(None);
     }
 }
 
@@ -123,14 +130,17 @@ pub fn faults(state: &DeclaredState) -> Vec<Fault> {
     let fault = |of_project: &[&Excess]| {
         let (first, others) = of_project.split_first()?;
         let instance = first.target.get("instance")?;
-        let more =
-            if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
+        let more = if others.is_empty() {
+            String::new()
+        } else {
+            format!(". So are those of {} more; `watchkeep monitor list` says why", others.len())
+        };
         Some(Fault {
             code: "WK-1070".to_owned(),
             object: project(first)
                 .map_or_else(|| "component/prometheus".to_owned(), |it| format!("project/{it}")),
             message: format!(
-                "the metrics of {instance}{more} are dropped: {}",
+                "the metrics of {instance} are dropped: {}{more}",
                 describe(first, Language::En)
             ),
             since: first.since,

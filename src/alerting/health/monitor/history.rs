@@ -88,9 +88,17 @@ impl History<'_> {
         let windows = self.catalog.windows(period);
         let mut days: Vec<Day> =
             monitors.iter().map(|status| day(status, &samples, start, &windows)).collect();
-        // Buckets are too coarse to leave a maintenance out.
+        // Buckets are too coarse to leave out a maintenance, or the time in which a response was too large.
+        let was_oversized = |status: &Status<'_>| {
+            samples
+                .of(status.entry, status.labels())
+                .iter()
+                .any(|(part, _)| *part == OVERSIZED_PART)
+        };
         let (maintained, their_days): (Vec<_>, Vec<_>) = (monitors.iter().copied().zip(&mut days))
-            .filter(|(status, _)| own_windows(status, &windows).next().is_some())
+            .filter(|(status, _)| {
+                own_windows(status, &windows).next().is_some() || was_oversized(status)
+            })
             .unzip();
         for (day, sum) in their_days.into_iter().zip(self.uptime(&maintained, period).await?) {
             day.availability = sum.availability();
@@ -144,6 +152,8 @@ pub(crate) fn instance_matcher(instances: &BTreeSet<&str>) -> String {
     Matcher::any_of("instance", &instances.iter().copied().collect::<Vec<_>>()).to_string()
 }
 
+const OVERSIZED_PART: &str = "oversized";
+
 fn check_parts(monitors: &[&Status<'_>], packs: &Packs, range_ms: u64, until: UnixMs) -> Parts {
     let mut queries = BTreeSet::new();
     for (primary, secondary) in monitors.iter().map(|status| metrics(status)) {
@@ -157,7 +167,9 @@ fn check_parts(monitors: &[&Status<'_>], packs: &Packs, range_ms: u64, until: Un
         let checks = format!("{function}_over_time({results})");
         (format!("{function}:{metric}"), selection.without_oversized(&checks, range_ms))
     };
-    queries.into_iter().map(part).collect()
+    let oversized =
+        (!monitors.is_empty()).then(|| (OVERSIZED_PART.to_owned(), selection.oversized(range_ms)));
+    queries.into_iter().map(part).chain(oversized).collect()
 }
 
 /// A range vector with 1 for up and 0 for down.

@@ -63,7 +63,7 @@ impl RepairReporter {
                 why: description(repair, Language::En),
                 ..Note::done(now(), "system", Verb::Repair)
             };
-            let changes = vec![(&note.about(format!("node/{node}"))).into()];
+            let changes = vec![(&note.about(format!("node/{node} ({})", repair.subject))).into()];
             let command = Command::new("system", "a repair", Vec::new(), changes)?;
             self.store.write(Command { request: repair.id, ..command }, DEADLINE).await?;
         }
@@ -83,7 +83,7 @@ impl RepairReporter {
             format!("repair/{:x}", repair.id)
         };
         let pause_ms = if is_renewal { RENEWAL_PAUSE_MS } else { u64::MAX };
-        self.pushes.notify_admins(&key, pause_ms, "/cluster", &text).await?;
+        self.pushes.notify_admins(&key, pause_ms, "/system/cluster", &text).await?;
         Ok(())
     }
 }

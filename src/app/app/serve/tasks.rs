@@ -217,6 +217,7 @@ impl Node {
                 prometheus: prometheus(),
                 replicas: self.replicas(),
                 memory_bytes: crate::machine::memory_bytes(),
+                report: Box::new(self.notes.reporter("series", "WK-1071")),
             },
         );
         let report = Box::new(self.notes.reporter("unnotified", "WK-3080"));
