@@ -6,6 +6,7 @@ export const queryPath = (path: string, region?: string) =>
   `/prometheus${region ? `/regions/${encodeURIComponent(region)}` : ""}/api/v1/${path}`;
 
 export interface RegionGaps {
+  missing?: readonly string[];
   missing_regions?: readonly Schemas["MissingRegion"][];
   warnings?: readonly string[];
 }

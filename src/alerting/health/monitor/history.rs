@@ -15,7 +15,7 @@ use watchkeep_replica::Replicas;
 /// The number of buckets in a day.
 const BUCKETS: u64 = 48;
 const BUCKET_MS: u64 = 1_800_000;
-const TIMEOUT: Duration = Duration::from_mins(1);
+pub(super) const TIMEOUT: Duration = Duration::from_mins(1);
 pub(super) const DEFAULT_LOOKBACK_MS: u64 = 300_000;
 /// A check can be this much later than its interval says.
 const LATE_CHECK_MS: u64 = 60_000;

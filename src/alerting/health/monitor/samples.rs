@@ -1,9 +1,14 @@
 //! Several expressions in one query to Prometheus, with the results indexed by `instance`.
 
 use super::Entry;
+use futures_util::future::join_all;
 use std::{collections::HashMap, time::Duration};
-use watchkeep_model::{UnixMs, cluster::DeclaredState, label::Labels};
-use watchkeep_observe::prometheus::{self, Envelope, QueryRequest, QueryResult, UnixSeconds};
+use watchkeep_model::{
+    UnixMs, cluster::DeclaredState, label::Labels, maintenance::Window, shard::Shard,
+};
+use watchkeep_observe::prometheus::{
+    self, Envelope, Prometheus as _, QueryRequest, QueryResult, Replica, UnixSeconds,
+};
 use watchkeep_replica::{self as replica, QueryError, Replicas};
 
 /// The label that marks which expression a series is from. Without it, `or` would drop series that differ only in their names.
@@ -76,14 +81,43 @@ impl Samples {
         tokio::task::spawn_blocking(move || Self::parse(response.body())).await?
     }
 
+    /// The results at the end of `window` from both replicas of each pair in which both have started since it began. An
+    /// instant query is served by one replica, and would miss what happened in that one's gap.
+    pub(super) async fn of_pairs_with_gaps(
+        replicas: &Replicas,
+        parts: &Parts,
+        window: Window,
+        timeout: Duration,
+    ) -> Vec<Self> {
+        let mut ready = replicas.replicas();
+        ready.retain(|it| it.ready_since.is_some() && Shard::of_prometheus(it.component).is_some());
+        let has_gaps = |replica: &&Replica| {
+            let mut pair = ready.iter().filter(|it| it.component == replica.component);
+            !parts.is_empty()
+                && pair.clone().count() > 1
+                && pair.all(|it| it.ready_since > Some(window.start))
+        };
+        let request = request(parts, Evaluation::At(window.end), None);
+        let queries: Vec<_> = ready
+            .iter()
+            .filter(has_gaps)
+            .map(|it| prometheus::data(replicas, *it, &request, timeout))
+            .collect();
+        join_all(queries)
+            .await
+            .into_iter()
+            .map(|it| it.map(Self::indexed).unwrap_or_default())
+            .collect()
+    }
+
     pub(super) fn parse(body: &[u8]) -> Result<Self, MetricsError> {
         let response: Envelope<QueryResult> = serde_json::from_slice(body)?;
         let data = response.data.ok_or(MetricsError::Failed(response.error))?;
-        let mut samples = Self {
-            has_succeeded: true,
-            is_complete: response.warnings.is_empty(),
-            ..Self::default()
-        };
+        Ok(Self { is_complete: response.warnings.is_empty(), ..Self::indexed(data) })
+    }
+
+    fn indexed(data: QueryResult) -> Self {
+        let mut samples = Self { has_succeeded: true, is_complete: true, ..Self::default() };
         for prometheus::Series { metric: mut labels, value, values } in data.result {
             let Some(part) = labels.remove(PART) else { continue };
             let Some(instance) = labels.get("instance").cloned() else { continue };
@@ -92,7 +126,7 @@ impl Samples {
                 points.filter(|it| it.value.is_finite()).map(|it| (it.at_s, it.value)).collect();
             samples.by_instance.entry(instance).or_default().push(Series { part, labels, points });
         }
-        Ok(samples)
+        samples
     }
 
     /// For a query with at most one result.

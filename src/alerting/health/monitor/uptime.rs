@@ -200,11 +200,17 @@ impl History<'_> {
                 (format!("down:{it}"), format!("min_over_time({stored}[{range_ms}ms]) == 0"))
             }));
         }
-        let totals = self
-            .query_with(&parts.into_iter().collect(), Evaluation::At(chunk.end), lookback_ms)
-            .await?;
+        let mut parts: Parts = parts.into_iter().collect();
+        let totals = self.query_with(&parts, Evaluation::At(chunk.end), lookback_ms).await?;
+        parts.retain(|(name, _)| name.starts_with("down:"));
+        let of_each =
+            Samples::of_pairs_with_gaps(self.replicas, &parts, chunk, super::history::TIMEOUT)
+                .await;
+        let searches = || of_each.iter().chain([&totals]);
         let was_down = |status: &&&Status<'_>| {
-            down_parts(status).any(|it| points(&totals, status, it).next().is_some())
+            searches().any(|found| {
+                down_parts(status).any(|it| points(found, status, it).next().is_some())
+            })
         };
         let failed: Vec<&Status<'_>> = monitors.iter().filter(was_down).copied().collect();
         let range =
@@ -219,7 +225,7 @@ impl History<'_> {
                 millis(step.mul_f64(observed.map(|(_, count)| count).sum())).min(length);
             let times = points(&totals, status, format!("first:{}", metrics(status).0));
             let first = first_observed(chunk, observed_ms, times.map(|(_, it)| instant(it)));
-            let is_complete = totals.is_complete && shares.is_complete;
+            let is_complete = searches().all(|it| it.is_complete) && shares.is_complete;
             Steps { is_complete, observed_ms, first, down_ms: down_steps(&shares, status, step_ms) }
         };
         Ok(monitors.iter().map(steps).collect())

@@ -123,3 +123,17 @@ async fn the_past_moves_with_its_monitor_and_not_with_its_address_or_name() {
     pair.put_target("web", "bank").await;
     assert_eq!(pair.report().await, json!([["bank", 0, 0], ["shop", 1_200, 0], ["zoo", 0, 0]]));
 }
+
+#[tokio::test]
+async fn an_outage_that_only_one_of_two_restarted_replicas_saw_is_reported_before_it_is_recorded() {
+    let pair = Pair::new().await;
+    pair.start_prometheus(2);
+    for node in pair.site.cluster.nodes.lock().unwrap().iter_mut() {
+        node.status.components[0].since = now();
+    }
+    pair.respond("query_range", json!({"result": [pair.series("down:up", 11..=12, "0")]}));
+    assert_eq!(pair.report().await[0][2], 0);
+    let failed = json!({"data": {"result": [pair.series("down:up", 60..=60, "0")]}});
+    pair.site.cluster.set_response(2, "prometheus", "/api/v1/query", &failed);
+    assert!(pair.report().await[0][2].as_u64() > Some(0));
+}

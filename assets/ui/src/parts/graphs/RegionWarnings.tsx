@@ -3,7 +3,6 @@ import { Alert } from "@mantine/core";
 import type { TFunction } from "i18next";
 import { useTranslation } from "react-i18next";
 import type { RegionGaps } from "../../api/prometheus";
-import { ALL_REGIONS } from "../../api/queryRegions";
 import type { Schemas } from "../../api/types";
 
 export function missingRegionText(t: TFunction, { name, obstacle }: Schemas["MissingRegion"]): string {
@@ -11,11 +10,13 @@ export function missingRegionText(t: TFunction, { name, obstacle }: Schemas["Mis
 }
 
 export function regionWarnings(t: TFunction, region: string | undefined, gaps: RegionGaps = {}): string[] {
-  const { missing_regions = [], warnings = [] } = gaps;
-  // One cluster's warnings repeat its `missing` nodes, and those with this code repeat `missing_regions`.
-  const isRepeated = (text: string) => missing_regions.length > 0 && text.endsWith("(WK-3090)");
-  const others = region === ALL_REGIONS ? warnings.filter((text) => !isRepeated(text)) : [];
-  return [...missing_regions.map((missing) => missingRegionText(t, missing)), ...new Set(others)];
+  const { missing = [], missing_regions = [], warnings = [] } = gaps;
+  // The page words missing nodes and regions itself.
+  const isRepeated = (text: string) =>
+    missing.some((node) => text.startsWith(`Prometheus on ${node} `)) ||
+    (missing_regions.length > 0 && text.endsWith("(WK-3090)"));
+  const others = region ? warnings.filter((text) => !isRepeated(text)) : [];
+  return [...missing_regions.map((it) => missingRegionText(t, it)), ...new Set(others)];
 }
 
 export function RegionWarnings({
