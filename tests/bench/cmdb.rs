@@ -1,5 +1,5 @@
 //! 100,000 targets sent as one list, as by a CMDB: how long until they are accepted, in the file that Prometheus
-//! reads, and in its own list; what sending the same list again costs; and a start with all of them.
+//! reads, and in its own list; and what sending the same list again costs.
 
 use super::{
     harness::{
@@ -64,19 +64,6 @@ pub async fn cmdb() {
     site.line("one target is another, in the file of Prometheus", began.elapsed());
     tokio::time::sleep(IDLE).await;
     site.line("idle", IDLE);
-
-    let config = site.node.stop();
-    let began = Instant::now();
-    let mut bytes = 0;
-    for path in ["state.redb", "raft-log.redb"].map(|it| config.data().join(it)) {
-        watchkeep_store::verified::open(&path, 4 << 20).unwrap();
-        bytes += path.metadata().unwrap().len();
-    }
-    print(json!({"figure": "store_verification_ms", "value": ms(began.elapsed()), "bytes": bytes}));
-    let began = Instant::now();
-    let site = Site { node: config.start(), ..site };
-    site.node.client(&site.token).get_until("/api/v1/targets/bench-0", |_| true).await;
-    site.line("a start, until it serves them", began.elapsed());
 }
 
 impl Site {

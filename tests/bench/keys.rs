@@ -116,6 +116,11 @@ impl Store {
     async fn restart(&mut self) {
         let config = self.nodes.remove(2).stop();
         let began = Instant::now();
+        for name in ["state.redb", "raft-log.redb"] {
+            watchkeep_store::verified::open(&config.data().join(name), 4 << 20).unwrap();
+        }
+        self.print_figure("verification_of_the_store_ms", json!({"value": ms(began.elapsed())}));
+        let began = Instant::now();
         let node = config.start();
         self.has_all(&node).await;
         self.print_figure("start_ms", json!({"value": ms(began.elapsed())}));
