@@ -54,7 +54,8 @@ async fn reload_within(
         if !now.success {
             return Err(Refused("the program reports that its last reload failed".into()));
         }
-        if now.timestamp > before {
+        // It moves backwards after the clock was set back.
+        if now.timestamp.total_cmp(&before).is_ne() {
             return Ok(());
         }
         if Instant::now() >= deadline {

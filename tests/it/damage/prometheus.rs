@@ -59,13 +59,19 @@ async fn three_nodes_repair_a_wal_and_samples_from_the_future() {
     let mut trial = Trial::start(Site::builder().nodes(3)).await;
     let pair = trial.site.with_prometheus().await;
     damage_the_wal(&mut trial, pair[0]).await;
+    // It fires only where the clock has jumped.
+    let rule = json!({"alert": "Premature", "expr": "count(constant)", "for": "6h"});
+    trial.site.put("rule-groups/premature", json!({"project": "shop", "rules": [rule]})).await;
     for (node, hours) in [(pair[1], 8), (pair[0], 48)] {
+        has_result(trial.config(node), r#"ALERTS{alertname="Premature"}"#).await;
         step_the_clock_and_return(&trial, node, hours * 3600).await;
         assert_eq!(trial.site.on(node).query("failing").await.unwrap().len(), 1);
         trial
             .is_repaired(node, "prometheus", &format!("the clock {hours} h ahead, and back"))
             .await;
         has_result(trial.config(node), "time() - timestamp(failing) < 5").await;
+        let alerts = trial.config(node).program_json(9093, "/api/v2/alerts").await.unwrap();
+        assert!(!alerts.to_string().contains("Premature"), "{alerts}");
     }
 }
 

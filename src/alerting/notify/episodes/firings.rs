@@ -18,6 +18,9 @@ use watchkeep_observe::{
     },
 };
 
+/// The flag of an alert whose sender's clock is ahead.
+pub(crate) const CLOCK_SKEW: &str = "clock_skew";
+
 /// The notifier's connection to the table. Cheap to clone.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Firings {
@@ -120,8 +123,11 @@ impl Table {
         }
         let Some(round) = &self.round else { return Verdict::Hold };
         let is_plausible = !has_ended && !arrival.is_doubtful;
+        // A start in the future was replaced by the time of the webhook, so such an alert would look new at every repeat.
+        let is_from_future = alert.flags.iter().any(|it| it == CLOCK_SKEW);
         // An older round says nothing of the replicas: one may have been cut off since.
         let is_too_new = round.coverage == Coverage::Steady
+            && !is_from_future
             && alert.starts_at >= round.at
             && Duration::from_millis(alert.starts_at.since(round.at)) < CUT_OFF;
         if self.confirmed_since(alert).is_some() || is_plausible && is_too_new {

@@ -1,5 +1,6 @@
 //! One alert out of whatever JSON a sender put there. Used by [`super::payload`].
 
+use crate::episodes::firings::CLOCK_SKEW;
 use serde_json::{Map, Value};
 use std::{borrow::Cow, collections::BTreeMap};
 use watchkeep_channel::alert::{Alert, Fingerprint, Status, fit};
@@ -104,7 +105,7 @@ fn times(
             }
         };
         if instant.since(received) > SKEW_MS {
-            flags.add("clock_skew");
+            flags.add(CLOCK_SKEW);
         }
         // Go's zero time says "not set".
         if instant == UnixMs(0) { received } else { instant.min(received) }

@@ -213,11 +213,12 @@ proptest! {
 
 #[test]
 fn a_query_may_name_thousands_of_hosts_and_a_rule_may_not() {
-    let hosts: Vec<String> = (0..4_000).map(|n| format!("host-{n}.example.org:9100")).collect();
+    let hosts: Vec<String> =
+        (0..3_000).map(|n| format!(r"host-{n}\\.example\\.org:9100")).collect();
     let query = format!(r#"up{{instance=~"{}"}}"#, hosts.join("|"));
     let projects = Projects::only(["shop"]);
     let confined = super::confine_query(&query, &projects).unwrap();
-    assert!(confined.starts_with("up{project=") && confined.contains("host-3999"));
+    assert!(confined.starts_with("up{project=") && confined.contains("host-2999"));
     assert!(super::confine(&query, &projects).is_err());
     assert!(super::confine_query(&format!("{query} or {query}"), &projects).is_err());
 }

@@ -188,6 +188,10 @@ impl StorageCheck {
         let repair = tokio::task::spawn_blocking(move || {
             head::move_aside(&data_dir, part)?;
             deps.supervisor.restart(&process).map_err(io::Error::other)?;
+            if what == Repaired::FutureSamples {
+                // Alertmanager would keep the alerts of that time until their date comes. This fails only if there is none.
+                let _ = deps.supervisor.restart(watchkeep_render::ALERTMANAGER.name());
+            }
             repairs::record(&deps.storage.data_dir, what, &component)
         });
         match repair.await.unwrap_or_else(|error| Err(error.into())) {

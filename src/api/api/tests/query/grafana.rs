@@ -38,6 +38,12 @@ impl<'s> Client<'s> {
     }
 }
 
+async fn raise_level(site: &Site) {
+    let meta = json!({"cluster_id": "c", "name": "n", "formed": "2026-01-01T00:00:00Z", "feature_level": FEATURE_LEVEL});
+    let change = Change::PutRow(Space::Cluster, "meta".into(), meta.to_string().into());
+    site.state.deps().unwrap().write("system", "meta", Vec::new(), vec![change]).await.unwrap();
+}
+
 #[tokio::test]
 async fn grafana_gets_the_users_identity_but_not_their_session() {
     let site = site().await;
@@ -150,12 +156,7 @@ async fn stars_set_through_an_older_node_are_kept() {
     };
     // Then the last node is upgraded.
     has(&["n1", "n2"]);
-    let meta = json!({"cluster_id": "c", "name": "n", "formed": "2026-01-01T00:00:00Z",
-        "feature_level": FEATURE_LEVEL});
-    let row = serde_json::to_vec(&meta).unwrap().into();
-    let change = Change::PutRow(Space::Cluster, "meta".into(), row);
-    let deps = site.state.deps().unwrap();
-    deps.write("system", "meta", Vec::new(), vec![change]).await.unwrap();
+    raise_level(&site).await;
     assert_eq!(requests_for_a_page().await, ["/d/n1"], "nothing is taken away");
     has(&["n1"]);
     assert_eq!(requests_for_a_page().await, [star("n2"), "/d/n1".to_owned()], "it was copied");
@@ -571,6 +572,7 @@ async fn grafana_may_compress_the_results_of_queries_but_not_lists() {
 #[tokio::test]
 async fn a_shared_link_needs_no_database_of_grafana_and_never_leaves_it() {
     let site = site().await;
+    raise_level(&site).await;
     let olga = Client::new(&site, "cookie", site.cookie("olga").await);
     let vera = Client::new(&site, "cookie", site.cookie("vera").await);
     let newer = "/apis/shorturl.grafana.app/v1beta1/namespaces/default/shorturls";
