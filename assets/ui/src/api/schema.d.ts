@@ -12698,6 +12698,11 @@ export interface components {
              * @description Alerts of each of a project's own rules; none = derived from the nodes' memory.
              */
             max_rule_alerts?: number | null;
+            /**
+             * Format: uint32
+             * @description Samples that a query may hold in memory; none = derived from the nodes' memory. Rules are not limited by it.
+             */
+            max_query_samples?: number | null;
         };
         /** @description Part of [`super::Settings`]: where blocks of series are kept for years. Needs Thanos. */
         StorageSettings: {
