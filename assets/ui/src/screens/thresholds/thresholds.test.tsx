@@ -38,7 +38,9 @@ const disk: MonitorCheck = {
 
 async function serve() {
   await texts("thresholds");
-  vi.stubGlobal("fetch", async () => Response.json([disk]));
+  vi.stubGlobal("fetch", async (url: string) =>
+    url.includes("/preview") ? new Response(null, { status: 503 }) : Response.json([disk]),
+  );
 }
 
 async function save(value: string) {
