@@ -41,7 +41,7 @@ impl<'p> Selection<'p> {
     }
 
     /// Leaves out the results of `expression` in whose range a scrape failed only for the size of its response. That is
-    /// recorded up to a minute after the first such scrape.
+    /// recorded up to a minute after the first such scrape, and the newest mark can be a minute old.
     pub(super) fn without_oversized(&self, expression: &str, range_ms: u64) -> String {
         format!("{expression} unless {} {}", on_target(), self.oversized(range_ms))
     }
@@ -50,7 +50,7 @@ impl<'p> Selection<'p> {
         format!(
             "count_over_time({OVERSIZED}{{{}}}[{}ms] offset -1m)",
             self.instances,
-            range_ms + 60_000
+            range_ms + 120_000
         )
     }
 
