@@ -2,7 +2,7 @@
 
 use super::{
     Kind, Name, NodeId, Resource, Revision, UnixMs,
-    derived::StateCache,
+    derived::{StateCache, note_read},
     label::Labels,
     resource::{Declared, Key},
 };
@@ -218,12 +218,14 @@ pub struct DeclaredState {
 impl DeclaredState {
     /// The resources of one kind, sorted by name.
     pub fn of(&self, kind: Kind) -> impl Iterator<Item = &Resource> {
+        note_read(&[kind]);
         self.resources.get(&kind).into_iter().flat_map(|of_kind| of_kind.values().map(|r| &**r))
     }
 
     /// One resource.
     #[must_use]
     pub fn get(&self, kind: Kind, name: &str) -> Option<&Resource> {
+        note_read(&[kind]);
         self.resources.get(&kind)?.get(name).map(|resource| &**resource)
     }
 

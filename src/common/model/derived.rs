@@ -1,6 +1,10 @@
 //! A cache for values that are computed from the declared state, such as the list of monitors. Each value is kept
 //! with the state, and is recomputed only when one of the kinds that it reads has changed.
 
+mod inputs;
+
+pub(crate) use inputs::note_read;
+
 use crate::{Kind, Name, Resource, cluster::DeclaredState};
 use imbl::{OrdMap, ordmap::DiffItem};
 use std::{
@@ -23,6 +27,11 @@ pub struct StateCache(Mutex<HashMap<TypeId, Entry>>);
 struct Entry {
     sources: Arc<[Option<Objects>]>,
     value: Arc<dyn Any + Send + Sync>,
+}
+
+struct Found {
+    value: Arc<dyn Any + Send + Sync>,
+    is_current: bool,
 }
 
 impl StateCache {
@@ -81,23 +90,38 @@ impl DeclaredState {
         is_valid: impl FnOnce(&T) -> bool,
         compute: impl FnOnce(Option<&T>) -> Result<T, E>,
     ) -> Result<Arc<T>, E> {
-        let last = self.derived.lock().get(&TypeId::of::<T>()).cloned();
-        let last = last.and_then(|it| Some((it.sources, it.value.downcast::<T>().ok()?)));
-        let is_current = |(kind, old): (&Kind, &Option<Objects>)| {
-            is_unchanged(*kind, old.as_ref(), self.resources.get(kind))
-        };
-        let value = match last {
-            Some((sources, value))
-                if kinds.iter().zip(&*sources).all(is_current) && is_valid(&value) =>
-            {
-                value
-            }
-            // Compute without holding the lock: the store copies the state for every write, and must not wait.
-            last => Arc::new(compute(last.as_ref().map(|(_, value)| &**value))?),
-        };
-        let sources = kinds.iter().map(|kind| self.resources.get(kind).cloned()).collect();
-        self.derived.lock().insert(TypeId::of::<T>(), Entry { sources, value: value.clone() });
+        let id = TypeId::of::<T>();
+        let last = self.cache_entry(id, kinds);
+        let is_current = last.as_ref().is_some_and(|it| it.is_current);
+        let last = last.and_then(|it| it.value.downcast::<T>().ok());
+        if let Some(value) = last.as_ref().filter(|it| is_current && is_valid(it)) {
+            return Ok(Arc::clone(value));
+        }
+        // Compute without holding the lock: the store copies the state for every write, and must not wait.
+        let value = Arc::new(inputs::checked(kinds, || compute(last.as_deref()))?);
+        self.store_in_cache(id, kinds, value.clone());
         Ok(value)
+    }
+
+    fn cache_entry(&self, id: TypeId, kinds: &[Kind]) -> Option<Found> {
+        note_read(kinds);
+        let Entry { sources, value } = self.derived.lock().get(&id).cloned()?;
+        let pairs = || kinds.iter().zip(&*sources);
+        if pairs().all(|(kind, old)| is_same_map(old.as_ref(), self.resources.get(kind))) {
+            return Some(Found { value, is_current: true });
+        }
+        let is_current =
+            pairs().all(|(kind, old)| is_unchanged(*kind, old.as_ref(), self.resources.get(kind)));
+        if is_current {
+            // Only titles differ. The next lookup need not compare them again.
+            self.store_in_cache(id, kinds, Arc::clone(&value));
+        }
+        Some(Found { value, is_current })
+    }
+
+    fn store_in_cache(&self, id: TypeId, kinds: &[Kind], value: Arc<dyn Any + Send + Sync>) {
+        let sources = kinds.iter().map(|kind| self.resources.get(kind).cloned()).collect();
+        self.derived.lock().insert(id, Entry { sources, value });
     }
 
     /// Whether both states have identical objects of these kinds, ignoring the titles of projects. It compares
@@ -143,10 +167,14 @@ fn is_unchanged(kind: Kind, old: Option<&Objects>, new: Option<&Objects>) -> boo
             .zip(change.new)
             .is_some_and(|(old, new)| old.labels == new.labels && untitled(old).eq(untitled(new)))
     };
+    is_same_map(old, new)
+        || kind == Kind::Project
+            && old.zip(new).is_some_and(|(old, new)| changes(old, new).all(is_retitled))
+}
+
+fn is_same_map(old: Option<&Objects>, new: Option<&Objects>) -> bool {
     match (old, new) {
-        (Some(old), Some(new)) => {
-            old.ptr_eq(new) || kind == Kind::Project && changes(old, new).all(is_retitled)
-        }
+        (Some(old), Some(new)) => old.ptr_eq(new),
         (old, new) => old.is_none() && new.is_none(),
     }
 }
@@ -174,6 +202,24 @@ mod tests {
     use super::*;
     use crate::{fixture, monitor};
     use serde_json::json;
+
+    #[test]
+    #[should_panic(expected = "does not list {Host}")]
+    fn a_kind_that_is_read_must_be_listed() {
+        let state = fixture::empty();
+        state.cached(&[Kind::Target], |_| state.of(Kind::Host).count());
+    }
+
+    #[test]
+    #[should_panic(expected = "does not list {ScrapeJob}")]
+    fn so_must_the_kinds_of_another_cache_that_is_already_filled() {
+        let state = fixture::empty();
+        let count = || monitor::all(&state).shared().len();
+        count();
+        state.cached(&[Kind::Host, Kind::Target, Kind::Exporter, Kind::Job, Kind::Project], |_| {
+            count()
+        });
+    }
 
     #[test]
     fn monitors_are_recomputed_only_when_their_sources_change() {
