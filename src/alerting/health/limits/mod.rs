@@ -14,6 +14,7 @@ use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
+    duration::duration_ms,
     label::Labels,
     language::Language,
     limits::{Excess, LEVEL, Usage},
@@ -34,6 +35,8 @@ const MIN_INTERVAL: Duration = Duration::from_secs(2);
 const MAX_INTERVAL: Duration = Duration::from_secs(30);
 /// The interval is this many times what a measurement takes, which grows with the number of targets.
 const IDLE_FACTOR: u32 = 20;
+/// The same while no target is near a limit, but then at most one scrape interval.
+const QUIET_FACTOR: u32 = 200;
 const DEADLINE: Duration = Duration::from_secs(10);
 /// Finding the metric reads all series of a target, and delays the limit.
 const MAX_EXPLAINED: usize = 3;
@@ -51,17 +54,17 @@ pub struct LimitCheck {
 
 #[async_trait]
 impl Task for LimitCheck {
-    /// How long the last measurement took.
+    /// The interval until the next measurement.
     type State = Duration;
 
     /// A new cluster has its limits before its first target.
     const STARTS_AT_ONCE: bool = true;
 
-    async fn wait(&mut self, took: &mut Duration) {
-        tokio::time::sleep((*took * IDLE_FACTOR).clamp(MIN_INTERVAL, MAX_INTERVAL)).await;
+    async fn wait(&mut self, interval: &mut Duration) {
+        tokio::time::sleep((*interval).clamp(MIN_INTERVAL, MAX_INTERVAL)).await;
     }
 
-    async fn round(&mut self, took: &mut Duration) -> RoundResult {
+    async fn round(&mut self, interval: &mut Duration) -> RoundResult {
         let state = self.store.state();
         if state.meta.feature_level < LEVEL {
             return Ok(());
@@ -71,7 +74,14 @@ impl Task for LimitCheck {
         };
         let began = Instant::now();
         let measured = measure::all(&*self.prometheus, &self.replicas, &state, &limits).await;
-        *took = began.elapsed();
+        let took = began.elapsed();
+        let is_quiet = measured.as_ref().is_some_and(|it| it.targets.is_empty());
+        let scrape_ms = duration_ms(&state.settings().prometheus.scrape_interval).unwrap_or(0);
+        *interval = if is_quiet {
+            (took * QUIET_FACTOR).min(Duration::from_millis(scrape_ms))
+        } else {
+            took * IDLE_FACTOR
+        };
         // A Prometheus that does not respond has a fault of its own.
         let Some(measured) = measured else { return Ok(()) };
         let now = now();
