@@ -1,7 +1,11 @@
-//! The processor time that one change costs a node, on a site of 100 projects and on one of 1,000. Its programs are not
-//! counted.
+//! The processor time that one change costs a node, on the large site with 100 projects and with 1,000. Its programs
+//! are not counted. Then the same for a status page, and the time for "Who is notified".
 
-use super::{hosts::processor, overview::documents, print};
+use super::{
+    hosts::processor,
+    large_site::{self, ALERTS, BATCH, UNTIL_FIRING, documents},
+    ms, print,
+};
 use crate::harness::{
     home,
     node::{Node, NodeConfig, TIMEOUT, admin_token},
@@ -10,11 +14,11 @@ use crate::harness::{
 use serde_json::{Value, json};
 use std::time::Duration;
 use tokio::time::{Instant, sleep_until};
+use watchkeep_observe::prometheus::QueryRequest;
 
 const RUNS: u32 = 20;
 /// A change is live by then.
 const PERIOD: Duration = Duration::from_millis(1_500);
-const BATCH: usize = 500;
 
 pub async fn changes() {
     for n_projects in [100, 1_000] {
@@ -30,11 +34,17 @@ pub async fn changes() {
             lines.find(|line| line.contains("prometheus")).map(drop).ok_or_else(String::new)
         })
         .await;
-        for batch in documents(n_projects).chunks(BATCH) {
+        for batch in documents(n_projects).await.chunks(BATCH) {
             site.call("POST", "/api/v1/apply", batch.into()).await;
         }
         site.is_live(n_projects).await;
+        eventually("the alerts to fire", UNTIL_FIRING, || async {
+            large_site::are_all_firing(&site.call("GET", ALERTS, Value::Null).await, n_projects)
+        })
+        .await;
         site.measure(n_projects).await;
+        site.status_page(n_projects).await;
+        site.recipients(2 * n_projects).await;
     }
 }
 
@@ -72,7 +82,6 @@ impl Site {
             let spec = json!({"project": format!("bench-{run}"), "interval": "1m", "rules": rules});
             self.node.put(&self.token, &format!("rule-groups/bench-{run}"), spec).await;
         };
-        self.cost(async |_| {}).await;
         let idle = self.cost(async |_| {}).await;
         let of_title = self.cost(async |run| title(run, "First").await).await;
         let of_rule = self.cost(rule).await;
@@ -88,6 +97,50 @@ impl Site {
             "title": of_title - idle, "rule": of_rule - idle,
             "overview_polled": polled - idle, "overview_after_a_change": both - of_title,
         }));
+    }
+
+    /// The self-check lists all targets too, once in 90 seconds.
+    async fn status_page(&self, n_projects: usize) {
+        let list = self.call("GET", "/api/v1/monitors?state=up&limit=10", Value::Null).await;
+        let services = list["items"].as_array().unwrap().iter().enumerate();
+        let services: Vec<_> = services
+            .map(|(n, it)| json!({"name": format!("Service {n}"), "monitor": it["id"]}))
+            .collect();
+        self.node.put(&self.token, "settings/default", json!({"public_status_pages": true})).await;
+        self.node
+            .put(
+                &self.token,
+                "status-pages/bench",
+                json!({"title": "Bench", "groups": [{"services": services}]}),
+            )
+            .await;
+        self.cost(async |_| {}).await;
+        let with_page = self.cost(async |_| {}).await;
+        let query = r#"sum(increase(prometheus_http_requests_total{handler="/api/v1/targets"}[45s]))*60/45"#;
+        let lists = self
+            .call("GET", &format!("/prometheus{}", QueryRequest::instant(query).url()), Value::Null)
+            .await;
+        print(json!({
+            "figure": "status_page_of_ten", "projects": n_projects,
+            "idle_percent": with_page / PERIOD.as_secs_f64() / 10.0,
+            "lists_of_all_targets_a_minute": lists["data"]["result"][0]["value"][1],
+        }));
+    }
+
+    /// The person has no address, so nothing is sent.
+    async fn recipients(&self, n_choices: usize) {
+        self.node.put(&self.token, "contacts/bench", json!({})).await;
+        let choice = |number| json!({"subject": format!("target/bench-{number}"), "recipients": {"first": ["contact/bench"]}});
+        for batch in (0..n_choices).map(choice).collect::<Vec<_>>().chunks(BATCH) {
+            self.call("POST", "/api/v1/apply", batch.into()).await;
+        }
+        let mut figures = json!({"figure": "recipients_ms", "choices": n_choices});
+        for path in ["/api/v1/recipients/options", "/api/v1/recipients"] {
+            let began = Instant::now();
+            self.call("GET", path, Value::Null).await;
+            figures[path] = json!(ms(began.elapsed()));
+        }
+        print(figures);
     }
 
     async fn cost(&self, step: impl AsyncFn(u32)) -> f64 {

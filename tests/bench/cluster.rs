@@ -19,6 +19,7 @@ mod growth;
 mod harness;
 mod hosts;
 mod keys;
+mod large_site;
 mod notify;
 mod outage;
 mod outbound;

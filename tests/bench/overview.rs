@@ -1,31 +1,30 @@
-//! The overview and the list of monitors of a site with 1,000 projects, 10,000 targets and 2,000 rules: polled as an
+//! The overview and the list of monitors of the large site with 1,000 projects, on three nodes: polled as an
 //! open page does, right after a change, and after a pause in which all caches expire.
 
-use super::{demo_replicas as replicas, ms, percentile, print};
+use super::{
+    large_site::{self, ALERTS, BATCH, TARGETS_A_PROJECT, UNTIL_FIRING, documents},
+    ms, percentile, print,
+};
 use crate::harness::{demo::Demo, wait::eventually};
-use serde_json::{Value, json};
+use serde_json::json;
 use std::time::{Duration, Instant};
 use tokio::time::sleep;
 
 const PROJECTS: usize = 1_000;
-const TARGETS_A_PROJECT: usize = 10;
-const REQUESTS: usize = 30;
+const REQUESTS: usize = 11;
 const SORTED_REQUESTS: usize = 10;
-const CHANGES: usize = 15;
+const CHANGES: usize = 7;
 const PAUSE: Duration = Duration::from_secs(1);
-const COLD_REQUESTS: usize = 2;
+const COLD_REQUESTS: usize = 3;
 const COLD_PAUSE: Duration = Duration::from_secs(25);
-const BATCH: usize = 500;
-const TIMEOUT: Duration = Duration::from_secs(300);
 
 pub async fn overview() {
     let demo = Demo::start().await;
     declare(&demo).await;
-    eventually("the targets' alert to be switched off", TIMEOUT, || switch_off_alert(&demo)).await;
-    for url in replicas(&demo).await {
-        let url = url.replace("/api/v1/rules?", "/api/v1/targets?state=active&");
-        eventually("all targets to be known", TIMEOUT, || knows_all(&demo, url.clone())).await;
-    }
+    eventually("the alerts to fire", UNTIL_FIRING, || async {
+        large_site::are_all_firing(&demo.get(0, ALERTS).await?, PROJECTS)
+    })
+    .await;
     for (name, path, total) in [
         ("monitors", "/api/v1/monitors?limit=50", PROJECTS * TARGETS_A_PROJECT),
         ("overview", "/api/v1/overview?limit=50", PROJECTS),
@@ -79,52 +78,12 @@ async fn sorted(demo: &Demo, column: &str) {
     line(&format!("monitors_by_{column}_ms"), &mut times[1..]);
 }
 
-/// Nothing listens at the targets, so each is down from its first scrape, within five minutes.
-pub fn documents(n_projects: usize) -> Vec<Value> {
-    let job = json!({"kind": "scrape-job", "name": "bench", "spec": {"scrape_interval": "5m", "scrape_timeout": "2s"}});
-    let projects = (0..n_projects).map(|number| {
-        json!({"kind": "project", "name": format!("bench-{number}"), "spec": {
-            "title": format!("Project {number}"), "environment": "production",
-        }})
-    });
-    let targets = (0..n_projects * TARGETS_A_PROJECT).map(|number| {
-        let address = format!("127.1.{}.{}:9", number / 250, number % 250 + 1);
-        json!({"kind": "target", "name": format!("bench-{number}"), "spec": {
-            "job": "bench", "project": format!("bench-{}", number % n_projects), "targets": [address],
-        }})
-    });
-    let groups = (0..n_projects).map(|number| {
-        let rule = |name: &str| {
-            json!({"alert": format!("{name}{number}"), "expr": "up < 0", "labels": {"severity": "warning"}})
-        };
-        json!({"kind": "rule-group", "name": format!("bench-{number}"), "spec": {
-            "project": format!("bench-{number}"), "interval": "1m", "rules": [rule("One"), rule("Two")],
-        }})
-    });
-    std::iter::once(job).chain(projects).chain(targets).chain(groups).collect()
-}
-
 async fn declare(demo: &Demo) {
-    for batch in documents(PROJECTS).chunks(BATCH) {
+    for batch in documents(PROJECTS).await.chunks(BATCH) {
         let (status, response) =
             demo.call(0, "POST", "/api/v1/apply", Some(json!(batch))).await.unwrap();
         assert!(status < 300, "{status} {response}");
     }
-}
-
-/// Otherwise each figure would be measured with more alerts than the one before, up to one for every target. The
-/// threshold is refused until the leader has added the rule.
-async fn switch_off_alert(demo: &Demo) -> Result<(), String> {
-    let spec = json!({"alert": "EndpointDown", "never": true});
-    let (status, response) = demo.put(0, "thresholds", "bench", "threshold", spec).await?;
-    if status < 300 { Ok(()) } else { Err(format!("{status} {response}")) }
-}
-
-async fn knows_all(demo: &Demo, url: String) -> Result<(), String> {
-    let response = demo.program_get_at(&url).send().await.map_err(|error| error.to_string())?;
-    let body = response.text().await.map_err(|error| error.to_string())?;
-    let known = body.matches(r#""scrapePool":"bench""#).count();
-    if known == PROJECTS * TARGETS_A_PROJECT { Ok(()) } else { Err(format!("{known} targets")) }
 }
 
 async fn request(demo: &Demo, path: &str, total: usize) -> Duration {

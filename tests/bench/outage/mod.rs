@@ -3,7 +3,7 @@
 //! would decide the comparison.
 
 mod peer;
-mod site;
+pub mod site;
 
 use super::{hosts::processor, print};
 use crate::harness::{

@@ -73,6 +73,11 @@ impl Site {
         self.shared.n_scrapes.subscribe().wait_for(|n| *n >= WARM_UP_SCRAPES).await.unwrap();
     }
 
+    /// From now on, the targets in a fifth of the racks fail.
+    pub fn begin_to_fail(&self) {
+        self.shared.is_failing.store(true, Ordering::Relaxed);
+    }
+
     /// Returns when every failed target has been notified, with the times of the first and the last message.
     pub async fn fail(&self) -> Value {
         self.change(true, "firing").await
