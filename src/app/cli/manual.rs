@@ -32,7 +32,7 @@ macro_rules! pages {
     };
 }
 
-/// All of them, in the order of the README's table. The portal has the same list.
+/// All of them. The portal has the same list, in the same order.
 pub(super) static PAGES: &[Page] = &pages!(
     "install" "cluster" "monitor" "kinds" "hosts" "targets" "discovery" "import" "rules"
     "thresholds" "see" "notify" "channels" "oncall" "alerts" "messages" "delivery" "maintenance"
