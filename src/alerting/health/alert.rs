@@ -2,6 +2,59 @@
 
 use std::collections::BTreeMap;
 use watchkeep_model::{UnixMs, firing::EndReason, label::Labels};
+use watchkeep_observe::rules::State;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub enum AlertState {
+    #[default]
+    Firing,
+    Silenced,
+    Inhibited,
+    /// Only Prometheus has it.
+    Pending,
+    Resolved,
+    /// It has ended without getting beyond pending.
+    Inactive,
+}
+
+impl AlertState {
+    /// As in JSON.
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Firing => "firing",
+            Self::Silenced => "silenced",
+            Self::Inhibited => "inhibited",
+            Self::Pending => "pending",
+            Self::Resolved => "resolved",
+            Self::Inactive => "inactive",
+        }
+    }
+
+    #[must_use]
+    pub fn parse(text: &str) -> Option<Self> {
+        let all = [
+            Self::Firing,
+            Self::Silenced,
+            Self::Inhibited,
+            Self::Pending,
+            Self::Resolved,
+            Self::Inactive,
+        ];
+        all.into_iter().find(|it| it.as_str() == text)
+    }
+}
+
+impl From<State> for AlertState {
+    fn from(state: State) -> Self {
+        match state {
+            State::Firing => Self::Firing,
+            State::Pending => Self::Pending,
+            State::Resolved => Self::Resolved,
+            State::Inactive => Self::Inactive,
+        }
+    }
+}
 
 /// One alert and its current state.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -10,9 +63,7 @@ pub struct KnownAlert {
     pub fingerprint: String,
     /// The label `alertname`.
     pub name: String,
-    /// `firing`, `silenced` or `inhibited`; `pending` if only Prometheus has it. After its end it is `resolved`, or
-    /// `inactive` if it never got beyond pending.
-    pub state: String,
+    pub state: AlertState,
     /// The label `severity`; may be empty.
     pub severity: String,
     /// The label `project`; may be empty.

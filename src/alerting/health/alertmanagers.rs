@@ -1,6 +1,6 @@
 //! Fetches the alerts of all reachable Alertmanagers, and merges them into one alert per fingerprint.
 
-use super::alert::KnownAlert;
+use super::alert::{AlertState, KnownAlert};
 use futures_util::{StreamExt as _, stream::FuturesUnordered};
 use serde::Deserialize;
 use std::{
@@ -8,7 +8,13 @@ use std::{
     time::Duration,
 };
 use tokio::time::{Instant, timeout_at};
-use watchkeep_model::{NodeId, heartbeat, label::Labels, person::SUBSCRIBERS};
+use watchkeep_model::{
+    NodeId, heartbeat,
+    label::Labels,
+    matcher::{Matcher, Op},
+    person::SUBSCRIBERS,
+};
+use watchkeep_observe::prometheus::form;
 use watchkeep_render::routing::NOBODY;
 use watchkeep_render::thresholds::link;
 use watchkeep_replica::{self as replica, QueryError, Replicas};
@@ -19,16 +25,65 @@ const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
 /// Slower ones are left out and reported as missing.
 const OTHERS_TIMEOUT: Duration = Duration::from_secs(3);
 const MIN_GRACE: Duration = Duration::from_millis(500);
+/// From so many firings on, listing them takes each Alertmanager longer than all the rest of a page.
+const STORM: usize = 500;
+const PATH: &str = "/api/v2/alerts";
+/// A longer filter is left out.
+const MAX_FILTER_BYTES: usize = 8_000;
 
-/// Queries all Alertmanagers concurrently. Returns their alerts, and the nodes whose Alertmanager did not respond.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct AllAlerts {
+    pub alerts: Vec<KnownAlert>,
+    /// The nodes whose Alertmanager did not respond.
+    pub missing: Vec<NodeId>,
+}
+
+/// Queries all Alertmanagers concurrently.
 ///
 /// # Errors
 /// None of them responds.
-pub async fn gather(replicas: &Replicas) -> Result<(Vec<KnownAlert>, Vec<NodeId>), QueryError> {
+pub async fn gather(replicas: &Replicas) -> Result<AllAlerts, QueryError> {
+    fetch_all(replicas, PATH, PATH).await
+}
+
+/// At least the alerts that `matcher` selects.
+pub async fn gather_matching(replicas: &Replicas, matcher: &str) -> Result<AllAlerts, QueryError> {
+    let path = filtered(matcher);
+    fetch_all(replicas, &path, &path).await
+}
+
+/// As [`gather`], while Prometheus sends `n_firings` alerts. All Alertmanagers get those, so in a storm only the nearest
+/// lists them, unless it turns out to lack some. The others add what was posted to them from outside.
+pub async fn gather_expecting(
+    replicas: &Replicas,
+    cluster: &str,
+    n_firings: usize,
+) -> Result<AllAlerts, QueryError> {
+    if n_firings >= STORM && replica::candidates(replicas, "alertmanager").len() > 1 {
+        let from_outside = filtered(&Matcher::new("cluster", Op::NotEqual, cluster).to_string());
+        let found = fetch_all(replicas, PATH, &from_outside).await?;
+        if found.alerts.len() >= n_firings {
+            return Ok(found);
+        }
+    }
+    gather(replicas).await
+}
+
+fn filtered(matcher: &str) -> String {
+    let query = form(&[("filter", matcher)]);
+    if query.len() > MAX_FILTER_BYTES { PATH.to_owned() } else { format!("{PATH}?{query}") }
+}
+
+async fn fetch_all(
+    replicas: &Replicas,
+    nearest_path: &str,
+    other_path: &str,
+) -> Result<AllAlerts, QueryError> {
     let nodes = replica::candidates(replicas, "alertmanager");
+    let path = |node: NodeId| if node == nodes[0] { nearest_path } else { other_path };
     let started = Instant::now();
     let mut requests: FuturesUnordered<_> =
-        nodes.iter().map(|node| fetch_alerts(replicas, *node)).collect();
+        nodes.iter().map(|node| fetch_alerts(replicas, *node, path(*node))).collect();
     let mut deadline = started + FIRST_RESPONSE_TIMEOUT;
     let (mut missing, mut responses) = (nodes.clone(), Vec::new());
     while let Ok(Some((node, response))) = timeout_at(deadline, requests.next()).await {
@@ -41,11 +96,15 @@ pub async fn gather(replicas: &Replicas) -> Result<(Vec<KnownAlert>, Vec<NodeId>
         return Err(QueryError::Unavailable("no Alertmanager is responding".to_owned()));
     }
     let alerts = responses.into_iter().flatten().filter(|alert| !heartbeat::is_beat(&alert.labels));
-    Ok((merge(alerts), missing))
+    Ok(AllAlerts { alerts: merge(alerts), missing })
 }
 
-async fn fetch_alerts(replicas: &Replicas, node: NodeId) -> (NodeId, Option<Vec<Gettable>>) {
-    let request = replica::get("/api/v2/alerts");
+async fn fetch_alerts(
+    replicas: &Replicas,
+    node: NodeId,
+    path: &str,
+) -> (NodeId, Option<Vec<Gettable>>) {
+    let request = replica::get(path);
     let response = match replicas.cluster.forward(node, "alertmanager", request).await {
         Ok(response) if response.status().is_success() => {
             serde_json::from_slice::<Vec<Gettable>>(response.body())
@@ -113,13 +172,13 @@ struct GettableStatus {
 impl From<Gettable> for KnownAlert {
     fn from(alert: Gettable) -> Self {
         let state = match (alert.status.state.as_str(), alert.status.silenced_by.is_empty()) {
-            ("suppressed", false) => "silenced",
-            ("suppressed", true) => "inhibited",
-            _ => "firing",
+            ("suppressed", false) => AlertState::Silenced,
+            ("suppressed", true) => AlertState::Inhibited,
+            _ => AlertState::Firing,
         };
         let receivers = alert.receivers.into_iter().map(|receiver| receiver.name);
         Self {
-            state: state.into(),
+            state,
             annotations: alert.annotations,
             starts_at: alert.starts_at,
             updated_at: alert.updated_at,
@@ -158,7 +217,7 @@ mod tests {
         );
         assert_eq!(merged.len(), 1);
         assert_eq!((&*merged[0].name, &*merged[0].severity), ("A", "critical"));
-        assert_eq!(merged[0].state, "silenced");
+        assert_eq!(merged[0].state, AlertState::Silenced);
         assert_eq!(merged[0].starts_at, "2026-01-01T00:00:00Z");
         assert_eq!(merged[0].receivers, ["web"]);
     }

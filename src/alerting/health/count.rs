@@ -2,7 +2,7 @@
 //! except for looking up whether an alert was notified before notifications were counted.
 
 use super::{
-    alert::KnownAlert,
+    alert::{AlertState, KnownAlert},
     counts::{AlertCounts, RuleCounts, SilenceCounts, TargetCounts},
     declared::{DeclaredProjects, Project},
     monitor::{State, Status},
@@ -10,7 +10,7 @@ use super::{
 use std::collections::{BTreeMap, HashMap};
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint};
 use watchkeep_notify::receipt::tally::{Fate, Sums, Tally};
-use watchkeep_observe::rules::SeenRules;
+use watchkeep_observe::rules::{RuleHealth, SeenRules};
 
 /// An alert may fire this long without a notification, since a group waits for more alerts.
 const GRACE_MS: u64 = 120_000;
@@ -123,7 +123,8 @@ fn rules(project: &Project, observed: &SeenRules) -> RuleCounts {
                 continue;
             }
             let rule = observed.rule(&group.name, running, name);
-            counts.failing += usize::from(rule.is_some_and(|rule| rule.health == "err"));
+            counts.failing +=
+                usize::from(rule.is_some_and(|rule| rule.health == RuleHealth::Failing));
             running += 1;
         }
     }
@@ -174,14 +175,14 @@ impl AlertCounts {
     /// Counts one alert.
     fn of(alert: &KnownAlert) -> Self {
         let mut counts = Self::default();
-        let field = match alert.state.as_str() {
-            "firing" => match severity(&alert.severity) {
+        let field = match alert.state {
+            AlertState::Firing => match severity(&alert.severity) {
                 Some("critical") => &mut counts.critical,
                 Some("warning") => &mut counts.warning,
                 Some(_) => &mut counts.info,
                 None => &mut counts.other,
             },
-            "pending" => &mut counts.pending,
+            AlertState::Pending => &mut counts.pending,
             _ => &mut counts.silenced,
         };
         *field = 1;

@@ -10,14 +10,12 @@ use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
     label::{DIMENSIONS, Labels},
+    matcher::all_hold,
+    silence::{DeclaredSilence, prepare},
     spec,
 };
 use watchkeep_render::routing::{self, Matching};
 use watchkeep_scope::{Projects, declared::lies_within};
-use watchkeep_silence::{
-    DeclaredSilence,
-    declared::{all_hold, prepare},
-};
 
 /// The name and title of a declared object.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,7 +2,10 @@
 
 mod reasons;
 
-use crate::{alert::KnownAlert, alert_text::AlertTexts};
+use crate::{
+    alert::{AlertState, KnownAlert},
+    alert_text::AlertTexts,
+};
 use futures_util::future::BoxFuture;
 use reasons::Failure;
 use std::{collections::BTreeMap, sync::OnceLock};
@@ -83,7 +86,9 @@ impl AlertDescriber {
         let texts = AlertTexts::of(state);
         let (mut are_stock, mut failures) = (Vec::new(), Vec::new());
         for alert in alerts {
-            let at = UnixMs::parse(&alert.starts_at).ok().filter(|_| alert.state == "resolved");
+            let at = UnixMs::parse(&alert.starts_at)
+                .ok()
+                .filter(|_| alert.state == AlertState::Resolved);
             let KnownAlert { labels, annotations, no_data, .. } = alert;
             let own_language = language.unwrap_or_else(|| language_of(annotations));
             let is_stock = texts.rewrite(labels, annotations, language);

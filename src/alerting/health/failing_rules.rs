@@ -12,7 +12,7 @@ use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, label::Labels, observed::Fault};
 use watchkeep_observe::{
     prometheus::Prometheus,
-    rules::observed::{self, ExternalLabels, SeenRules},
+    rules::observed::{self, ExternalLabels, RuleHealth, SeenRules},
 };
 use watchkeep_store::{
     Store,
@@ -100,7 +100,7 @@ impl FailingRules {
         self.unproven.retain(is_declared);
         let mut failed = BTreeSet::new();
         for (name, group) in observed_rules.groups.iter().filter(|(name, _)| is_declared(name)) {
-            if let Some(rule) = group.rules.iter().find(|rule| rule.health == "err") {
+            if let Some(rule) = group.rules.iter().find(|rule| rule.health == RuleHealth::Failing) {
                 failed.insert(name.clone());
                 // The text of an error may change with every evaluation, which is not worth a write.
                 let stored = self.failing.get(name);
@@ -110,7 +110,7 @@ impl FailingRules {
                     self.failing
                         .insert(name.clone(), Failure { rule: rule.name.clone(), error, since });
                 }
-            } else if group.rules.iter().all(|rule| rule.health == "ok") {
+            } else if group.rules.iter().all(|rule| rule.health == RuleHealth::Ok) {
                 self.failing.remove(name);
                 self.unproven.remove(name);
             }
@@ -208,18 +208,20 @@ mod tests {
             FailingRules { unproven: ["old".to_owned()].into(), ..FailingRules::default() };
         let mut failed = BTreeSet::new();
         for (health, n_faults, alerting) in [
-            ("unknown", 0, &[][..]),
-            ("err", 0, &[]),
-            ("err", 2, &["new"]),
+            (RuleHealth::Unknown, 0, &[][..]),
+            (RuleHealth::Failing, 0, &[]),
+            (RuleHealth::Failing, 2, &["new"]),
             // Prometheus has restarted.
-            ("unknown", 2, &["new"]),
-            ("ok", 0, &[]),
-            ("err", 0, &[]),
-            ("err", 2, &["new", "old"]),
+            (RuleHealth::Unknown, 2, &["new"]),
+            (RuleHealth::Ok, 0, &[]),
+            (RuleHealth::Failing, 0, &[]),
+            (RuleHealth::Failing, 2, &["new", "old"]),
         ] {
-            let rule = |health: &str| SeenRule { health: health.to_owned(), ..SeenRule::default() };
-            let group =
-                SeenGroup { interval_ms: 1, rules: ["ok", health, health].map(rule).into() };
+            let rule = |health| SeenRule { health, ..SeenRule::default() };
+            let group = SeenGroup {
+                interval_ms: 1,
+                rules: [RuleHealth::Ok, health, health].map(rule).into(),
+            };
             let groups = ["old", "new", "_heartbeat"].map(|name| (name.to_owned(), group.clone()));
             let rules = SeenRules { groups: groups.into(), ..SeenRules::default() };
             failed = health_state.update(&state, &rules, &failed, UnixMs(1));
@@ -227,7 +229,7 @@ mod tests {
             assert_eq!(
                 (health_state.faults(&state).len(), &*names),
                 (n_faults, alerting),
-                "{health}"
+                "{health:?}"
             );
         }
         assert_eq!(health_state.alerting(&state)[0].1["environment"], "test");

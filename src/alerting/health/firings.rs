@@ -3,24 +3,31 @@
 //! An Alertmanager forgets its alerts when it restarts, drops those whose source has no data, and keeps for minutes those
 //! whose end it has missed.
 
-use super::{alert::KnownAlert, past_alert::of_episode};
+use super::{
+    alert::{AlertState, KnownAlert},
+    past_alert::of_episode,
+};
 use std::{
     cell::LazyCell,
     collections::{BTreeSet, HashSet},
 };
 use watchkeep_model::{
     UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, firing::EndReason,
-    maintenance::OpenWindows, monitor::PausedAlerts,
+    monitor::PausedAlerts,
 };
 use watchkeep_notify::record::{
     episode::latest_episode,
     handling::{ActionRecord, AlertAction, is_open},
 };
 use watchkeep_observe::rules::{
-    AlertLog, Firing, State,
+    Firing, State,
     log::{FiringEnd, last_ends},
+    track::{Active, TrackedAlert},
 };
-use watchkeep_render::routing::{self, Matching, is_silenced};
+use watchkeep_render::{
+    routing::{self, Matching},
+    suppression::Suppression,
+};
 use watchkeep_store::{Store, StoreError};
 
 /// An Alertmanager drops an alert that Prometheus no longer sends within this time.
@@ -32,11 +39,11 @@ pub(crate) const MAX_STALE_MS: u64 = 300_000;
 /// The store cannot be read.
 pub fn correct(
     alerts: &mut Vec<KnownAlert>,
+    table: &Active,
     store: &Store,
     state: &DeclaredState,
     now: UnixMs,
 ) -> Result<(), StoreError> {
-    let table = AlertLog::new(store.clone()).active()?;
     let id = |alert: &KnownAlert| alert.fingerprint.parse::<Fingerprint>().ok();
     let held: HashSet<Fingerprint> = alerts.iter().filter_map(id).collect();
     let untracked: BTreeSet<_> =
@@ -59,27 +66,33 @@ pub fn correct(
         }
     }
 
-    let windows = LazyCell::new(|| OpenWindows::at(state, now));
+    let suppression = LazyCell::new(|| {
+        let firings: Vec<_> = table.values().filter_map(TrackedAlert::as_firing).collect();
+        Suppression::at(state, now).with_firings(&firings)
+    });
     let tree = LazyCell::new(|| routing::tree(state).ok());
     let matching = LazyCell::new(|| Matching::of(tree.as_ref()?).ok());
-    for (id, firing) in
-        table.into_iter().filter(|(id, it)| it.state == State::Firing && !held.contains(id))
+    for (&id, firing) in
+        table.iter().filter(|(id, it)| it.state == State::Firing && !held.contains(id))
     {
         let episode = latest_episode(store, id)?.filter(is_open);
         // Any other firing is new, and Alertmanager is about to receive it.
         if episode.is_none() && !firing.no_data {
             continue;
         }
-        let is_silenced =
-            is_silenced(state, &firing.labels, now) || windows.covering(&firing.labels).is_some();
+        let alert_state = match firing.as_firing().and_then(|it| suppression.reasons(it).next()) {
+            Some(reason) if reason.is_inhibition() => AlertState::Inhibited,
+            Some(_) => AlertState::Silenced,
+            None => AlertState::Firing,
+        };
         let paths = matching.as_ref().map(|it| it.paths(&firing.labels)).unwrap_or_default();
         let receivers = paths.iter().filter_map(|path| path.last()?.receiver.clone()).collect();
         let is_ending = firing.is_ending();
         let known = episode
             .as_ref()
-            .map_or_else(|| KnownAlert::with(id.to_string(), firing.labels), of_episode);
+            .map_or_else(|| KnownAlert::with(id.to_string(), firing.labels.clone()), of_episode);
         alerts.push(KnownAlert {
-            state: if is_silenced { "silenced" } else { "firing" }.to_owned(),
+            state: alert_state,
             starts_at: firing.since.to_string(),
             updated_at: now.to_string(),
             failing_since: firing.pending_since,

@@ -1,10 +1,10 @@
 //! Reconstructs an alert that neither Alertmanager nor Prometheus still has: from the notifier's episodes if it was
 //! notified, otherwise from the history of alert states.
 
-use super::alert::KnownAlert;
+use super::alert::{AlertState, KnownAlert};
 use watchkeep_model::fingerprint::Fingerprint;
 use watchkeep_notify::record::episode::Episode;
-use watchkeep_observe::rules::{AlertLog, Filter, State, Transition};
+use watchkeep_observe::rules::{AlertLog, Filter, Transition};
 use watchkeep_store::StoreError;
 
 /// The most state changes that are read for one alert.
@@ -28,7 +28,7 @@ pub fn alert(episodes: &[Episode], states: &[Transition]) -> Option<KnownAlert> 
     Some(match states.last().filter(|last| last.at >= last_update) {
         None => notified,
         Some(last) => KnownAlert {
-            state: state(last),
+            state: last.to.into(),
             updated_at: last.at.to_string(),
             end_reason: last.reason,
             ..notified
@@ -36,16 +36,12 @@ pub fn alert(episodes: &[Episode], states: &[Transition]) -> Option<KnownAlert> 
     })
 }
 
-fn state(last: &Transition) -> String {
-    last.to.as_str().to_owned()
-}
-
 #[must_use]
 pub fn of_episode(episode: &Episode) -> KnownAlert {
     let alert = &episode.alert;
     let has_ended = episode.span.ends_at.is_some() || episode.is_message();
     KnownAlert {
-        state: if has_ended { State::Resolved } else { State::Firing }.as_str().to_owned(),
+        state: if has_ended { AlertState::Resolved } else { AlertState::Firing },
         annotations: alert.annotations.clone(),
         starts_at: episode.span.starts_at.to_string(),
         failing_since: episode.failing_since,
@@ -59,7 +55,7 @@ pub fn of_episode(episode: &Episode) -> KnownAlert {
 
 fn of_transition(last: &Transition) -> KnownAlert {
     KnownAlert {
-        state: state(last),
+        state: last.to.into(),
         starts_at: last.at.to_string(),
         updated_at: last.at.to_string(),
         end_reason: last.reason,

@@ -1,6 +1,6 @@
 //! Pending alerts, whose condition has not held for long enough yet. Only Prometheus has them.
 
-use super::alert::KnownAlert;
+use super::alert::{AlertState, KnownAlert};
 use std::{
     collections::{BTreeMap, HashSet},
     time::Duration,
@@ -31,7 +31,7 @@ fn listed(alerts: BTreeMap<Fingerprint, SeenAlert>, state: &DeclaredState) -> Ve
     let as_of = now().to_string();
     pending
         .map(|(fingerprint, alert)| KnownAlert {
-            state: State::Pending.as_str().into(),
+            state: AlertState::Pending,
             annotations: alert.annotations,
             starts_at: alert.active_at.to_string(),
             updated_at: as_of.clone(),

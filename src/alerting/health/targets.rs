@@ -21,12 +21,15 @@ use watchkeep_replica::{self as replica, Replicas};
 
 /// A Prometheus that takes longer is left out.
 const TIMEOUT: Duration = Duration::from_secs(5);
+/// Bytes of the list of targets.
+const MAX_IN_MEMORY: u32 = 16 << 20;
 
 /// The last scrape of one target.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct ObservedScrape {
     pub health: Health,
     pub labels: Labels,
+    /// RFC 3339.
     pub last_scrape: Option<String>,
     pub scrape_ms: Option<f64>,
     pub error: Option<String>,
@@ -52,6 +55,8 @@ pub struct ObservedScrapes {
     pub replica: Option<NodeId>,
     /// How many shards have responded.
     pub(crate) n_shards: u16,
+    /// The targets that were over a limit at that time.
+    over_limit: Vec<Excess>,
 }
 
 impl ObservedScrapes {
@@ -81,8 +86,13 @@ impl ObservedScrapes {
         self.by_address.values().flat_map(HashMap::values).flatten()
     }
 
+    pub(crate) fn has_limits_of(&self, state: &DeclaredState) -> bool {
+        Limits::of(state).is_none_or(|it| it.usage.over == self.over_limit)
+    }
+
     fn with_limits(mut self, state: &DeclaredState) -> Self {
         let Some(limits) = Limits::of(state) else { return self };
+        self.over_limit.clone_from(&limits.usage.over);
         let over: HashMap<&Labels, &Excess> =
             limits.usage.over.iter().map(|it| (&it.target, it)).collect();
         for scrape in self.by_address.values_mut().flat_map(HashMap::values_mut).flatten() {
@@ -151,17 +161,27 @@ fn active(response: &Response<Bytes>) -> serde_json::Result<Vec<Target>> {
     let body = &response.body()[..];
     let is_gzip =
         response.headers().get(CONTENT_ENCODING).is_some_and(|encoding| encoding == "gzip");
-    let response: Envelope<TargetList> = if is_gzip {
-        // A large site's list is streamed. It is held in memory only if an error quotes bytes that are not UTF-8.
-        serde_json::from_reader(BufReader::new(GzDecoder::new(body))).or_else(|error| {
-            let mut text = Vec::new();
-            GzDecoder::new(body).read_to_end(&mut text).map_err(serde_json::Error::io)?;
-            serde_json::from_str(&watchkeep_base::utf8::repair(&text).ok_or(error)?)
-        })?
-    } else {
-        serde_json::from_slice(body)?
-    };
+    let response: Envelope<TargetList> =
+        if is_gzip { parse_gzip(body)? } else { serde_json::from_slice(body)? };
     Ok(response.into_data()?.active_targets)
+}
+
+/// Parsing from memory is several times faster than from a stream, which is only for the largest sites.
+fn parse_gzip(body: &[u8]) -> serde_json::Result<Envelope<TargetList>> {
+    // The last four bytes of gzip are the size of its content.
+    let size = body.last_chunk().copied().map_or(0, u32::from_le_bytes);
+    if size > MAX_IN_MEMORY
+        && let Ok(list) = serde_json::from_reader(BufReader::new(GzDecoder::new(body)))
+    {
+        return Ok(list);
+    }
+    let mut text = Vec::with_capacity(size.min(MAX_IN_MEMORY) as usize);
+    GzDecoder::new(body).read_to_end(&mut text).map_err(serde_json::Error::io)?;
+    // The error of a scrape can quote bytes that are not UTF-8.
+    match watchkeep_base::utf8::repair(&text) {
+        Some(repaired) => serde_json::from_str(&repaired),
+        None => serde_json::from_str(&String::from_utf8_lossy(&text)),
+    }
 }
 
 const NODE_RESTARTS: [&str; 3] = ["status 503", "connection refused", "connection reset"];

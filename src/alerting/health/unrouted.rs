@@ -1,6 +1,9 @@
 //! Alerts that reach nobody: those that fire, and those that a change would set up. Pure.
 
-use super::{alert::KnownAlert, receivers::alert_labels};
+use super::{
+    alert::{AlertState, KnownAlert},
+    receivers::alert_labels,
+};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_admission::recipients::{lacks_addresses, title};
 use watchkeep_model::{
@@ -63,7 +66,7 @@ pub fn default_fault(state: &DeclaredState) -> Option<Fault> {
 pub fn faults(state: &DeclaredState, alerts: &[KnownAlert]) -> Vec<Fault> {
     let mut by_project: BTreeMap<&str, Vec<&KnownAlert>> = BTreeMap::new();
     for alert in alerts {
-        if alert.state == "firing"
+        if alert.state == AlertState::Firing
             && alert.receivers.iter().all(|it| lacks_addresses(state, it))
             && wants_receiver(&alert.labels)
         {

@@ -7,7 +7,7 @@
 //! Firings and receipts come from the history. Silences and routes are read as they are declared today, and those that
 //! were changed since are named.
 
-mod monitors;
+mod held_back;
 mod receipts;
 mod step;
 
@@ -15,23 +15,19 @@ pub use step::{Step, Verdict};
 
 use std::collections::HashSet;
 use watchkeep_model::{
-    Kind, Resource, UnixMs,
-    cluster::DeclaredState,
-    dependency,
-    duration::duration_ms,
-    fingerprint::Fingerprint,
-    firing::EndReason,
-    label::Labels,
-    maintenance::OpenWindows,
-    matcher::{Matcher, MatcherError, all_hold},
-    spec::{Inhibition, RuleGroup},
+    Kind, Resource, UnixMs, cluster::DeclaredState, dependency, duration::duration_ms,
+    fingerprint::Fingerprint, firing::EndReason, label::Labels, matcher::MatcherError,
+    spec::RuleGroup,
 };
 use watchkeep_notify::{
     receipt::Receipt,
     record::{episode::Episode, handling::ActionRecord, person::is_subscription},
 };
 use watchkeep_observe::rules::{State, Transition};
-use watchkeep_render::routing::{self, MatchedRoute, Timing};
+use watchkeep_render::{
+    routing::{self, MatchedRoute, Timing},
+    suppression::Suppression,
+};
 
 /// The retention of receipts, and of changes of alert states.
 pub const KEPT_MS: u64 = 30 * 86_400_000;
@@ -144,15 +140,7 @@ pub fn explain(evidence: &Evidence<'_>) -> Result<Explanation, MatcherError> {
     steps.extend(ending(evidence, since.is_some()));
     let tree = routing::tree(evidence.state).unwrap_or_default();
     let explained = routing::explain(evidence.state, &tree, evidence.labels, evidence.at)?;
-    for name in &explained.silences {
-        let silence = evidence.visible.get(Kind::Silence, name.as_str());
-        let comment = silence.and_then(|it| it.spec.get("comment")?.as_str()).unwrap_or_default();
-        let name = name_or_hidden(silence);
-        steps.push(Step::new("silenced", Verdict::Stopped).about(name, comment));
-    }
-    steps.extend(monitors::maintenance(evidence));
-    steps.extend(inhibited(evidence)?);
-    steps.extend(monitors::parent_down(evidence));
+    steps.extend(held_back::steps(evidence));
     steps.extend(explained.routes.iter().map(|route| route_step(evidence, route)));
     steps.extend(acknowledged(evidence, since));
     let sent = receipts::sent(evidence, of_receipts.as_ref());
@@ -172,10 +160,6 @@ pub fn explain(evidence: &Evidence<'_>) -> Result<Explanation, MatcherError> {
     let is_known = is_stopped || steps.iter().all(|it| it.verdict != Verdict::Unknown);
     let notified = if is_notified { Some(true) } else { is_known.then_some(false) };
     Ok(Explanation { steps, notified })
-}
-
-fn name_or_hidden(object: Option<&Resource>) -> String {
-    object.map_or_else(|| "?".to_owned(), |object| object.name.to_string())
 }
 
 /// The visible and shared groups that can raise the alert: first the one that did, then its project's, then shared ones.
@@ -277,40 +261,6 @@ fn ending(evidence: &Evidence<'_>, was_firing: bool) -> Option<Step> {
     Some(Step::new(what, Verdict::Passed).since(at))
 }
 
-/// Inhibitions whose source fired then.
-fn inhibited(evidence: &Evidence<'_>) -> Result<Vec<Step>, MatcherError> {
-    let own = Fingerprint::of(evidence.labels);
-    let firing: Vec<&Transition> = latest(evidence.history)
-        .filter(|it| it.to == State::Firing && it.fingerprint != own)
-        .collect();
-    let mut steps = Vec::new();
-    for object in evidence.state.of(Kind::Inhibition) {
-        let Some(declared) = object.spec::<Inhibition>() else { continue };
-        let holds = |matchers: &[String], labels: &Labels| -> Result<bool, MatcherError> {
-            let tests = matchers.iter().map(|text| Ok(Matcher::parse(text)?.test()?));
-            Ok(all_hold(&tests.collect::<Result<Vec<_>, MatcherError>>()?, labels))
-        };
-        if !holds(&declared.target_matchers, evidence.labels)? {
-            continue;
-        }
-        let equal = routing::equal(declared);
-        for source in &firing {
-            let is_same = |name: &String| source.labels.get(name) == evidence.labels.get(name);
-            if equal.iter().all(is_same) && holds(&declared.source_matchers, &source.labels)? {
-                let name = evidence.visible.get(Kind::Inhibition, object.name.as_str());
-                let alert =
-                    source.labels.get("alertname").filter(|_| evidence.shows(&source.labels));
-                let alert = alert.map_or("?", String::as_str);
-                let step =
-                    Step::new("inhibited", Verdict::Stopped).about(name_or_hidden(name), alert);
-                steps.push(step.since(source.at));
-                break;
-            }
-        }
-    }
-    Ok(steps)
-}
-
 fn route_step(evidence: &Evidence<'_>, route: &MatchedRoute<'_>) -> Step {
     let Some(receiver) = route.branch().receiver.as_deref() else {
         return Step::new("nobody", Verdict::Stopped);
@@ -362,8 +312,7 @@ fn cause(evidence: &Evidence<'_>, since: UnixMs, routes: &[MatchedRoute<'_>]) ->
         + dependency::start_delay_ms(evidence.state);
     let before = UnixMs(evidence.at.0.saturating_sub(wait_ms));
     let is_recent = evidence.ended.unwrap_or(evidence.now).since(since) <= wait_ms
-        || routing::is_silenced(evidence.state, evidence.labels, before)
-        || OpenWindows::at(evidence.state, before).covering(evidence.labels).is_some();
+        || Suppression::at(evidence.state, before).holds_back(evidence.labels);
     // Transitions that were read from Prometheus afterwards have no value.
     let own = Fingerprint::of(evidence.labels);
     let was_missed = evidence

@@ -11,15 +11,14 @@
 //! Our silences are recognised by a marker in their comment, which makes posting idempotent. Silences without it are
 //! never touched. Called by `app` (the loop) and `web` (reading).
 
-pub mod declared;
 pub mod maintenance;
 pub mod plan;
 pub mod remote;
 mod retention;
 pub mod sync;
 
-pub use declared::DeclaredSilence;
 pub use remote::RemoteSilence;
+pub use watchkeep_model::silence::DeclaredSilence;
 
 #[cfg(test)]
 mod tests;

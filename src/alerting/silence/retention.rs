@@ -1,6 +1,6 @@
 //! Deletes maintenances and silences that ended long ago: deployment scripts leave one for each run.
 
-use crate::declared::DeclaredSilence;
+use crate::DeclaredSilence;
 use std::time::Duration;
 use watchkeep_base::clock::now;
 use watchkeep_model::{

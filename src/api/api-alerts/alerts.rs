@@ -15,25 +15,22 @@ use filter::{AlertFilter, Assignees};
 use monitor::{AlertMonitor, Monitors};
 use regions::{AlertRegion, RegionAlerts};
 use serde::{Deserialize, Serialize};
-use std::{
-    borrow::Borrow, cell::LazyCell, collections::BTreeMap, ops::Deref, sync::Arc, time::Duration,
-};
+use std::{borrow::Borrow, collections::BTreeMap, sync::Arc, time::Duration};
 use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
 use watchkeep_channel::alert::Fingerprint;
 use watchkeep_health::{
-    alert::KnownAlert,
-    alertmanagers::gather,
+    alert::{AlertState, KnownAlert},
+    alertmanagers::{AllAlerts, gather_expecting},
     firings, past_alert, pending,
     timeline::{self, timeline},
 };
-use watchkeep_model::{
-    NodeId, cluster::DeclaredState, label::Labels, maintenance::OpenWindows, spec::RoleName,
-};
+use watchkeep_model::{cluster::DeclaredState, label::Labels, spec::RoleName};
 use watchkeep_notify::record::episode::Episode;
 use watchkeep_observe::rules::{AlertLog, Transition};
 use watchkeep_observe::single_flight::{SingleFlight, Staleness};
 use watchkeep_region::{MissingRegion, union};
+use watchkeep_render::suppression::{Reason, Suppression};
 use watchkeep_render::thresholds::{Thresholds, link};
 use watchkeep_silence::DeclaredSilence;
 use watchkeep_web::{
@@ -130,16 +127,15 @@ pub struct AlertMaintenance {
 }
 
 impl AlertMaintenance {
-    /// `open` is resolved only if an alert is silenced: it takes a pass over all monitors.
-    fn of<'s>(
-        alert: &KnownAlert,
-        open: &impl Deref<Target = OpenWindows<'s>>,
-        deps: &Deps,
-    ) -> Option<Self> {
-        if alert.state != "silenced" {
+    fn of(alert: &KnownAlert, suppression: &Suppression<'_>, deps: &Deps) -> Option<Self> {
+        if alert.state != AlertState::Silenced {
             return None;
         }
-        let (maintenance, window) = open.covering(&alert.labels)?;
+        let (maintenance, window) =
+            suppression.reasons((&alert.labels).into()).find_map(|it| match it {
+                Reason::Maintenance { maintenance, window } => Some((maintenance, window)),
+                _ => None,
+            })?;
         let is_visible = maintenance
             .spec
             .project
@@ -165,7 +161,7 @@ impl Alert {
             monitor: monitors.of_alert(&alert.labels),
             fingerprint: alert.fingerprint,
             name: alert.name,
-            state: alert.state,
+            state: alert.state.as_str().to_owned(),
             severity: alert.severity,
             project: alert.project,
             labels: alert.labels,
@@ -238,7 +234,7 @@ async fn alerts(
     let monitors = Monitors::current(&deps, &headers).await?;
     let regions = RegionAlerts::fetch(&deps, choice, monitors.language).await?;
     let of_regions = regions.known();
-    let (all, missing) = &*everything;
+    let AllAlerts { alerts: all, missing } = &*everything;
     let scope = query.scope();
     let is_visible = |alert: &&KnownAlert| deps.visible.holds_labels(&alert.labels);
     let (inside, outside): (Vec<&KnownAlert>, Vec<&KnownAlert>) = all
@@ -281,10 +277,10 @@ async fn describe(
 ) -> Vec<Alert> {
     let titles = monitor::describe(deps, &mut alerts, monitors.language).await;
     let declared = deps.unconfined_state();
-    let open = LazyCell::new(|| OpenWindows::at(&declared, now()));
+    let suppression = Suppression::at(&declared, now());
     let items = alerts.into_iter().zip(titles).map(|(alert, title)| {
         let acknowledged = assignees.get(&alert.fingerprint).cloned();
-        let maintenance = AlertMaintenance::of(&alert, &open, deps);
+        let maintenance = AlertMaintenance::of(&alert, &suppression, deps);
         Alert { maintenance, acknowledged, ..Alert::titled(alert, title, monitors) }
     });
     items.collect()
@@ -324,8 +320,7 @@ async fn alert(
     let timeline = timeline(&sources, now()).into_iter().map(TimelineEntry::from).collect();
     let receipts = receipts.iter().map(|it| Receipt::confined(it, &deps.visible)).collect();
     let declared = deps.unconfined_state();
-    let maintenance =
-        AlertMaintenance::of(&alert, &LazyCell::new(|| OpenWindows::at(&declared, now())), &deps);
+    let maintenance = AlertMaintenance::of(&alert, &Suppression::at(&declared, now()), &deps);
     let generator_url = with_threshold(&alert, &declared);
     Ok(axum::Json(Alert {
         maintenance,
@@ -376,7 +371,7 @@ pub(super) async fn find(
     let past = past_alert::alert(&episodes, &states);
     let text = wanted.to_string();
     let found = match gathered {
-        Ok(all) => all.0.iter().find(|alert| alert.fingerprint == text).cloned(),
+        Ok(all) => all.alerts.iter().find(|alert| alert.fingerprint == text).cloned(),
         Err(problem) if past.is_none() => return Err(problem),
         Err(_) => None,
     };
@@ -384,9 +379,6 @@ pub(super) async fn find(
     let alert = found.ok_or_else(|| missing(wanted))?;
     Ok(AlertSources { alert, episodes, states })
 }
-
-/// All alerts, and the nodes whose Alertmanager did not respond.
-pub type AllAlerts = (Vec<KnownAlert>, Vec<NodeId>);
 
 /// The latest result of `all_alerts`.
 pub(crate) type Cache = SingleFlight<AllAlerts>;
@@ -402,14 +394,23 @@ pub async fn all_alerts(
     let staleness =
         if strong { Staleness::None } else { Staleness::bounded(Duration::ZERO, &declared) };
     let query = async move {
-        let (gathered, pending_alerts) =
-            tokio::join!(gather(&replicas), pending::pending(&replicas, &declared));
-        let (mut alerts, missing) = gathered?;
-        let correct =
-            move || firings::correct(&mut alerts, &store, &declared, now()).map(|()| alerts);
-        let mut alerts = off_runtime(correct).await??;
-        pending::add(&mut alerts, pending_alerts);
-        Ok((alerts, missing))
+        let log = AlertLog::new(store.clone());
+        let table = off_runtime(move || log.active()).await??;
+        let n_sent = table
+            .values()
+            .filter(|it| !it.is_ending() && it.as_firing().is_some_and(|it| it.has_data))
+            .count();
+        let (gathered, pending_alerts) = tokio::join!(
+            gather_expecting(&replicas, &declared.meta.name, n_sent),
+            pending::pending(&replicas, &declared)
+        );
+        let mut all = gathered?;
+        let correct = move || {
+            firings::correct(&mut all.alerts, &table, &store, &declared, now()).map(|()| all)
+        };
+        let mut all = off_runtime(correct).await??;
+        pending::add(&mut all.alerts, pending_alerts);
+        Ok(all)
     };
     state.cache::<Cache>().get(staleness, query).await
 }
@@ -421,7 +422,10 @@ pub fn rank(severity: &str) -> usize {
 
 /// Orders firing alerts before pending ones, and those before silenced and inhibited ones.
 fn need(alert: &KnownAlert) -> usize {
-    ["firing", "pending"].iter().position(|state| *state == alert.state).unwrap_or(2)
+    [AlertState::Firing, AlertState::Pending]
+        .iter()
+        .position(|state| *state == alert.state)
+        .unwrap_or(2)
 }
 
 fn is_by_need(sort: Option<&str>) -> bool {

@@ -10,7 +10,7 @@ use watchkeep_access::{
     policy::{self, Ownership},
 };
 use watchkeep_base::clock::now;
-use watchkeep_health::alert::KnownAlert;
+use watchkeep_health::alert::{AlertState, KnownAlert};
 use watchkeep_model::{Kind, audit::Verb, fingerprint::Fingerprint, label::Labels, spec};
 use watchkeep_notify::record::handling::{
     self, Act, ActionRecord, ActionRequest, Holder, Person, TEXT_MAX,
@@ -182,7 +182,7 @@ async fn act(
         let detail = "acknowledging an alert needs the permission to silence it";
         return Err(Problem::forbidden(detail));
     }
-    let is_over = matches!(alert.state.as_str(), "resolved" | "inactive");
+    let is_over = matches!(alert.state, AlertState::Resolved | AlertState::Inactive);
     if is_over && request != ActionRequest::Comment {
         let detail = format!("{} is no longer firing", alert.name);
         return Err(Problem::new(StatusCode::CONFLICT, "WK-5002", detail));

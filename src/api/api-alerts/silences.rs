@@ -14,16 +14,14 @@ use watchkeep_base::clock::now;
 use watchkeep_health::{alert::KnownAlert, alertmanagers::gather};
 use watchkeep_model::{
     Kind, NodeId, UnixMs,
+    matcher::all_hold,
     resource::Declared,
+    silence::{Phase, prepare},
     spec::{self, RoleName, SilenceMatcher},
 };
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_replica as replica;
-use watchkeep_silence::{
-    DeclaredSilence, RemoteSilence,
-    declared::{self, Phase},
-    remote::PATH,
-};
+use watchkeep_silence::{DeclaredSilence, RemoteSilence, remote::PATH};
 use watchkeep_web::{
     change::{self, Author},
     deps::Deps,
@@ -87,17 +85,16 @@ async fn preview_silence(
     ScopedDeps(deps): ScopedDeps,
     Json(form): Json<Matchers>,
 ) -> Result<axum::Json<Preview>, Problem> {
-    let prepared = declared::prepare(&form.matchers)
-        .filter(|matchers| !matchers.is_empty())
-        .ok_or_else(|| {
+    let prepared =
+        prepare(&form.matchers).filter(|matchers| !matchers.is_empty()).ok_or_else(|| {
             let message = "at least one matcher is required, and patterns must be RE2";
             Problem::invalid(vec![ProblemItem::new("matchers", "WK-1005", message)])
         })?;
-    let (all, _) = gather(&deps.replicas()).await?;
+    let all = gather(&deps.replicas()).await?.alerts;
     let mut hidden: Vec<KnownAlert> = all
         .into_iter()
         .filter(|alert| deps.visible.holds_labels(&alert.labels))
-        .filter(|alert| declared::all_hold(&prepared, &alert.labels))
+        .filter(|alert| all_hold(&prepared, &alert.labels))
         .collect();
     alerts::sort(&mut hidden, None)?;
     let main_project = main_project(&form.matchers, &hidden);
@@ -166,7 +163,7 @@ pub(crate) struct SilenceState {
 async fn observed_silences(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Silences>, Problem> {
     let replicas = deps.replicas();
     let (remote, firing) = tokio::join!(fetch_all(&deps), gather(&replicas));
-    let firing = firing.map(|(alerts, _)| alerts).unwrap_or_default();
+    let firing = firing.unwrap_or_default().alerts;
     let state = deps.state();
     let now = now();
     let mut all: Vec<DeclaredSilence> = DeclaredSilence::all(&state);

@@ -352,7 +352,7 @@ fn item(
         severity: severity.cloned().unwrap_or_default(),
         state: seen.map_or(absent, state),
         disabled: rule.disabled,
-        health: seen.map_or_else(|| "unknown".to_owned(), |seen| seen.health.clone()),
+        health: seen.map(|it| it.health).unwrap_or_default().as_str().to_owned(),
         last_error: seen.map_or_else(String::new, |seen| seen.last_error.clone()),
         last_evaluation: seen.and_then(|seen| seen.last_evaluation).map(|at| at.to_string()),
         evaluation_seconds: seen

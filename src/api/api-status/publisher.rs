@@ -5,18 +5,28 @@ use crate::{
     prepared::{Pages, PreparedPage, Published},
     select::{Inputs, Reading},
 };
-use std::{collections::HashSet, error::Error, sync::Arc, time::Duration};
+use std::{
+    collections::{BTreeSet, HashSet},
+    error::Error,
+    sync::Arc,
+    time::Duration,
+};
 use tokio::task::spawn_blocking;
 use watchkeep_base::{clock::now, timings::Timings};
 use watchkeep_health::{
     alert::KnownAlert,
     alertmanagers,
-    monitor::{Reason, State, Status, history::History},
+    monitor::{
+        Observer, Reason, Selected, State, Status,
+        history::{History, selector},
+    },
 };
 use watchkeep_model::{Kind, Resource, UnixMs, cluster::DeclaredState, monitor, spec::StatusPage};
 use watchkeep_task::{RoundResult, Task, async_trait};
 use watchkeep_web::{AppState, deps::Deps};
-use watchkeep_web_alerts::observation::observe;
+
+/// Visitors wait for a page that has changed. It waits this long for the states of its monitors.
+const READ_GRACE: Duration = Duration::from_secs(1);
 
 pub struct Publisher {
     pub state: AppState,
@@ -28,6 +38,10 @@ impl Task for Publisher {
     type State = Arc<Reading>;
 
     async fn wait(&mut self, last: &mut Self::State) {
+        // A page has got another monitor during the last reading.
+        if published_ids(&self.deps.store.state()).iter().any(|id| !last.states.contains_key(id)) {
+            return;
+        }
         let _ = tokio::time::timeout(refresh_after(last.n_missed), self.until_invalid()).await;
     }
 
@@ -38,12 +52,15 @@ impl Task for Publisher {
             return Ok(());
         }
         let mut reading = Box::pin(self.read(Arc::clone(last)));
-        // Visitors wait for a page that has changed, so it must not wait for a Prometheus that hangs.
+        let is_overdue = async || {
+            self.until_invalid().await;
+            tokio::time::sleep(READ_GRACE).await;
+        };
         let next = loop {
             tokio::select! {
                 biased;
                 next = &mut reading => break next,
-                () = self.until_invalid() => {}
+                () = is_overdue() => {}
             }
             self.publish(Arc::clone(last)).await?;
         };
@@ -73,12 +90,17 @@ impl Publisher {
 
     async fn read(&self, previous: Arc<Reading>) -> Result<Reading, Box<dyn Error + Send + Sync>> {
         let replicas = self.deps.replicas();
-        let (observation, alerts) = tokio::join!(observe(&self.state, &self.deps), self.alerts());
-        let observation = observation.map_err(|problem| problem.detail)?;
-        let (declared, now) = (self.deps.store.state(), now());
-        let statuses = observation.statuses(None, now);
-        let alerting = alerts.map(|it| alerting_monitors(&observation.statuses(Some(&it), now)));
-        let shown = published_monitors(&declared, &statuses);
+        let declared = self.deps.store.state();
+        let ids = published_ids(&declared);
+        let selected =
+            self.state.cache::<Observer>().observe_selected(&replicas, &declared, &ids).await?;
+        let observation = &selected.observation;
+        let now = now();
+        let statuses = observation.select(&ids, None, now);
+        let shown: Vec<&Status<'_>> = statuses.iter().collect();
+        let alerts = self.alerts(&shown).await;
+        let alerting =
+            alerts.map(|it| alerting_monitors(&observation.select(&ids, Some(&it), now)));
         let source =
             History { replicas: &replicas, state: &declared, catalog: &observation.catalog };
         let days_key = history::cache_key(&shown, now);
@@ -87,10 +109,12 @@ impl Publisher {
         } else {
             history::days(&source, &self.deps.store, &shown, now).await?
         };
-        let states = statuses.iter().map(|it| (it.entry.monitor.id.clone(), recent_state(it, now)));
+        let states = statuses
+            .iter()
+            .map(|it| (it.entry.monitor.id.clone(), recent_state(&selected, it, now)));
         Ok(Reading {
-            as_of: observation.scrapes.as_of.or(previous.as_of),
-            n_missed: observation.scrapes.as_of.map_or(previous.n_missed.saturating_add(1), |_| 0),
+            as_of: selected.as_of.or(previous.as_of),
+            n_missed: selected.as_of.map_or(previous.n_missed.saturating_add(1), |_| 0),
             states: states.collect(),
             alerting: alerting.unwrap_or_default(),
             days,
@@ -99,7 +123,7 @@ impl Publisher {
     }
 
     /// `None` if no page counts alerts, or no Alertmanager responds.
-    async fn alerts(&self) -> Option<Vec<KnownAlert>> {
+    async fn alerts(&self, monitors: &[&Status<'_>]) -> Option<Vec<KnownAlert>> {
         let declared = self.deps.store.state();
         let is_wanted = declared
             .specs::<StatusPage>()
@@ -108,7 +132,12 @@ impl Publisher {
         if !is_wanted {
             return None;
         }
-        alertmanagers::gather(&self.deps.replicas()).await.ok().map(|(alerts, _)| alerts)
+        Some(
+            alertmanagers::gather_matching(&self.deps.replicas(), &selector(monitors))
+                .await
+                .ok()?
+                .alerts,
+        )
     }
 
     async fn publish(&self, reading: Arc<Reading>) -> RoundResult {
@@ -148,18 +177,13 @@ fn public_pages(declared: &DeclaredState) -> Vec<(&Resource, &StatusPage)> {
     declared.of(Kind::StatusPage).filter_map(|it| Some((it, it.spec::<StatusPage>()?))).collect()
 }
 
-fn published_monitors<'s, 'o>(
-    declared: &DeclaredState,
-    statuses: &'s [Status<'o>],
-) -> Vec<&'s Status<'o>> {
-    let all = monitor::all(declared);
-    let mut ids: HashSet<&str> = HashSet::new();
-    for page in declared.specs::<StatusPage>() {
-        ids.extend(
-            page.services().filter_map(|it| page.monitor(it, &all)).map(|it| it.id.as_str()),
-        );
+fn published_ids(declared: &DeclaredState) -> Vec<String> {
+    let mut ids = BTreeSet::new();
+    for (_, page) in public_pages(declared) {
+        let all = monitor::all(declared);
+        ids.extend(page.services().filter_map(|it| page.monitor(it, &all)).map(|it| it.id.clone()));
     }
-    statuses.iter().filter(|it| ids.contains(it.entry.monitor.id.as_str())).collect()
+    ids.into_iter().collect()
 }
 
 /// A parent that has recovered is not among them: its alert only lasts for the sake of the monitors behind it.
@@ -172,8 +196,8 @@ fn alerting_monitors(statuses: &[Status<'_>]) -> HashSet<String> {
 }
 
 /// A Prometheus that has stopped scraping still reports its last results.
-fn recent_state(status: &Status<'_>, now: UnixMs) -> State {
-    let checked = status.scrape.and_then(|it| UnixMs::parse(it.last_scrape.as_deref()?).ok());
+fn recent_state(selected: &Selected, status: &Status<'_>, now: UnixMs) -> State {
+    let checked = selected.last_check(status);
     match status.state() {
         State::Up if checked.is_none_or(|at| now.since(at) > StatusPage::MAX_CHECK_AGE_MS) => {
             State::Unknown

@@ -24,7 +24,7 @@ use watchkeep_model::{
 const PLANNED_WITHIN_MS: u64 = 30 * DAY_MS;
 const MAX_WINDOWS: usize = 10;
 
-/// The states of all monitors, and the history of the published ones, by id.
+/// The states and the history of the published monitors, by id.
 #[derive(Debug, Default)]
 pub struct Reading {
     pub(crate) as_of: Option<UnixMs>,

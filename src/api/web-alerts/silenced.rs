@@ -5,13 +5,22 @@ use crate::alert_action::PendingAction;
 use watchkeep_admission::{Action, Outcome};
 use watchkeep_base::clock::now;
 use watchkeep_channel::format_time;
-use watchkeep_health::{alert::KnownAlert, alertmanagers::gather};
-use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, language::Language};
+use watchkeep_health::{
+    alert::KnownAlert,
+    alertmanagers::{AllAlerts, gather},
+};
+use watchkeep_model::{
+    Kind,
+    audit::Verb,
+    cluster::DeclaredState,
+    language::Language,
+    matcher::all_hold,
+    silence::{CompiledMatchers, DeclaredSilence, Phase, prepare},
+};
 use watchkeep_notify::{
     content::link::zone,
     record::handling::{Act, ActionRequest},
 };
-use watchkeep_silence::declared::{CompiledMatchers, DeclaredSilence, Phase, all_hold, prepare};
 use watchkeep_web::{change::Author, deps::Deps, language};
 
 /// A silence that matches more alerts is maintenance, and nobody needs a comment on each.
@@ -32,7 +41,7 @@ pub async fn comment_on_alerts(deps: &Deps, author: &Author, outcome: &Outcome) 
     if active.is_empty() {
         return;
     }
-    let Ok((alerts, _)) = gather(&deps.replicas()).await else { return };
+    let Ok(AllAlerts { alerts, .. }) = gather(&deps.replicas()).await else { return };
     let by = crate::alert_action::person(&state, &author.identity.actor);
     let mut comments: Vec<(Act, Vec<&KnownAlert>)> = Vec::new();
     for (silence, matchers) in active {

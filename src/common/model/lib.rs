@@ -42,6 +42,7 @@ pub mod rotation;
 pub mod rpc;
 pub mod secret;
 pub mod shard;
+pub mod silence;
 pub mod spec;
 pub mod standing;
 pub mod threshold;

@@ -144,9 +144,19 @@ impl Matcher {
     /// # Errors
     /// Its pattern is invalid, which cannot happen for a matcher that was parsed.
     pub fn test(&self) -> Result<Test, PatternError> {
-        let comparison = match self.op.is_regex() {
-            true => Comparison::Pattern(re2::anchored(&self.value)?),
-            false => Comparison::Value(self.value.clone()),
+        // Most patterns only list values, and compiling one takes a hundred times as long as reading it.
+        let listed = if self.op.is_regex() {
+            re2::alternatives(&self.value)
+        } else {
+            Some(vec![self.value.clone()])
+        };
+        let comparison = match listed {
+            Some(mut values) => {
+                values.sort_unstable();
+                values.dedup();
+                Comparison::Values(values)
+            }
+            None => Comparison::Pattern(re2::anchored(&self.value)?),
         };
         Ok(Test { name: self.name.clone(), equal: self.op.is_equal(), comparison })
     }
@@ -162,17 +172,35 @@ pub struct Test {
 
 #[derive(Debug, Clone)]
 enum Comparison {
-    Value(String),
+    /// Sorted.
+    Values(Vec<String>),
     Pattern(Pattern),
 }
 
 impl Test {
+    /// The name of its label.
+    #[must_use]
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// All values for which it holds, if it lists them.
+    #[must_use]
+    pub fn values(&self) -> Option<&[String]> {
+        match &self.comparison {
+            Comparison::Values(values) if self.equal => Some(values),
+            _ => None,
+        }
+    }
+
     /// Whether it holds for `labels`.
     #[must_use]
     pub fn holds(&self, labels: &Labels) -> bool {
         let text = labels.get(&self.name).map_or("", String::as_str);
         let same = match &self.comparison {
-            Comparison::Value(value) => value == text,
+            Comparison::Values(values) => {
+                values.binary_search_by(|it| it.as_str().cmp(text)).is_ok()
+            }
             Comparison::Pattern(pattern) => pattern.matches(text),
         };
         same == self.equal

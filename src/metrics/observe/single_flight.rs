@@ -103,6 +103,12 @@ impl<T: Send + Sync + 'static> SingleFlight<T> {
         }
     }
 
+    /// The last result, however old it is.
+    #[must_use]
+    pub fn last(&self) -> Option<Arc<T>> {
+        self.last_if(|_| true)
+    }
+
     async fn refresh<E>(
         self,
         arrived: Instant,

@@ -29,6 +29,7 @@ pub mod rule_tests;
 pub mod scrape_pools;
 pub mod scrape_timing;
 pub mod snmp_exporter;
+pub mod suppression;
 pub mod thanos;
 pub mod thresholds;
 pub mod website_checks;

@@ -6,7 +6,8 @@
 
 use super::{
     dependencies::{SEVERITY, ancestors, with_parents},
-    routing,
+    routing::{self, MatchedRoute, Matching, matched_routes},
+    suppression::Suppression,
 };
 use std::collections::BTreeSet;
 use watchkeep_model::{
@@ -14,10 +15,7 @@ use watchkeep_model::{
     cluster::DeclaredState,
     dependency::{ALERT, PARENT_LABEL, Parent},
     label::Labels,
-    maintenance::OpenWindows,
-    matcher::{Matcher, Op},
     monitor::{IDENTITY, Monitor},
-    spec::{Silence, SilenceMatcher},
 };
 
 /// The ids of the parents that have dependants in other projects and whose alert would notify nobody at `at`.
@@ -30,12 +28,17 @@ pub fn muted_parents(state: &DeclaredState, at: UnixMs) -> BTreeSet<String> {
         return BTreeSet::new();
     }
     let Ok(tree) = routing::tree(state) else { return BTreeSet::new() };
-    let (windows, silences) = (OpenWindows::at(state, at), active_silences(state, at));
+    let Ok(matching) = Matching::of(&tree) else { return BTreeSet::new() };
+    let suppression = Suppression::at(state, at);
     let is_muted = |parent: &Parent<'_>| {
         let labels = alert_labels(parent.monitor);
-        windows.covering(&labels).is_some()
-            || silences.iter().any(|it| it.matchers.iter().all(|it| could_match(it, &labels)))
-            || routing::explain(state, &tree, &labels, at).is_ok_and(|it| it.notifies_nobody())
+        // Relabelling and external labels add labels that are unknown here, and a matcher on one of those is assumed to
+        // match. If that is wrong, other projects get their own alerts as well as the parent's. The opposite mistake
+        // would leave them with no alert.
+        let is_known = |name: &str| labels.contains_key(name) || IDENTITY.contains(&name);
+        suppression.holds_back(&labels)
+            || suppression.may_silence(&labels, is_known)
+            || !matched_routes(state, &matching, &labels, at).iter().any(MatchedRoute::active)
     };
     let find = |all: &[Parent<'_>]| {
         let must_be_limited = |parent: &&Parent<'_>| {
@@ -56,30 +59,12 @@ fn alert_labels(parent: &Monitor) -> Labels {
     labels
 }
 
-fn active_silences(state: &DeclaredState, at: UnixMs) -> Vec<&Silence> {
-    let is_active = |it: &&Silence| {
-        UnixMs::parse(&it.starts_at).is_ok_and(|start| start <= at)
-            && UnixMs::parse(&it.ends_at).is_ok_and(|end| at < end)
-    };
-    state.specs().filter(is_active).collect()
-}
-
-/// Whether a silence's matcher could match the alert. Relabelling and external labels add labels that are unknown
-/// here, and a matcher on one of those is assumed to match. If that is wrong, the parent counts as muted and other
-/// projects get their own alerts as well as the parent's. The opposite mistake would leave them with no alert.
-fn could_match(matcher: &SilenceMatcher, labels: &Labels) -> bool {
-    let name = matcher.name.as_str();
-    let test =
-        Matcher::new(name, Op::of(matcher.is_equal, matcher.is_regex), &*matcher.value).test();
-    let is_known = labels.contains_key(name) || IDENTITY.contains(&name);
-    !is_known || test.is_ok_and(|test| test.holds(labels))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::dependencies::inhibitions;
     use serde_json::{Value, json};
+    use watchkeep_model::matcher::Matcher;
     use watchkeep_model::{fixture, matcher, monitor};
 
     /// The bank's `vault` and the shop's `web` depend on the shop's `edge`, which depends on the shop's `core`.

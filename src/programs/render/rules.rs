@@ -132,6 +132,9 @@ pub(super) fn files(
 
 /// The project's dimension labels go on the group, where a rule of the same group could not
 /// leave them out; before 3.0 groups had no labels and each rule gets them.
+///
+/// They stay also where the results have them already, although Prometheus expands each as a template for every alert.
+/// `project` decides who sees a rule in Prometheus' API, and a rule whose labels change starts its `for` again.
 pub(super) fn file(
     context: &Context<'_>,
     resource: &Resource,

@@ -85,6 +85,7 @@ pub fn scenarios() -> Vec<Scenario> {
         row("slow-return-c", GAUGE, Open, [x(BAD).down(0..30).slow()]),
 
         row("exposed-page-closed", "probe_success == 1", AtOnce, [has("probe_success", Steps(1, 0))]),
+        row("rare-probe-fails", "max_over_time(probe_success[22s]) == 1", Recovered, [has("probe_success", Steps(1, 0)).every(15)]),
         row("closing-time", "probe_success == 0 and on () vector(time()) < EVENT", Unmatched, [has("probe_success", Is(0))]),
         row("failing-site-dies", "status >= 500", Open, [has("status", Steps(503, 0)).and("probe_success", Is(0))]),
         row("slow-site-dies", "seconds > 2", Open, [has("seconds", Steps(3, 0)).and("probe_success", Steps(1, 0))]),

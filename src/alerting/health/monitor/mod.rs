@@ -8,6 +8,7 @@
 //! ```
 
 mod catalog;
+pub mod day;
 mod down_since;
 pub mod history;
 mod job_text;
@@ -20,6 +21,7 @@ pub mod record;
 mod removed;
 mod rules;
 mod samples;
+mod selected;
 mod series;
 mod server_error;
 mod signals;
@@ -36,13 +38,14 @@ pub use outages::{Measured, OutageLine, outage_lines};
 pub use reason_text::with_detail;
 pub use rules::{OutageAlert, Rules, WatchingRule};
 pub use samples::MetricsError;
+pub use selected::Selected;
 pub use server_error::{exit_error, server_error};
 pub use signals::Signals;
 pub use state::{ProbeFailure, Reason, State};
 pub use watchkeep_pack::MonitorType;
 
 use crate::{
-    alert::KnownAlert,
+    alert::{AlertState, KnownAlert},
     count::severity,
     targets::{ObservedScrape, ObservedScrapes},
 };
@@ -83,6 +86,26 @@ impl Observation {
     #[must_use]
     pub fn statuses<'o>(
         &'o self,
+        alerts: Option<&'o [KnownAlert]>,
+        now: UnixMs,
+    ) -> Vec<Status<'o>> {
+        self.statuses_of(&mut self.catalog.entries.iter(), alerts, now)
+    }
+
+    /// The same for the monitors with these ids.
+    #[must_use]
+    pub fn select<'o>(
+        &'o self,
+        ids: &[String],
+        alerts: Option<&'o [KnownAlert]>,
+        now: UnixMs,
+    ) -> Vec<Status<'o>> {
+        self.statuses_of(&mut ids.iter().filter_map(|id| self.catalog.entry(id)), alerts, now)
+    }
+
+    fn statuses_of<'o>(
+        &'o self,
+        entries: &mut dyn Iterator<Item = &'o Entry>,
         alerts: Option<&'o [KnownAlert]>,
         now: UnixMs,
     ) -> Vec<Status<'o>> {
@@ -148,7 +171,7 @@ impl Observation {
             let maintenance = windows.max_by_key(|(_, end)| *end);
             Status { entry, pack, up_metric, scrape, alerts: own, reason, maintenance }
         };
-        self.catalog.entries.iter().map(status).collect()
+        entries.map(status).collect()
     }
 
     fn is_failed_scrape_unknown(&self, entry: &Entry, up_metric: Option<&str>) -> bool {
@@ -185,7 +208,7 @@ impl Observation {
 
 /// Whether an alert makes its monitor degraded. A silenced one does, too.
 fn degrades(alert: &KnownAlert) -> bool {
-    alert.state != "pending" && severity(&alert.severity) != Some("info")
+    alert.state != AlertState::Pending && severity(&alert.severity) != Some("info")
 }
 
 impl<'o> Status<'o> {

@@ -78,6 +78,16 @@ impl Observer {
         Ok(Observation { catalog: catalog?, scrapes, signals, past_signals })
     }
 
+    /// The last results, however old they are, without any query.
+    pub(super) async fn last(&self, state: &Arc<DeclaredState>) -> Option<Observation> {
+        Some(Observation {
+            catalog: self.catalog(state).await.ok()?,
+            scrapes: self.scrapes.last()?,
+            signals: self.signals.last()?,
+            past_signals: self.past_signals.last()?,
+        })
+    }
+
     async fn catalog(&self, state: &Arc<DeclaredState>) -> Result<Arc<Catalog>, JoinError> {
         let mut last = self.catalog.lock().await;
         if let Some(built) = last.as_ref().filter(|it| Arc::ptr_eq(&it.of, state)) {
@@ -94,7 +104,11 @@ impl Observer {
 /// about the same share of a core on every site, however often changes make pages reload.
 #[must_use]
 pub fn site_staleness(declared: &DeclaredState) -> Staleness {
+    Staleness::bounded(site_freshness(declared), declared)
+}
+
+pub(super) fn site_freshness(declared: &DeclaredState) -> Duration {
     let targets = declared.of(Kind::Target).chain(declared.of(Kind::Host));
     let by_size = Duration::from_millis(targets.take(MAX_FRESH_MS).count() as u64);
-    Staleness::bounded(by_size.max(FRESH + extra_timeout(declared)), declared)
+    by_size.max(FRESH + extra_timeout(declared))
 }

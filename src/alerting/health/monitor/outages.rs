@@ -42,10 +42,7 @@ impl History<'_> {
         let mut all: Vec<&Status<'_>> = current.iter().collect();
         all.extend(without_continued(store, self.catalog, removed)?);
         let found = self.availability(store, &all, &[period]).await?;
-        if let Some(error) = found.error {
-            return Err(error);
-        }
-        let uptimes = found.uptimes.into_iter().flatten();
+        let uptimes = found.complete()?.into_iter().flatten();
         let rows = all.into_iter().zip(uptimes).enumerate().map(|(at, (status, uptime))| {
             Measured { status, is_removed: at >= current.len(), uptime }
         });

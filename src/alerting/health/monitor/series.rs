@@ -43,15 +43,9 @@ impl<'p> Selection<'p> {
     /// Leaves out the results of `expression` in whose range a scrape failed only for the size of its response. That is
     /// recorded up to a minute after the first such scrape, and the newest mark can be a minute old.
     pub(super) fn without_oversized(&self, expression: &str, range_ms: u64) -> String {
-        format!("{expression} unless {} {}", on_target(), self.oversized(range_ms))
-    }
-
-    pub(super) fn oversized(&self, range_ms: u64) -> String {
-        format!(
-            "count_over_time({OVERSIZED}{{{}}}[{}ms] offset -1m)",
-            self.instances,
-            range_ms + 120_000
-        )
+        let marks =
+            format!("{OVERSIZED}{{{}}}[{}ms] offset -1m", self.instances, range_ms + 120_000);
+        format!("{expression} unless {} count_over_time({marks})", on_target())
     }
 
     pub(super) fn series(&self, metric: &str) -> Series {

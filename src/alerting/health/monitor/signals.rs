@@ -18,7 +18,7 @@ use watchkeep_model::{
 use watchkeep_pack::{PROBE_SUCCESS, Pack, Packs};
 use watchkeep_replica::Replicas;
 
-const TIMEOUT: Duration = Duration::from_secs(10);
+pub(super) const TIMEOUT: Duration = Duration::from_secs(10);
 /// Every `node_exporter` has it. As for `HostDown`, a target that had it within a day is a machine.
 const MACHINE: &str = "node_uname_info";
 const STATUS: &str = "probe_http_status_code";
@@ -158,7 +158,7 @@ impl Signals {
 }
 
 /// `matcher` is a list of label matchers, and may be empty.
-fn parts(state: &DeclaredState, matcher: &str) -> Parts {
+pub(super) fn parts(state: &DeclaredState, matcher: &str) -> Parts {
     let packs = Packs::of(state);
     let own = packs.signals().into_iter().map(|it| (it.to_owned(), format!("{it}{{{matcher}}}")));
     let details = [STATUS, REGEX, CEL, PROTOCOL, DURATION].map(|it| {

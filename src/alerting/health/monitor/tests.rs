@@ -63,7 +63,7 @@ impl Case<'_> {
         let alerts = self.alerts.iter().map(|(name, severity, state)| KnownAlert {
             name: "Trouble".to_owned(),
             severity: (*severity).to_owned(),
-            state: (*state).to_owned(),
+            state: AlertState::parse(state).unwrap(),
             labels: labels(name),
             ..KnownAlert::default()
         });

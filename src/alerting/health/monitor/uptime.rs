@@ -5,7 +5,7 @@
 
 use super::{
     MetricsError, Reason, Signals, Status,
-    history::{DEFAULT_LOOKBACK_MS, History, own_windows, selector},
+    history::{DEFAULT_LOOKBACK_MS, History, lookback_ms, own_windows, selector},
     samples::{Evaluation, Parts, Samples},
     series::{Selection, Series, metrics},
 };
@@ -20,12 +20,14 @@ use watchkeep_pack::Packs;
 
 pub(super) const MAX_STEP_MS: u64 = 60_000;
 /// Each divides a minute, so that an outage begins in the same minute in every period.
-const STEPS_MS: [u64; 4] = [MAX_STEP_MS, 30_000, 10_000, RECENT_STEP_MS];
+const STEPS_MS: [u64; 5] = [1_000, FINE_STEP_MS, 10_000, 30_000, MAX_STEP_MS];
 /// The last hour has shorter steps, since a step counts in full also where a new monitor had only a part of it.
 const RECENT_MS: u64 = 3_600_000;
-const RECENT_STEP_MS: u64 = 5_000;
-/// A short period has at least this many steps, down to a second each.
-const MIN_STEPS: u64 = 360;
+/// A period of less than this has steps of a second.
+const SHORT_PERIOD_MS: u64 = 600_000;
+const FINE_STEP_MS: u64 = 5_000;
+/// Steps shorter than a minute are used only up to so many for all monitors of a query.
+const MAX_FINE_POINTS: u64 = 200_000;
 /// Steps in one query. Prometheus refuses more than 11,000.
 const MAX_STEPS: u64 = 10_080;
 /// Steps of all monitors in one query, which Prometheus holds in memory.
@@ -109,7 +111,35 @@ pub(super) struct Steps {
     pub(super) down_ms: BTreeMap<Window, u64>,
 }
 
-/// One monitor, minute by minute.
+/// The steps in the last hour of a period, and before it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct Resolution {
+    earlier_ms: u64,
+    recent_ms: u64,
+}
+
+impl Resolution {
+    fn of(length_ms: u64, n_monitors: usize) -> Self {
+        // The time after the record is up to two hours long.
+        let earlier_ms = if length_ms > 3 * RECENT_MS {
+            MAX_STEP_MS
+        } else {
+            finest_step_ms(length_ms, n_monitors)
+        };
+        Self { earlier_ms, recent_ms: finest_step_ms(length_ms.min(RECENT_MS), n_monitors) }
+    }
+}
+
+fn finest_step_ms(length_ms: u64, n_monitors: usize) -> u64 {
+    let is_useful = |step_ms: u64| step_ms >= FINE_STEP_MS || length_ms < SHORT_PERIOD_MS;
+    let max_steps = MAX_STEPS.min(MAX_FINE_POINTS / n_monitors.max(1) as u64);
+    STEPS_MS
+        .into_iter()
+        .find(|it| is_useful(*it) && length_ms / it <= max_steps)
+        .unwrap_or(MAX_STEP_MS)
+}
+
+/// One monitor, step by step.
 pub(super) struct Timeline {
     pub(super) is_complete: bool,
     pub(super) observed: Vec<Window>,
@@ -127,11 +157,12 @@ impl History<'_> {
         period: Window,
     ) -> Result<Vec<Uptime>, MetricsError> {
         let length = period.end.since(period.start);
-        let step_ms = STEPS_MS.into_iter().find(|it| it * MIN_STEPS <= length).unwrap_or(1_000);
+        let resolution = Resolution::of(length, monitors.len());
         let windows = self.catalog.windows(period);
         let mut groups: BTreeMap<(Vec<Window>, _), Vec<usize>> = BTreeMap::new();
         for (at, status) in monitors.iter().enumerate() {
-            let key = (gaps(period, own_windows(status, &windows)), self.lookback_ms(&[*status]));
+            let key =
+                (gaps(period, own_windows(status, &windows)), lookback_ms(self.state, &[*status]));
             groups.entry(key).or_default().push(at);
         }
         let (mut queries, mut outside) = (Vec::new(), vec![0; monitors.len()]);
@@ -140,7 +171,7 @@ impl History<'_> {
             members.iter().for_each(|at| outside[*at] = sum);
             let n_steps = (MAX_POINTS / members.len() as u64).clamp(1, MAX_STEPS);
             for (chunk, step_ms) in
-                gaps.iter().flat_map(|gap| chunks_with_steps(*gap, period.end, step_ms, n_steps))
+                gaps.iter().flat_map(|gap| chunks_with_steps(*gap, period.end, resolution, n_steps))
             {
                 queries.push(async move {
                     let group: Vec<_> = members.iter().map(|at| monitors[*at]).collect();
@@ -160,7 +191,8 @@ impl History<'_> {
         let uptime = |(steps, outside): (Steps, u64)| {
             let down_ms = steps.down_ms.values().sum();
             let first = steps.first.or_else(|| steps.down_ms.keys().next().map(|it| it.start));
-            let is_late = |at: UnixMs| at.since(period.start) > 2 * COARSE_STEPS * step_ms;
+            let is_late =
+                |at: UnixMs| at.since(period.start) > 2 * COARSE_STEPS * resolution.earlier_ms;
             Uptime {
                 observed_ms: steps.observed_ms.max(down_ms),
                 down_ms,
@@ -179,7 +211,8 @@ impl History<'_> {
         chunk: Window,
         step_ms: u64,
     ) -> Result<Vec<Steps>, MetricsError> {
-        let (length, lookback_ms) = (chunk.end.since(chunk.start), self.lookback_ms(monitors));
+        let (length, lookback_ms) =
+            (chunk.end.since(chunk.start), lookback_ms(self.state, monitors));
         let (selection, mut parts) =
             (Selection::of(monitors, &self.catalog.packs), BTreeSet::new());
         for (primary, secondary) in monitors.iter().map(|status| metrics(status)) {
@@ -231,13 +264,14 @@ impl History<'_> {
         Ok(monitors.iter().map(steps).collect())
     }
 
-    /// Checks and failures are in one query, so that each minute has both from the same replica.
+    /// Checks and failures are in one query, so that each step has both from the same replica.
     pub(super) async fn timelines(
         &self,
         monitors: &[&Status<'_>],
         chunk: Window,
     ) -> Result<Vec<Timeline>, MetricsError> {
-        let (selection, step_ms) = (Selection::of(monitors, &self.catalog.packs), MAX_STEP_MS);
+        let selection = Selection::of(monitors, &self.catalog.packs);
+        let step_ms = finest_step_ms(chunk.end.since(chunk.start), monitors.len());
         let primaries: BTreeSet<_> = monitors.iter().map(|status| metrics(status).0).collect();
         let part = |it: &str| {
             (format!("observed:{it}"), format!("({}) * 0", selection.series(it).observed()))
@@ -246,7 +280,7 @@ impl History<'_> {
         parts.extend(primaries.into_iter().map(part));
         let range =
             Evaluation::Range { first: UnixMs(chunk.start.0 + step_ms), last: chunk.end, step_ms };
-        let samples = self.query_with(&parts, range, self.lookback_ms(monitors)).await?;
+        let samples = self.query_with(&parts, range, lookback_ms(self.state, monitors)).await?;
         let timeline = |status: &&Status<'_>| {
             let observed = points(&samples, status, format!("observed:{}", metrics(status).0));
             let mut ends: Vec<UnixMs> = observed.map(|(at, _)| at).collect();
@@ -367,20 +401,19 @@ fn chunks(gap: Window, step_ms: u64, n_steps: u64) -> Vec<Window> {
 fn chunks_with_steps(
     gap: Window,
     end_of_period: UnixMs,
-    step_ms: u64,
+    Resolution { earlier_ms, recent_ms }: Resolution,
     n_steps: u64,
 ) -> Vec<(Window, u64)> {
     let aligned = |at: u64, step_ms: u64| UnixMs(at - at % step_ms).max(gap.start);
     let cut = |start, end, step_ms: u64| {
         chunks(Window { start, end }, step_ms, n_steps).into_iter().map(move |it| (it, step_ms))
     };
-    let (recent, short_ms) =
-        (end_of_period.0.saturating_sub(RECENT_MS), step_ms.min(RECENT_STEP_MS));
-    let long_end = aligned(recent.min(gap.end.0), step_ms);
-    let short_end = if gap.end.0 > recent { aligned(gap.end.0, short_ms) } else { long_end };
-    cut(short_end, gap.end, gap.end.since(short_end).max(1))
-        .chain(cut(long_end, short_end, short_ms))
-        .chain(cut(gap.start, long_end, step_ms))
+    let recent = end_of_period.0.saturating_sub(RECENT_MS);
+    let earlier_end = aligned(recent.min(gap.end.0), earlier_ms);
+    let recent_end = if gap.end.0 > recent { aligned(gap.end.0, recent_ms) } else { earlier_end };
+    cut(recent_end, gap.end, gap.end.since(recent_end).max(1))
+        .chain(cut(earlier_end, recent_end, recent_ms))
+        .chain(cut(gap.start, earlier_end, earlier_ms))
         .collect()
 }
 
@@ -440,7 +473,12 @@ mod tests {
     #[test]
     fn the_last_hour_has_short_steps_and_no_time_is_lost_before_it() {
         let (hour, end) = (RECENT_MS, 3 * RECENT_MS);
-        let found = chunks_with_steps(window((0, end)), UnixMs(end), MAX_STEP_MS, MAX_STEPS);
+        let found = chunks_with_steps(
+            window((0, end)),
+            UnixMs(end),
+            Resolution::of(24 * hour, 1),
+            MAX_STEPS,
+        );
         assert_eq!(found, [(window((2 * hour, end)), 5_000), (window((0, 2 * hour)), 60_000)]);
     }
 
@@ -454,7 +492,23 @@ mod tests {
                 (window((2 * hour, end)), 5_000),
                 (window((60_000, 2 * hour)), 60_000),
             ];
-            assert_eq!(chunks_with_steps(period, period.end, MAX_STEP_MS, MAX_STEPS), expected);
+            assert_eq!(
+                chunks_with_steps(period, period.end, Resolution::of(24 * hour, 1), MAX_STEPS),
+                expected
+            );
+        }
+    }
+
+    #[test]
+    fn steps_get_longer_with_the_period_and_the_number_of_monitors() {
+        for (minutes, n_monitors, seconds) in
+            [(5, 1, 1), (60, 1, 5), (60, 250, 5), (60, 1_000, 30), (60, 10_000, 60), (1_440, 1, 10)]
+        {
+            assert_eq!(
+                finest_step_ms(minutes * 60_000, n_monitors),
+                seconds * 1_000,
+                "{minutes} {n_monitors}"
+            );
         }
     }
 

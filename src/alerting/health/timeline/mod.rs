@@ -4,7 +4,12 @@ mod states;
 
 use states::Firing;
 use watchkeep_channel::outcome::Outcome;
-use watchkeep_model::{UnixMs, label::Labels};
+use watchkeep_model::{
+    UnixMs,
+    label::Labels,
+    matcher::all_hold,
+    silence::{DeclaredSilence, Phase, prepare},
+};
 use watchkeep_notify::{
     receipt::{Receipt, State},
     record::{
@@ -13,7 +18,6 @@ use watchkeep_notify::{
     },
 };
 use watchkeep_observe::rules::Transition;
-use watchkeep_silence::declared::{DeclaredSilence, Phase, all_hold, prepare};
 
 /// One thing that happened to an alert.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,8 +1,9 @@
 //! Finds the firings for which no message was queued. A failed delivery has its own fault.
 
 use super::{
-    Facts, Faults, label,
-    suppression::{Expected, Suppression},
+    Facts, Faults,
+    expected::{Expectations, Expected},
+    label,
 };
 use crate::firings::MAX_STALE_MS;
 use std::collections::{BTreeMap, BTreeSet};
@@ -36,7 +37,7 @@ impl Suspects {
     pub(super) fn check(
         &mut self,
         facts: &Facts<'_>,
-        suppression: &Suppression<'_>,
+        expectations: &Expectations<'_>,
     ) -> Result<Faults, StoreError> {
         let (before, now) = (std::mem::take(&mut self.free_from), facts.now);
         let mut faults = Faults::new();
@@ -48,7 +49,7 @@ impl Suspects {
             if facts.table[&id].monitor.is_some() && !has_owner() {
                 continue;
             }
-            let from = match suppression.expected(labels) {
+            let from = match expectations.of(labels) {
                 Expected::Nothing => continue,
                 // If Alertmanager misses the end of the source, it inhibits until that expires.
                 Expected::Inhibited => UnixMs(now.0 + MAX_STALE_MS),

@@ -3,17 +3,17 @@
 //! A monitor that is down must have an alert in the table of firings, and a firing must have a message. The states of the
 //! monitors come from scrapes, so this finds what a rule, the table, Alertmanager or the notifier has lost.
 
+mod expected;
 mod firings;
 mod monitors;
-mod suppression;
 
 use crate::monitor::{Freshness, Observation, Observer};
+use expected::Expectations;
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
     time::Duration,
 };
-use suppression::Suppression;
 use watchkeep_base::clock::now;
 use watchkeep_model::{
     UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, label::Labels, language::Language,
@@ -75,9 +75,9 @@ struct Suspects {
 impl Suspects {
     fn check(&mut self, facts: &Facts<'_>) -> Result<Faults, StoreError> {
         let tree = routing::tree(facts.state).unwrap_or_default();
-        let suppression = Suppression::new(facts, &tree);
-        let mut faults = self.firings.check(facts, &suppression)?;
-        faults.extend(self.monitors.check(facts, &suppression));
+        let expectations = Expectations::new(facts, &tree);
+        let mut faults = self.firings.check(facts, &expectations)?;
+        faults.extend(self.monitors.check(facts, &expectations));
         Ok(faults)
     }
 }

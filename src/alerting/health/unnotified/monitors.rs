@@ -1,8 +1,9 @@
 //! Finds the monitors that are down and have no alert in the table of firings.
 
 use super::{
-    Facts, Faults, label,
-    suppression::{Expected, Suppression},
+    Facts, Faults,
+    expected::{Expectations, Expected},
+    label,
 };
 use crate::{
     monitor::{Rules, State, Status, WatchingRule},
@@ -36,7 +37,7 @@ impl Suspects {
         self.since.len() > self.faults.len() || now.0.abs_diff(self.read_at.0) >= pause_ms
     }
 
-    pub(super) fn check(&mut self, facts: &Facts<'_>, suppression: &Suppression<'_>) -> Faults {
+    pub(super) fn check(&mut self, facts: &Facts<'_>, expectations: &Expectations<'_>) -> Faults {
         let Some(observation) = facts.monitors else { return self.faults.clone() };
         let before = std::mem::take(self).since;
         self.read_at = facts.now;
@@ -56,7 +57,7 @@ impl Suspects {
             let delays = down_rules.iter().map(|rule| delay_ms(facts.state, rule));
             let Some(longest_ms) = delays.max() else { continue };
             let would_notify = |rule: &WatchingRule| {
-                matches!(suppression.expected(&rule.labels), Expected::Message { .. })
+                matches!(expectations.of(&rule.labels), Expected::Message { .. })
             };
             if has_alert(status, &down_rules, &by_instance) || !down_rules.iter().all(would_notify)
             {

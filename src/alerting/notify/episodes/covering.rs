@@ -1,4 +1,4 @@
-//! Whether another alert covers one, so that it is neither escalated nor repeated without data. Alertmanager has no part
+//! Whether an alert is suppressed or taken over by another, so that it is neither escalated nor repeated without data. Alertmanager has no part
 //! in those messages.
 
 use crate::{
@@ -10,9 +10,13 @@ use crate::{
 };
 use std::sync::OnceLock;
 use watchkeep_channel::alert::Severity;
-use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState};
-use watchkeep_observe::rules::{State, log, round::Round};
-use watchkeep_render::routing::ActiveInhibitions;
+use watchkeep_model::{UnixMs, cluster::DeclaredState};
+use watchkeep_observe::rules::{
+    log,
+    round::{Round, Status},
+    track::TrackedAlert,
+};
+use watchkeep_render::suppression::{Firing, Suppression};
 
 /// What cannot be read covers nothing: a message too many is the smaller harm.
 pub(super) struct Covering<'a> {
@@ -20,7 +24,7 @@ pub(super) struct Covering<'a> {
     state: &'a DeclaredState,
     round: Option<&'a Round>,
     now: UnixMs,
-    inhibitions: OnceLock<ActiveInhibitions>,
+    suppression: OnceLock<Suppression<'a>>,
 }
 
 impl<'a> Covering<'a> {
@@ -30,11 +34,14 @@ impl<'a> Covering<'a> {
         round: Option<&'a Round>,
         now: UnixMs,
     ) -> Self {
-        Self { rows, state, round, now, inhibitions: OnceLock::new() }
+        Self { rows, state, round, now, suppression: OnceLock::new() }
     }
 
     pub(super) fn covers(&self, episode: &Episode) -> bool {
-        self.is_taken_over(episode) || self.is_inhibited(episode)
+        let status = self.round.and_then(|it| it.status(episode.alert.fingerprint));
+        let alert =
+            Firing { labels: &episode.alert.labels, has_data: status != Some(Status::NoData) };
+        self.is_taken_over(episode) || self.suppression().holds_back(alert)
     }
 
     /// It has no data, and its project or one of its receivers was notified of something as severe on that instance.
@@ -52,18 +59,12 @@ impl<'a> Covering<'a> {
         })
     }
 
-    fn is_inhibited(&self, episode: &Episode) -> bool {
-        let read = || {
+    pub(super) fn suppression(&self) -> &Suppression<'a> {
+        self.suppression.get_or_init(|| {
             let table = log::table(|space, start, limit| self.rows.rows(space, start, limit))
                 .unwrap_or_default();
-            let firing = table.values().filter(|it| it.state == State::Firing && !it.no_data);
-            ActiveInhibitions::new(
-                self.state,
-                &firing.map(|it| &it.labels).collect::<Vec<_>>(),
-                self.now,
-            )
-        };
-        self.state.of(Kind::Inhibition).chain(self.state.of(Kind::Dependency)).next().is_some()
-            && self.inhibitions.get_or_init(read).inhibits(&episode.alert.labels)
+            let firings: Vec<_> = table.values().filter_map(TrackedAlert::as_firing).collect();
+            Suppression::at(self.state, self.now).with_firings(&firings)
+        })
     }
 }

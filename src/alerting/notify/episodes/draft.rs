@@ -14,18 +14,16 @@ use crate::{
     receipt::{Receipt, State},
     record::{delivery::Delivery, episode::latest_episode, handling},
 };
-use std::{
-    cell::{LazyCell, OnceCell},
-    collections::HashMap,
-};
+use std::{cell::LazyCell, collections::HashMap};
 use watchkeep_channel::{
     alert::{Alert, Fingerprint, Status},
     message::NotificationKind,
 };
-use watchkeep_model::{
-    UnixMs, cluster::DeclaredState, maintenance::OpenWindows, person::SUBSCRIBERS,
+use watchkeep_model::{UnixMs, cluster::DeclaredState, person::SUBSCRIBERS};
+use watchkeep_render::{
+    routing::{self, Matching},
+    suppression::Suppression,
 };
-use watchkeep_render::routing::{self, Matching};
 use watchkeep_store::{
     StoreError,
     command::{Change, Space},
@@ -55,7 +53,7 @@ impl Draft {
         // Who is on call, and who has quiet hours, changes with the minute.
         let mut known: HashMap<(&str, u64), Vec<Destination>> = HashMap::new();
         // By the second. A window may cover thousands of monitors, and a storm bring thousands of submissions.
-        let mut open: HashMap<u64, OnceCell<OpenWindows<'_>>> = HashMap::new();
+        let mut suppressions: HashMap<u64, Suppression<'_>> = HashMap::new();
         let restored = restored_at(rows)?;
         let mut draft = Self::default();
         for (submission, authority) in submissions {
@@ -67,7 +65,8 @@ impl Draft {
             let current = known.entry((receiver, now.0 / 60_000));
             let current = current.or_insert_with(|| recipients::destinations(state, receiver, now));
             let destinations = draft.destinations(state, submission, current);
-            let windows = &*open.entry(now.0 / 1_000).or_default();
+            let suppression =
+                &*suppressions.entry(now.0 / 1_000).or_insert_with(|| Suppression::at(state, now));
             let input = PlanInput {
                 submission,
                 state,
@@ -87,10 +86,7 @@ impl Draft {
                         )
                         && !handling::is_held(rows, alert.fingerprint)
                 },
-                is_suppressed: &|alert| {
-                    let windows = windows.get_or_init(|| OpenWindows::at(state, now));
-                    timing::is_suppressed(state, windows, &alert.labels, now)
-                },
+                is_suppressed: &|alert| suppression.holds_back(&alert.labels),
             };
             let plan = plan(input, &mut draft.episodes);
             draft.deliveries.extend(plan.deliveries);

@@ -19,7 +19,7 @@ use watchkeep_channel::{
     message::{Item, MAX_ITEMS, NotificationKind},
 };
 use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, label::Labels};
-use watchkeep_render::routing::{Matching, notifies_at};
+use watchkeep_render::routing::{Matching, Timing, notifies_at};
 
 /// An end waits for the muted hours of its route to pass, if they do within this many minutes.
 const LONGEST_MUTE: u64 = 7 * 24 * 60;
@@ -66,10 +66,8 @@ pub(super) fn deliveries(
             continue;
         }
         let routes = routes_to(matching, &receiver, labels);
-        let group_by =
-            routes.first().and_then(|(_, timing)| timing.group_by.as_deref()).unwrap_or_default();
-        let is_key = |name: &String| group_by.iter().any(|it| it == name || it == "...");
-        let group = labels.clone().into_iter().filter(|(name, _)| is_key(name)).collect();
+        let group =
+            routes.first().map(|(_, timing)| group_labels(timing, labels)).unwrap_or_default();
         let times = routes.iter().map(|(route, _)| {
             let (active, mute) = (&route.active_time_intervals, &route.mute_time_intervals);
             *unmuted
@@ -121,6 +119,13 @@ pub(super) fn deliveries(
         }
     }
     deliveries
+}
+
+/// Those of an alert's labels by which a route groups.
+pub(super) fn group_labels(timing: &Timing, labels: &Labels) -> Labels {
+    let is_key =
+        |name: &String| timing.group_by.iter().flatten().any(|it| it == name || it == "...");
+    labels.clone().into_iter().filter(|(name, _)| is_key(name)).collect()
 }
 
 /// Time intervals begin and end on full minutes.

@@ -15,6 +15,7 @@ pub(crate) mod held;
 mod messages;
 pub(crate) mod plan;
 pub(crate) mod reconcile;
+mod silenced;
 pub(crate) mod steps;
 #[cfg(test)]
 mod stories;

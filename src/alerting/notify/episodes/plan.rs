@@ -30,6 +30,8 @@ use watchkeep_model::{UnixMs, cluster::DeclaredState, firing::EndReason, monitor
 pub(crate) enum Authority<'a> {
     /// On the leader. `is_retry`: the submission was held, and a round has begun since.
     Table { table: &'a Table, is_retry: bool },
+    /// No webhook: the leader has taken firings without data from the table.
+    WithoutData,
     /// On a node without quorum. While its Prometheus is starting, a "resolved" only means that the alert has expired.
     Webhook { is_starting: bool },
 }
@@ -96,6 +98,7 @@ pub(crate) fn plan(input: PlanInput<'_>, episodes: &mut EpisodeBatch) -> Plan {
                     Status::Resolved => planner.own_resolved(alert, table),
                 }
             }
+            (Authority::WithoutData, _) => planner.start_without_data(alert),
             (Authority::Webhook { is_starting: true }, Status::Resolved)
                 if super::firings::has_own_link(alert, input.state) => {}
             // Its "resolved" is no recovery either. The leader will end it as paused.
@@ -253,6 +256,16 @@ impl<'a> Planner<'a, '_> {
             self.begin(alert, since.unwrap_or(alert.starts_at));
         }
         self.notify_firing(alert, kind, audience);
+    }
+
+    fn start_without_data(&mut self, alert: &'a Alert) {
+        if self.span(alert).is_none_or(|it| it.closed_at.is_some()) {
+            self.begin(alert, alert.starts_at);
+        }
+        if self.notified(alert).is_none() {
+            self.notify_firing(alert, NotificationKind::Firing, Audience::All);
+            self.episodes.update(alert.fingerprint, |it| it.no_data = true);
+        }
     }
 
     /// Sends a resolution for a false alarm to the destinations that a node without quorum has notified of it.

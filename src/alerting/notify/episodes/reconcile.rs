@@ -7,7 +7,8 @@ use super::{
     covering::Covering,
     firings::{Firings, Table, has_own_link},
     messages::{self, Recipients},
-    timing::{earliest_repeat_ms, is_repeat_due, is_suppressed, routes_to},
+    silenced::SilencedWithoutData,
+    timing::{earliest_repeat_ms, is_repeat_due, routes_to},
     worker::Submitter,
 };
 use crate::{
@@ -29,7 +30,7 @@ use watchkeep_channel::{
     alert::{Fingerprint, Status as AlertStatus},
     message::NotificationKind,
 };
-use watchkeep_model::{UnixMs, cluster::DeclaredState, maintenance::OpenWindows};
+use watchkeep_model::{UnixMs, cluster::DeclaredState};
 use watchkeep_observe::rules::{
     log::{FiringEnd, last_ends},
     round::{Round, Status},
@@ -70,7 +71,10 @@ pub(super) type LastEnds<'a> = &'a dyn Fn(
 
 /// The open episodes, so that a round reads only those that it changes.
 #[derive(Debug, Default)]
-pub(super) struct OpenEpisodes(BTreeMap<Fingerprint, OpenEpisode>);
+pub(super) struct OpenEpisodes {
+    by_alert: BTreeMap<Fingerprint, OpenEpisode>,
+    silenced: SilencedWithoutData,
+}
 
 impl OpenEpisodes {
     /// Reads the episodes of the `changed` alerts, or all.
@@ -83,10 +87,10 @@ impl OpenEpisodes {
     ) -> Result<(), StoreError> {
         let changed = match changed {
             Some(changed) => changed,
-            None => all_open(rows)?.into_iter().chain(self.0.keys().copied()).collect(),
+            None => all_open(rows)?.into_iter().chain(self.by_alert.keys().copied()).collect(),
         };
         for alert in changed {
-            let known = self.0.remove(&alert);
+            let known = self.by_alert.remove(&alert);
             let Some(episode) = latest_episode(rows, alert)?.filter(handling::is_open) else {
                 continue;
             };
@@ -103,7 +107,7 @@ impl OpenEpisodes {
                 loaded_at: known.map_or(now, |it| it.loaded_at),
                 continues_as: known.and_then(|it| it.continues_as),
             };
-            self.0.insert(alert, open);
+            self.by_alert.insert(alert, open);
         }
         Ok(())
     }
@@ -139,7 +143,7 @@ impl OpenEpisodes {
         };
 
         let ended = self.ended(table, round, last_ends)?;
-        let n_receivers = ended.iter().map(|(alert, _)| self.0[alert].n_receivers).max();
+        let n_receivers = ended.iter().map(|(alert, _)| self.by_alert[alert].n_receivers).max();
         for batch in ended.chunks(episodes_per_write(n_receivers.unwrap_or(0))) {
             let (mut episodes, owed) = self.close(rows, round, batch, now)?;
             add(&mut episodes, NotificationKind::Resolved, owed);
@@ -147,6 +151,9 @@ impl OpenEpisodes {
         let (mut episodes, due) =
             self.repeat_without_data(rows, state, round, || matching.as_ref(), now)?;
         add(&mut episodes, NotificationKind::Repeat, due);
+        let has_episode = |alert: &Fingerprint| self.by_alert.contains_key(alert);
+        let starts = self.silenced.plan_starts(rows, state, table, &has_episode, now)?;
+        writes.extend(starts.map(|it| (it.changes(false), it.deliveries.len())));
         Ok(writes)
     }
 
@@ -183,10 +190,9 @@ impl OpenEpisodes {
         now: UnixMs,
     ) -> Result<(EpisodeBatch, Recipients), StoreError> {
         let earliest_ms = LazyCell::new(|| earliest_repeat_ms(state));
-        let windows = LazyCell::new(|| OpenWindows::at(state, now));
         let covering = Covering::new(rows, state, Some(round), now);
         let (mut episodes, mut due) = (EpisodeBatch::default(), Vec::new());
-        for (&alert, open) in &self.0 {
+        for (&alert, open) in &self.by_alert {
             if round.status(alert) != Some(Status::NoData)
                 || now.since(open.notified.0) < *earliest_ms
                 || !self.load_open(&mut episodes, rows, alert)?
@@ -197,10 +203,7 @@ impl OpenEpisodes {
             let Some(episode) = episodes.latest(alert) else { continue };
             let (item, receivers) =
                 (episode.item(), due_receivers(state, matching(), episode, now));
-            if receivers.is_empty()
-                || is_suppressed(state, &windows, &episode.alert.labels, now)
-                || covering.covers(episode)
-            {
+            if receivers.is_empty() || covering.covers(episode) {
                 continue;
             }
             for receiver in receivers {
@@ -222,7 +225,7 @@ impl OpenEpisodes {
         alert: Fingerprint,
     ) -> Result<bool, StoreError> {
         episodes.load(rows, alert)?;
-        let number = self.0.get(&alert).map(|it| it.number);
+        let number = self.by_alert.get(&alert).map(|it| it.number);
         Ok(episodes
             .latest(alert)
             .is_some_and(|it| handling::is_open(it) && Some(it.span.number) == number))
@@ -236,7 +239,7 @@ impl OpenEpisodes {
         last_ends: LastEnds<'_>,
     ) -> Result<Vec<(Fingerprint, FiringEnd)>, StoreError> {
         let mut suspects = BTreeSet::new();
-        for (alert, open) in &mut self.0 {
+        for (alert, open) in &mut self.by_alert {
             let since = round.alerts.get(alert).map(|(_, since)| *since);
             open.is_own |= since.is_some();
             let may_have_ended = match since {
@@ -248,12 +251,12 @@ impl OpenEpisodes {
                 suspects.insert(*alert);
             }
         }
-        let Some(oldest) = suspects.iter().map(|it| self.0[it].starts_at).min() else {
+        let Some(oldest) = suspects.iter().map(|it| self.by_alert[it].starts_at).min() else {
             return Ok(Vec::new());
         };
         let ends = last_ends(&suspects, oldest)?;
         let mut ended = Vec::new();
-        for (alert, open) in self.0.iter_mut().filter(|(it, _)| suspects.contains(it)) {
+        for (alert, open) in self.by_alert.iter_mut().filter(|(it, _)| suspects.contains(it)) {
             let end = ends.get(alert).copied().filter(|end| end.at >= open.starts_at);
             match (end, round.alerts.get(alert)) {
                 (Some(end), _) => ended.push((*alert, end)),

@@ -8,7 +8,6 @@ pub(super) mod subscriptions;
 use super::{
     covering::Covering,
     firings::{Firings, Table},
-    timing,
 };
 use crate::{
     audience::{
@@ -38,7 +37,7 @@ use watchkeep_channel::{
 };
 use watchkeep_model::{
     Kind, Resource, Revision, UnixMs, cluster::DeclaredState, duration::duration_ms,
-    maintenance::OpenWindows, person::SUBSCRIBERS,
+    person::SUBSCRIBERS,
 };
 use watchkeep_observe::rules::round::Status;
 use watchkeep_render::routing::{self, Branch, Matching, notifies_at};
@@ -214,12 +213,7 @@ fn plan(
     if let Some((row, step)) = row.and_then(|row| row.steps.first().cloned().map(|it| (row, it))) {
         let (mut notified, mut waiting) = (Vec::new(), BTreeMap::<(UnixMs, Row), Vec<Item>>::new());
         let is_muted = !notifies_at(state, &row.active, &row.mute, now);
-        let maintenance = OpenWindows::at(state, now);
-        let is_suppressed = |it: &Episode| {
-            is_muted
-                || timing::is_suppressed(state, &maintenance, &it.alert.labels, now)
-                || covering.covers(it)
-        };
+        let is_suppressed = |it: &Episode| is_muted || covering.covers(it);
         let same = Row { items: Vec::new(), ..row.clone() };
         for item in &row.items {
             match decide(cluster, table, *item, &step, &is_suppressed, now)? {

@@ -1,12 +1,10 @@
-//! When alerts are repeated or held back, by the declared routes and silences. Pure.
+//! When alerts are repeated, by the declared routes. Pure.
 
 use super::external::Limits;
 use watchkeep_model::{
-    UnixMs,
     cluster::DeclaredState,
     duration::duration_ms,
     label::Labels,
-    maintenance::OpenWindows,
     spec::{Policy, Route},
 };
 use watchkeep_render::routing::{self, Matching, Timing};
@@ -45,16 +43,6 @@ pub(super) fn routes_to<'a>(
         Some((last, path.iter().fold(Timing::default(), |above, it| it.timing.or(&above))))
     };
     matching.map(|it| it.paths(labels)).unwrap_or_default().into_iter().filter_map(route).collect()
-}
-
-/// Whether a declared silence or one of the open `windows` covers an alert.
-pub(super) fn is_suppressed(
-    state: &DeclaredState,
-    windows: &OpenWindows<'_>,
-    labels: &Labels,
-    now: UnixMs,
-) -> bool {
-    routing::is_silenced(state, labels, now) || windows.covering(labels).is_some()
 }
 
 /// Whether an alert is repeated to `receiver`, `since_ms` after its last notification. The shortest interval of the

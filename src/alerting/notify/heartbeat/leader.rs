@@ -26,7 +26,7 @@ use watchkeep_model::{
 };
 use watchkeep_observe::prometheus::QueryRequest;
 use watchkeep_render::{
-    routing,
+    suppression::Suppression,
     thanos::{self, Source},
 };
 use watchkeep_store::{StoreError, WriteError};
@@ -316,5 +316,5 @@ fn is_muted(state: &DeclaredState) -> bool {
         labels.map(|(name, value)| (name.to_owned(), value.to_owned())).into_iter().collect();
     let now = now_unix_ms();
     let at = [now, now.saturating_sub(AFTER_SILENCE_MS)];
-    at.iter().any(|at| routing::is_silenced(state, &labels, UnixMs(*at)))
+    at.iter().any(|at| Suppression::at(state, UnixMs(*at)).silences(&labels).next().is_some())
 }

@@ -28,7 +28,7 @@ use watchkeep_notify::{
     content::link::zone,
     record::handling::{Act, ActionRequest, began},
 };
-use watchkeep_silence::declared::{DeclaredSilence, Phase, all_hold, prepare};
+use watchkeep_render::suppression::Suppression;
 use watchkeep_web::deps::{Deps, WRITE_DEADLINE};
 
 const HOUR_MS: u64 = 3_600_000;
@@ -151,11 +151,7 @@ fn declared(silence: &spec::Silence, now: UnixMs) -> Result<Put, NoAlert> {
 
 /// The end of the last active silence that matches the labels; `None` if there is none.
 fn ends(state: &DeclaredState, labels: &Labels, now: UnixMs) -> Option<UnixMs> {
-    let holds = |silence: &DeclaredSilence| {
-        silence.phase(now) == Phase::Active
-            && prepare(&silence.matchers).is_some_and(|matchers| all_hold(&matchers, labels))
-    };
-    DeclaredSilence::all(state).into_iter().filter(holds).map(|silence| silence.ends).max()
+    Suppression::at(state, now).silences(labels).map(|silence| silence.ends).max()
 }
 
 /// The same, formatted for the page.

@@ -2,7 +2,7 @@
 
 use super::{Acknowledged, AlertQuery, monitor::Monitors};
 use std::collections::{BTreeMap, HashMap};
-use watchkeep_health::alert::KnownAlert;
+use watchkeep_health::alert::{AlertState, KnownAlert};
 use watchkeep_web::{error::Problem, list};
 
 /// Who has acknowledged each alert, by fingerprint.
@@ -33,7 +33,7 @@ impl<'a> AlertFilter<'a> {
     }
 
     fn in_state(&self, alert: &KnownAlert) -> bool {
-        one_of(self.query.state.as_deref(), &alert.state)
+        one_of(self.query.state.as_deref(), alert.state.as_str())
     }
 
     fn in_severity(&self, alert: &KnownAlert) -> bool {
@@ -47,7 +47,7 @@ impl<'a> AlertFilter<'a> {
     /// An alert that is pending, silenced or inhibited notifies nobody, so it is not waiting to be acknowledged.
     fn acknowledgement(&self, alert: &KnownAlert) -> Option<bool> {
         let is_acknowledged = self.is_acknowledged(alert);
-        (is_acknowledged || alert.state == "firing").then_some(is_acknowledged)
+        (is_acknowledged || alert.state == AlertState::Firing).then_some(is_acknowledged)
     }
 
     fn is_acknowledged(&self, alert: &KnownAlert) -> bool {
@@ -71,7 +71,7 @@ impl<'a> AlertFilter<'a> {
         for alert in found {
             let fits = (self.in_state(alert), self.in_severity(alert), self.in_acknowledged(alert));
             if let (_, true, true) = fits {
-                count("state", &alert.state);
+                count("state", alert.state.as_str());
             }
             if let (true, _, true) = fits {
                 count("severity", &alert.severity);

@@ -5,7 +5,7 @@ use futures_util::future::join_all;
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use watchkeep_channel::alert::Fingerprint;
-use watchkeep_health::alert::KnownAlert;
+use watchkeep_health::alert::{AlertState, KnownAlert};
 use watchkeep_model::{Kind, language::Language, spec::Region};
 use watchkeep_region::{MissingRegion, RegionObstacle, union};
 use watchkeep_scope::Projects;
@@ -78,7 +78,7 @@ impl RegionAlerts {
         let known = self.by_fingerprint.values().map(|alert| KnownAlert {
             fingerprint: alert.fingerprint.clone(),
             name: alert.name.clone(),
-            state: alert.state.clone(),
+            state: AlertState::parse(&alert.state).unwrap_or_default(),
             severity: alert.severity.clone(),
             project: alert.project.clone(),
             labels: alert.labels.clone(),

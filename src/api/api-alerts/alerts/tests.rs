@@ -5,7 +5,7 @@ use super::*;
 #[test]
 fn the_worst_comes_first() {
     let alert = |severity: &str| KnownAlert {
-        state: "firing".into(),
+        state: AlertState::Firing,
         severity: severity.into(),
         ..KnownAlert::default()
     };
@@ -15,8 +15,8 @@ fn the_worst_comes_first() {
     assert_eq!(order, ["critical", "warning", "info", "other"]);
     assert!(sort(&mut items, Some("colour")).is_err());
     // A silenced critical alert needs no attention, so firing ones come before it.
-    items[0].state = "silenced".into();
-    items[1].state = "pending".into();
+    items[0].state = AlertState::Silenced;
+    items[1].state = AlertState::Pending;
     sort(&mut items, None).unwrap();
     let order: Vec<&str> = items.iter().map(|alert| alert.severity.as_str()).collect();
     assert_eq!(order, ["info", "other", "warning", "critical"]);

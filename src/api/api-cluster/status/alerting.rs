@@ -34,7 +34,7 @@ async fn unrouted_alerts(state: &AppState, deps: &Deps) -> Vec<Fault> {
     // A task of its own outlasts the time-out, and leaves a slow response for the next request.
     let task = tokio::spawn(async move {
         let alerts = all_alerts(&state, &deps, false).await.ok()?;
-        Some(unrouted::faults(&deps.unconfined_state(), &alerts.0))
+        Some(unrouted::faults(&deps.unconfined_state(), &alerts.alerts))
     });
     let faults = tokio::time::timeout(ALERTS_TIMEOUT, task).await;
     faults.ok().and_then(Result::ok).flatten().unwrap_or_default()

@@ -8,7 +8,8 @@ use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
 use watchkeep_health::monitor::{
     Measured, OutageLine, Status,
-    history::{Checks, Day, History},
+    day::{self, Day},
+    history::History,
     load::Load,
     outage_lines,
     uptime::Uptime,
@@ -182,9 +183,11 @@ async fn availability(
     let mut projects = projects(&rows);
     let current: Vec<_> = current.iter().collect();
     if day {
-        let days = history.day(&current, now()).await.map_err(super::metrics_problem)?;
+        let until = now();
+        let days =
+            history.day(&deps.store, &current, until).await.map_err(super::metrics_problem)?;
         let of_projects = current.iter().map(|status| status.entry.monitor.project()).zip(&days);
-        for ((project, at), availability) in half_hours(of_projects) {
+        for ((project, at), availability) in half_hours(of_projects, until) {
             let point = AvailabilityPoint { at: at.to_string(), availability };
             projects.entry(project).or_default().day.push(point);
         }
@@ -292,14 +295,16 @@ async fn loads(
     Ok(machines)
 }
 
-/// For each project and half hour, the share of its checks that succeeded.
+/// For each project and half hour, its availability.
 fn half_hours<'a, 'd>(
     days: impl Iterator<Item = (&'a str, &'d Day)>,
+    now: UnixMs,
 ) -> Vec<((&'a str, UnixMs), f64)> {
-    let mut sums: BTreeMap<_, Checks> = BTreeMap::new();
+    let periods = day::half_hours(now);
+    let mut sums: BTreeMap<_, Uptime> = BTreeMap::new();
     for (project, day) in days {
-        for bucket in day.buckets.iter().filter(|bucket| !bucket.maintenance) {
-            *sums.entry((project, bucket.start)).or_default() += bucket.checks;
+        for (period, uptime) in periods.iter().zip(&day.buckets) {
+            *sums.entry((project, period.start)).or_default() += uptime;
         }
     }
     sums.into_iter().filter_map(|(key, sum)| Some((key, sum.availability()?))).collect()

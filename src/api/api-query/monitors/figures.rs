@@ -3,7 +3,9 @@
 use super::metrics_problem;
 use std::{collections::HashMap, sync::Arc, time::Duration};
 use watchkeep_base::clock::now;
-use watchkeep_health::monitor::{Observation, Status, history::History, load::Usage};
+use watchkeep_health::monitor::{
+    Observation, Status, day, history::History, load::Usage, record::Availability,
+};
 use watchkeep_model::monitor::Monitor;
 use watchkeep_observe::single_flight::{SingleFlight, Staleness};
 use watchkeep_web::{AppState, deps::Deps, error::Problem};
@@ -73,8 +75,10 @@ impl Figures {
         let statuses: Vec<&Status<'_>> = statuses.iter().collect();
         let figures: Vec<Figure> = match measure {
             Measure::Uptime => {
-                let days = history.day(&statuses, now()).await.map_err(metrics_problem)?;
-                days.into_iter().map(|it| Figure::Uptime(it.availability)).collect()
+                let found =
+                    history.availability(&deps.store, &statuses, &[day::period(now())]).await;
+                let uptimes = found.and_then(Availability::complete).map_err(metrics_problem)?;
+                uptimes.iter().flatten().map(|it| Figure::Uptime(it.availability())).collect()
             }
             Measure::Usage => {
                 let usage = history.usage(&statuses).await.map_err(metrics_problem)?;

@@ -72,7 +72,7 @@ async fn list_monitors(
         tokio::join!(observe(&state, &deps), alerts::all_alerts(&state, &deps, strong));
     let (observation, alerts) = (observation?, alerts.ok());
     let scope = query.scope();
-    let alerts = alerts.as_ref().map(|all| &all.0[..]);
+    let alerts = alerts.as_ref().map(|all| &all.alerts[..]);
     let statuses = visible(&deps, &scope, observation.statuses(alerts, now()));
     let behind = Behind::among(&statuses, &deps.unconfined_state());
     let (statuses, facets) = filter(statuses, &behind, &query);
@@ -110,7 +110,7 @@ async fn get_monitor(
     let (observation, alerts) =
         tokio::join!(observe(&state, &deps), alerts::all_alerts(&state, &deps, false));
     let (observation, alerts) = (observation?, alerts.ok());
-    let alerts = alerts.as_ref().map(|all| &all.0[..]);
+    let alerts = alerts.as_ref().map(|all| &all.alerts[..]);
     let mut statuses = visible(&deps, &Scope::default(), observation.statuses(alerts, now()));
     let behind = Behind::among(&statuses, &deps.unconfined_state());
     statuses.retain(|status| status.entry.monitor.id == id);

@@ -17,7 +17,7 @@ use watchkeep_api_alerts::{
 };
 use watchkeep_base::clock::now;
 use watchkeep_health::{
-    alert::KnownAlert,
+    alert::{AlertState, KnownAlert},
     alert_text::AlertTexts,
     monitor::{State as MonitorState, Status, history::History},
 };
@@ -85,7 +85,7 @@ async fn list_outages(
     let (observation, alerts) =
         tokio::join!(observe(&state, &deps), alerts::all_alerts(&state, &deps, strong));
     let (observation, alerts) = (observation?, alerts.ok());
-    let alerts = alerts.as_ref().map(|all| &all.0[..]);
+    let alerts = alerts.as_ref().map(|all| &all.alerts[..]);
     let statuses = visible(&deps, &query.scope(), observation.statuses(alerts, now()));
     let (declared, replicas) = (deps.unconfined_state(), deps.replicas());
     let behind = Behind::among(&statuses, &declared);
@@ -137,7 +137,7 @@ pub(super) fn acknowledged_first<'o>(
 
 /// The alert that the monitor's page offers to acknowledge, or else a suppressed or pending one.
 fn worst_alert<'o>(alerts: &[&'o KnownAlert]) -> Option<&'o KnownAlert> {
-    alerts.iter().copied().min_by_key(|alert| alert.state != "firing")
+    alerts.iter().copied().min_by_key(|alert| alert.state != AlertState::Firing)
 }
 
 /// The first monitor of each project, then the second of each. Within a project, those behind a parent come last.

@@ -15,11 +15,8 @@ use watchkeep_health::{
     alert::KnownAlert,
     alert_text::AlertTexts,
     monitor::{
-        MetricsError, Observation, Reason, Rules, Status, WatchingRule, exit_error,
-        history::{Day, History},
-        job_detail,
-        load::Usage,
-        server_error, with_detail,
+        MetricsError, Observation, Reason, Rules, Status, WatchingRule, day::Day, exit_error,
+        history::History, job_detail, load::Usage, server_error, with_detail,
     },
     receivers,
 };
@@ -95,7 +92,7 @@ pub(super) struct Monitor {
     /// Alerts of its pack that it lacks: critical ones of a newer release, or all others if it was imported with rules.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     offered_alerts: Vec<String>,
-    /// Share of the last day's checks that found it up, without those in maintenance; none without checks.
+    /// Share of the last day's observed time in which it was up, without maintenance; none without checks.
     availability: Option<f64>,
     /// The last day in half hours, the oldest first; empty if Prometheus does not respond.
     day: Vec<MonitorBucket>,
@@ -205,8 +202,10 @@ pub(super) async fn monitors(
     // They only order the alerts, so the states are sent without them too.
     let handlers = handlers(deps, statuses).unwrap_or_default();
     let statuses: Vec<&Status<'_>> = statuses.iter().collect();
-    let (days, usage) =
-        tokio::join!(optional(history.day(&statuses, now())), optional(history.usage(&statuses)));
+    let (days, usage) = tokio::join!(
+        optional(history.day(&deps.store, &statuses, now())),
+        optional(history.usage(&statuses))
+    );
     let (mut days, mut usage) = (days.into_iter(), usage.into_iter());
     let tree = routing::tree(&state).ok();
     let matching = tree.as_ref().and_then(|tree| Matching::of(tree).ok());
@@ -306,8 +305,8 @@ fn monitor(
     let source = state.get(monitor.source.kind, monitor.source.name.as_str());
     let matcher = |name: &str| Some(Matcher::new(name, Op::Equal, labels.get(name)?).to_string());
     let buckets = day.buckets.iter().map(|bucket| MonitorBucket {
-        availability: bucket.checks.availability(),
-        maintenance: bucket.maintenance,
+        availability: bucket.availability(),
+        maintenance: bucket.maintenance_ms > 0,
     });
     Monitor {
         id: monitor.id.clone(),
@@ -337,7 +336,7 @@ fn monitor(
         notifies: Vec::new(),
         offered_pack: None,
         offered_alerts: Vec::new(),
-        availability: day.availability,
+        availability: day.sum.availability(),
         day: buckets.collect(),
         usage: usage.map(MonitorUsage::from),
         maintenance: None,
@@ -360,7 +359,7 @@ fn alert(alert: &KnownAlert, texts: &AlertTexts, language: Language) -> MonitorA
         fingerprint: alert.fingerprint.clone(),
         name: alert.name.clone(),
         severity: alert.severity.clone(),
-        state: alert.state.clone(),
+        state: alert.state.as_str().to_owned(),
         summary: annotations.remove("summary").unwrap_or_default(),
         starts_at: alert.starts_at.clone(),
         failing_since: alert.failing_since.map(|at| at.to_string()),

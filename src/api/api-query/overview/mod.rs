@@ -18,9 +18,10 @@ use std::{
 };
 use view::Responders;
 use watchkeep_access::Policy;
-use watchkeep_api_alerts::alerts::{self, AllAlerts};
+use watchkeep_api_alerts::alerts;
 use watchkeep_base::clock::now;
 use watchkeep_health::{
+    alertmanagers::AllAlerts,
     count::{self, Counts, DAYS, Observations},
     counts,
     declared::DeclaredProjects,
@@ -163,7 +164,7 @@ fn build(
     view::sort(&mut items, query.sort.as_deref())?;
     let mut page = Page::cut(items, window);
     page.facets = [("state".to_owned(), states)].into();
-    let missing = inputs.alerts.iter().flat_map(|alerts| &alerts.1);
+    let missing = inputs.alerts.iter().flat_map(|alerts| &alerts.missing);
     Ok(Overview {
         page,
         departments,
@@ -238,7 +239,7 @@ async fn discount_routed_rules(state: &AppState, deps: &Deps, snapshot: &mut Sna
 
 fn count_all(inputs: Inputs, notify: &dyn notifier::Notify) -> Snapshot {
     let declared = DeclaredProjects::of(&inputs.state);
-    let alerts = inputs.alerts.as_ref().map(|alerts| &alerts.0[..]);
+    let alerts = inputs.alerts.as_ref().map(|alerts| &alerts.alerts[..]);
     let monitors = inputs.monitors.statuses(alerts, now());
     let seen = Observations {
         monitors: &monitors,

@@ -2,7 +2,7 @@
 
 use super::{Stored, Subject, read, subject::order};
 use watchkeep_model::{Kind, Resource, cluster::DeclaredState, label::Labels, spec::Policy};
-use watchkeep_render::routing::{Branch, Matching, PossibleRoute};
+use watchkeep_render::routing::{Assumed, Branch, Matching, PossibleRoute};
 
 /// The routes of one subject.
 pub struct Routes<'a> {
@@ -66,12 +66,12 @@ impl<'a> Routes<'a> {
     }
 
     fn find(&self, with_own: bool) -> Vec<PossibleRoute<'a>> {
-        let decided = |branch: &Branch| match self.kind {
-            // The default gets what matches no branch.
-            Kind::Settings => Some(false),
-            _ => self.is_own(branch).then_some(with_own),
-        };
-        let mut routes = self.matching.possible_routes(self.labels, &decided);
+        // The default gets what matches no branch.
+        if self.kind == Kind::Settings {
+            return vec![self.matching.own_route()];
+        }
+        let own = Assumed { policy: &self.policy, matches: with_own };
+        let mut routes = self.matching.possible_routes(self.labels, own);
         // The choices of single monitors and rules are shown with those.
         routes.retain(|it| {
             it.conditions.is_empty()

@@ -3,6 +3,7 @@
 //! Its absence counts only at an evaluation that succeeded. Then a change of the declarations decides, or else the data.
 
 use super::{
+    RuleHealth,
     cause::{Finding, MAX_WAIT_MS, Verdict},
     definitions::Definitions,
     observed::{SeenAlert, SeenRule, SeenRules, State},
@@ -119,9 +120,15 @@ impl ReplicaRules {
         // A failing rule of the same name says nothing about this alert.
         let rules =
             self.origin(alert).map_or_else(|| rules.iter().map(|it| it.1).collect(), |it| it.1);
-        match rules.iter().map(|rule| rule.last_evaluation.filter(|_| rule.health == "ok")).min() {
+        match rules
+            .iter()
+            .map(|rule| rule.last_evaluation.filter(|_| rule.health == RuleHealth::Ok))
+            .min()
+        {
             None => RuleState::NotLoaded,
-            Some(None) if rules.iter().any(|rule| rule.health == "err") => RuleState::Failed,
+            Some(None) if rules.iter().any(|rule| rule.health == RuleHealth::Failing) => {
+                RuleState::Failed
+            }
             Some(None) => RuleState::NotEvaluated,
             Some(Some(at)) => RuleState::Inactive { at },
         }

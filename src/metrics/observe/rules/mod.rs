@@ -24,6 +24,6 @@ mod unreadable;
 mod watcher;
 
 pub use log::{AlertLog, Entry, EntryId, Filter, Fired, Firing};
-pub use observed::{SeenAlert, SeenGroup, SeenRule, SeenRules, State};
+pub use observed::{RuleHealth, SeenAlert, SeenGroup, SeenRule, SeenRules, State};
 pub use track::Transition;
 pub use watcher::FiringTracker;

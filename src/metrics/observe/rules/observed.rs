@@ -38,6 +38,31 @@ impl State {
     }
 }
 
+/// The outcome of a rule's last evaluation.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum RuleHealth {
+    Ok,
+    #[serde(rename = "err")]
+    Failing,
+    /// Not evaluated yet.
+    #[default]
+    #[serde(other)]
+    Unknown,
+}
+
+impl RuleHealth {
+    /// As in Prometheus.
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Ok => "ok",
+            Self::Failing => "err",
+            Self::Unknown => "unknown",
+        }
+    }
+}
+
 /// One pending or firing alert.
 #[derive(Debug, Clone, PartialEq)]
 pub struct SeenAlert {
@@ -70,8 +95,7 @@ pub struct SeenRule {
     pub alerting: bool,
     /// Its `for`, in milliseconds.
     pub for_ms: u64,
-    /// `ok`, `err` or `unknown`.
-    pub health: String,
+    pub health: RuleHealth,
     /// Why its last evaluation failed; may be empty.
     pub last_error: String,
     /// `None` = never.
@@ -247,7 +271,7 @@ fn blank(rule: &Rule) -> SeenRule {
         labels: rule.labels.clone(),
         alerting: rule.kind == "alerting",
         for_ms: milliseconds(rule.duration),
-        health: "unknown".into(),
+        health: RuleHealth::Unknown,
         last_error: String::new(),
         last_evaluation: None,
         evaluation_seconds: 0.0,
@@ -256,7 +280,7 @@ fn blank(rule: &Rule) -> SeenRule {
 }
 
 fn merge_rule(seen: &mut SeenRule, rule: Rule, external: &ExternalLabels) {
-    if (rule.health == "err" || seen.health == "unknown") && !rule.health.is_empty() {
+    if rule.health == RuleHealth::Failing || seen.health == RuleHealth::Unknown {
         seen.health = rule.health;
         seen.last_error = rule.last_error;
     }

@@ -1,5 +1,6 @@
 //! The responses of Prometheus and Thanos Rule.
 
+use super::RuleHealth;
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeMap;
 use watchkeep_model::{UnixMs, label::Labels};
@@ -40,7 +41,7 @@ pub(super) struct Rule {
     #[serde(default, deserialize_with = "list")]
     pub(super) alerts: Vec<ActiveAlert>,
     #[serde(default)]
-    pub(super) health: String,
+    pub(super) health: RuleHealth,
     #[serde(default, deserialize_with = "error")]
     pub(super) last_error: String,
     /// Year 1 = never.

@@ -78,9 +78,10 @@ impl Snapshot {
             (Alerts::new(), BTreeSet::new(), BTreeSet::new());
         for (replica, response) in responses {
             let gap = gaps.end(&replica);
-            let is_senior =
+            // A rule that looks back can fire because of a gap in the data. A twin with an older gap, or none, knows better.
+            let has_older_gap =
                 |twin: &Replica| twin.component == replica.component && gaps.end(twin) < gap;
-            let doubted_until = gap.filter(|_| replicas.iter().any(is_senior));
+            let doubted_until = gap.filter(|_| replicas.iter().any(has_older_gap));
             for (fingerprint, alert) in response.unwrap_or_default() {
                 if alert.state == State::Firing {
                     let is_trusted = replica.has_caught_up && Some(alert.active_at) > doubted_until;

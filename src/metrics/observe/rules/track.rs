@@ -23,6 +23,7 @@ use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
 };
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint, firing::EndReason, label::Labels};
+use watchkeep_render::suppression::Firing;
 
 /// A row of the table: an alert that is pending or firing.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -65,6 +66,13 @@ impl TrackedAlert {
             last_seen: None,
             pending_since: None,
         }
+    }
+
+    /// `None` while it is pending.
+    #[must_use]
+    pub fn as_firing(&self) -> Option<Firing<'_>> {
+        (self.state == State::Firing)
+            .then_some(Firing { labels: &self.labels, has_data: !self.no_data })
     }
 
     /// The first evaluation at which its condition held.

@@ -2,14 +2,13 @@
 //! intervals, inhibitions and silences for one label set at one instant.
 
 use super::{Branch, Matching, Timing, describe_matchers, equal};
-use std::{ops::Range, sync::OnceLock};
+use crate::suppression::Suppression;
 use watchkeep_model::{
     Kind, Name, Resource, UnixMs,
     cluster::DeclaredState,
     label::Labels,
-    matcher::{self, Matcher, MatcherError, Op, Test, all_hold},
-    re2::PatternError,
-    spec::{Inhibition, Silence, TimeInterval},
+    matcher::{Matcher, MatcherError, all_hold},
+    spec::{Inhibition, TimeInterval},
     time_interval,
 };
 
@@ -123,12 +122,23 @@ pub fn explain<'a>(
     labels: &Labels,
     at: UnixMs,
 ) -> Result<Explanation<'a>, MatcherError> {
-    let paths = Matching::of(tree)?.paths(labels);
+    let suppression = Suppression::at(state, at);
     Ok(Explanation {
-        routes: paths.into_iter().map(|path| matched_route(state, path, at)).collect(),
+        routes: matched_routes(state, &Matching::of(tree)?, labels, at),
         inhibitions: inhibitions(state, labels)?,
-        silences: silences(state, labels, at)?,
+        silences: suppression.silences(labels).filter_map(|it| it.name.parse().ok()).collect(),
     })
+}
+
+/// The branches that an alert is routed to, and whether their hours let them notify at `at`.
+#[must_use]
+pub fn matched_routes<'a>(
+    state: &DeclaredState,
+    matching: &Matching<'a>,
+    labels: &Labels,
+    at: UnixMs,
+) -> Vec<MatchedRoute<'a>> {
+    matching.paths(labels).into_iter().map(|path| matched_route(state, path, at)).collect()
 }
 
 fn matched_route<'a>(state: &DeclaredState, path: Vec<&'a Branch>, at: UnixMs) -> MatchedRoute<'a> {
@@ -149,13 +159,6 @@ fn matched_route<'a>(state: &DeclaredState, path: Vec<&'a Branch>, at: UnixMs) -
 pub fn notifies_at(state: &DeclaredState, active: &[String], mute: &[String], at: UnixMs) -> bool {
     let holds = |name: &String| holds(state, name, at);
     !mute.iter().any(holds) && (active.is_empty() || active.iter().any(holds))
-}
-
-/// Whether a declared silence matches an alert with these labels at `at`.
-#[must_use]
-pub fn is_silenced(state: &DeclaredState, labels: &Labels, at: UnixMs) -> bool {
-    // An invalid matcher silences nothing. Admission refuses those.
-    silences(state, labels, at).is_ok_and(|names| !names.is_empty())
 }
 
 /// Whether `at` lies in any interval of the `time-interval` with this name.
@@ -189,44 +192,4 @@ fn matched_inhibition(resource: &Resource, inhibition: &Inhibition) -> MatchedIn
         description.push_str(&format!("; with the same {}", equal.join(", ")));
     }
     MatchedInhibition { name: resource.name.clone(), title: inhibition.title.clone(), description }
-}
-
-/// Cached with the state, since every alert of a storm is tested against every silence.
-struct ParsedSilence {
-    period: Range<UnixMs>,
-    matchers: Vec<Matcher>,
-    /// Compiled on first use: most silences have expired.
-    tests: OnceLock<Result<Vec<Test>, PatternError>>,
-}
-
-impl ParsedSilence {
-    fn of(resource: &Resource) -> Option<Self> {
-        let silence: &Silence = resource.spec()?;
-        let matchers = silence
-            .matchers
-            .iter()
-            .map(|it| Matcher::new(&it.name, Op::of(it.is_equal, it.is_regex), &it.value));
-        Some(Self {
-            period: UnixMs::parse(&silence.starts_at).ok()?
-                ..UnixMs::parse(&silence.ends_at).ok()?,
-            matchers: matchers.collect(),
-            tests: OnceLock::new(),
-        })
-    }
-}
-
-fn silences(state: &DeclaredState, labels: &Labels, at: UnixMs) -> Result<Vec<Name>, MatcherError> {
-    let parsed = state.per_object(Kind::Silence, ParsedSilence::of);
-    let mut found = Vec::new();
-    for (name, silence) in &parsed.values {
-        let Some(silence) = &**silence else { continue };
-        if !silence.period.contains(&at) {
-            continue;
-        }
-        let tests = silence.tests.get_or_init(|| matcher::tests(&silence.matchers));
-        if all_hold(tests.as_deref().map_err(PatternError::clone)?, labels) {
-            found.push(name.clone());
-        }
-    }
-    Ok(found)
 }

@@ -14,6 +14,7 @@
 mod build;
 mod describe;
 pub mod explain;
+mod index;
 mod inhibition;
 mod matching;
 mod shift;
@@ -24,11 +25,11 @@ mod tests;
 pub use build::tree;
 pub use describe::{describe_matchers, phrase};
 pub use explain::{
-    Explanation, MatchedInhibition, MatchedRoute, explain, is_silenced, notifies_at,
+    Explanation, MatchedInhibition, MatchedRoute, explain, matched_routes, notifies_at,
 };
-pub use inhibition::{ActiveInhibitions, equal};
-pub(crate) use inhibition::{InhibitRule, inhibit_rules};
-pub use matching::{Matching, PossibleRoute};
+pub use inhibition::equal;
+pub(crate) use inhibition::{Declaration, InhibitRule, inhibit_rules};
+pub use matching::{Assumed, Matching, PossibleRoute};
 pub use shift::{Notified, Shift, shifts};
 
 use watchkeep_model::{Kind, Name, spec::PolicyStep};

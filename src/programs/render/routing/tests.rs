@@ -1,7 +1,7 @@
 //! The route tree of a small site, and whom it notifies.
 
 use super::*;
-use crate::fixture;
+use crate::{fixture, suppression::Suppression};
 use serde_json::json;
 use watchkeep_model::{UnixMs, cluster::DeclaredState, label::Labels};
 
@@ -136,7 +136,11 @@ fn an_edit_of_a_silence_applies_at_once() {
         let spec = json!({"matchers": [{"name": "host", "value": pattern, "isRegex": true, "isEqual": true}],
             "startsAt": "2026-01-01T09:00:00Z", "endsAt": format!("2026-01-01T{hour}:00:00Z"), "comment": "work"});
         fixture::put(&mut state, Kind::Silence, "work", spec);
-        assert_eq!(is_silenced(&state, &alert, at), expected, "{pattern} until {hour}");
+        assert_eq!(
+            Suppression::at(&state, at).holds_back(&alert),
+            expected,
+            "{pattern} until {hour}"
+        );
     }
 }
 
@@ -342,4 +346,34 @@ fn what_another_project_owns_is_left_out_of_the_tree() {
     assert!(
         tree.children[2..].iter().all(|branch| branch.receiver.as_deref() != Some("infra-own"))
     );
+}
+
+#[test]
+fn among_many_branches_those_that_may_match_are_tried_in_their_order() {
+    let branch = |matcher: &str| Branch {
+        receiver: Some(matcher.to_owned()),
+        matchers: vec![matcher.to_owned()],
+        continue_: true,
+        ..Branch::default()
+    };
+    let matchers = [
+        "instance!=b",
+        "instance=a",
+        "project=shop",
+        "instance=~a|b|a",
+        "instance=~a.*",
+        "instance=~c|",
+    ];
+    let tree = Branch { children: matchers.map(branch).into(), ..Branch::default() };
+    let matching = Matching::of(&tree).unwrap();
+    for (alert, expected) in [
+        (labels(&[("instance", "a"), ("project", "shop")]), &[0, 1, 2, 3, 4][..]),
+        (labels(&[("instance", "b"), ("project", "bank")]), &[3]),
+        (labels(&[("project", "bank")]), &[0, 5]),
+    ] {
+        let expected: Vec<&str> = expected.iter().map(|at| matchers[*at]).collect();
+        assert_eq!(matching.possible_receivers(&alert, &|_| false), expected);
+        assert_eq!(matching.paths(&alert).len(), expected.len());
+        assert_eq!(matching.possible_receivers(&alert, &|_| true), matchers);
+    }
 }

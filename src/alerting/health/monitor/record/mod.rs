@@ -1,7 +1,7 @@
 //! The record of availability: 400 days of outages and observed time, in the replicated store.
 //!
 //! ```text
-//! Prometheus ─► recorder ─► spans ─► page ─► rows ─┬─► History::availability ─► reports, status pages
+//! Prometheus ─► recorder ─► spans ─► page ─► rows ─┬─► History::availability ─► lists, reports, status pages
 //!      └─────────── after the watermark ───────────┘
 //! ```
 
@@ -48,6 +48,14 @@ pub struct Availability {
     pub uptimes: Vec<Vec<Uptime>>,
     /// Why the time outside of the record is missing.
     pub error: Option<MetricsError>,
+}
+
+impl Availability {
+    /// # Errors
+    /// The time outside of the record is missing.
+    pub fn complete(self) -> Result<Vec<Vec<Uptime>>, MetricsError> {
+        self.error.map_or(Ok(self.uptimes), Err)
+    }
 }
 
 /// The record alone, by monitor and then by period. `periods` are in order. Needs neither Prometheus nor a quorum.
@@ -182,7 +190,7 @@ impl History<'_> {
         // Long-term storage can reach further back than the record.
         let before = Window { start: UnixMs(0), end: recorded.start };
         let mut after = Window { start: recorded.end, end: UnixMs(u64::MAX) };
-        // Until the record is begun, each empty day of a status page would cost a query.
+        // Until the record is begun, each empty period would cost a query.
         if let ([first, .., last], UnixMs(0)) = (periods, recorded.end) {
             after.start = self.metrics_start(Window { start: first.start, end: last.end }).await?.0;
         }
@@ -218,7 +226,7 @@ impl History<'_> {
         let mut start = self.state.meta.formed.min(period.end);
         let (mut searched, mut is_complete) = (period.start, true);
         while searched < start {
-            searched = UnixMs(searched.0 + SEARCH_MS);
+            searched = start.min(UnixMs(searched.0 + SEARCH_MS));
             let samples = self.query(&parts, Evaluation::At(searched)).await?;
             is_complete &= samples.is_complete;
             if let Some(seconds) = samples.any_value() {

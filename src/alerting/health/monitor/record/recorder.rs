@@ -11,7 +11,7 @@ use super::{
 };
 use crate::monitor::{
     Catalog, Freshness, MetricsError, Observation, Observer, Status,
-    history::History,
+    history::{History, lookback_ms},
     uptime::{MAX_STEP_MS, Steps},
 };
 use bytes::Bytes;
@@ -36,6 +36,8 @@ const SETTLE_MS: u64 = HOUR_MS / 6;
 /// Prometheus and long-term storage find new blocks within this time.
 const IMPORT_SETTLE_MS: u64 = HOUR_MS / 3;
 const MONITORS_PER_QUERY: usize = 1_000;
+/// Few enough for an hour in short steps.
+const TIMELINES_PER_QUERY: usize = 250;
 
 /// The change that makes the recorder read the past again. `None` while the cluster can have no record.
 #[must_use]
@@ -255,24 +257,29 @@ async fn measure(
     let (mut measured, mut is_complete) = (BTreeMap::new(), true);
     let mut by_lookback: BTreeMap<Option<u64>, Vec<&Status<'_>>> = BTreeMap::new();
     for status in statuses {
-        by_lookback.entry(history.lookback_ms(&[status])).or_default().push(status);
+        by_lookback.entry(lookback_ms(history.state, &[status])).or_default().push(status);
     }
     let batches: Vec<_> =
         by_lookback.values().flat_map(|it| it.chunks(MONITORS_PER_QUERY)).collect();
     for monitors in batches {
         let found = history.steps(monitors, slice, MAX_STEP_MS).await?;
         // The sums are those of one replica. Where they show a gap, its partner may have checks, also failed ones.
+        // And a minute in which a monitor was paused or moved would count in full.
         let has_gaps = |steps: &Steps| (1..spans::length(slice)).contains(&steps.observed_ms);
         let with_gaps: Vec<_> =
             monitors.iter().zip(&found).filter(|it| has_gaps(it.1)).map(|it| *it.0).collect();
-        let mut timelines = history.timelines(&with_gaps, slice).await?.into_iter();
+        let mut timelines = Vec::new();
+        for some in with_gaps.chunks(TIMELINES_PER_QUERY) {
+            timelines.extend(history.timelines(some, slice).await?);
+        }
+        let mut timelines = timelines.into_iter();
         for (status, mut steps) in monitors.iter().zip(found) {
             let mut observed = Vec::from_iter((steps.observed_ms > 0).then_some(slice));
             if has_gaps(&steps)
                 && let Some(timeline) = timelines.next()
             {
                 is_complete &= timeline.is_complete;
-                steps.down_ms.extend(timeline.down_ms);
+                steps.down_ms = timeline.down_ms;
                 observed = timeline.observed;
                 let start = observed.first().map_or(slice.start, |it| it.start);
                 steps.first = steps.first.filter(|at| at.since(start) <= MAX_STEP_MS);

@@ -20,18 +20,22 @@ struct Case {
 }
 
 impl Case {
-    async fn new(change: impl FnOnce(&mut Declared)) -> Self {
+    fn unnotified(change: impl FnOnce(&mut Declared)) -> Self {
         let mut declared = declared(&[("hook", "http://127.0.0.1:1/".to_owned())]);
         declared.put(Kind::Policy, "all", json!({"receiver": "ops", "repeat_interval": "1h"}));
         change(&mut declared);
         let decisions = Decisions::new(declared);
-        decisions.post("firing", 0, 1).await;
-        let mut case = Self {
+        Self {
             decisions,
             open: OpenEpisodes::default(),
             has_outside_alertmanager: false,
             coverage: Coverage::Steady,
-        };
+        }
+    }
+
+    async fn new(change: impl FnOnce(&mut Declared)) -> Self {
+        let mut case = Self::unnotified(change);
+        case.decisions.post("firing", 0, 1).await;
         assert_eq!(case.round(1, Some((Status::Confirmed, 0)), None).await, []);
         case
     }
@@ -144,6 +148,40 @@ async fn an_alert_without_data_repeats_unless_it_is_acknowledged() {
     assert_eq!(case.round(63, no_data, None).await, []);
     case.decisions.act(act("ann", 64, TAKE), 0).await;
     assert_eq!(case.round(200, no_data, None).await, []);
+}
+
+#[tokio::test]
+async fn an_alert_that_lost_its_data_under_a_silence_is_notified_when_that_ends() {
+    use NotificationKind::{Firing, Resolved};
+    let no_data = Some((Status::NoData, 0));
+    for (silenced, minutes, expected) in [
+        ("X", &[9, 20, 21][..], &[(20, Firing), (30, Resolved)][..]),
+        // A new leader.
+        ("X", &[11, 12], &[(11, Firing), (30, Resolved)]),
+        // An upgrade, long after the silence.
+        ("X", &[20], &[]),
+        ("X", &[9], &[]),
+        ("Y", &[9, 11], &[]),
+    ] {
+        let mut case = Case::unnotified(|declared| {
+            let matchers = json!([{"name": "alertname", "value": silenced}]);
+            declared.put(Kind::Silence, "work", json!({"matchers": matchers, "startsAt": at(0), "endsAt": at(10), "comment": "work"}));
+        });
+        let row = json!({"labels": {"alertname": "X"}, "group": "g", "state": "firing", "since": at(0), "no_data": true});
+        let key = b"s".iter().copied().chain(x().0.to_be_bytes()).collect();
+        let put = Change::PutRow(Space::AlertState, key, row.to_string().into());
+        case.decisions.0.write("test", Vec::new(), vec![put], Duration::ZERO).await.unwrap();
+        let mut sent = Vec::new();
+        for &minute in minutes {
+            for delivery in case.round(minute, no_data, None).await {
+                assert!(case.episode().no_data);
+                sent.push((minute, delivery.about));
+            }
+        }
+        let ends = case.round(30, None, Some((29, Some(EndReason::Recovered)))).await;
+        sent.extend(ends.iter().map(|it| (30, it.about)));
+        assert_eq!(sent, expected, "{silenced} {minutes:?}");
+    }
 }
 
 #[tokio::test]

@@ -10,7 +10,7 @@ use watchkeep_model::{NodeId, label::Labels};
 use watchkeep_observe::{
     prometheus::Replica,
     rules::{
-        SeenAlert, SeenGroup, SeenRule, SeenRules, State,
+        RuleHealth, SeenAlert, SeenGroup, SeenRule, SeenRules, State,
         cause::{Departures, Finding, Verdict},
         snapshot::Alerts,
     },
@@ -171,7 +171,7 @@ impl Prometheus {
         let rule = |(name, for_ms): (&str, u64)| SeenRule {
             name: name.to_owned(),
             for_ms,
-            health: "ok".to_owned(),
+            health: RuleHealth::Ok,
             last_evaluation: self.evaluated.map(clock),
             active: self
                 .alerts()

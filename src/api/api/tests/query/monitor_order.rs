@@ -7,20 +7,16 @@ use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, observed::ProcessState};
 use watchkeep_web::testing::site::*;
 
-/// Of four checks each of `a:1` and `a:2`, so many have succeeded.
-fn set_checks(site: &Site, [first, second]: [u8; 2]) {
+/// `a:1` and `a:2` were observed all day, and one of them was down for a moment.
+fn set_outage(site: &Site, down: &str) {
     let at = now().0 / 1_800_000 * 1_800;
-    let parts = [
-        ("a:1", "sum:up", first),
-        ("a:2", "sum:up", second),
-        ("a:1", "count:up", 4),
-        ("a:2", "count:up", 4),
-    ];
+    let parts =
+        [("a:1", "observed:up", "86400"), ("a:2", "observed:up", "86400"), (down, "down:up", "0")];
     let result = parts.map(|(instance, part, value)| {
-        json!({"metric": {"project": "shop", "instance": instance, "watchkeep_part": part},
-               "values": [[at, value.to_string()]]})
+        json!({"metric": {"project": "shop", "instance": instance, "watchkeep_part": part}, "values": [[at, value]]})
     });
     let response = json!({"status": "success", "data": {"result": result}});
+    site.cluster.set_response(1, "prometheus", "/api/v1/query", &response);
     site.cluster.set_response(1, "prometheus", "/api/v1/query_range", &response);
 }
 
@@ -46,10 +42,11 @@ async fn a_long_list_is_sorted_by_shared_figures_and_shows_them() {
     site.cluster.set_response(1, "prometheus", "/api/v1/targets", &targets);
     let vera = site.cookie("vera").await;
 
-    set_checks(&site, [3, 2]);
-    assert_eq!(first(&site, &vera, "sort=uptime").await, json!(["a:2", 0.5]));
-    set_checks(&site, [1, 4]);
-    assert_eq!(first(&site, &vera, "sort=-uptime").await, json!(["a:1", 0.75]));
+    set_outage(&site, "a:2");
+    let worst = first(&site, &vera, "sort=uptime").await;
+    assert!(worst[0] == "a:2" && worst[1].as_f64().unwrap() < 1.0, "{worst}");
+    set_outage(&site, "a:1");
+    assert_eq!(first(&site, &vera, "sort=-uptime").await, json!(["a:1", 1.0]));
     let searched = first(&site, &vera, "sort=uptime&q=a:2").await;
     assert_eq!(searched, json!(["a:2", 1.0]), "a short list is queried anew");
 

@@ -39,6 +39,17 @@ pub(super) fn value(expr: &Expr) -> Option<Expr> {
     }
 }
 
+/// False for the [`value`] of `up == 0`. Querying it would read every target, in each round of a large outage's end.
+pub(super) fn may_be_nan(value: &Expr) -> bool {
+    match value {
+        Expr::Paren(it) => may_be_nan(&it.expr),
+        Expr::NumberLiteral(it) => !it.val.is_finite(),
+        Expr::VectorSelector(it) => it.name.as_deref() != Some("up"),
+        Expr::Binary(it) if it.op.id() == T_ADD => may_be_nan(&it.lhs) || may_be_nan(&it.rhs),
+        _ => true,
+    }
+}
+
 /// The expression without `topk` and side conditions. `None` if it has neither.
 pub(super) fn core(expression: &str) -> Option<String> {
     let mut tree = read(expression).ok()?;

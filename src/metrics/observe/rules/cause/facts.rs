@@ -74,8 +74,9 @@ impl InputResults {
     }
 
     pub(super) fn state(&self, key: &Labels, sources: &Sources, paused: &Paused) -> InputState {
-        let (lost, present, missing) =
-            (self.lost.closeness(key), self.present.closeness(key), self.missing(key));
+        let lost = self.lost.closeness(key);
+        let present = self.present.closeness(key);
+        let missing = self.missing(key);
         InputState {
             is_unknown: lost.or(present).is_none(),
             is_lost: lost.is_some() && lost >= present,
@@ -109,22 +110,15 @@ pub(super) struct Results {
 
 impl Results {
     pub(super) fn facts(&self, firing: &Labels, has_history: bool) -> Facts {
-        let n_active = self.active.matching(firing).count();
-        let core = || self.core.as_ref().unwrap_or(&self.holding).matching(firing);
         let inputs = self.inputs.iter().filter(|(it, _)| it.path.leads_to(firing));
         let inputs: Vec<_> =
             inputs.map(|(it, states)| (it, &states[&it.usage.scope.select(firing)])).collect();
         let are_all_unknown = inputs.iter().all(|(_, it)| it.is_unknown);
         let has_no_value = self.values.as_ref().is_some_and(|it| !it.matches(firing));
-        let mut facts = Facts {
-            holds: self.holding.matching(firing).count() > n_active,
-            is_unmatched: self.not_a_number.matches(firing)
-                || core().count() > n_active
-                || core().next().is_some_and(|it| self.templated.select(it).is_empty()),
-            ..Facts::default()
-        };
+        let mut facts = self.of_expression(firing);
         for (input, state) in inputs {
-            let (usage, delay_ms) = (&input.usage, input.path.delay_ms);
+            let usage = &input.usage;
+            let delay_ms = input.path.delay_ms;
             facts.refill_ms =
                 facts.refill_ms.max(usage.window_ms.min(lookback_ms()) + 2 * delay_ms);
             facts.recording_ms = facts.recording_ms.max(delay_ms);
@@ -132,22 +126,52 @@ impl Results {
                 facts.thin_ms = facts.thin_ms.max(usage.window_ms);
             }
             let is_empty = has_no_value || state.is_empty;
-            let may_be_lost = state.is_lost || are_all_unknown || state.is_unknown && !has_history;
-            if may_be_lost && (state.dead_source.is_some() || input.is_recording_failing) {
-                let is_own =
-                    is_empty || usage.scope.has("instance") && firing.contains_key("instance");
-                let source = DeadSource { is_own, series: state.dead_source.clone() };
+
+            // An input without any series is usually one that the firing never needed, such as the other side of an `or`.
+            // That cannot be true of all inputs, and a replica that never had the firing cannot tell.
+            let may_have_been_read = are_all_unknown || state.is_unknown && !has_history;
+            let is_source_down = state.dead_source.is_some() || input.is_recording_failing;
+            if is_source_down && (state.is_lost || may_have_been_read) {
+                let names_its_instance =
+                    usage.scope.has("instance") && firing.contains_key("instance");
+                let source = DeadSource {
+                    is_own: is_empty || names_its_instance,
+                    series: state.dead_source.clone(),
+                };
                 facts.dead_source = facts.dead_source.max(Some(source));
             }
             // A recorded series may have lost the labels of its source, which its own inputs still have.
             facts.is_paused |= state.is_lost && state.is_paused && !input.is_recorded;
-            let is_default =
+
+            // As in `(x or up * 0) > 0`, the rule says what it means that a live target no longer has the series.
+            let has_taken_default =
                 usage.has_default && usage.window_ms == 0 && state.are_targets_up && !has_no_value;
-            if state.is_lost && !is_default || are_all_unknown && !self.tests_absence {
+            // Only a rule with `absent` can have fired without any series.
+            let has_lost_all = are_all_unknown && !self.tests_absence;
+            if state.is_lost && !has_taken_default || has_lost_all {
                 facts.is_lost = true;
                 facts.is_empty |= is_empty;
             }
         }
         facts
     }
+
+    /// A result counts for the firing only if the rule's remaining alerts do not explain it.
+    fn of_expression(&self, firing: &Labels) -> Facts {
+        let n_active = self.active.matching(firing).count();
+        let core = || self.core.as_ref().unwrap_or(&self.holding).matching(firing);
+        let holds_without_side_conditions = core().count() > n_active;
+        // Its series still fires, and a template has given the alert another label.
+        let is_relabelled = core().next().is_some_and(|it| self.templated.select(it).is_empty());
+        Facts {
+            holds: self.holding.matching(firing).count() > n_active,
+            is_unmatched: self.not_a_number.matches(firing)
+                || holds_without_side_conditions
+                || is_relabelled,
+            ..Facts::default()
+        }
+    }
 }
+
+#[cfg(test)]
+mod tests;

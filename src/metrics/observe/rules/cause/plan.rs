@@ -6,7 +6,10 @@ use super::{
     lookback_ms,
     scope::label_list,
 };
-use crate::{prometheus::UnixSeconds, rules::SeenRules};
+use crate::{
+    prometheus::UnixSeconds,
+    rules::{RuleHealth, SeenRules},
+};
 use promql_parser::parser::{Expr, VectorSelector};
 use std::collections::BTreeSet;
 use watchkeep_model::{
@@ -112,7 +115,7 @@ impl Plan<'_> {
                 {
                     continue;
                 }
-                input.is_recording_failing |= rule.health == "err";
+                input.is_recording_failing |= rule.health == RuleHealth::Failing;
                 let Ok(tree) = promql::read(&rule.query) else { continue };
                 input.is_recorded = true;
                 let last = rule.last_evaluation.unwrap_or(input.times.at);
@@ -232,6 +235,18 @@ impl Signals {
             name.as_deref() == Some(signal)
                 || matchers.matchers.iter().any(|it| it.name == "__name__" && it.is_match(signal))
         })
+    }
+
+    /// Whether a result of [`Self::dead_sources`] leaves `input` without data. `up` goes on whatever fails, and a signal
+    /// while it is 0, although both look lost between two checks.
+    pub(super) fn interrupts(&self, dead_source: &Labels, input: &Input) -> bool {
+        let is_signal = |name: &str| self.0.contains(name);
+        // The aggregation has dropped the name of a signal.
+        match (input.selector.name.as_deref(), dead_source.get("__name__").map(String::as_str)) {
+            (Some("up"), Some("up") | None) => false,
+            (Some(read), None) => !is_signal(read),
+            _ => true,
+        }
     }
 
     /// Some exporters have a signal for each of their collectors.

@@ -113,8 +113,11 @@ impl Reader<'_> {
             inputs.push((input, states));
         }
 
-        let value = condition::value(&tree).and_then(|it| promql::print(&it).ok());
-        let not_a_number = value.as_ref().map(|it| format!("sgn({it}) * 0 != 0"));
+        let value = condition::value(&tree);
+        let may_be_nan = value.as_ref().is_some_and(condition::may_be_nan);
+        let value = value.and_then(|it| promql::print(&it).ok());
+        let not_a_number =
+            value.as_ref().filter(|_| may_be_nan).map(|it| format!("sgn({it}) * 0 != 0"));
         let active = rules.iter().flat_map(|it| it.active.values()).map(|it| it.labels.clone());
         let active = SeriesIndex::new(&scope, active);
         let templated = rule.labels.iter().filter(|(name, it)| is_template(it) && !scope.has(name));
@@ -174,8 +177,10 @@ impl Reader<'_> {
         } else {
             held
         };
+        let mut dead = self.labels(&signals.dead_sources(&instances, held), at).await?;
+        dead.retain(|source| signals.interrupts(source, input));
         Ok(Sources {
-            dead: self.index(&scope, &signals.dead_sources(&instances, held), at).await?,
+            dead: SeriesIndex::new(&scope, dead),
             live: self.index(&scope, &format!("up{{{instances}}} == 1"), at).await?,
             dead_relays: match input.dead_relays(self.queries.state) {
                 Some(query) => self.labels(&query, at).await?,

@@ -1,6 +1,7 @@
 //! Tests which transitions a sequence of rounds produces.
 
 use super::*;
+use crate::rules::RuleHealth;
 use crate::{
     prometheus::Replica,
     rules::{SeenGroup, SeenRules, cause::Finding, definitions::Definitions, snapshot::Gaps},
@@ -66,7 +67,7 @@ impl TrackedRule {
             labels: BTreeMap::new(),
             alerting: true,
             for_ms: self.for_s * 1000,
-            health: "ok".into(),
+            health: RuleHealth::Ok,
             last_error: String::new(),
             last_evaluation: Some(at(now / INTERVAL * INTERVAL)),
             evaluation_seconds: 0.0,

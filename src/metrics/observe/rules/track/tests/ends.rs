@@ -19,7 +19,7 @@ struct Site {
     /// The alerts that are active, with their rules loaded.
     active: Vec<(Labels, State)>,
     /// The health of the rule `DiskCritical`; `None` if it is not loaded.
-    health: Option<&'static str>,
+    health: Option<RuleHealth>,
     verdict: Verdict,
     shards: Vec<&'static str>,
 }
@@ -31,7 +31,7 @@ impl Site {
             state: fixture::empty(),
             table: Active::new(),
             active: vec![(labels(json!({})), State::Firing)],
-            health: Some("ok"),
+            health: Some(RuleHealth::Ok),
             verdict: Verdict::Recovered,
             shards: vec!["prometheus"],
         };
@@ -80,15 +80,16 @@ impl Site {
             };
             (Fingerprint::of(&alert.labels), alert)
         };
-        let rule = |rule: &str, health: &str| SeenRule {
+        let rule = |rule: &str, health: RuleHealth| SeenRule {
             name: rule.to_owned(),
-            health: health.to_owned(),
+            health,
             last_evaluation: Some(at(200)),
             active: self.active.iter().filter(|(it, _)| name(it) == rule).map(seen).collect(),
             ..SeenRule::default()
         };
         let rules = self.health.map(|it| rule("DiskCritical", it)).into_iter();
-        let rules = rules.chain([rule("DiskWarning", "ok"), rule("Down", "ok")]).collect();
+        let rules =
+            rules.chain([rule("DiskWarning", RuleHealth::Ok), rule("Down", "ok")]).collect();
         let groups = [("g".to_owned(), SeenGroup { interval_ms: 10_000, rules })].into();
         let replica = Replica {
             node: NodeId(1),
@@ -187,7 +188,7 @@ fn a_missing_shard_and_a_rule_that_is_not_evaluated_end_nothing() {
     site.shards.push("prometheus_1");
     assert_eq!(site.round(false), "Unconfirmed");
     site.shards.pop();
-    for health in [Some("unknown"), None] {
+    for health in [Some(RuleHealth::Unknown), None] {
         site.health = health;
         assert_eq!(site.round(false), "Unconfirmed", "{health:?}");
     }
@@ -197,7 +198,7 @@ fn a_missing_shard_and_a_rule_that_is_not_evaluated_end_nothing() {
 #[test]
 fn a_rule_that_fails_after_a_restart_has_no_data() {
     let mut site = Site::new();
-    site.health = Some("err");
+    site.health = Some(RuleHealth::Failing);
     assert_eq!(site.round(false), "NoData");
 }
 

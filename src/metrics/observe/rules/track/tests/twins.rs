@@ -21,7 +21,7 @@ fn rule_at(now: u64, (scrape, evaluation): (u64, u64), outage: &std::ops::Range<
     let active = earlier.take_while(is_active).last().map(alert);
     SeenRule {
         name: "A".into(),
-        health: "ok".into(),
+        health: RuleHealth::Ok,
         last_evaluation: Some(UnixMs(last)),
         active: active.map(|it| (Fingerprint::of(&labels()), it)).into_iter().collect(),
         ..SeenRule::default()

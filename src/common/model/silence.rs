@@ -1,9 +1,8 @@
 //! Parsed silence objects, and which alerts they match. Pure.
 
-use watchkeep_model::{
+use crate::{
     Kind, UnixMs,
     cluster::DeclaredState,
-    label::Labels,
     matcher::{Matcher, Op, Test},
     resource::Resource,
     spec::{Silence, SilenceMatcher},
@@ -81,22 +80,19 @@ pub type CompiledMatchers = Vec<Test>;
 /// Compiles matchers. `None` if a pattern is invalid.
 #[must_use]
 pub fn prepare(matchers: &[SilenceMatcher]) -> Option<CompiledMatchers> {
-    let one = |matcher: &SilenceMatcher| {
-        let op = Op::of(matcher.is_equal, matcher.is_regex);
-        Matcher::new(&*matcher.name, op, &*matcher.value).test().ok()
-    };
-    matchers.iter().map(one).collect()
+    matchers.iter().map(|it| Matcher::from(it).test().ok()).collect()
 }
 
-/// Whether all match. A missing label counts as empty, as in Alertmanager.
-#[must_use]
-pub fn all_hold(matchers: &[Test], labels: &Labels) -> bool {
-    matchers.iter().all(|matcher| matcher.holds(labels))
+impl From<&SilenceMatcher> for Matcher {
+    fn from(it: &SilenceMatcher) -> Self {
+        Self::new(&it.name, Op::of(it.is_equal, it.is_regex), &it.value)
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::{label::Labels, matcher::all_hold};
 
     #[test]
     fn matchers_hold_as_in_alertmanager() {
