@@ -2,12 +2,12 @@
 
 use std::{collections::BTreeSet, path::Path};
 use watchkeep_model::language::Language;
-use watchkeep_protocol::codes::{PageText, pages};
+use watchkeep_text::codes::{PageText, pages};
 
-fn read(dir: &Path, into: &mut String) {
+pub(super) fn read(dir: &Path, into: &mut String) {
     for entry in std::fs::read_dir(dir).unwrap() {
         let path = entry.unwrap().path();
-        if path.is_dir() && !path.ends_with("protocol/codes") {
+        if path.is_dir() {
             read(&path, into);
         } else if path.extension().is_some_and(|e| e == "rs") {
             into.push_str(&std::fs::read_to_string(&path).unwrap());
@@ -28,7 +28,7 @@ fn used() -> BTreeSet<String> {
 fn every_code_in_the_sources_has_a_help_page() {
     let pages: BTreeSet<String> = pages().map(|page| page.code.to_owned()).collect();
     let missing: Vec<String> = used().difference(&pages).cloned().collect();
-    assert!(missing.is_empty(), "codes without a page in src/common/protocol/codes: {missing:?}");
+    assert!(missing.is_empty(), "codes without a page in assets/texts/codes.toml: {missing:?}");
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn every_page_says_the_same_in_both_languages() {
             assert!(!text.is_empty() && !is_chinese(text), "{}: not English: {text:?}", page.code);
         }
         for text in [zh.title, zh.meaning, zh.advice] {
-            assert!(is_chinese(text), "{}: no Chinese, `.zh(…)`: {text:?}", page.code);
+            assert!(is_chinese(text), "{}: no Chinese: {text:?}", page.code);
         }
         assert_eq!(code_spans(en), code_spans(zh), "{}: commands and fields differ", page.code);
     }

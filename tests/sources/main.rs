@@ -7,3 +7,4 @@ mod http_clients;
 mod layers;
 mod levels;
 mod stages;
+mod texts;

@@ -12,6 +12,7 @@ use crate::{
     message::{AlertView, Notification, NotificationKind},
 };
 use watchkeep_model::language::Language;
+use watchkeep_text::t;
 
 /// Phones show a title of up to this many characters in full. After a longer one the summary is repeated.
 const VISIBLE_CHARS: usize = 60;
@@ -91,7 +92,7 @@ impl<'a> Entry<'a> {
                 subject.into_iter().chain([words::times(language, alert)]),
             ),
             summary: match summary(alert).filter(|_| !is_repeated) {
-                Some(text) if is_past => words::was(language, text),
+                Some(text) if is_past => t!(language, message.was, summary = text),
                 text => text.unwrap_or_default().to_owned(),
             },
             has_details: !is_past,
@@ -131,7 +132,7 @@ impl<'a> Entry<'a> {
         let labels: Vec<String> = labels.map(|(name, value)| format!("{name}={value}")).collect();
         match labels.is_empty() || self.follows.is_some() {
             true => String::new(),
-            false => format!("{}{}", words::labels(language), labels.join(", ")),
+            false => format!("{}{}", t!(language, message.labels), labels.join(", ")),
         }
     }
 }

@@ -10,6 +10,7 @@ use crate::{
     message::{AlertView, Notification},
 };
 use watchkeep_model::{language::Language, monitor};
+use watchkeep_text::t;
 
 /// Longest name of an alert or a host, in characters.
 const MAX_NAME: usize = 60;
@@ -47,9 +48,9 @@ impl Headline {
         };
         let ended = by_status.map(|same| words::n_ended(language, same[0], same.len()));
         let remarks = [
-            is_escalated(data).then(|| words::escalated(language).to_owned()),
+            is_escalated(data).then(|| t!(language, message.escalated).to_owned()),
             Some(words::list(language, ended)),
-            (!messages.is_empty()).then(|| words::messages(language, messages.len())),
+            (!messages.is_empty()).then(|| t!(language, message.messages, n = messages.len())),
         ];
         let remarks = words::list(language, remarks.into_iter().flatten());
         let text = words::with_remark(language, &text, &remarks);
@@ -111,7 +112,7 @@ fn several(alerts: &[&AlertView], n_hidden: usize, language: Language) -> String
             ..=MAX_LISTED => {
                 words::names(language, hosts.iter().map(|host| shorten(host, MAX_NAME)))
             }
-            n => words::hosts(language, n),
+            n => t!(language, message.hosts, n),
         };
         let mut conditions = alerts
             .iter()
@@ -128,10 +129,10 @@ fn several(alerts: &[&AlertView], n_hidden: usize, language: Language) -> String
         });
     }
     if groups.len() > MAX_LISTED {
-        listed.push(words::other_kinds(language, groups.len() - MAX_LISTED));
+        listed.push(t!(language, message.other_kinds, n = groups.len() - MAX_LISTED));
     }
-    let count = words::alerts(language, alerts.len() + n_hidden);
-    words::with_text(language, &count, &listed.join(words::semicolon(language)))
+    let count = t!(language, message.alerts, n = alerts.len() + n_hidden);
+    words::with_text(language, &count, &listed.join(t!(language, common.semicolon)))
 }
 
 /// Each name once, in the order of `alerts`, with each of its hosts once.

@@ -9,6 +9,7 @@ use crate::{
     words,
 };
 use watchkeep_model::language::Language;
+use watchkeep_text::t;
 
 /// Longest summary or description in a line, in characters.
 const MAX_GIST: usize = 120;
@@ -115,7 +116,7 @@ fn gist(alert: &AlertView, language: Language, is_omitted: bool) -> String {
     let rest = place(alert).and_then(|place| text.strip_prefix(place));
     let rest = rest.and_then(|it| it.strip_prefix(": ").or_else(|| it.strip_prefix('：')));
     let text = shorten(rest.unwrap_or(text), MAX_GIST);
-    if is_past(alert) { words::was(language, &text) } else { text }
+    if is_past(alert) { t!(language, message.was, summary = text) } else { text }
 }
 
 /// Whether its summary describes what is over.

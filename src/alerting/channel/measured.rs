@@ -1,13 +1,13 @@
 //! The value of an alert and its threshold. Alertmanager sends neither: the value comes from the annotation
 //! `value`, the threshold from the annotation `threshold` or from the expression in the generator URL.
 
-use super::words;
 use crate::message::{AlertView, expression};
 use watchkeep_model::{
     language::Language,
     promql,
     threshold::{Threshold, split},
 };
+use watchkeep_text::t;
 
 /// `value 0.952381, threshold > 0.9`; `None` unless both are known.
 pub(super) fn measured(alert: &AlertView, language: Language) -> Option<String> {
@@ -19,7 +19,7 @@ pub(super) fn measured(alert: &AlertView, language: Language) -> Option<String> 
         None if value.parse::<f64>().is_ok() => threshold_from_url(&alert.generator_url)?,
         None => return None,
     };
-    Some(words::measured(language, &rounded(value), &threshold))
+    Some(t!(language, message.measured, value = rounded(value), threshold))
 }
 
 /// `> 0.9`

@@ -9,7 +9,7 @@ use crate::{
 use futures_util::FutureExt as _;
 use jiff::tz::TimeZone;
 use std::{
-    collections::BTreeMap,
+    collections::HashMap,
     panic::AssertUnwindSafe,
     sync::{Arc, Mutex, PoisonError},
     time::{Duration, Instant},
@@ -102,7 +102,7 @@ pub struct Channels {
     secrets: SecretValue,
     picture_timeout: Duration,
     /// By name and language, since subscribers get mail in their own.
-    built: Mutex<BTreeMap<(String, String), CachedChannel>>,
+    built: Mutex<HashMap<(String, Option<Language>), CachedChannel>>,
 }
 
 struct CachedChannel {
@@ -137,6 +137,16 @@ impl Channels {
 
     /// The channel `name` as declared in `state`.
     pub fn find(&self, state: &DeclaredState, name: &str) -> Result<OpenChannel, ChannelError> {
+        self.find_in(state, name, None)
+    }
+
+    /// The same for a reader who may have chosen a `language`. Only mail follows it.
+    pub fn find_in(
+        &self,
+        state: &DeclaredState,
+        name: &str,
+        language: Option<Language>,
+    ) -> Result<OpenChannel, ChannelError> {
         let mut built = self.built.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(resource) = state.get(Kind::Channel, name) else {
             built.retain(|(other, _), _| other != name);
@@ -149,14 +159,17 @@ impl Channels {
             return Err(unusable(reason));
         }
         let guard = Guard::of(state);
-        let key = (name.to_owned(), resource.spec["language"].to_string());
+        let key = (name.to_owned(), language);
         if let Some(cached) = built.get(&key)
             && (cached.revision, &cached.guard) == (resource.revision, &guard)
         {
             return Ok(cached.open.clone());
         }
-        let settings: spec::Channel =
+        let mut settings: spec::Channel =
             resource.try_spec().cloned().map_err(|error| unusable(error.to_string()))?;
+        if let spec::Channel::Mail(mail) = &mut settings {
+            mail.language = language.unwrap_or(mail.language);
+        }
         let kind = settings.kind();
         let lookup = &self.outside.lookup;
         let deps = ChannelDeps { guard: &guard, lookup, secrets: &self.secrets };

@@ -16,6 +16,7 @@ use crate::{
 };
 use std::net::{Ipv4Addr, Ipv6Addr};
 use watchkeep_model::{language::Language, spec::channel::TemplateWord};
+use watchkeep_text::t;
 
 /// Alerts are only counted, so one message covers as many as a notification can hold.
 pub(super) const ALERTS_AT_ONCE: usize = crate::message::MAX_ITEMS;
@@ -87,7 +88,7 @@ fn fill_with(
                 it.ended_without_recovery().map_or("OK", |_| "ENDED").to_owned()
             }
             Some(alert) => words::status(language, alert).to_owned(),
-            None => words::message(language).to_owned(),
+            None => t!(language, message.pushed).to_owned(),
         },
         TemplateWord::Name => {
             let has_count = n_alerts > 1 && room > SHORTEST;

@@ -19,6 +19,7 @@ use crate::{
 };
 use std::mem;
 use watchkeep_model::language::Language;
+use watchkeep_text::t;
 
 /// Up to this many alerts get a paragraph each, with texts and links; more become a list.
 const MAX_PARAGRAPHS: usize = 8;
@@ -256,7 +257,7 @@ fn notes(data: &Notification, hidden: u64, language: Language) -> Vec<String> {
     let mut notes: Vec<String> =
         counted.map(|(n, what)| words::note(language, *what, *n)).collect();
     if data.local {
-        notes.push(words::local(language).to_owned());
+        notes.push(t!(language, message.without_quorum).to_owned());
     }
     notes
 }

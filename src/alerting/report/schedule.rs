@@ -28,6 +28,7 @@ use watchkeep_notify::{
 use watchkeep_replica::Replicas;
 use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task, async_trait};
+use watchkeep_text::t;
 
 /// How often the task checks whether a message is due.
 const INTERVAL: Duration = Duration::from_secs(20);
@@ -241,20 +242,10 @@ fn subscribed(subscriber: &Subscriber, settings: &Settings, now: UnixMs) -> Vec<
 }
 
 fn reminder(language: Language, settings: &Settings) -> Push {
-    let (title, text) = match language {
-        Language::En => (
-            "Sign in to keep your subscriptions",
-            "Your alerts and reports by mail will pause within 7 days. Sign in once to confirm that you still have access.",
-        ),
-        Language::Zh => (
-            "请登录以保留邮件订阅",
-            "你订阅的告警和报告将在 7 天内暂停。请登录一次，以确认你仍有访问权限。",
-        ),
-    };
     Push {
         receiver: String::new(),
-        title: title.to_owned(),
-        text: text.to_owned(),
+        title: t!(language, notice.sign_in_title).to_owned(),
+        text: t!(language, notice.sign_in).to_owned(),
         severity: "warning",
         links: settings.public_url.iter().map(|url| (String::new(), url.clone())).collect(),
         sender: String::new(),

@@ -2,27 +2,22 @@
 
 use crate::incidents::Incident;
 use watchkeep_model::language::Language;
+use watchkeep_text::t;
 
 /// The number of rules that a summary lists.
 const MAX_LINES: usize = 20;
 
 pub(crate) fn title(language: Language, incidents: &[Incident]) -> String {
     let times: usize = incidents.iter().map(|it| it.times).sum();
-    match (language, times) {
-        (Language::En, 0) => "Daily summary: nothing was critical".to_owned(),
-        (Language::En, 1) => "Daily summary: 1 critical alert".to_owned(),
-        (Language::En, n) => format!("Daily summary: {n} critical alerts"),
-        (Language::Zh, 0) => "每日摘要：没有严重告警".to_owned(),
-        (Language::Zh, n) => format!("每日摘要：{n} 条严重告警"),
+    match times {
+        0 => t!(language, report.daily_title_empty).to_owned(),
+        n => t!(language, report.daily_title, n),
     }
 }
 
 /// The start of the period, then one line for each rule.
 pub(crate) fn text(language: Language, since: &str, incidents: &[Incident]) -> String {
-    let first = match language {
-        Language::En => format!("Since {since}"),
-        Language::Zh => format!("自 {since} 起"),
-    };
+    let first = t!(language, report.since, since);
     let rules = list(language, incidents.iter().map(|it| line(language, it)).collect(), MAX_LINES);
     std::iter::once(first).chain(rules).collect::<Vec<_>>().join("\n")
 }
@@ -30,65 +25,45 @@ pub(crate) fn text(language: Language, since: &str, incidents: &[Incident]) -> S
 /// The first `limit` lines, and a last one that counts the rest.
 pub(crate) fn list(language: Language, lines: Vec<String>, limit: usize) -> Vec<String> {
     let omitted = lines.len().saturating_sub(limit);
-    let more = (omitted > 0).then(|| match language {
-        Language::En => format!("and {omitted} more"),
-        Language::Zh => format!("另有 {omitted} 项"),
-    });
+    let more = (omitted > 0).then(|| t!(language, report.more, omitted));
     lines.into_iter().take(limit).chain(more).collect()
 }
 
 /// `HostDown on db-1 (shop): 42 min, handled by Ann`
 pub(crate) fn line(language: Language, it: &Incident) -> String {
-    let what = match (language, &it.instance, it.times) {
-        (Language::En, Some(instance), 1) => format!("{} on {instance}", it.alert),
-        (Language::En, Some(instance), n) => format!("{} on {instance}, {n} times", it.alert),
-        (Language::Zh, Some(instance), 1) => format!("{instance} {}", it.alert),
-        (Language::Zh, Some(instance), n) => format!("{instance} {}，{n} 次", it.alert),
-        (_, None, 1) => it.alert.clone(),
-        (Language::En, None, n) => format!("{}, {n} times", it.alert),
-        (Language::Zh, None, n) => format!("{}，{n} 次", it.alert),
+    let mut subject = match &it.instance {
+        Some(instance) => t!(language, report.alert_on, alert = it.alert, instance),
+        None => it.alert.clone(),
     };
-    let (open, close, comma) = match language {
-        Language::En => (" (", "): ", ", "),
-        Language::Zh => ("（", "）：", "，"),
-    };
-    let project = match it.project.as_str() {
-        "" => close.trim_start_matches([')', '）']).to_owned(),
-        project => format!("{open}{project}{close}"),
-    };
-    format!("{what}{project}{}", details(language, it).join(comma))
+    if it.times != 1 {
+        subject = t!(language, report.times, subject, n = it.times);
+    }
+    if !it.project.is_empty() {
+        subject = t!(language, common.with_remark, text = subject, remark = it.project);
+    }
+    let text = details(language, it).join(t!(language, common.comma));
+    t!(language, common.with_text, subject, text)
 }
 
 /// The duration of an incident, whether it still fires, and who handled it.
 fn details(language: Language, it: &Incident) -> Vec<String> {
-    let (is_single, duration) = (it.times == 1, format_duration(language, it.longest_ms));
+    let is_single = it.times == 1;
+    let duration = format_duration(language, it.longest_ms);
     let handlers: Vec<&str> = it.handlers.iter().map(String::as_str).collect();
-    let mut parts = vec![match language {
-        _ if is_single => duration,
-        Language::En => format!("up to {duration}"),
-        Language::Zh => format!("最长 {duration}"),
-    }];
-    if it.firing > 0 {
-        parts.push(match language {
-            Language::En if is_single => "still firing".to_owned(),
-            Language::En => format!("{} still firing", it.firing),
-            Language::Zh if is_single => "仍在告警".to_owned(),
-            Language::Zh => format!("{} 条仍在告警", it.firing),
-        });
+    let mut parts = vec![if is_single { duration } else { t!(language, report.up_to, duration) }];
+    match it.firing {
+        0 => {}
+        _ if is_single => parts.push(t!(language, report.still_firing).to_owned()),
+        n => parts.push(t!(language, report.some_still_firing, n)),
     }
     if !handlers.is_empty() {
-        parts.push(match language {
-            Language::En => format!("handled by {}", handlers.join(", ")),
-            Language::Zh => format!("由 {} 处理", handlers.join("、")),
-        });
+        let names = handlers.join(t!(language, common.name_separator));
+        parts.push(t!(language, report.handled, names));
     }
-    if it.unhandled > 0 {
-        parts.push(match language {
-            Language::En if handlers.is_empty() => "handled by nobody".to_owned(),
-            Language::En => format!("{} by nobody", it.unhandled),
-            Language::Zh if handlers.is_empty() => "无人处理".to_owned(),
-            Language::Zh => format!("{} 条无人处理", it.unhandled),
-        });
+    match it.unhandled {
+        0 => {}
+        _ if handlers.is_empty() => parts.push(t!(language, report.unhandled).to_owned()),
+        n => parts.push(t!(language, report.some_unhandled, n)),
     }
     parts
 }
@@ -96,18 +71,14 @@ fn details(language: Language, it: &Incident) -> Vec<String> {
 /// A duration in its two largest units, such as `2 d 2 h`.
 pub(crate) fn format_duration(language: Language, ms: u64) -> String {
     let minutes = (ms / 60_000).max(1);
-    let (hours, days) = (minutes / 60, minutes / 1_440);
-    let (day, hour, minute) = match language {
-        Language::En => ("d", "h", "min"),
-        Language::Zh => ("天", "小时", "分钟"),
-    };
-    let parts = match (days, hours) {
-        (0, 0) => [(minutes, minute), (0, "")],
-        (0, _) => [(hours, hour), (minutes % 60, minute)],
-        _ => [(days, day), (hours % 24, hour)],
-    };
-    let nonzero = parts.iter().filter(|(count, _)| *count > 0);
-    nonzero.map(|(count, unit)| format!("{count} {unit}")).collect::<Vec<_>>().join(" ")
+    let nonzero = |n: u64| (n > 0).then_some(n);
+    let units = [
+        nonzero(minutes / 1_440).map(|n| t!(language, common.days_short, n)),
+        nonzero(minutes / 60 % 24).map(|n| t!(language, common.hours_short, n)),
+        nonzero(minutes % 60).map(|n| t!(language, common.minutes_short, n)),
+    ];
+    let largest = units.into_iter().skip_while(Option::is_none).take(2);
+    largest.flatten().collect::<Vec<_>>().join(" ")
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use watchkeep_admission::Put;
 use watchkeep_model::{Kind, label::Labels, language::Language, resource::Declared};
 use watchkeep_pack::{FieldKind, InputValue, Pack};
+use watchkeep_text::t;
 use watchkeep_web::deps::Deps;
 
 const DEFAULT: &str = "default";
@@ -28,10 +29,8 @@ pub(super) fn fill(
         _ => return None,
     };
     values.insert(field.name.clone(), InputValue::One(name.to_owned()));
-    let title = if language == Language::Zh { "默认" } else { "Default" };
-    let (name, spec) = (
-        name.parse().ok().filter(|_| visible.get(Kind::Project, name).is_none())?,
-        json!({ "title": title }),
-    );
+    let title = t!(language, monitor.default_project);
+    let name = name.parse().ok().filter(|_| visible.get(Kind::Project, name).is_none())?;
+    let spec = json!({ "title": title });
     Some(Put::new(Declared { kind: Kind::Project, name, labels: Labels::new(), spec }))
 }

@@ -31,6 +31,7 @@ use watchkeep_model::{
 };
 use watchkeep_pack::{self as pack, Declaration, InputValue, MONITOR_KINDS, PACK, Pack, SERVICE};
 use watchkeep_protocol::problem::ProblemItem;
+use watchkeep_text::LANGUAGES;
 use watchkeep_web::{
     AppState,
     change::{self, Author},
@@ -157,7 +158,7 @@ fn authorize_exporter(own: &[Declared], identity: &Identity) -> Result<(), Probl
 /// by itself at any moment: the form replaces them.
 fn own_put(state: &DeclaredState, pack: &Pack, declared: Declared) -> Put {
     let is_same = |it: &Declared| it.kind == declared.kind && it.name == declared.name;
-    let defaults = [Language::En, Language::Zh].into_iter().filter_map(|it| pack.alerts(it).ok());
+    let defaults = LANGUAGES.into_iter().filter_map(|it| pack.alerts(it).ok());
     let defaults: Vec<Declared> = defaults.flatten().filter(is_same).collect();
     let is_default = |stored: &Resource| {
         // The critical rules that a later release has appended are only offered.

@@ -19,6 +19,7 @@ use watchkeep_pack::{CheckText, PACK, Pack, Packs};
 use watchkeep_render::exemptions::Exemptions;
 use watchkeep_render::thresholds::{AlertRule, Override, Thresholds};
 use watchkeep_scope::{Projects, promql};
+use watchkeep_text::t;
 use watchkeep_web::{
     deps::Deps,
     error::Problem,
@@ -226,15 +227,14 @@ fn check_text<'p>(pack: &'p Pack, rule: &Rule, parsed: &AlertRule) -> Option<&'p
 impl CheckWording {
     /// For the rules that watch monitors and belong to no pack.
     fn built_in(alert: &str, language: Language) -> Option<Self> {
-        let (en, zh) = match alert {
-            "WatchkeepExporterDown" => ("Exporter is down", "采集器不可用"),
-            "WatchkeepTargetUnreadable" => ("Metrics cannot be read", "无法读取指标"),
-            "WatchkeepTargetOverLimit" => ("Too many series", "序列过多"),
-            "WatchkeepTargetNearLimit" => ("Near its series limit", "序列数接近上限"),
-            "WatchkeepNodeCannotRead" => ("One node cannot read it", "有节点无法读取"),
+        let text = match alert {
+            "WatchkeepExporterDown" => t!(language, alert.exporter_down),
+            "WatchkeepTargetUnreadable" => t!(language, alert.target_unreadable),
+            "WatchkeepTargetOverLimit" => t!(language, alert.target_over_limit),
+            "WatchkeepTargetNearLimit" => t!(language, alert.target_near_limit),
+            "WatchkeepNodeCannotRead" => t!(language, alert.node_cannot_read),
             _ => return None,
         };
-        let text = if language == Language::Zh { zh } else { en };
         Some(Self { text: text.to_owned(), offset: 0.0, scale: 1.0, suffix: "", part: None })
     }
 

@@ -1,9 +1,6 @@
 //! The finished responses of each page, and how long they are valid.
 
-use crate::{
-    render::{self, Words},
-    view::Page,
-};
+use crate::{render, view::Page};
 use axum::body::Bytes;
 use data_encoding::HEXLOWER;
 use flate2::{Compression, write::GzEncoder};
@@ -13,6 +10,7 @@ use tokio::sync::watch;
 use watchkeep_model::{
     Kind, Revision, UnixMs, cluster::DeclaredState, language::Language, monitor, spec::StatusPage,
 };
+use watchkeep_text::LANGUAGES;
 
 /// Five minutes, less the one for which a browser shows the page before it reloads.
 const MAX_AGE_MS: u64 = 4 * 60_000;
@@ -115,12 +113,11 @@ fn files(page: &Page) -> HashMap<File, Content> {
     };
     add(File::Json, "application/json", render::document(page));
     add(File::Icon, SVG, render::favicon(page.state()));
-    for language in [Language::En, Language::Zh] {
-        let words = Words(language);
-        add(File::Html(language), "text/html; charset=utf-8", render::html(page, words));
-        add(File::Feed(language), "application/atom+xml", render::feed(page, words));
+    for language in LANGUAGES {
+        add(File::Html(language), "text/html; charset=utf-8", render::html(page, language));
+        add(File::Feed(language), "application/atom+xml", render::feed(page, language));
         for service in page.services() {
-            add(File::Badge(language, service.name.clone()), SVG, render::badge(service, words));
+            add(File::Badge(language, service.name.clone()), SVG, render::badge(service, language));
         }
     }
     files

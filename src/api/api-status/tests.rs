@@ -3,7 +3,7 @@
 use crate::{
     prepared::{File, PreparedPage},
     publisher::refresh_after,
-    render::{self, Words},
+    render::{self, words},
     select::{Inputs, Reading},
     view::{DAY_MS, Page, Uptime},
 };
@@ -61,7 +61,7 @@ fn the_summary_names_the_worst_state() {
         ([Down, Paused], "Web is down"),
         ([Paused, Paused], "Monitoring is paused"),
     ] {
-        assert_eq!(Words(En).summary(&view(&site(), states)), expected);
+        assert_eq!(words::summary(En, &view(&site(), states)), expected);
     }
 }
 
@@ -108,7 +108,7 @@ fn only_the_times_of_maintenance_of_published_services_are_shown() {
     let page = view(&state, [Maintenance, Up]);
     let names: Vec<_> = page.maintenance.iter().map(|(_, names)| names.concat()).collect();
     assert_eq!(names, ["Web", "API"]);
-    let html = render::html(&page, Words(En));
+    let html = render::html(&page, En);
     for text in ["In progress", "Planned", "16 Jan 2027, 15:00 UTC+08:00"] {
         assert!(html.contains(text), "{text}");
     }
@@ -127,7 +127,7 @@ fn an_incident_stays_above_the_services_until_it_is_resolved() {
         let notes = json!([{"at": NOW, "status": status, "text": "Newer note"},
             {"at": UnixMs(NOW.0 - 2 * DAY_MS), "status": "identified", "text": "Rolling back"}]);
         page.notes = serde_json::from_value(notes).unwrap();
-        let html = render::html(&page, Words(En));
+        let html = render::html(&page, En);
         let (above, _) = html.split_once("<h2>Services</h2>").unwrap();
         assert!(above.contains("Newer note"), "{status}");
         assert_eq!(above.contains("Rolling back"), stays, "{status}");
@@ -147,4 +147,13 @@ fn a_page_says_how_old_its_state_is_and_has_no_script() {
         let document: serde_json::Value = serde_json::from_str(&text(&File::Json)).unwrap();
         assert_eq!(document["as_of"], json!(NOW));
     }
+}
+
+#[test]
+fn a_date_has_no_leading_zeros() {
+    let date = jiff::civil::date(2026, 3, 4);
+    assert_eq!(
+        watchkeep_text::LANGUAGES.map(|it| words::date(it, date)),
+        ["4 Mar 2026", "2026年3月4日"]
+    );
 }

@@ -11,7 +11,10 @@ use serde::Serialize;
 use watchkeep_access::{Identity, Policy};
 use watchkeep_base::html::escape;
 use watchkeep_model::language::Language;
-use watchkeep_protocol::codes::{self, PageText};
+use watchkeep_text::{
+    codes::{self, PageText},
+    t,
+};
 use watchkeep_web::{
     AppState,
     error::Problem,
@@ -81,24 +84,18 @@ fn all(product: &str, language: Language) -> Response {
         format!("<li><a href=\"{0}\">{0}</a> {title}</li>", page.code)
     };
     let list: String = codes::pages().map(line).collect();
-    let title = match language {
-        Language::En => "Codes",
-        Language::Zh => "代码",
-    };
+    let title = t!(language, help.codes);
     document(title, &format!("<h1>{title}</h1><ul>{list}</ul>"), product, language)
 }
 
 fn body(page: &codes::Page, language: Language) -> String {
     let PageText { title, meaning, advice } = page.of(language);
-    let (colon, means, to_do) = match language {
-        Language::En => (": ", "What it means", "What to do"),
-        Language::Zh => ("：", "含义", "处理办法"),
-    };
     format!(
-        "<h1>{}{colon}{}</h1><h2>{means}</h2><p>{}</p><h2>{to_do}</h2><p>{}</p>",
-        page.code,
-        escape(title),
+        "<h1>{}</h1><h2>{}</h2><p>{}</p><h2>{}</h2><p>{}</p>",
+        t!(language, common.with_text, subject = page.code, text = escape(title)),
+        t!(language, help.meaning),
         with_code(meaning),
+        t!(language, help.advice),
         with_code(advice)
     )
 }

@@ -6,12 +6,13 @@ use watchkeep_admission::{Action, Outcome};
 use watchkeep_base::clock::now;
 use watchkeep_channel::format_time;
 use watchkeep_health::{alert::KnownAlert, alertmanagers::gather};
-use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, language::Language};
+use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState};
 use watchkeep_notify::{
     content::link::zone,
     record::handling::{Act, ActionRequest},
 };
 use watchkeep_silence::declared::{CompiledMatchers, DeclaredSilence, Phase, all_hold, prepare};
+use watchkeep_text::t;
 use watchkeep_web::{change::Author, deps::Deps, language};
 
 /// A silence that matches more alerts is maintenance, and nobody needs a comment on each.
@@ -64,8 +65,5 @@ pub async fn comment_on_alerts(deps: &Deps, author: &Author, outcome: &Outcome) 
 fn comment_text(deps: &Deps, state: &DeclaredState, silence: &DeclaredSilence) -> String {
     let language = language::of_site(deps).unwrap_or_default();
     let until = format_time(silence.ends, language, zone(state).as_ref());
-    match language {
-        Language::En => format!("Silenced until {until}: {}", silence.comment),
-        Language::Zh => format!("已静默至 {until}：{}", silence.comment),
-    }
+    t!(language, ack.silenced_with_comment, until, comment = silence.comment)
 }

@@ -13,12 +13,10 @@ use watchkeep_access::AccessError;
 use watchkeep_admission::authorize::Denial;
 use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_model::{Revision, language::Language};
-use watchkeep_protocol::{
-    codes,
-    problem::{ProblemBody, ProblemItem},
-};
+use watchkeep_protocol::problem::{ProblemBody, ProblemItem};
 use watchkeep_replica::QueryError;
 use watchkeep_store::{StoreError, WriteError};
+use watchkeep_text::codes;
 
 /// The problem code for a missing or wrong second factor.
 pub const CODE_NEEDED: &str = "WK-2026";

@@ -4,6 +4,7 @@
 use super::deps::Deps;
 use axum::http::{HeaderMap, header};
 use watchkeep_model::language::Language;
+use watchkeep_text::LANGUAGES;
 
 /// Written by the portal.
 const COOKIE: &str = "wk_language";
@@ -51,8 +52,7 @@ pub fn accepted(headers: &HeaderMap) -> Option<Language> {
 /// `zh` for `zh-Hans-CN`.
 fn supported(tag: &str) -> Option<Language> {
     let base = tag.trim().split('-').next()?;
-    let supported = [Language::En, Language::Zh];
-    supported.into_iter().find(|language| base.eq_ignore_ascii_case(language.as_str()))
+    LANGUAGES.into_iter().find(|language| base.eq_ignore_ascii_case(language.as_str()))
 }
 
 #[cfg(test)]

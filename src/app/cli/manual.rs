@@ -12,7 +12,7 @@ use reqwest::{Method, RequestBuilder};
 use serde_json::{Value, json};
 use watchkeep_model::language::Language;
 use watchkeep_pack as pack;
-use watchkeep_protocol::codes;
+use watchkeep_text::{codes, t};
 
 /// One page in both languages; it begins with its title.
 pub(super) struct Page {
@@ -143,11 +143,9 @@ fn text(topic: &str, language: Language) -> Result<String, Stop> {
         return Ok(pack.manual.of(language).to_owned());
     }
     if let Some(page) = codes::page(&topic.to_uppercase()) {
-        let (code, codes::PageText { title, meaning, advice }) = (page.code, page.of(language));
-        return Ok(match language {
-            Language::En => format!("{code}: {title}\n\n{meaning}\n\nWhat to do: {advice}"),
-            Language::Zh => format!("{code}：{title}\n\n{meaning}\n\n处理办法：{advice}"),
-        });
+        let code = page.code;
+        let codes::PageText { title, meaning, advice } = page.of(language);
+        return Ok(t!(language, help.page, code, title, meaning, advice));
     }
     let packs = pack::built_in::all().iter().map(|pack| pack.name.as_str());
     let topics: Vec<&str> = PAGES.iter().map(|page| page.topic).chain(packs).collect();

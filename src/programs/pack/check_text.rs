@@ -5,6 +5,7 @@ use watchkeep_model::{
     UnixMs,
     language::{Language, Text},
 };
+use watchkeep_text::t;
 
 const DAY_SECONDS: f64 = 86_400.0;
 
@@ -51,14 +52,12 @@ impl CheckText {
     /// What follows a number.
     #[must_use]
     pub const fn suffix(&self, language: Language) -> &'static str {
-        match (self.unit, language) {
-            (Unit::Count, _) => "",
-            (Unit::Percent | Unit::Ratio, _) => "%",
-            (Unit::Seconds, Language::En) => " s",
-            (Unit::Seconds, Language::Zh) => " 秒",
-            (Unit::DaysLeft, Language::En) => " days",
-            (Unit::DaysLeft, Language::Zh) => " 天",
-            (Unit::Celsius, _) => " °C",
+        match self.unit {
+            Unit::Count => "",
+            Unit::Percent | Unit::Ratio => "%",
+            Unit::Seconds => t!(language, alert.seconds_suffix),
+            Unit::DaysLeft => t!(language, alert.days_suffix),
+            Unit::Celsius => " °C",
         }
     }
 

@@ -7,12 +7,13 @@ use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
-    dependency::{ALERT, Graph, PARENT_LABEL, Parent, SUMMARIES, start_delay_ms},
+    dependency::{ALERT, Graph, PARENT_LABEL, Parent, start_delay_ms},
     language::Language,
     matcher::{Matcher, Op},
     monitor::{Monitor, Paused, matcher_sets},
 };
 use watchkeep_pack::Packs;
+use watchkeep_text::t;
 
 /// Alertmanager's flag, up to its value.
 pub const START_DELAY_FLAG: &str = "--dispatch.start-delay=";
@@ -108,9 +109,10 @@ pub(super) fn ancestors<'a, 'm>(
 fn summary(parent: &Parent<'_>, language: Language) -> String {
     // Annotations are templates, and the name is a user's text.
     let name = parent.monitor.title.replace('{', r#"{{ "{" }}"#);
-    SUMMARIES[usize::from(parent.affected != 1)][usize::from(language == Language::Zh)]
-        .replace("{{ $count }}", &parent.affected.to_string())
-        .replace("{{ $name }}", &name)
+    match parent.affected {
+        1 => t!(language, alert.parent_of_one, name),
+        n => t!(language, alert.parent_of_many, name, n),
+    }
 }
 
 /// The source names the parent's project, so that no rule of another project can pose as it. A silenced alert

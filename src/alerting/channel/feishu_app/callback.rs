@@ -14,6 +14,7 @@ use data_encoding::HEXLOWER;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use watchkeep_model::language::Language;
+use watchkeep_text::t;
 
 /// The key of the ticket in a button's value.
 const TICKET: &str = "acknowledge";
@@ -73,10 +74,7 @@ pub(crate) fn parse_callback(
 /// A fallback name. The user ID needs a separate permission; the end of the open ID at least tells users apart.
 fn unnamed(open_id: &str, language: Language) -> String {
     let end = open_id.get(open_id.len().saturating_sub(4)..).unwrap_or_default();
-    match language {
-        Language::En => format!("Feishu user {end}"),
-        Language::Zh => format!("飞书用户 {end}"),
-    }
+    t!(language, message.feishu_user, end)
 }
 
 fn is_signed(key: &str, request: &CallbackRequest<'_>) -> bool {

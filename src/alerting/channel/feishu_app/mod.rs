@@ -14,13 +14,13 @@ use super::{
     text::{Room, layout},
     text_format::{TextFormat, json_bytes, plain},
     token::TokenGrant,
-    words,
 };
 use crate::{message::Message, outcome::Outcome, rate_limit::RateLimit};
 use bytes::Bytes;
 use reqwest::Method;
 use serde_json::{Value, json};
 use watchkeep_model::{language::Language, spec::channel::FeishuApp};
+use watchkeep_text::t;
 
 /// Feishu allows five a second per recipient; in a group, all bots share that.
 pub(super) const RATE_LIMIT: RateLimit =
@@ -48,7 +48,7 @@ fn bearer(secrets: &OpenSecrets) -> Vec<(&'static str, String)> {
 
 /// An element that shows the uploaded picture `key`.
 fn image(key: &str, language: Language) -> Value {
-    let alt = json!({"tag": "plain_text", "content": words::picture(language)});
+    let alt = json!({"tag": "plain_text", "content": t!(language, message.picture)});
     json!({"tag": "img", "img_key": key, "alt": alt})
 }
 

@@ -24,6 +24,7 @@ use mail_builder::{
 use std::fmt::Write as _;
 use watchkeep_base::{clock::now_unix_ms, mailbox::Mailbox};
 use watchkeep_model::language::Language;
+use watchkeep_text::t;
 
 /// The most roots in `References`, to keep the header short.
 const MAX_REFERENCES: usize = 20;
@@ -102,7 +103,7 @@ fn root(alert: &AlertView, domain: &str) -> String {
 /// `[critical] DiskFull on db-1: /data has 0.2 % free (shop)`
 pub(crate) fn subject(data: &Notification, language: Language) -> String {
     let before = match data.about {
-        _ if data.test => words::test(language),
+        _ if data.test => t!(language, message.test_prefix),
         NotificationKind::Repeat if data.status == Status::Firing => "Re: ",
         _ => "",
     };
@@ -131,7 +132,7 @@ fn notes(data: &Notification, language: Language) -> Vec<String> {
     let mut notes: Vec<String> =
         counted.map(|(n, what)| words::note(language, *what, *n)).collect();
     if data.local {
-        notes.push(words::local(language).to_owned());
+        notes.push(t!(language, message.without_quorum).to_owned());
     }
     notes.push(words::footer(language, data));
     notes
@@ -277,7 +278,8 @@ fn html_block(entry: &Entry<'_>, data: &Notification, language: Language) -> Str
         let _ = write!(html, "<p style=\"margin:4px 0\">{paragraph}</p>");
     }
     if alert.extras.picture.is_some() {
-        let (id, alt) = (content_id(data), words::picture(language));
+        let id = content_id(data);
+        let alt = t!(language, message.picture);
         let _ = write!(
             html,
             "<p style=\"margin:8px 0\"><img src=\"cid:{id}\" alt=\"{alt}\" width=\"600\" \

@@ -42,6 +42,7 @@ use watchkeep_model::{
     language::Language,
     spec::channel::{self, SyslogTransport},
 };
+use watchkeep_text::t;
 
 /// Longest wait for one address.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -190,7 +191,7 @@ impl Syslog {
 
     /// `FIRING DiskFull: db-1 is full`
     fn text(&self, alert: &AlertView, is_test: bool) -> String {
-        let test = if is_test { words::test(self.language) } else { "" };
+        let test = if is_test { t!(self.language, message.test_prefix) } else { "" };
         let name = words::name(alert, self.language);
         let status = match alert.extras.is_message {
             true => String::new(),

@@ -24,7 +24,8 @@ use watchkeep_base::{
 };
 use watchkeep_egress::outgoing::{Lookup, LookupError, SecretValue};
 use watchkeep_model::{
-    Kind, UnixMs, fixture::Declared, secret::ReadSecretError, spec::ChannelKind, wall_clock,
+    Kind, UnixMs, fixture::Declared, language::Language, secret::ReadSecretError,
+    spec::ChannelKind, wall_clock,
 };
 
 /// Opens the channel of `spec`, allowed to connect to `addr`, with these values of secrets.
@@ -225,6 +226,21 @@ async fn a_secret_that_names_another_server_is_followed_at_once() {
     *address.lock().unwrap() = other.addr;
     assert_eq!(open.send(&message).await.class, Class::Delivered);
     assert_eq!((one.requests().len(), other.requests().len()), (1, 1));
+}
+
+#[test]
+fn each_reader_gets_a_mail_channel_in_their_language() {
+    let lookup: Lookup = Arc::new(|_| Box::pin(async { Ok(Vec::new()) }));
+    let secrets: SecretValue = Arc::new(|name| Err(ReadSecretError::NoValue(name.to_owned())));
+    let channels = Channels::new(lookup, secrets);
+    let mut declared = Declared::new();
+    let mail = json!({"type": "mail", "host": "mail.example.org", "from": "a@example.org",
+        "language": "zh", "picture": true});
+    declared.put(Kind::Channel, "mail", mail);
+    for chosen in [None, Some(Language::En), None, Some(Language::Zh)] {
+        let open = channels.find_in(&declared.state(), "mail", chosen).unwrap();
+        assert_eq!(open.pictures, chosen.or(Some(Language::Zh)));
+    }
 }
 
 #[test]

@@ -12,6 +12,7 @@ use crate::{
     words::{self, Counts},
 };
 use watchkeep_model::language::Language;
+use watchkeep_text::t;
 
 pub(super) const MAX_ALERTS: usize = 25;
 /// The room for the lines that name alerts, out of the 1,600 characters that Twilio allows.
@@ -36,7 +37,7 @@ pub(super) fn write(data: &Notification, language: Language, short: bool) -> Str
     let runbook = link_line(links::runbooks(data, language).into_iter().next());
     let size = FORMAT.size_of(&lines.join("\n"));
     lines.extend(runbook.filter(|line| !short && size + FORMAT.size_of(line) <= MAX_SIZE));
-    let test = if data.test { words::test(language) } else { "" };
+    let test = if data.test { t!(language, message.test_prefix) } else { "" };
     prefer_gsm(&format!("{test}{}", lines.join("\n")))
 }
 
@@ -100,9 +101,10 @@ fn digest(data: &Notification, language: Language, short: bool) -> Vec<String> {
 
 /// The possible lines for a group, the longest first: `CRITICAL 9 alerts: PodCrashing on kube: api-1, api-2 +7`.
 fn forms(group: &Group<'_>, language: Language, with_summary: bool) -> Vec<String> {
-    let (first, n) = (group.first(), group.members.len());
+    let first = group.first();
+    let n = group.members.len();
     let state = match first.extras.is_message {
-        true => words::message(language).to_owned(),
+        true => t!(language, message.pushed).to_owned(),
         false => shorten(&words::state(language, first).to_uppercase(), 12),
     };
     let name = shorten(words::name(first, language), MAX_NAME);
@@ -116,7 +118,7 @@ fn forms(group: &Group<'_>, language: Language, with_summary: bool) -> Vec<Strin
         return vec![words::with_remark(language, &long, &labels), long, bare];
     }
     let subject =
-        format!("{state} {}", words::with_text(language, &words::alerts(language, n), &name));
+        format!("{state} {}", words::with_text(language, &t!(language, message.alerts, n), &name));
     let naming = |n_named: usize| {
         let names =
             words::names(language, group.members[..n_named].iter().map(|it| it.short_name.clone()));

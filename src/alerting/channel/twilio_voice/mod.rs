@@ -23,6 +23,7 @@ use crate::{
 use std::time::Duration;
 use watchkeep_base::html;
 use watchkeep_model::{language::Language, spec::channel::TwilioVoice};
+use watchkeep_text::t;
 
 const RING_SECONDS: &str = "40";
 
@@ -39,18 +40,16 @@ const fn voice(language: Language) -> &'static str {
 fn twiml(message: &Message, language: Language, callback_url: Option<String>) -> String {
     let text: Vec<String> =
         speech::sentences(message, language).iter().map(|text| XML.whole(text)).collect();
-    let (stop, press) = match language {
-        Language::En => (". ", "Press 1 to acknowledge"),
-        Language::Zh => ("。", "按 1 确认"),
-    };
+    let stop = t!(language, common.full_stop);
+    let press = t!(language, message.call_press);
     let voice = voice(language);
     let text = text.join(stop);
     let say_element = |text: &str| format!("<Say language=\"{voice}\" loop=\"2\">{text}</Say>");
     let Some(callback_url) = callback_url else {
         return format!("<Response>{}</Response>", say_element(&text));
     };
-    let (say_element, callback_url) =
-        (say_element(&format!("{text}{stop}{press}")), XML.whole(&callback_url));
+    let say_element = say_element(&format!("{text}{stop}{press}"));
+    let callback_url = XML.whole(&callback_url);
     format!(
         "<Response><Gather numDigits=\"1\" timeout=\"10\" action=\"{callback_url}\">{say_element}</Gather></Response>"
     )

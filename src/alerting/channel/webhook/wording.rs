@@ -13,6 +13,7 @@ use crate::{
 };
 use std::collections::BTreeSet;
 use watchkeep_model::language::Language;
+use watchkeep_text::t;
 
 pub(super) fn draft(data: &Notification, language: Language) -> Draft<'_> {
     let headline = headline(data, language);
@@ -38,7 +39,7 @@ fn title(data: &Notification, language: Language) -> String {
     let names: BTreeSet<&str> =
         data.alerts.iter().map(|alert| words::name(alert, language)).collect();
     let names = names.into_iter().collect::<Vec<_>>().join(", ");
-    let test = if data.test { words::test(language) } else { "" };
+    let test = if data.test { t!(language, message.test_prefix) } else { "" };
     match words::leading_alert(data) {
         Some(alert) => format!("{test}{}: {names}", words::status(language, alert)),
         None => format!("{test}{names}"),
@@ -47,7 +48,8 @@ fn title(data: &Notification, language: Language) -> String {
 
 /// `FIRING: 2 alerts for ops (cluster lab)`
 fn headline(data: &Notification, language: Language) -> String {
-    let (to, cluster) = (&data.receiver, &data.cluster);
+    let to = &data.receiver;
+    let cluster = &data.cluster;
     match data.alerts.as_slice() {
         _ if data.test => return words::test_headline(language, to),
         [only] if only.extras.is_message => return words::name(only, language).to_owned(),
@@ -56,15 +58,14 @@ fn headline(data: &Notification, language: Language) -> String {
     let n_messages = data.alerts.iter().filter(|alert| alert.extras.is_message).count();
     let n_alerts = data.alerts.len() - n_messages;
     let counts = [
-        (n_alerts > 0).then(|| words::alerts(language, n_alerts)),
-        (n_messages > 0).then(|| words::messages(language, n_messages)),
+        (n_alerts > 0).then(|| t!(language, message.alerts, n = n_alerts)),
+        (n_messages > 0).then(|| t!(language, message.messages, n = n_messages)),
     ];
     let counts = words::list(language, counts.into_iter().flatten());
-    let text = match language {
-        Language::En if !words::is_readable(to) => format!("{counts} (cluster {cluster})"),
-        Language::Zh if !words::is_readable(to) => format!("{counts}（集群 {cluster}）"),
-        Language::En => format!("{counts} for {to} (cluster {cluster})"),
-        Language::Zh => format!("{counts}，接收者 {to}（集群 {cluster}）"),
+    let text = if words::is_readable(to) {
+        t!(language, message.webhook_headline_to, counts, to, cluster)
+    } else {
+        t!(language, message.webhook_headline, counts, cluster)
     };
     match words::leading_alert(data) {
         Some(alert) => words::with_text(language, words::status(language, alert), &text),
@@ -74,15 +75,15 @@ fn headline(data: &Notification, language: Language) -> String {
 
 fn entry<'a>(alert: &'a AlertView, headline: &str, language: Language) -> Entry<'a> {
     let label = |name| alert.labels.get(name).map(String::as_str);
-    let (status, handled) = (words::status(language, alert), words::handled(language, alert));
+    let status = words::status(language, alert);
+    let handled = words::handled(language, alert);
     let time = |at| times::second(at, language, alert.extras.time_zone.as_ref());
-    let (since, over) = words::since_and_over(language);
     let about = [
         Some(status.to_owned()),
         words::explanation(language, alert).map(str::to_owned),
         label("severity").map(|text| TextFormat { escape: plain, size: utf16 }.cut(text, 40)),
-        Some(format!("{since} {}", time(alert.since()))),
-        alert.ends_at.map(|at| format!("{over} {}", time(at))),
+        Some(t!(language, message.since, time = time(alert.since()))),
+        alert.ends_at.map(|at| t!(language, message.over_at, time = time(at))),
         handled.clone(),
     ];
     let place = label(if alert.extras.is_message { "sender" } else { "instance" });

@@ -5,6 +5,7 @@ use watchkeep_model::{
     language::Language,
     spec::channel::{TemplateWord, Wechat},
 };
+use watchkeep_text::t;
 
 pub(super) fn value(
     channel: &Wechat,
@@ -38,11 +39,10 @@ pub(super) fn value(
 fn registered_status(message: &Message, language: Language) -> &'static str {
     let has_recovered = words::leading_alert(&message.data)
         .is_some_and(|it| it.status == Status::Resolved && it.ended_without_recovery().is_none());
-    match (language, has_recovered) {
-        (Language::En, false) => "FIRING",
-        (Language::En, true) => "RESOLVED",
-        (Language::Zh, false) => "告警中",
-        (Language::Zh, true) => "已恢复",
+    if has_recovered {
+        t!(language, message.wechat_resolved)
+    } else {
+        t!(language, message.wechat_firing)
     }
 }
 

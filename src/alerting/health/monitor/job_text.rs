@@ -1,9 +1,10 @@
 //! What the reports of a job or a sender add to the reason for its state, and to its messages.
 
-use super::{ProbeFailure, reason_text::pick};
+use super::ProbeFailure;
 use watchkeep_job::JobState;
 use watchkeep_model::{Kind, cluster::DeclaredState, language::Language, monitor::Monitor};
 use watchkeep_store::Store;
+use watchkeep_text::t;
 
 /// The most characters of an output that are shown.
 const MAX_OUTPUT: usize = 200;
@@ -38,7 +39,7 @@ pub fn job_detail(
         ),
         ProbeFailure::JobLate => {
             job_state(store, state, monitor)?.running_since?;
-            Some(pick(language, ("a run has started, and not ended", "有一次运行已开始但尚未结束")))
+            Some(t!(language, monitor.job_hangs).to_owned())
         }
         _ => None,
     }

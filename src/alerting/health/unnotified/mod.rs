@@ -18,7 +18,7 @@ use watchkeep_base::clock::now;
 use watchkeep_model::{
     UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, label::Labels, language::Language,
 };
-use watchkeep_notify::{Pushes, cluster::Rows};
+use watchkeep_notify::{Pushes, cluster::Rows, sending::push::NoticeText};
 use watchkeep_observe::{
     prometheus::Prometheus as _,
     rules::{
@@ -31,6 +31,7 @@ use watchkeep_render::routing;
 use watchkeep_replica::{self as replica, Replicas};
 use watchkeep_store::{Store, StoreError};
 use watchkeep_task::{RoundResult, Task, async_trait};
+use watchkeep_text::t;
 
 /// Between two checks.
 const PAUSE: Duration = Duration::from_secs(30);
@@ -103,7 +104,7 @@ impl Task for OutageCheck {
 
     async fn round(&mut self, last: &mut LastCheck) -> RoundResult {
         let faults = self.check(&mut last.suspects).await?;
-        (self.report)((!faults.is_empty()).then(|| text(&faults, Language::En).0));
+        (self.report)((!faults.is_empty()).then(|| text(&faults, Language::En).title));
         let without_rule = Some(&last.suspects.monitors.without_rule).filter(|it| !it.is_empty());
         (self.report_missing_rules)(
             without_rule.map(|it| format!("Down, and no alert is set up: {}", names(it))),
@@ -171,18 +172,10 @@ fn names(faults: &Faults) -> String {
     names
 }
 
-/// Title and text.
-fn text(faults: &Faults, language: Language) -> (String, String) {
-    let names = names(faults);
-    match language {
-        Language::En => (
-            format!("Down or firing, and nobody was notified: {names}"),
-            "No maintenance, silence, dependency or route explains this. `watchkeep manual WK-3080` says what to check.".to_owned(),
-        ),
-        Language::Zh => (
-            format!("故障或告警未通知任何人：{names}"),
-            "没有维护、静默、依赖或路由可以解释。排查方法见 `watchkeep manual WK-3080`。".to_owned(),
-        ),
+fn text(faults: &Faults, language: Language) -> NoticeText {
+    NoticeText {
+        title: t!(language, notice.unnotified_title, names = names(faults)),
+        text: t!(language, notice.unnotified).to_owned(),
     }
 }
 

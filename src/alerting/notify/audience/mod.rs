@@ -3,6 +3,7 @@
 pub(crate) mod admins;
 pub mod destination;
 pub(crate) mod ladder;
+pub(crate) mod language;
 pub mod on_call;
 pub mod people;
 pub(crate) mod recipients;

@@ -2,7 +2,6 @@
 
 use super::{destination::Destination, on_call, people};
 use crate::record::person::{SUBSCRIBER, is_subscription};
-use std::sync::Arc;
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
@@ -73,24 +72,6 @@ pub(crate) fn may_acknowledge(state: &DeclaredState, receiver: &str, labels: &La
 }
 
 /// `None` if the receiver is no subscriber.
-pub(crate) fn language(state: &DeclaredState, receiver: &str) -> Option<Language> {
+pub(super) fn language(state: &DeclaredState, receiver: &str) -> Option<Language> {
     Some(of_receiver(state, receiver)?.subscriptions.language)
-}
-
-/// For a subscriber, the state with `channel` in their language, from which all parts of a message take theirs.
-pub(crate) fn localized(
-    mut state: Arc<DeclaredState>,
-    receiver: &str,
-    channel: &str,
-) -> Arc<DeclaredState> {
-    if let Some(language) = language(&state, receiver)
-        && let Some(mut channel) = state.get(Kind::Channel, channel).cloned()
-    {
-        let mut spec = (*channel.spec).clone();
-        spec["language"] = language.as_str().into();
-        channel.spec = spec.into();
-        let channels = Arc::make_mut(&mut state).resources.entry(Kind::Channel).or_default();
-        channels.insert(channel.name.clone(), Arc::new(channel));
-    }
-    state
 }

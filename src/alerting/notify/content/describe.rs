@@ -1,12 +1,14 @@
 //! The hook by which a message gets the titles of its monitors, their reasons, and texts in its readers' language.
 
+use crate::audience::language;
 use futures_util::future::BoxFuture;
 use std::sync::{Arc, OnceLock};
 use watchkeep_channel::message::{AlertView, Message};
-use watchkeep_model::{Kind, cluster::DeclaredState, language::Language};
+use watchkeep_model::{cluster::DeclaredState, language::Language, spec::ChannelKind};
 
 /// Programs read the messages of these kinds, unless the channel names a language.
-const FOR_PROGRAMS: [&str; 4] = ["webhook", "exec", "syslog", "pagerduty"];
+const FOR_PROGRAMS: [ChannelKind; 4] =
+    [ChannelKind::Webhook, ChannelKind::Exec, ChannelKind::Syslog, ChannelKind::Pagerduty];
 
 /// Rewrites the texts of alerts. It must not take longer than about a second.
 pub trait Describe: Send + Sync {
@@ -28,15 +30,17 @@ impl Describer {
         let _ = self.0.set(describe);
     }
 
-    pub(crate) async fn apply(&self, message: &mut Message, state: &DeclaredState) {
-        let Some((describe, channel)) =
-            self.0.get().zip(state.get(Kind::Channel, &message.data.channel))
-        else {
-            return;
-        };
-        let is_for_programs = FOR_PROGRAMS.iter().any(|kind| channel.spec["type"] == *kind);
-        let language = serde_json::from_value(channel.spec["language"].clone()).ok();
-        let language = language.or_else(|| (!is_for_programs).then(Language::default));
+    pub(crate) async fn apply(
+        &self,
+        message: &mut Message,
+        state: &DeclaredState,
+        kind: ChannelKind,
+        reader_language: Option<Language>,
+    ) {
+        let Some(describe) = self.0.get() else { return };
+        let language = reader_language
+            .or_else(|| language::of_channel(state, &message.data.channel))
+            .or_else(|| (!FOR_PROGRAMS.contains(&kind)).then(Language::default));
         describe.describe(&mut message.data.alerts, state, language).await;
     }
 }

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use watchkeep_model::{language::Language, shard::RULE};
+use watchkeep_text::t;
 
 /// A stage that has stopped.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -99,154 +100,68 @@ impl Failure {
 
     /// The text of the warning, or of its recovery if `is_over`.
     pub(super) fn text(&self, language: Language, is_over: bool) -> WarningText {
-        match (language, is_over) {
-            (Language::En, true) => {
-                WarningText { summary: self.recovery_en(), description: String::new() }
-            }
-            (Language::Zh, true) => {
-                WarningText { summary: self.recovery_zh(), description: String::new() }
-            }
-            (Language::En, false) => self.warning_en(),
-            (Language::Zh, false) => self.warning_zh(),
+        if is_over {
+            WarningText { summary: self.recovery(language), description: String::new() }
+        } else {
+            WarningText { summary: self.summary(language), description: self.advice(language) }
         }
     }
 
-    fn warning_en(&self) -> WarningText {
-        let (summary, description) = match self {
-            Self::Prometheus { component, nodes } if component == RULE => (
-                "Rules across targets are not evaluated: their alerts neither fire nor resolve".to_owned(),
-                format!(
-                    "They need every shard, and {RULE} on {}. `watchkeep status` and `watchkeep logs \
-                     {RULE}` say what is missing.",
-                    list(nodes, " or ")
-                ),
-            ),
-            Self::Prometheus { component, nodes } => (
-                "Prometheus does not evaluate rules: no alert can fire".to_owned(),
-                format!(
-                    "{component} should run on {}. `watchkeep status` and `watchkeep logs \
-                     {component}` say what is wrong with it.",
-                    list(nodes, " and ")
-                ),
-            ),
-            Self::Alertmanager => (
-                "Alertmanager does not send alerts: nobody is notified of what fires".to_owned(),
-                "`watchkeep status` and `watchkeep logs alertmanager` say what is wrong with it. \
-                 The portal shows what Prometheus finds."
-                    .to_owned(),
-            ),
-            Self::Queue => (
-                "The queue of notifications does not move: they are kept, but not sent".to_owned(),
-                "`watchkeep logs watchkeep` says why. They go out once it moves again.".to_owned(),
-            ),
-            Self::Names { channels } => (
-                "Names cannot be resolved (DNS): notifications do not go out".to_owned(),
-                format!("This concerns {}. Check the name servers.", list(channels, " and ")),
-            ),
-            Self::Channel { channels, .. } => (
-                format!("{} cannot be reached: nothing goes out there", list(channels, " and ")),
-                "Nobody accepts a connection where it leads. Check the service and the network on \
-                 the way to it; messages are sent again for up to a day, or until another channel \
-                 takes over."
-                    .to_owned(),
-            ),
-            Self::Late { title, .. } => (
-                format!("A critical alert is not getting through to {title}"),
-                "It has waited for more than two minutes; `watchkeep receipts` says why. It is sent \
-                 again for up to a day, or until another channel takes over."
-                    .to_owned(),
-            ),
-            Self::Nodes { from, to } => (
-                format!("Node {from} does not reach {}", list(to, " and ")),
-                "Too few nodes reach each other: alerts of this node come from itself alone, and \
-                 nothing can be changed here. Check the network between the nodes."
-                    .to_owned(),
-            ),
-        };
-        WarningText { summary, description }
-    }
-
-    fn recovery_en(&self) -> String {
+    fn summary(&self, language: Language) -> String {
         match self {
             Self::Prometheus { component, .. } if component == RULE => {
-                "Rules across targets are evaluated again".to_owned()
+                t!(language, heartbeat.rules).to_owned()
             }
-            Self::Prometheus { .. } => "Prometheus evaluates rules again".to_owned(),
-            Self::Alertmanager => "Alertmanager sends alerts again".to_owned(),
-            Self::Queue => "The queue of notifications moves again".to_owned(),
-            Self::Names { .. } => "Names can be resolved again (DNS)".to_owned(),
+            Self::Prometheus { .. } => t!(language, heartbeat.prometheus).to_owned(),
+            Self::Alertmanager => t!(language, heartbeat.alertmanager).to_owned(),
+            Self::Queue => t!(language, heartbeat.queue).to_owned(),
+            Self::Names { .. } => t!(language, heartbeat.dns).to_owned(),
             Self::Channel { channels, .. } => {
-                format!("{} can be reached again", list(channels, " and "))
+                t!(language, heartbeat.channel, channels = all_of(language, channels))
             }
-            // The waiting alerts may have been sent over a fallback.
-            Self::Late { title, .. } => format!("No critical alert waits for {title} any more"),
-            Self::Nodes { from, .. } => format!("Node {from} reaches the others again"),
+            Self::Late { title, .. } => t!(language, heartbeat.late, title),
+            Self::Nodes { from, to } => {
+                t!(language, heartbeat.nodes, from, to = all_of(language, to))
+            }
         }
     }
 
-    fn warning_zh(&self) -> WarningText {
-        let (summary, description) = match self {
-            Self::Prometheus { component, nodes } if component == RULE => (
-                "跨目标的规则没有在评估，其告警既不会触发也不会恢复".to_owned(),
-                format!(
-                    "这些规则需要所有分片，以及 {} 上的 {RULE}。`watchkeep status` 和 `watchkeep logs {RULE}` \
-                     会说明缺少什么。",
-                    list(nodes, "、")
-                ),
+    fn advice(&self, language: Language) -> String {
+        match self {
+            Self::Prometheus { component, nodes } if component == RULE => {
+                t!(language, heartbeat.rules_advice, component, nodes = any_of(language, nodes))
+            }
+            Self::Prometheus { component, nodes } => t!(
+                language,
+                heartbeat.prometheus_advice,
+                component,
+                nodes = all_of(language, nodes)
             ),
-            Self::Prometheus { component, nodes } => (
-                "Prometheus 没有在评估规则，不会触发任何告警".to_owned(),
-                format!(
-                    "{component} 应在 {} 上运行。`watchkeep status` 和 `watchkeep logs {component}` \
-                     会说明原因。",
-                    list(nodes, "、")
-                ),
-            ),
-            Self::Alertmanager => (
-                "Alertmanager 没有发送告警，触发的告警不会通知任何人".to_owned(),
-                "`watchkeep status` 和 `watchkeep logs alertmanager` 会说明原因。Prometheus \
-                 发现的问题仍可在门户中查看。"
-                    .to_owned(),
-            ),
-            Self::Queue => (
-                "通知队列停滞：通知已保存，但没有发出".to_owned(),
-                "`watchkeep logs watchkeep` 会说明原因。队列恢复后，通知会照常发出。".to_owned(),
-            ),
-            Self::Names { channels } => (
-                "无法解析域名（DNS），通知发不出去".to_owned(),
-                format!("受影响的通知渠道：{}。请检查 DNS 服务器。", list(channels, "、")),
-            ),
-            Self::Channel { channels, .. } => (
-                format!("无法连接 {}，经由它的通知发不出去", list(channels, "、")),
-                "对方不接受连接。请检查该服务以及到它的网络；一天内会继续重试，有备用渠道时会改由备用渠道发送。"
-                    .to_owned(),
-            ),
-            Self::Late { title, .. } => (
-                format!("严重告警未能送达 {title}"),
-                "告警已等待两分钟以上，`watchkeep receipts` 会说明原因。一天内会继续重试，有备用渠道时会改由备用渠道发送。"
-                    .to_owned(),
-            ),
-            Self::Nodes { from, to } => (
-                format!("节点 {from} 无法连接 {}", list(to, "、")),
-                "能互相连接的节点不足半数：该节点只能自行发出告警，也无法在上面修改配置。请检查节点之间的网络。"
-                    .to_owned(),
-            ),
-        };
-        WarningText { summary, description }
+            Self::Alertmanager => t!(language, heartbeat.alertmanager_advice).to_owned(),
+            Self::Queue => t!(language, heartbeat.queue_advice).to_owned(),
+            Self::Names { channels } => {
+                t!(language, heartbeat.dns_advice, channels = all_of(language, channels))
+            }
+            Self::Channel { .. } => t!(language, heartbeat.channel_advice).to_owned(),
+            Self::Late { .. } => t!(language, heartbeat.late_advice).to_owned(),
+            Self::Nodes { .. } => t!(language, heartbeat.nodes_advice).to_owned(),
+        }
     }
 
-    fn recovery_zh(&self) -> String {
+    fn recovery(&self, language: Language) -> String {
         match self {
             Self::Prometheus { component, .. } if component == RULE => {
-                "跨目标的规则已恢复评估".to_owned()
+                t!(language, heartbeat.rules_over).to_owned()
             }
-            Self::Prometheus { .. } => "Prometheus 已恢复评估规则".to_owned(),
-            Self::Alertmanager => "Alertmanager 已恢复发送告警".to_owned(),
-            Self::Queue => "通知队列已恢复".to_owned(),
-            Self::Names { .. } => "域名解析（DNS）已恢复".to_owned(),
-            Self::Channel { channels, .. } => format!("已能重新连接 {}", list(channels, "、")),
-            Self::Late { title, .. } => format!("已没有严重告警在等待送达 {title}"),
-            Self::Nodes { from, .. } => format!("节点 {from} 已能重新连接其他节点"),
+            Self::Prometheus { .. } => t!(language, heartbeat.prometheus_over).to_owned(),
+            Self::Alertmanager => t!(language, heartbeat.alertmanager_over).to_owned(),
+            Self::Queue => t!(language, heartbeat.queue_over).to_owned(),
+            Self::Names { .. } => t!(language, heartbeat.dns_over).to_owned(),
+            Self::Channel { channels, .. } => {
+                t!(language, heartbeat.channel_over, channels = all_of(language, channels))
+            }
+            Self::Late { title, .. } => t!(language, heartbeat.late_over, title),
+            Self::Nodes { from, .. } => t!(language, heartbeat.nodes_over, from),
         }
     }
 }
@@ -254,9 +169,18 @@ impl Failure {
 /// The most names that are listed.
 const MAX_LISTED: usize = 5;
 
-/// `a, b and c`; a long list is cut off.
-fn list(names: &[String], and: &str) -> String {
-    let comma = if and == " and " { ", " } else { and };
+/// `a, b and c`
+fn all_of(language: Language, names: &[String]) -> String {
+    list(names, t!(language, common.name_separator), t!(language, common.and))
+}
+
+/// `a or b or c`
+fn any_of(language: Language, names: &[String]) -> String {
+    list(names, t!(language, common.or), t!(language, common.or))
+}
+
+/// A long list is cut off.
+fn list(names: &[String], comma: &str, and: &str) -> String {
     match names {
         [] => "?".to_owned(),
         [only] => only.clone(),
@@ -315,8 +239,8 @@ mod tests {
 
     #[test]
     fn a_long_list_shows_the_first_names_and_the_count() {
-        assert_eq!(list(&names(&["a", "b", "c"]), " and "), "a, b and c");
-        assert_eq!(list(&names(&["a", "b"]), "、"), "a、b");
-        assert_eq!(list(&names(&["a"; 9]), " and "), "a, a, a, a, a … (9)");
+        assert_eq!(all_of(Language::En, &names(&["a", "b", "c"])), "a, b and c");
+        assert_eq!(all_of(Language::Zh, &names(&["a", "b"])), "a、b");
+        assert_eq!(all_of(Language::En, &names(&["a"; 9])), "a, a, a, a, a … (9)");
     }
 }

@@ -7,7 +7,7 @@ use super::{
     failure::Failure,
 };
 use crate::{
-    audience::destination::Destination,
+    audience::{destination::Destination, language},
     cluster::{Cluster, encode},
     content::compose::compose,
     receipt::{Receipt, State},
@@ -15,7 +15,6 @@ use crate::{
         delivery::{Delivery, DeliveryId},
         episode::{Episode, Span, episode_key, latest_episode},
     },
-    sending::updates,
 };
 use bytes::Bytes;
 use futures_util::future::join_all;
@@ -243,7 +242,8 @@ impl WarningSender {
         let kind = channel.kind().to_owned();
         let destination =
             Destination { channel: name.clone(), kind, to: to.clone(), ..Destination::default() };
-        let episode = notice.episode(*number, updates::language_of(&state, name));
+        let episode =
+            notice.episode(*number, language::of_channel(&state, name).unwrap_or_default());
         let mut delivery = destination.delivery("", vec![episode.item()], UnixMs(now_unix_ms()));
         (delivery.id, delivery.about) = (*id, notice.kind());
         let composed = compose(&delivery, std::slice::from_ref(&episode), &state.meta.name);

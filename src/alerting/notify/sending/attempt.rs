@@ -10,7 +10,7 @@ use super::{
     updates,
 };
 use crate::{
-    audience::subscribers,
+    audience::{language, subscribers},
     cluster::encode,
     content::{
         compose::{compose, title_escalation},
@@ -56,9 +56,9 @@ pub(crate) async fn run(
     if had_episodes && episodes.is_empty() {
         return discard(sending, &delivery, revision).await;
     }
-    let state =
-        subscribers::localized(sending.cluster.state(), &delivery.receiver, &delivery.channel);
-    let channel = match sending.channels.find(&state, &delivery.channel) {
+    let state = sending.cluster.state();
+    let language = language::of_reader(&state, &delivery.receiver);
+    let channel = match sending.channels.find_in(&state, &delivery.channel, language) {
         Ok(channel) => channel,
         Err(error) => {
             return fail_without_channel(sending, delivery, revision, &episodes, &error).await;
@@ -68,7 +68,8 @@ pub(crate) async fn run(
         let why = "its alerts are older than what is kept".to_owned();
         return finish(sending, &delivery, revision, &[], State::Failed, why).await;
     };
-    let (rows, node) = (&*sending.cluster, sending.cluster.node());
+    let rows = &*sending.cluster;
+    let node = sending.cluster.node();
     if is_obsolete(&delivery, &message) {
         let why = "the alert ended before the message could be delivered".to_owned();
         return finish(sending, &delivery, revision, &episodes, State::Failed, why).await;
@@ -91,7 +92,7 @@ pub(crate) async fn run(
             alert.extras.acknowledge_url = None;
         }
     }
-    sending.describer.apply(&mut message, &state).await;
+    sending.describer.apply(&mut message, &state, channel.kind, language).await;
     let receiver_failure = template::apply(&mut message, &state);
     if delivery.changes.is_none() || channel.redraws() {
         illustrate(sending, &channel, &delivery, &mut message, &state).await;

@@ -9,7 +9,7 @@
 //! The message is one of ours: no receiver's template has a part in it, and it never goes over a channel whose own
 //! template it is about. So it cannot fail for the same reason, and no loop begins.
 
-use super::{notice::Notice, term::SendingTerm};
+use super::{notice::Notice, push::NoticeText, term::SendingTerm};
 use crate::{
     audience::{destination::Destination, on_call, recipients},
     cluster::{Rows, decode, encode},
@@ -31,6 +31,7 @@ use watchkeep_store::{
     StoreError,
     command::{Change, Precondition, Space},
 };
+use watchkeep_text::t;
 
 /// A template fails.
 const CODE: &str = "WK-5005";
@@ -82,45 +83,24 @@ impl TemplateFailure {
     }
 
     /// Title and text for the owner.
-    fn text(&self, language: Language) -> (String, String) {
-        let (name, Fault { line, reason }) = (&self.name, &self.fault);
+    fn text(&self, language: Language) -> NoticeText {
+        let Fault { line, reason } = &self.fault;
         let advice = self.advice(language);
-        let alert = |before: &str, after: &str| {
-            let named = self.alert.as_ref().map(|alert| format!("{before}{alert}{after}"));
-            named.unwrap_or_default()
+        let title = match self.kind {
+            Kind::Channel => t!(language, notice.channel_template_title, name = self.name),
+            _ => t!(language, notice.receiver_template_title, name = self.name),
         };
-        match language {
-            Language::En => (
-                format!("The template of {} {name} fails", self.kind),
-                format!("Line {line}{}: {reason}. {advice}", alert(", alert ", "")),
-            ),
-            Language::Zh => {
-                let kind = if self.kind == Kind::Channel { "通知渠道" } else { "接收人" };
-                let alert = alert("（告警 ", "）");
-                (
-                    format!("{kind} {name} 的模板出错"),
-                    format!("第 {line} 行{alert}：{reason}。{advice}"),
-                )
-            }
-        }
+        let text = match &self.alert {
+            Some(alert) => t!(language, notice.template_for_alert, line, alert, reason, advice),
+            None => t!(language, notice.template, line, reason, advice),
+        };
+        NoticeText { title, text }
     }
 
     const fn advice(&self, language: Language) -> &'static str {
-        match (self.kind, language) {
-            (Kind::Channel, Language::En) => {
-                "Until you correct it, messages are sent in the usual format, which an interface of your \
-                 own may refuse. `Send a test` in the channel tries the new one."
-            }
-            (Kind::Channel, Language::Zh) => {
-                "改正之前，消息按默认格式发送，自有接口可能拒收。改好后，可在该通知渠道中用“发送测试”验证。"
-            }
-            (_, Language::En) => {
-                "Until you correct it, such alerts are sent with the usual text. A label that not every \
-                 alert has is written `{{ labels.NAME|default(\"-\") }}`."
-            }
-            (_, Language::Zh) => {
-                "改正之前，这类告警按默认内容发送。并非每条告警都有的标签，请写成 `{{ labels.NAME|default(\"-\") }}`。"
-            }
+        match self.kind {
+            Kind::Channel => t!(language, notice.channel_template_advice),
+            _ => t!(language, notice.receiver_template_advice),
         }
     }
 }

@@ -1,11 +1,8 @@
 //! Watchkeep's own messages through the queue, each in the language of its channel.
 
-use super::{
-    push::{self, Push},
-    updates,
-};
+use super::push::{self, NoticeText, Push};
 use crate::{
-    audience::destination::Destination,
+    audience::{destination::Destination, language},
     cluster::{Rows, encode},
     record::episode::{episode_key, expiry, latest_episode},
 };
@@ -15,14 +12,12 @@ use watchkeep_store::{
     StoreError,
     command::{Change, Space},
 };
-
-pub(crate) const LANGUAGES: [Language; 2] = [Language::En, Language::Zh];
+use watchkeep_text::LANGUAGES;
 
 pub(crate) struct Notice<'a> {
     pub(crate) receiver: &'a str,
     pub(crate) destinations: &'a [Destination],
-    /// Title and text.
-    pub(crate) text: &'a dyn Fn(Language) -> (String, String),
+    pub(crate) text: &'a dyn Fn(Language) -> NoticeText,
     pub(crate) link: Option<String>,
     /// Its people see the receipts.
     pub(crate) project: Option<&'a str>,
@@ -57,13 +52,13 @@ impl Notice<'_> {
         let mut changes = Vec::new();
         for language in LANGUAGES {
             let reads = |destination: &&Destination| {
-                updates::language_of(state, &destination.channel) == language
+                language::of_message(state, self.receiver, &destination.channel) == language
             };
             let readers: Vec<&Destination> = self.destinations.iter().filter(reads).collect();
             if readers.is_empty() {
                 continue;
             }
-            let (title, text) = (self.text)(language);
+            let NoticeText { title, text } = (self.text)(language);
             let push = Push {
                 receiver: self.receiver.to_owned(),
                 title,
@@ -80,7 +75,8 @@ impl Notice<'_> {
             if let Some(key) = self.key {
                 alert.fingerprint = fingerprint(key, language);
             }
-            let (item, expires_at) = (episode.item(), expiry(&episode.alert, now));
+            let item = episode.item();
+            let expires_at = expiry(&episode.alert, now);
             changes.push(Change::PutRow(Space::Episode, episode_key(item), encode(&episode)));
             for destination in readers {
                 let mut delivery = destination.delivery(self.receiver, vec![item], now);

@@ -59,6 +59,12 @@ pub struct Push {
     pub key: Option<String>,
 }
 
+/// One of Watchkeep's own messages, in one language.
+pub struct NoticeText {
+    pub title: String,
+    pub text: String,
+}
+
 /// It is kept durably.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Pushed {
@@ -160,9 +166,10 @@ impl Pushes {
         key: &str,
         pause_ms: u64,
         page: &str,
-        text: &(dyn Fn(Language) -> (String, String) + Sync),
+        text: &(dyn Fn(Language) -> NoticeText + Sync),
     ) -> Result<bool, PushError> {
-        let (state, now) = (self.cluster.state(), UnixMs(now_unix_ms()));
+        let state = self.cluster.state();
+        let now = UnixMs(now_unix_ms());
         if notice::was_sent_within(&*self.cluster, key, pause_ms, now)? {
             return Ok(false);
         }

@@ -3,7 +3,7 @@
 //! Each leaves a receipt marked `test`.
 
 use crate::{
-    audience::{destination::Destination, recipients},
+    audience::{destination::Destination, language, recipients},
     cluster::{Cluster, encode},
     content::compose::compose,
     receipt::{Receipt, State},
@@ -33,6 +33,7 @@ use watchkeep_model::{
     spec::{Channel, Contact},
 };
 use watchkeep_store::command::{Change, Space};
+use watchkeep_text::t;
 
 /// The method of [`TestSender::service`].
 pub const METHOD: &str = "notify/test";
@@ -175,7 +176,7 @@ impl TestSender {
         let episode = test_episode(
             url.split('/').nth(2).unwrap_or("watchkeep"),
             by,
-            crate::sending::updates::language_of(&state, &destination.channel),
+            language::of_channel(&state, &destination.channel).unwrap_or_default(),
             now,
         );
         let mut delivery = destination.delivery(receiver, vec![episode.item()], now);
@@ -253,10 +254,7 @@ fn test_episode(address: &str, by: &str, language: Language, now: UnixMs) -> Epi
         [("alertname", "WatchkeepTest"), ("severity", "info"), ("instance", address)]
             .map(|(name, value)| (name.to_owned(), value.to_owned())),
     );
-    let summary = match language {
-        Language::En => format!("A test requested by {by}. Nothing is wrong."),
-        Language::Zh => format!("{by} 发起的测试，一切正常。"),
-    };
+    let summary = t!(language, notice.test, by);
     let alert = Alert {
         fingerprint: Fingerprint::of(&labels),
         status: Status::Firing,

@@ -4,6 +4,7 @@
 use super::{
     ending::Write,
     notice::{self, Notice},
+    push::NoticeText,
     related_deliveries::Others,
 };
 use crate::{
@@ -29,6 +30,7 @@ use watchkeep_store::{
     StoreError,
     command::{Change, Precondition, Space},
 };
+use watchkeep_text::t;
 
 const DAY_MS: u64 = 24 * 3_600_000;
 
@@ -127,25 +129,15 @@ pub(super) fn report(
     Ok(())
 }
 
-fn text(failed: &Delivery, receiver: &str, reason: &str, language: Language) -> (String, String) {
+fn text(failed: &Delivery, receiver: &str, reason: &str, language: Language) -> NoticeText {
     let Delivery { channel, to, .. } = failed;
     // The receiver's other channels get this too, and their readers may not see a person's address.
     let shown = failed.person.as_deref().filter(|_| !to.is_empty()).map_or(to, |it| &it.contact);
-    let (reason, to) = (reason.replace(to, shown), shown);
+    let reason = reason.replace(to, shown);
+    let to = shown;
     let destination = if to.is_empty() { channel.clone() } else { format!("{channel} ({to})") };
-    match language {
-        Language::En => (
-            format!("Channel {destination} did not deliver a message for {receiver}"),
-            format!(
-                "Reason: {reason}. Alerts that reach {receiver} in no other way go to the admins. \
-                 This notice is sent at most once a day."
-            ),
-        ),
-        Language::Zh => (
-            format!("通知渠道 {destination} 未能送达发给 {receiver} 的消息"),
-            format!(
-                "原因见通知记录。无法以其他方式送达 {receiver} 的告警会转给管理员。本提醒每天最多发送一次。"
-            ),
-        ),
+    NoticeText {
+        title: t!(language, notice.undelivered_title, destination, receiver),
+        text: t!(language, notice.undelivered, reason, receiver),
     }
 }

@@ -6,7 +6,7 @@
 
 use super::push::{self, Push};
 use crate::{
-    audience::{destination::Destination, subscribers},
+    audience::{destination::Destination, language, subscribers},
     cluster::{Rows, Writes, after, decode, encode},
     receipt::{Named, Receipt, State},
     record::{
@@ -30,6 +30,7 @@ use watchkeep_store::{
     StoreError,
     command::{Change, Precondition, Space},
 };
+use watchkeep_text::{LANGUAGES, t};
 
 /// The annotation by which an update names its firing.
 const FIRING: &str = "firing";
@@ -77,10 +78,9 @@ pub fn of(
             && lanes.insert((receipt.channel.clone(), receipt.to.clone()))
     };
     let readers: Vec<&Receipt> = sent.iter().filter(needs_follow_up).collect();
-    for language in [Language::En, Language::Zh] {
+    for language in LANGUAGES {
         let uses_language = |receipt: &&&Receipt| {
-            let own = subscribers::language(state, &receipt.receiver);
-            own.unwrap_or_else(|| language_of(state, &receipt.channel)) == language
+            language::of_message(state, &receipt.receiver, &receipt.channel) == language
         };
         let receipts: Vec<&Receipt> = readers.iter().filter(uses_language).copied().collect();
         let Some(name) = receipts.iter().find_map(|it| named(it, episode.item())) else { continue };
@@ -224,13 +224,6 @@ fn is_theirs(state: &DeclaredState, receipt: &Receipt, by: &Person) -> bool {
         || mail.is_some_and(is_address)
 }
 
-/// A channel's language.
-pub(crate) fn language_of(state: &DeclaredState, channel: &str) -> Language {
-    let channel = state.get(Kind::Channel, channel);
-    let language = channel.and_then(|channel| channel.spec.get("language").cloned());
-    language.and_then(|it| serde_json::from_value(it).ok()).unwrap_or_default()
-}
-
 /// `Checkout (WebsiteDown)`, or without a monitor `DiskFull (db-1:9100)`.
 fn alert_title(alert: &Named, monitor: Option<&str>) -> String {
     let name = alert.labels.get("alertname").map_or("", String::as_str);
@@ -244,15 +237,11 @@ fn alert_title(alert: &Named, monitor: Option<&str>) -> String {
 /// Describes the action in one line.
 fn title(act: &Act, alert: &str, language: Language) -> String {
     let who = &act.by.name;
-    match (language, &act.request) {
-        (Language::En, ActionRequest::Take { .. }) => format!("{who} is handling {alert}"),
-        (Language::En, ActionRequest::Give(to)) => format!("{who} assigned {alert} to {}", to.name),
-        (Language::En, ActionRequest::Comment) => format!("{who} commented on {alert}"),
-        (Language::En, ActionRequest::Release) => format!("{who} is no longer handling {alert}"),
-        (Language::Zh, ActionRequest::Take { .. }) => format!("{who} 正在处理 {alert}"),
-        (Language::Zh, ActionRequest::Give(to)) => format!("{who} 已将 {alert} 转交给 {}", to.name),
-        (Language::Zh, ActionRequest::Comment) => format!("{who} 为 {alert} 添加了备注"),
-        (Language::Zh, ActionRequest::Release) => format!("{who} 不再处理 {alert}"),
+    match &act.request {
+        ActionRequest::Take { .. } => t!(language, notice.taken, who, alert),
+        ActionRequest::Give(to) => t!(language, notice.assigned, who, alert, to = to.name),
+        ActionRequest::Comment => t!(language, notice.commented, who, alert),
+        ActionRequest::Release => t!(language, notice.released, who, alert),
     }
 }
 

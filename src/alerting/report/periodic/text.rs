@@ -5,9 +5,10 @@ use crate::summary_text::{format_duration, line, list};
 use jiff::civil::Date;
 use watchkeep_health::monitor::{load::Load, uptime::Uptime};
 use watchkeep_model::{
-    language::Language::{self, En, Zh},
+    language::Language,
     spec::{ReportGrouping, ReportSchedule, ScheduledReport},
 };
+use watchkeep_text::t;
 
 /// The most lines in a section on availability.
 const MAX_AVAILABILITY: usize = 100;
@@ -15,25 +16,23 @@ const MAX_AVAILABILITY: usize = 100;
 const MAX_LINES: usize = 20;
 
 pub(super) fn title(spec: &ScheduledReport, first: Date, last: Date) -> String {
-    match (spec.language, spec.schedule) {
-        (En, ReportSchedule::Weekly) => format!("Weekly report: {first} to {last}"),
-        (En, ReportSchedule::Monthly) => format!("Monthly report: {first} to {last}"),
-        (Zh, ReportSchedule::Weekly) => format!("周报：{first} 至 {last}"),
-        (Zh, ReportSchedule::Monthly) => format!("月报：{first} 至 {last}"),
+    match spec.schedule {
+        ReportSchedule::Weekly => t!(spec.language, report.weekly_title, first, last),
+        ReportSchedule::Monthly => t!(spec.language, report.monthly_title, first, last),
     }
 }
 
 pub(super) fn text(spec: &ScheduledReport, report: &Report) -> String {
     let language = spec.language;
     let empty = if report.coverage == Coverage::Nothing {
-        pick(language, "No data", "无数据")
+        t!(language, common.no_data)
     } else {
-        pick(language, "None", "无")
+        t!(language, report.none)
     };
-    let section = |en: &str, zh: &str, lines: Vec<String>, limit: usize| {
+    let section = |heading: &str, lines: Vec<String>, limit: usize| {
         let none = lines.is_empty().then(|| empty.to_owned());
         let lines = none.into_iter().chain(list(language, lines, limit));
-        format!("{}\n{}", pick(language, en, zh), lines.collect::<Vec<_>>().join("\n"))
+        format!("{heading}\n{}", lines.collect::<Vec<_>>().join("\n"))
     };
     let groups = report.groups.iter().flat_map(|it| group(spec, it)).collect();
     let monitors =
@@ -43,48 +42,39 @@ pub(super) fn text(spec: &ScheduledReport, report: &Report) -> String {
     let machines =
         report.machines.iter().map(|(name, it)| item(language, name, &load(language, it)));
     let sections = [
-        section("Availability", "可用率", groups, MAX_AVAILABILITY),
-        section("Outages", "故障", outages.collect(), MAX_LINES),
-        section("Monitors", "监控项", monitors.collect(), MAX_AVAILABILITY),
-        section("Critical alerts", "严重告警", incidents.collect(), MAX_LINES),
-        section("Machines (average / peak)", "主机（平均 / 峰值）", machines.collect(), MAX_LINES),
+        section(t!(language, report.availability), groups, MAX_AVAILABILITY),
+        section(t!(language, report.outages), outages.collect(), MAX_LINES),
+        section(t!(language, report.monitors), monitors.collect(), MAX_AVAILABILITY),
+        section(t!(language, report.critical_alerts), incidents.collect(), MAX_LINES),
+        section(t!(language, report.machines), machines.collect(), MAX_LINES),
     ];
     let note = coverage(language, &report.coverage);
     note.into_iter().chain(sections).collect::<Vec<_>>().join("\n\n")
 }
 
 fn coverage(language: Language, coverage: &Coverage) -> Option<String> {
-    Some(match (coverage, language) {
-        (Coverage::Whole, _) => return None,
-        (Coverage::Nothing, En) => "There is no data for this period.".to_owned(),
-        (Coverage::Nothing, Zh) => "这段时间没有数据。".to_owned(),
-        (Coverage::Since(start), En) => format!("Data from {start} only."),
-        (Coverage::Since(start), Zh) => format!("仅有 {start} 起的数据。"),
-    })
-}
-
-const fn pick<'t>(language: Language, en: &'t str, zh: &'t str) -> &'t str {
-    match language {
-        En => en,
-        Zh => zh,
+    match coverage {
+        Coverage::Whole => None,
+        Coverage::Nothing => Some(t!(language, report.covers_nothing).to_owned()),
+        Coverage::Since(start) => Some(t!(language, report.covers_since, start)),
     }
 }
 
 fn item(language: Language, name: &str, text: &str) -> String {
-    format!("- {name}{}{text}", pick(language, ": ", "："))
+    format!("- {}", t!(language, common.with_text, subject = name, text))
 }
 
 fn group(spec: &ScheduledReport, group: &Group) -> Vec<String> {
     let language = spec.language;
     let title = match (group.title.as_str(), spec.group_by) {
-        ("", ReportGrouping::Department) => pick(language, "No department", "无部门"),
-        ("", ReportGrouping::Owner) => pick(language, "No owner", "无负责人"),
+        ("", ReportGrouping::Department) => t!(language, report.no_department),
+        ("", ReportGrouping::Owner) => t!(language, report.no_owner),
         (title, _) => title,
     };
-    let head = format!("{title}{}{}", pick(language, ": ", "："), totals(language, &group.totals));
+    let head =
+        t!(language, common.with_text, subject = title, text = totals(language, &group.totals));
     let projects = group.projects.iter().map(|(title, it)| {
-        let title =
-            if title.is_empty() { pick(language, "No project", "无项目") } else { title };
+        let title = if title.is_empty() { t!(language, report.no_project) } else { title };
         item(language, title, &totals(language, it))
     });
     std::iter::once(head).chain(projects).collect()
@@ -92,27 +82,21 @@ fn group(spec: &ScheduledReport, group: &Group) -> Vec<String> {
 
 fn totals(language: Language, totals: &Totals) -> String {
     let measured = uptime(language, &totals.uptime);
-    match (language, totals.monitors) {
-        (_, 0) => measured,
-        (En, 1) => format!("{measured}, 1 monitor"),
-        (En, n) => format!("{measured}, {n} monitors"),
-        (Zh, n) => format!("{measured}，{n} 个监控项"),
+    match u64::from(totals.monitors) {
+        0 => measured,
+        n => t!(language, report.totals, measured, n),
     }
 }
 
 fn uptime(language: Language, uptime: &Uptime) -> String {
-    let time = |ms, en: &str, zh: &str| match (ms, language) {
-        (0, _) => None,
-        (_, En) => Some(format!("{} {en}", minutes(En, ms))),
-        (_, Zh) => Some(format!("{zh} {}", minutes(Zh, ms))),
-    };
+    let length = |ms: u64| (ms > 0).then(|| minutes(language, ms));
     let share = uptime.availability().map(availability);
     let parts = [
-        share.or_else(|| Some(pick(language, "no data", "无数据").to_owned())),
-        time(uptime.down_ms, "down", "中断"),
-        time(uptime.maintenance_ms, "in maintenance", "维护"),
+        share.or_else(|| Some(t!(language, report.no_data).to_owned())),
+        length(uptime.down_ms).map(|length| t!(language, report.down, length)),
+        length(uptime.maintenance_ms).map(|length| t!(language, report.in_maintenance, length)),
     ];
-    parts.into_iter().flatten().collect::<Vec<_>>().join(pick(language, ", ", "，"))
+    parts.into_iter().flatten().collect::<Vec<_>>().join(t!(language, common.comma))
 }
 
 /// To the nearest minute.
@@ -121,12 +105,11 @@ fn minutes(language: Language, ms: u64) -> String {
 }
 
 fn outage(language: Language, it: &OutageRow) -> String {
-    let (start, length) = (&it.start, minutes(language, it.down_ms));
-    let text = match (language, &it.parent) {
-        (En, None) => format!("{length} from {start}"),
-        (En, Some(parent)) => format!("{length} from {start}, while {parent} was down"),
-        (Zh, None) => format!("{start} 起 {length}"),
-        (Zh, Some(parent)) => format!("{start} 起 {length}，同时 {parent} 不可用"),
+    let start = &it.start;
+    let length = minutes(language, it.down_ms);
+    let text = match &it.parent {
+        None => t!(language, report.outage, length, start),
+        Some(parent) => t!(language, report.outage_with_parent, length, start, parent),
     };
     item(language, &it.monitor, &text)
 }
@@ -140,10 +123,7 @@ fn load(language: Language, Load { average, peak }: &Load) -> String {
     let [cpu, cpu_peak, memory, memory_peak, disk] =
         [average.cpu, peak.cpu, average.memory, peak.memory, peak.disk]
             .map(|share| share.map_or_else(|| "–".to_owned(), |it| format!("{:.0} %", it * 100.0)));
-    match language {
-        En => format!("CPU {cpu} / {cpu_peak}, memory {memory} / {memory_peak}, disk up to {disk}"),
-        Zh => format!("CPU {cpu} / {cpu_peak}，内存 {memory} / {memory_peak}，磁盘最高 {disk}"),
-    }
+    t!(language, report.load, cpu, cpu_peak, memory, memory_peak, disk)
 }
 
 #[cfg(test)]

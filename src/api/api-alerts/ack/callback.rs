@@ -1,10 +1,7 @@
 //! `/callback/CHANNEL`: chat and telephone services call this when a user acknowledges an alert with a button or a
 //! key, and when a message could not be delivered. Each service signs its calls in its own way (`channel::callback`).
 
-use super::{
-    LinkedAlert, NoAlert, linked_alert, read_error, resolve_link,
-    words::{held_by_other, words},
-};
+use super::{LinkedAlert, NoAlert, linked_alert, read_error, resolve_link};
 use axum::{
     Extension,
     http::{HeaderMap, StatusCode, Uri, header},
@@ -28,6 +25,7 @@ use watchkeep_notify::{
     sending::requeue::put_back,
 };
 use watchkeep_store::WriteError;
+use watchkeep_text::t;
 use watchkeep_web::{
     deps::Deps,
     error::Problem,
@@ -206,12 +204,13 @@ async fn acknowledge(
 
 /// The reply to the user who pressed the button.
 fn reply_text(outcome: Result<(Person, bool), NoAlert>, language: Language) -> String {
-    let words = words(language);
     match outcome {
-        Ok((_, true)) => words.yours.to_owned(),
-        Ok((person, false)) => held_by_other(language, &person.name),
-        Err(NoAlert::Resolved) => words.over.to_owned(),
-        Err(NoAlert::Unknown) => words.unknown.to_owned(),
-        Err(NoAlert::Unavailable) => format!("{} {}", words.not_now, words.not_now_more),
+        Ok((_, true)) => t!(language, ack.yours).to_owned(),
+        Ok((person, false)) => t!(language, ack.held_by_other, name = person.name),
+        Err(NoAlert::Resolved) => t!(language, ack.resolved).to_owned(),
+        Err(NoAlert::Unknown) => t!(language, ack.invalid).to_owned(),
+        Err(NoAlert::Unavailable) => {
+            format!("{} {}", t!(language, ack.unavailable), t!(language, ack.unavailable_advice))
+        }
     }
 }

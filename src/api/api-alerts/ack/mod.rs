@@ -8,7 +8,6 @@
 mod callback;
 mod page;
 mod silence;
-mod words;
 
 use crate::alerts::monitor::describe;
 use axum::{
@@ -39,6 +38,7 @@ use watchkeep_notify::{
         handling::{Act, ActionRequest, Holder, Person, began, holder, is_open},
     },
 };
+use watchkeep_text::t;
 use watchkeep_web::{
     AppState,
     deps::Deps,
@@ -202,7 +202,9 @@ async fn alert_view(
     let LinkedAlert { episode, recipient, holder } = linked;
     let mut alerts = [of_episode(episode)];
     let title = describe(deps, &mut alerts, Some(language)).await.pop().flatten();
-    let ([alert], declared, holder) = (alerts, deps.unconfined_state(), holder.as_ref());
+    let [alert] = alerts;
+    let declared = deps.unconfined_state();
+    let holder = holder.as_ref();
     let texts = AlertTexts::of(&declared);
     let monitor = texts.monitor(&alert.labels);
     let place = monitor.map(|it| it.title.as_str()).or_else(|| place(&alert.labels));
@@ -216,10 +218,10 @@ async fn alert_view(
         link: link.to_owned(),
         title: title.unwrap_or_else(|| alert.name.clone()),
         name: alert.name.clone(),
-        severity: words::severity(language, &alert.severity).to_owned(),
+        severity: severity(language, &alert.severity).to_owned(),
         place: place.unwrap_or_default().to_owned(),
         summary: summary(&alert.annotations).unwrap_or_default().to_owned(),
-        since: words::since(language, &time, &lasted(began, now(), language)),
+        since: t!(language, ack.since, time, lasted = lasted(began, now(), language)),
         recipient: recipient.name.clone(),
         holder: holder.map(|holder| holder.person.name.clone()),
         held_by_recipient: holder.is_some_and(|holder| holder.person.id == recipient.id),
@@ -232,8 +234,17 @@ async fn alert_view(
 fn lasted(since: UnixMs, now: UnixMs, language: Language) -> String {
     let minutes = now.since(since) / 60_000;
     match minutes {
-        0..=119 => words::minutes(language, minutes),
-        120..=2_879 => words::hours(language, minutes / 60),
-        _ => words::days(language, minutes / 1_440),
+        0..=119 => t!(language, common.minutes, n = minutes),
+        120..=2_879 => t!(language, common.hours, n = minutes / 60),
+        _ => t!(language, common.days, n = minutes / 1_440),
+    }
+}
+
+fn severity(language: Language, label: &str) -> &str {
+    match label {
+        "critical" => t!(language, common.critical),
+        "warning" => t!(language, common.warning),
+        "info" => t!(language, common.info),
+        _ => label,
     }
 }

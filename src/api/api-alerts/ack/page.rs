@@ -1,9 +1,6 @@
 //! The page's HTML: no script, mobile first, light or dark as the device is set.
 
-use super::{
-    silence::Length,
-    words::{Words, for_whom, held_by_other, silenced, words},
-};
+use super::silence::Length;
 use axum::{
     http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header},
     response::{Html, IntoResponse as _, Response},
@@ -11,6 +8,7 @@ use axum::{
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use watchkeep_base::{html::escape, unguessable};
 use watchkeep_model::language::Language;
+use watchkeep_text::t;
 
 const STYLE: &str = "\
 :root{color-scheme:light dark;font:16px/1.5 system-ui,-apple-system,'Segoe UI','PingFang SC',\
@@ -66,13 +64,18 @@ pub(super) struct AlertView {
 
 impl NoAlert {
     pub(super) fn to_response(self, language: Language, product: &str) -> Response {
-        let words = words(language);
         let (status, title, more) = match self {
-            Self::Resolved => (StatusCode::GONE, words.over, words.over_more),
-            Self::Unknown => (StatusCode::NOT_FOUND, words.unknown, words.unknown_more),
-            Self::Unavailable => {
-                (StatusCode::SERVICE_UNAVAILABLE, words.not_now, words.not_now_more)
+            Self::Resolved => {
+                (StatusCode::GONE, t!(language, ack.resolved), t!(language, ack.resolved_advice))
             }
+            Self::Unknown => {
+                (StatusCode::NOT_FOUND, t!(language, ack.invalid), t!(language, ack.invalid_advice))
+            }
+            Self::Unavailable => (
+                StatusCode::SERVICE_UNAVAILABLE,
+                t!(language, ack.unavailable),
+                t!(language, ack.unavailable_advice),
+            ),
         };
         page(status, title, &muted_paragraph(more), language, product)
     }
@@ -108,7 +111,6 @@ fn muted_paragraph(text: &str) -> String {
 }
 
 fn alert_body(view: &AlertView, language: Language) -> String {
-    let words: &Words = words(language);
     let is_new = |text: &&str| !view.title.contains(*text);
     let lines = [view.summary.as_str(), view.since.as_str()].into_iter().filter(is_new);
     let mut body: String = lines.map(|line| format!("<p>{}</p>", escape(line))).collect();
@@ -116,9 +118,12 @@ fn alert_body(view: &AlertView, language: Language) -> String {
     let facts: Vec<&str> = facts.into_iter().filter(is_new).collect();
     body.push_str(&muted_paragraph(&facts.join(" · ")));
     let (who, button) = match &view.holder {
-        _ if view.held_by_recipient => (words.yours.to_owned(), None),
-        Some(name) => (held_by_other(language, name), Some((words.take_over, "&amp;over=1"))),
-        None => (words.nobody.to_owned(), Some((words.take, ""))),
+        _ if view.held_by_recipient => (t!(language, ack.yours).to_owned(), None),
+        Some(name) => (
+            t!(language, ack.held_by_other, name),
+            Some((t!(language, ack.take_over), "&amp;over=1")),
+        ),
+        None => (t!(language, ack.nobody).to_owned(), Some((t!(language, ack.take), ""))),
     };
     body.push_str(&format!("<p role=\"status\"><strong>{}</strong></p>", escape(&who)));
     let link = escape(&view.link);
@@ -128,30 +133,30 @@ fn alert_body(view: &AlertView, language: Language) -> String {
         ));
     }
     match &view.silenced {
-        Some(until) => body.push_str(&muted_paragraph(&silenced(language, until))),
-        None => body.push_str(&silence_buttons(&link, words)),
+        Some(until) => body.push_str(&muted_paragraph(&t!(language, ack.silenced, until))),
+        None => body.push_str(&silence_buttons(&link, language)),
     }
     if button.is_some() || view.silenced.is_none() {
-        body.push_str(&muted_paragraph(&for_whom(language, &view.recipient)));
+        body.push_str(&muted_paragraph(&t!(language, ack.for_whom, name = view.recipient)));
     }
     let portal = escape(&view.portal);
-    body.push_str(&format!("<p><a href=\"{portal}\">{}</a></p>", words.portal));
+    body.push_str(&format!("<p><a href=\"{portal}\">{}</a></p>", t!(language, ack.portal)));
     body
 }
 
 /// A button for each duration of a silence.
-fn silence_buttons(link: &str, words: &Words) -> String {
+fn silence_buttons(link: &str, language: Language) -> String {
     let button = |length: Length| {
         let label = match length {
-            Length::Hour => words.hour,
-            Length::FourHours => words.four_hours,
-            Length::Tomorrow => words.tomorrow,
+            Length::Hour => t!(language, ack.hour),
+            Length::FourHours => t!(language, ack.four_hours),
+            Length::Tomorrow => t!(language, ack.tomorrow),
         };
         let length = length.as_str();
         format!("<button formaction=\"?t={link}&amp;silence={length}\">{label}</button>")
     };
     let buttons: String = Length::ALL.into_iter().map(button).collect();
-    let legend = words.silence;
+    let legend = t!(language, ack.silence);
     format!("<form method=\"post\"><fieldset><legend>{legend}</legend>{buttons}</fieldset></form>")
 }
 

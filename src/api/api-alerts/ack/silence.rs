@@ -1,10 +1,7 @@
 //! `/ack?…&silence=4h`: silences the alert of a link for a while, in the name of its recipient. It is an ordinary
 //! silence that matches all labels of this one alert.
 
-use super::{
-    LinkedAlert, NoAlert, read_error, resolve_link,
-    words::{silenced, silenced_by},
-};
+use super::{LinkedAlert, NoAlert, read_error, resolve_link};
 use jiff::{
     civil::time,
     tz::{Offset, TimeZone},
@@ -29,6 +26,7 @@ use watchkeep_notify::{
     record::handling::{Act, ActionRequest, began},
 };
 use watchkeep_silence::declared::{DeclaredSilence, Phase, all_hold, prepare};
+use watchkeep_text::t;
 use watchkeep_web::deps::{Deps, WRITE_DEADLINE};
 
 const HOUR_MS: u64 = 3_600_000;
@@ -79,7 +77,8 @@ pub(super) async fn put(
     let length = Length::ALL.into_iter().find(|it| it.as_str() == length);
     let length = length.ok_or(NoAlert::Unknown)?;
     let LinkedAlert { episode, recipient, .. } = resolve_link(deps, link)?;
-    let (state, now) = (deps.unconfined_state(), now());
+    let state = deps.unconfined_state();
+    let now = now();
     let labels = &episode.alert.labels;
     if ends(&state, labels, now).is_some() {
         return Ok(());
@@ -90,7 +89,7 @@ pub(super) async fn put(
         matchers: labels.iter().map(matcher).collect(),
         starts_at: now.to_string(),
         ends_at: end.to_string(),
-        comment: silenced_by(language, &recipient.name),
+        comment: t!(language, ack.silenced_by, name = recipient.name),
     };
     let mut note = origin.note(&recipient.id, Verb::Change);
     note.via = Some("link".to_owned());
@@ -118,7 +117,7 @@ pub(super) async fn put(
         }
     }
     // The other recipients see it as the latest comment on the alert.
-    let text = silenced(language, &format_time(end, language, Some(&zone)));
+    let text = t!(language, ack.silenced, until = format_time(end, language, Some(&zone)));
     let act = Act { by: recipient, at: now, request: ActionRequest::Comment, text };
     let mut note = origin.note(&act.by.id, Verb::AlertComment);
     note.via = Some("link".to_owned());

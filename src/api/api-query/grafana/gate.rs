@@ -13,7 +13,7 @@ use std::sync::Arc;
 use tower::ServiceExt as _;
 use watchkeep_access::Via;
 use watchkeep_model::{language::Language, spec::RoleName};
-use watchkeep_protocol::codes;
+use watchkeep_text::codes;
 use watchkeep_web::{AppState, auth, context, error::Problem, language};
 
 /// Path fragments that Grafana never needs, and that it might decode differently from us.

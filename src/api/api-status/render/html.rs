@@ -1,6 +1,6 @@
 //! The page itself. Its links are relative, so that a proxy can serve it under any path.
 
-use super::Words;
+use super::words;
 use crate::view::{DAY_MS, Page, Service, Uptime};
 use watchkeep_base::html::escape;
 use watchkeep_health::monitor::State;
@@ -8,28 +8,27 @@ use watchkeep_model::{
     language::Language,
     spec::{NoteStatus, StatusNote},
 };
+use watchkeep_text::t;
 
 pub(crate) const STYLE: &str = include_str!("page.css");
 
-pub(crate) fn html(page: &Page, words: Words) -> String {
-    let (title, summary) = (escape(&page.title), escape(&words.summary(page)));
+pub(crate) fn html(page: &Page, language: Language) -> String {
+    let title = escape(&page.title);
+    let summary = escape(&words::summary(language, page));
     let as_of = page.as_of.map_or_else(
-        || words.pick("No recent check", "暂无最近的检查结果").to_owned(),
-        |at| format!("{} {}", words.pick("As of", "更新于"), words.time(at, &page.zone)),
+        || t!(language, status.no_recent_check).to_owned(),
+        |at| t!(language, status.as_of, time = words::time(language, at, &page.zone)),
     );
     let (current, earlier) = split_notes(page);
-    let mut sections = notes(words.pick("Updates", "最新动态"), &current, page, words);
-    sections += &maintenance(page, words);
+    let mut sections = notes(t!(language, status.updates), &current, page, language);
+    sections += &maintenance(page, language);
     for group in &page.groups {
-        let name = if group.name.is_empty() {
-            words.pick("Services", "服务")
-        } else {
-            group.name.as_str()
-        };
-        sections += &section(name, "ul", group.services.iter().map(|it| service(it, words)));
+        let name =
+            if group.name.is_empty() { t!(language, status.services) } else { group.name.as_str() };
+        sections += &section(name, "ul", group.services.iter().map(|it| service(it, language)));
     }
-    sections += &notes(words.pick("History", "历史动态"), &earlier, page, words);
-    let (other, other_name) = words.pick(("zh", "中文"), ("en", "English"));
+    sections += &notes(t!(language, status.history), &earlier, page, language);
+    let other = if language == Language::En { Language::Zh } else { Language::En };
     format!(
         r#"<!doctype html>
 <html lang="{language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
@@ -41,12 +40,14 @@ pub(crate) fn html(page: &Page, words: Words) -> String {
 <footer><span>{zone_label}{zone}</span><a href="status.json">JSON</a><a href="?lang={other}" lang="{other}">{other_name}</a></footer>
 </body></html>
 "#,
-        language = words.0.as_str(),
+        language = language.as_str(),
+        other = other.as_str(),
+        other_name = t!(other, status.language_name),
         state = page.state().as_str(),
         icon = icon(page.state()),
         logo = if page.has_logo { r#"<img src="logo" alt="">"# } else { "" },
-        subscribe = words.pick("Subscribe", "订阅"),
-        zone_label = words.pick("Time zone: ", "时区："),
+        subscribe = t!(language, status.subscribe),
+        zone_label = t!(language, status.time_zone),
         zone = page.zone.iana_name().unwrap_or("UTC"),
     )
 }
@@ -69,31 +70,33 @@ fn section(heading: &str, tag: &str, items: impl Iterator<Item = String>) -> Str
     format!(r#"<h2>{}</h2><{tag} class="card">{items}</{tag}>"#, escape(heading))
 }
 
-fn notes(heading: &str, notes: &[&StatusNote], page: &Page, words: Words) -> String {
+fn notes(heading: &str, notes: &[&StatusNote], page: &Page, language: Language) -> String {
     let article = |note: &StatusNote| {
         format!(
             r#"<article><div class="row"><h3 class="state {}">{}</h3><span class="muted">{}</span></div><p>{}</p></article>"#,
-            Words(Language::En).note(note.status).to_lowercase(),
-            words.note(note.status),
-            words.time(note.at, &page.zone),
+            words::note(Language::En, note.status).to_lowercase(),
+            words::note(language, note.status),
+            words::time(language, note.at, &page.zone),
             escape(&note.text),
         )
     };
     section(heading, "div", notes.iter().copied().map(article))
 }
 
-fn maintenance(page: &Page, words: Words) -> String {
+fn maintenance(page: &Page, language: Language) -> String {
     let items = page.maintenance.iter().map(|(window, names)| {
         let stage = if window.contains(page.now) {
-            words.pick("In progress", "进行中")
+            t!(language, status.in_progress)
         } else {
-            words.pick("Planned", "计划中")
+            t!(language, status.planned)
         };
-        let heading = heading(&names.join(words.pick(", ", "、")), State::Maintenance, stage);
-        let [from, until] = [window.start, window.end].map(|at| words.time(at, &page.zone));
+        let heading =
+            heading(&names.join(t!(language, common.name_separator)), State::Maintenance, stage);
+        let [from, until] =
+            [window.start, window.end].map(|at| words::time(language, at, &page.zone));
         format!(r#"<li>{heading}<p class="muted">{from} – {until}</p></li>"#)
     });
-    section(words.pick("Maintenance", "维护"), "ul", items)
+    section(t!(language, status.maintenance), "ul", items)
 }
 
 fn heading(name: &str, state: State, label: &str) -> String {
@@ -103,18 +106,20 @@ fn heading(name: &str, state: State, label: &str) -> String {
     )
 }
 
-fn service(service: &Service, words: Words) -> String {
-    let (mut bars, mut outages) = (String::new(), Vec::new());
+fn service(service: &Service, language: Language) -> String {
+    let mut bars = String::new();
+    let mut outages = Vec::new();
     for (at, (date, uptime)) in service.days.iter().enumerate() {
-        let date = words.date(*date);
-        let (mut state, mut tip) = (day_state(*uptime), words.uptime(*uptime));
+        let date = words::date(language, *date);
+        let mut state = day_state(*uptime);
+        let mut tip = words::uptime(language, *uptime);
         // The record lags behind the present state.
         if at + 1 == service.days.len() && service.state == State::Down {
             state = State::Down;
-            tip = words.pick("Ongoing outage", "故障持续中").into();
+            tip = t!(language, status.ongoing_outage).into();
         }
         if uptime.down_ms > 0 {
-            let downtime = words.downtime(uptime.down_ms);
+            let downtime = words::downtime(language, uptime.down_ms);
             tip = format!("{tip}\n{downtime}");
             outages.insert(
                 0,
@@ -124,8 +129,7 @@ fn service(service: &Service, words: Words) -> String {
         bars += &format!("<i class=\"{}\" data-tip=\"{date}\n{tip}\"></i>", state.as_str());
     }
     // Tooltips are out of reach for keyboards and screen readers.
-    let label =
-        format!("{}{}", words.pick("Days with outages: ", "发生故障的天数："), outages.len());
+    let label = t!(language, status.days_with_outages, n = outages.len());
     let details = if outages.is_empty() {
         String::new()
     } else {
@@ -134,10 +138,10 @@ fn service(service: &Service, words: Words) -> String {
     format!(
         r#"<li class="service">{}<div class="days" role="img" aria-label="{label}">{bars}</div>
 <p class="row muted"><span>{}</span><b>{}</b><span>{}</span></p>{details}</li>"#,
-        heading(&service.name, service.state, words.state(service.state)),
-        words.pick("90 days ago", "90 天前"),
-        words.uptime(service.uptime()),
-        words.pick("Today", "今天"),
+        heading(&service.name, service.state, words::state(language, service.state)),
+        t!(language, status.first_day),
+        words::uptime(language, service.uptime()),
+        t!(language, status.today),
     )
 }
 

@@ -1,15 +1,15 @@
 //! A page as HTML, JSON, an Atom feed and badges. Pure.
 
 mod html;
-mod words;
+pub(crate) mod words;
 
 pub(crate) use html::{STYLE, html};
-pub(crate) use words::Words;
 
 use crate::view::{Page, Service, Uptime};
 use serde_json::{Value, json};
 use watchkeep_base::html::escape;
 use watchkeep_health::monitor::State;
+use watchkeep_model::language::Language;
 
 pub(crate) fn document(page: &Page) -> String {
     let ratio = |uptime: Uptime| uptime.basis_points().map(|it| f64::from(it) / 10_000.0);
@@ -30,17 +30,18 @@ pub(crate) fn document(page: &Page) -> String {
 }
 
 /// The notes. Their ids are the same on every node.
-pub(crate) fn feed(page: &Page, words: Words) -> String {
+pub(crate) fn feed(page: &Page, language: Language) -> String {
     let id = format!("urn:watchkeep:status:{}:{}", escape(&page.name), page.created.0);
     let entries = page.notes.iter().map(|note| {
         let first_line: String = note.text.chars().take_while(|c| *c != '\n').take(100).collect();
         format!(
             r#"<entry><id>{id}:{}</id><title>{}: {}</title><updated>{}</updated><link href="./"/><content type="text">{}</content></entry>"#,
-            note.at.0, words.note(note.status), escape(&first_line), note.at, escape(&note.text),
+            note.at.0, words::note(language, note.status), escape(&first_line), note.at, escape(&note.text),
         )
     });
     let entries: String = entries.collect();
-    let (title, language) = (escape(&page.title), words.0.as_str());
+    let title = escape(&page.title);
+    let language = language.as_str();
     let updated = page.notes.first().map_or(page.created, |it| it.at);
     format!(
         r#"<?xml version="1.0" encoding="utf-8"?>
@@ -50,10 +51,14 @@ pub(crate) fn feed(page: &Page, words: Words) -> String {
     )
 }
 
-pub(crate) fn badge(service: &Service, words: Words) -> String {
-    let (name, state) = (escape(&service.name), words.state(service.state));
-    let (left, right) = (label_width(&service.name), label_width(state));
-    let (width, name_x, state_x) = (left + right, left / 2, left + right / 2);
+pub(crate) fn badge(service: &Service, language: Language) -> String {
+    let name = escape(&service.name);
+    let state = words::state(language, service.state);
+    let left = label_width(&service.name);
+    let right = label_width(state);
+    let width = left + right;
+    let name_x = left / 2;
+    let state_x = left + right / 2;
     let (colour, _) = symbol(service.state);
     format!(
         r##"<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="20" role="img"><title>{name}: {state}</title>

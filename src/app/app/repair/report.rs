@@ -11,9 +11,10 @@ use watchkeep_model::{
     audit::{Note, Verb},
     language::Language,
 };
-use watchkeep_notify::sending::push::Pushes;
+use watchkeep_notify::sending::push::{NoticeText, Pushes};
 use watchkeep_store::{Store, command::Command};
 use watchkeep_task::{RoundResult, Task, async_trait};
+use watchkeep_text::t;
 
 const DEADLINE: Duration = Duration::from_secs(5);
 const RENEWAL_PAUSE_MS: u64 = 3_600_000;
@@ -69,13 +70,12 @@ impl RepairReporter {
         }
         self.store.barrier(DEADLINE).await?;
         let text = |language| {
-            let title = match language {
-                Language::En if is_renewal => "A host has renewed its certificate late".to_owned(),
-                Language::Zh if is_renewal => "有主机逾期续订了证书".to_owned(),
-                Language::En => format!("Node {node} has repaired {}", repair.subject),
-                Language::Zh => format!("节点 {node} 已自动修复 {}", repair.subject),
+            let title = if is_renewal {
+                t!(language, repair.renewal_title).to_owned()
+            } else {
+                t!(language, repair.title, node, subject = repair.subject)
             };
-            (title, description(repair, language))
+            NoticeText { title, text: description(repair, language) }
         };
         let key = if is_renewal {
             "repair/renewals".to_owned()
@@ -89,35 +89,14 @@ impl RepairReporter {
 }
 
 fn description(repair: &Repair, language: Language) -> String {
-    let [english, chinese] = match repair.what {
-        Repaired::Store => [
-            "was damaged. The node has rejoined with a copy from the others. Check its disk and memory.",
-            "已损坏。该节点已用其他节点的副本重新加入集群。请检查它的磁盘和内存。",
-        ],
-        Repaired::Spool => [
-            "was damaged, and is set aside. It held only alerts that arrived without a quorum. Check the disk.",
-            "已损坏并被移到一旁。其中只有失去多数节点期间收到的告警。请检查磁盘。",
-        ],
-        Repaired::File => [
-            "was damaged, and is written anew. Check the disk.",
-            "已损坏并已重新生成。请检查磁盘。",
-        ],
-        Repaired::Program => [
-            "was damaged, and is unpacked again. Check the disk.",
-            "已损坏并已重新解压。请检查磁盘。",
-        ],
-        Repaired::HostCertificate => [
-            "came with a certificate that was not valid at this time. The audit lists all such hosts: delete any that should not be back.",
-            "出示的证书不在有效期内。审计中列出了所有这类主机，请删除不应重新接入的主机。",
-        ],
-        Repaired::Wal => [
-            "had a damaged WAL, and may lack samples of the last three hours. Unless the power failed, check the disk.",
-            "的 WAL 已损坏，可能缺少最近三小时的样本。如果不是断电所致，请检查磁盘。",
-        ],
-        Repaired::FutureSamples => [
-            "had samples from the future. They are set aside, with those of up to three hours before. Check the time synchronisation.",
-            "含有来自未来的样本。它们连同此前最多三小时的样本已被移到一旁。请检查时间同步。",
-        ],
-    };
-    format!("{} {}", repair.subject, if language == Language::Zh { chinese } else { english })
+    let subject = &repair.subject;
+    match repair.what {
+        Repaired::Store => t!(language, repair.store, subject),
+        Repaired::Spool => t!(language, repair.spool, subject),
+        Repaired::File => t!(language, repair.file, subject),
+        Repaired::Program => t!(language, repair.program, subject),
+        Repaired::HostCertificate => t!(language, repair.host_certificate, subject),
+        Repaired::Wal => t!(language, repair.wal, subject),
+        Repaired::FutureSamples => t!(language, repair.future_samples, subject),
+    }
 }

@@ -4,39 +4,22 @@ use watchkeep_model::{
     language::Language,
     limits::{Excess, LimitKind},
 };
+use watchkeep_text::t;
 
 /// Such as "310,000 series, limit 50,000; most are `http_requests_total`, by `order_id`".
 #[must_use]
 pub fn describe(excess: &Excess, language: Language) -> String {
-    let pick = |en: String, zh: String| if language == Language::Zh { zh } else { en };
     let amount = with_commas(excess.amount);
     let limit = with_commas(excess.limit);
-    let figures = match excess.kind {
-        LimitKind::Series => pick(
-            format!("{amount} series, limit {limit}"),
-            format!("{amount} 条序列，上限 {limit}"),
-        ),
-        LimitKind::Response => {
-            pick(format!("a response of more than {limit} MB"), format!("响应超过 {limit} MB"))
-        }
-        LimitKind::Churn => pick(
-            format!("{amount} new series an hour, limit {limit}"),
-            format!("每小时新增 {amount} 条序列，上限 {limit}"),
-        ),
-        LimitKind::Total => pick(
-            format!(
-                "{amount} series, in the project that grew most; the limit of all targets is {limit}"
-            ),
-            format!("{amount} 条序列，所属项目增长最多；所有目标的总上限为 {limit}"),
-        ),
+    let mut text = match excess.kind {
+        LimitKind::Series => t!(language, limit.series, amount, limit),
+        LimitKind::Response => t!(language, limit.response, limit),
+        LimitKind::Churn => t!(language, limit.churn, amount, limit),
+        LimitKind::Total => t!(language, limit.total, amount, limit),
     };
-    let metric = excess
-        .metric
-        .iter()
-        .map(|it| pick(format!("; most are `{it}`"), format!("；多数是 `{it}`")));
-    let label =
-        excess.label.iter().map(|it| pick(format!(", by `{it}`"), format!("，来自标签 `{it}`")));
-    std::iter::once(figures).chain(metric).chain(label).collect()
+    text.extend(excess.metric.iter().map(|name| t!(language, limit.metric, name)));
+    text.extend(excess.label.iter().map(|name| t!(language, limit.label, name)));
+    text
 }
 
 /// Such as "310,000".

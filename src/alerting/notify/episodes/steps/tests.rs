@@ -1,6 +1,6 @@
 use super::*;
 use crate::{
-    audience::subscribers,
+    audience::{language, subscribers},
     flow_tests::{Node, declared, within},
     record::{episode::latest_episode, handling::ActionRequest},
     testing::{
@@ -11,7 +11,7 @@ use crate::{
 };
 use serde_json::json;
 use watchkeep_demo::inbox::Inbox;
-use watchkeep_model::{NodeId, fixture::Declared};
+use watchkeep_model::{NodeId, fixture::Declared, language::Language};
 use watchkeep_observe::rules::snapshot::Coverage;
 
 const RECEIVERS: [&str; 3] = ["ops", "lead", "boss"];
@@ -264,8 +264,9 @@ async fn an_acknowledgement_stops_only_the_delayed_subscription() {
 
 #[tokio::test]
 async fn mail_to_a_subscriber_has_their_language_and_their_rights() {
-    let state = subscribers::localized(with_subscribers().0.state(), "subscriber/ann", "mail");
-    assert_eq!(state.get(Kind::Channel, "mail").unwrap().spec["language"], "zh");
+    let state = with_subscribers().0.state();
+    let languages = ["subscriber/ann", "ops"].map(|it| language::of_message(&state, it, "mail"));
+    assert_eq!(languages, [Language::Zh, Language::En]);
     let may = ["subscriber/ann", "subscriber/bo", "ops"]
         .map(|receiver| subscribers::may_acknowledge(&state, receiver, &BTreeMap::new()));
     assert_eq!(may, [false, true, true]);

@@ -89,7 +89,7 @@ fn the_notice_names_the_error_and_its_place_in_the_owners_language() {
         (Kind::Receiver, Language::Zh, "第 2 行（告警 DiskFull）：undefined value。"),
         (Kind::Channel, Language::Zh, "第 2 行：undefined value。"),
     ] {
-        let (title, text) = failed(kind, "ops").text(language);
+        let NoticeText { title, text } = failed(kind, "ops").text(language);
         assert!(title.contains("ops") && text.starts_with(wanted), "{title}: {text}");
     }
 }
