@@ -9,11 +9,14 @@ use watchkeep_model::{
     dependency,
     label::Labels,
     language::{Language, Text},
+    limits::{Excess, Usage},
     monitor::{self, Monitor, Monitors, Paused},
     promql,
     threshold::split,
 };
-use watchkeep_pack::{CheckText, Packs, Translations};
+use watchkeep_pack::{CheckText, Naming, Packs, Translations};
+use watchkeep_render::limits::describe;
+use watchkeep_text::{LANGUAGES, t};
 
 /// Cheap to make: its parts are cached with the state.
 pub struct AlertTexts {
@@ -21,6 +24,7 @@ pub struct AlertTexts {
     paused: Arc<Paused>,
     translations: Arc<Translations>,
     packs: Arc<Packs>,
+    usage: Option<Arc<Usage>>,
 }
 
 impl AlertTexts {
@@ -29,9 +33,7 @@ impl AlertTexts {
         let translations = state.cached(&[Kind::PackDefinition], |_| {
             let mut translations = Packs::of(state).translations();
             built_in::add_translations(&mut translations);
-            for [en, zh] in dependency::SUMMARIES.map(|both| both.map(str::to_owned)) {
-                translations.add(dependency::ALERT, &Text { en, zh });
-            }
+            add_parent_summaries(&mut translations);
             translations
         });
         Self {
@@ -39,6 +41,7 @@ impl AlertTexts {
             paused: Paused::of(state),
             translations,
             packs: Packs::of(state),
+            usage: state.meta.usage.clone(),
         }
     }
 
@@ -47,32 +50,32 @@ impl AlertTexts {
         self.monitors.of_alert(labels, &self.paused)
     }
 
-    /// Without a `language`, each text keeps its own. Returns whether the summary is still the one that came with its rule.
+    /// Without a `language`, each text keeps its own. If the summary is still the one that came with its rule, returns
+    /// the language that it now has.
     pub fn rewrite(
         &self,
         labels: &Labels,
         annotations: &mut BTreeMap<String, String>,
         language: Option<Language>,
-    ) -> bool {
-        let (titles, mut is_stock) = (self.titles(labels), false);
-        let on_nodes = self
-            .monitor(labels)
-            .filter(|it| it.machine.is_none() && !it.label("exporter").is_empty());
+    ) -> Option<Language> {
+        let mut naming = self.naming(labels);
+        let usage = language.and_then(|language| Some(describe(self.excess(labels)?, language)));
+        naming.titles.extend(usage.map(|text| ("usage".to_owned(), text)));
+        let mut stock_language = None;
         for (name, text) in annotations {
-            if let Some(translated) = self.translations.translate(text, labels, &titles, language) {
-                (*text, is_stock) = (translated, is_stock || name == "summary");
-                if let Some(monitor) = on_nodes {
-                    *text = without_machine(text, &monitor.title);
+            if let Some(translated) = self.translations.translate(text, labels, &naming, language) {
+                *text = translated.text;
+                if name == "summary" {
+                    stock_language = Some(translated.language);
                 }
-            } else if let ("summary", Some((address, title))) =
-                (name.as_str(), labels.get("instance").zip(titles.get("instance")))
+            } else if name == "summary" && let Some(address) = labels.get("instance") && let Some(title) = naming.titles.get("instance")
                 // A plain name could be a part of any word.
                 && address.contains(':')
             {
                 *text = text.replace(address, title);
             }
         }
-        is_stock
+        stock_language
     }
 
     /// A pack's words for the alert's rule: `Website is down`, or those of [`Self::threshold`].
@@ -103,9 +106,31 @@ impl AlertTexts {
         self.packs.iter().find_map(|pack| pack.checks.get(name.as_str()))
     }
 
+    /// What the label `usage` describes in the site's language, as long as the target is at its limit.
+    fn excess(&self, labels: &Labels) -> Option<&Excess> {
+        let label = labels.get("usage")?;
+        let usage = self.usage.as_deref()?;
+        usage
+            .over
+            .iter()
+            .chain(&usage.near)
+            .filter(|it| it.target.get("instance") == labels.get("instance"))
+            .find(|it| LANGUAGES.into_iter().any(|language| describe(it, language) == *label))
+    }
+
+    fn naming(&self, labels: &Labels) -> Naming {
+        let monitor = self.monitor(labels);
+        let titles = self.titles(monitor, labels);
+        let instance = titles.get("instance").or_else(|| labels.get("instance"));
+        let exporter = monitor.filter(|it| !it.label("exporter").is_empty());
+        let is_on_nodes =
+            exporter.is_some_and(|it| it.machine.is_none() && instance == Some(&it.title));
+        Naming { titles, is_on_nodes }
+    }
+
     /// The titles that replace the values of `instance` and `exporter`.
-    fn titles(&self, labels: &Labels) -> Labels {
-        let titles = match self.monitor(labels) {
+    fn titles(&self, monitor: Option<&Monitor>, labels: &Labels) -> Labels {
+        let titles = match monitor {
             // Its `instance` is the host that runs the exporter.
             Some(monitor) if !monitor.label("exporter").is_empty() => {
                 let host = monitor.machine.iter().map(|name| format!("host:{name}"));
@@ -127,19 +152,21 @@ impl AlertTexts {
     }
 }
 
-/// Stock texts take `instance` for a machine. For an exporter on the nodes it is the monitor itself.
-fn without_machine(text: &str, title: &str) -> String {
-    text.replace(&format!("{title} on {title}"), title)
-        .replace(&format!(" on {title}"), &format!(" ({title})"))
-        .replace(&format!("{title} 上 {title}"), title)
-        .replace(&format!("{title} 上的"), &format!("{title} 的"))
+/// The nodes fill in name and count when they render the rule. Here these stand as actions, so that any values fit.
+fn add_parent_summaries(translations: &mut Translations) {
+    let name = "{{ $name }}";
+    let of_one = LANGUAGES.map(|it| t!(it, alert.parent_of_one, name));
+    let of_many = LANGUAGES.map(|it| t!(it, alert.parent_of_many, name, n = "{{ $count }}"));
+    for [en, zh] in [of_one, of_many] {
+        translations.add(dependency::ALERT, &Text { en, zh });
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use serde_json::{Value, json};
-    use watchkeep_model::fixture;
+    use watchkeep_model::{UnixMs, fixture, limits::LimitKind};
 
     fn summary(labels: Value, text: &str, language: Language) -> String {
         let mut state = fixture::empty();
@@ -160,6 +187,18 @@ mod tests {
         );
         let central = json!({"program": "redis_exporter", "central": true, "title": "Cart"});
         fixture::put(&mut state, Kind::Exporter, "cart", central);
+        let excess = Excess {
+            target: Labels::from([("instance".to_owned(), "app".to_owned())]),
+            scrape_job: "apps".to_owned(),
+            kind: LimitKind::Series,
+            amount: 900,
+            limit: 500,
+            dropped_by_job: 0,
+            metric: None,
+            label: None,
+            since: UnixMs(0),
+        };
+        state.meta.usage = Some(Arc::new(Usage { over: vec![excess], ..Usage::default() }));
         let mut annotations = BTreeMap::from([("summary".to_owned(), text.to_owned())]);
         AlertTexts::of(&state).rewrite(
             &serde_json::from_value(labels).unwrap(),
@@ -238,5 +277,46 @@ mod tests {
             ),
             "Redis (Cart) is down or refuses the login"
         );
+    }
+
+    #[test]
+    fn a_limit_and_a_full_disk_are_wholly_chinese() {
+        let usage = "900 series, limit 500";
+        let labels =
+            json!({"alertname": "WatchkeepTargetOverLimit", "instance": "app", "usage": usage});
+        assert_eq!(
+            summary(labels, &format!("The metrics of app are dropped: {usage}"), Language::Zh),
+            "app 的指标已被丢弃：900 条序列，上限 500"
+        );
+        let labels = json!({"alertname": "WatchkeepNodeDown", "node": "vm3"});
+        assert_eq!(
+            summary(labels, "Node vm3 is down: its disk is full", Language::Zh),
+            "节点 vm3 不可用：磁盘已满"
+        );
+    }
+
+    #[test]
+    fn a_value_is_not_reworded() {
+        let labels = json!({"alertname": "RedisReplicationStopped", "job": "redis_exporter", "instance": "cart",
+            "exporter": "cart", "master_host": "db on Cart"});
+        assert_eq!(
+            summary(labels, "Replication from db on Cart to cart has stopped", Language::En),
+            "Replication from db on Cart to Cart has stopped"
+        );
+    }
+
+    #[test]
+    fn a_chinese_name_does_not_make_a_summary_chinese() {
+        let labels = json!({"alertname": "WebsiteDown", "instance": "http://商店/"});
+        let labels = serde_json::from_value(labels).unwrap();
+        let texts = AlertTexts::of(&fixture::empty());
+        for (text, language) in [
+            ("http://商店/ is down", Some(Language::En)),
+            ("http://商店/ 不可用", Some(Language::Zh)),
+            ("call the shop", None),
+        ] {
+            let mut annotations = BTreeMap::from([("summary".to_owned(), text.to_owned())]);
+            assert_eq!(texts.rewrite(&labels, &mut annotations, None), language);
+        }
     }
 }

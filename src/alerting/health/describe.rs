@@ -5,7 +5,7 @@ mod reasons;
 use crate::{alert::KnownAlert, alert_text::AlertTexts};
 use futures_util::future::BoxFuture;
 use reasons::Failure;
-use std::{collections::BTreeMap, sync::OnceLock};
+use std::sync::OnceLock;
 use watchkeep_channel::{
     alert::Status,
     message::{AlertMonitor, AlertView},
@@ -44,7 +44,8 @@ impl AlertDescriber {
         state: &DeclaredState,
         language: Option<Language>,
     ) {
-        let (texts, former) = (AlertTexts::of(state), OnceLock::new());
+        let texts = AlertTexts::of(state);
+        let former = OnceLock::new();
         let mut failures = Vec::new();
         for alert in alerts.iter_mut().filter(|it| !it.extras.is_message) {
             let is_gone = alert.extras.end_reason.is_some_and(|it| it != EndReason::Recovered)
@@ -53,22 +54,21 @@ impl AlertDescriber {
                 true => former.get_or_init(|| AlertTexts::of(&self.before_changes(state))),
                 false => &texts,
             };
-            let (fired, is_firing) = (alert.starts_at, alert.status == Status::Firing);
+            let fired = alert.starts_at;
+            let is_firing = alert.status == Status::Firing;
             let AlertView { labels, annotations, extras, generator_url, .. } = alert;
-            let own_language = language.unwrap_or_else(|| language_of(annotations));
-            extras.has_stock_summary = texts.rewrite(labels, annotations, language);
+            let stock_language = texts.rewrite(labels, annotations, language);
+            extras.has_stock_summary = stock_language.is_some();
             let Some(monitor) = texts.monitor(labels) else { continue };
             extras.monitor =
                 Some(AlertMonitor { id: monitor.id.clone(), title: monitor.title.clone() });
-            if !extras.has_stock_summary || extras.no_data {
-                continue;
-            }
-            extras.condition = texts.condition(labels, generator_url, own_language);
+            let Some(language) = stock_language.filter(|_| !extras.no_data) else { continue };
+            extras.condition = texts.condition(labels, generator_url, language);
             if is_firing {
-                extras.check = texts.threshold(labels, generator_url, own_language);
+                extras.check = texts.threshold(labels, generator_url, language);
             }
             let at = (!is_firing).then_some(fired);
-            failures.push(Failure { labels, annotations, monitor, language: own_language, at });
+            failures.push(Failure { labels, annotations, monitor, language, at });
         }
         reasons::add(self, state, failures).await;
     }
@@ -81,15 +81,16 @@ impl AlertDescriber {
         language: Option<Language>,
     ) -> Vec<bool> {
         let texts = AlertTexts::of(state);
-        let (mut are_stock, mut failures) = (Vec::new(), Vec::new());
+        let mut are_stock = Vec::new();
+        let mut failures = Vec::new();
         for alert in alerts {
             let at = UnixMs::parse(&alert.starts_at).ok().filter(|_| alert.state == "resolved");
             let KnownAlert { labels, annotations, no_data, .. } = alert;
-            let own_language = language.unwrap_or_else(|| language_of(annotations));
-            let is_stock = texts.rewrite(labels, annotations, language);
-            are_stock.push(is_stock);
-            if let Some(monitor) = texts.monitor(labels).filter(|_| is_stock && !*no_data) {
-                failures.push(Failure { labels, annotations, monitor, language: own_language, at });
+            let stock_language = texts.rewrite(labels, annotations, language);
+            are_stock.push(stock_language.is_some());
+            let Some(language) = stock_language.filter(|_| !*no_data) else { continue };
+            if let Some(monitor) = texts.monitor(labels) {
+                failures.push(Failure { labels, annotations, monitor, language, at });
             }
         }
         reasons::add(self, state, failures).await;
@@ -111,9 +112,4 @@ impl AlertDescriber {
         }
         former
     }
-}
-
-fn language_of(annotations: &BTreeMap<String, String>) -> Language {
-    let is_english = annotations.get("summary").is_none_or(|it| it.is_ascii());
-    if is_english { Language::En } else { Language::Zh }
 }

@@ -22,6 +22,7 @@
 
 mod address_login;
 mod alerts;
+mod annotation;
 pub mod built_in;
 mod check;
 mod check_text;
@@ -56,7 +57,7 @@ pub use monitor::{MonitorSpec, MonitorType, ScrapeTiming};
 pub use outage::{MonitorSeries, Outage, PROBE_SUCCESS, surely_reported};
 pub use packs::Packs;
 pub use recover::StoredForm;
-pub use translation::Translations;
+pub use translation::{Naming, Translated, Translations};
 pub use update::Update;
 pub use upgrade::Upgrade;
 

@@ -76,7 +76,8 @@ impl Monitors {
 
     /// Translates its texts, and returns its title.
     pub(crate) fn rewrite(&self, alert: &mut KnownAlert) -> Option<String> {
-        let is_stock = self.texts.rewrite(&alert.labels, &mut alert.annotations, self.language);
+        let is_stock =
+            self.texts.rewrite(&alert.labels, &mut alert.annotations, self.language).is_some();
         title(alert, is_stock)
     }
 
