@@ -13,17 +13,6 @@ use std::{
     sync::Arc,
 };
 
-/// The summary of [`ALERT`] in English and Chinese, for one monitor behind the parent and for several.
-pub const SUMMARIES: [[&str; 2]; 2] = [
-    [
-        "{{ $name }} is down; 1 monitor behind it is affected",
-        "{{ $name }} 已中断，依赖它的 1 个监控对象受到影响",
-    ],
-    [
-        "{{ $name }} is down; {{ $count }} monitors behind it are affected",
-        "{{ $name }} 已中断，依赖它的 {{ $count }} 个监控对象受到影响",
-    ],
-];
 /// Name of the alert that fires while a parent is down.
 pub const ALERT: &str = "DependencyDown";
 /// Label of that alert with the parent's id.
