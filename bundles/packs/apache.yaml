@@ -152,14 +152,6 @@ checks:
   ApacheDown: {text: {en: Server is down, zh: 服务不可用}}
   ApacheWorkersBusy: {text: {en: "Fewer than {} idle workers", zh: "空闲工作线程少于 {} 个"}}
 
-updates:
-  - edition: 12
-    replaces:
-      - old: "Apache on {{ $labels.instance }} does not answer"
-        new: "Apache on {{ $labels.instance }} is down"
-      - old: "Apache on {{ $labels.instance }} has as many workers as it may, and all are busy: requests wait"
-        new: "Apache on {{ $labels.instance }}: all workers are busy, requests are queuing"
-
 tests:
   - name: nothing fires where all is well
     interval: 1m

@@ -67,16 +67,6 @@ checks:
   CertificateEndsNow: {text: {en: "Certificate expires within {}", zh: "证书将在 {}内到期"}, unit: days_left}
   CertificateUnknown: {text: {en: No certificate can be read, zh: 无法读取证书}}
 
-updates:
-  - edition: 12
-    replaces:
-      - old: "The certificate of {{ $labels.instance }} is valid until {{ $value | humanizeTimestamp }}"
-        new: "The certificate of {{ $labels.instance }} expires on {{ $value | humanizeTimestamp }}"
-      - old: "The certificate of {{ $labels.instance }} is valid only until {{ $value | humanizeTimestamp }}"
-        new: "The certificate of {{ $labels.instance }} expires soon, on {{ $value | humanizeTimestamp }}"
-      - old: "{{ $labels.instance }} shows no certificate"
-        new: "The certificate of {{ $labels.instance }} cannot be read"
-
 tests:
   - name: nothing fires where all is well
     interval: 1m

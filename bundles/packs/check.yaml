@@ -102,13 +102,6 @@ checks:
   CheckWarning: {text: {en: Result is a warning, zh: 检查结果为警告}}
   CheckUnknown: {text: {en: No result, zh: 没有检查结果}}
 
-# For clusters that declared this pack with an earlier release.
-updates:
-  - edition: 11
-    patches:
-      - old: 'watchkeep_check_text{instance=%q,exporter=%q}` $labels.instance $labels.exporter |'
-        new: 'watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter |'
-
 tests:
   - name: each state has its alert, with the check's text
     interval: 1m

@@ -50,7 +50,7 @@ shared:
           for: 2m
           labels: {severity: critical}
           annotations:
-            summary: &container_stopped
+            summary:
               en: "Container {{ $labels.name }} on {{ $labels.instance }} has stopped{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}{{ if printf `container_oom_killed{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}: killed at its memory limit{{ end }}{{ if printf `container_interrupted{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}: it did not come back after a restart of the host or engine{{ end }}"
               zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 已停止{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}{{ if printf `container_oom_killed{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}：因达到内存上限而被终止{{ end }}{{ if printf `container_interrupted{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}：主机或引擎重启后未再启动{{ end }}"
         - alert: ContainerUnhealthy
@@ -67,7 +67,7 @@ shared:
           for: 0s
           labels: {severity: warning}
           annotations:
-            summary: &container_restarting
+            summary:
               en: "Container {{ $labels.name }} on {{ $labels.instance }} keeps restarting{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}{{ if printf `container_oom_killed{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}: killed at its memory limit{{ end }}"
               zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 反复重启{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}{{ if printf `container_oom_killed{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}：因达到内存上限而被终止{{ end }}"
   # A group of its own, so that it also comes to clusters that have the one above already.
@@ -78,7 +78,7 @@ shared:
       rules:
         - alert: ContainerUnreadable
           # The series ends when the container can be read. With a default, that is a recovery.
-          expr: &container_unreadable >-
+          expr: >-
             (container_unreadable{job="agent_containers"} or container_running{job="agent_containers"} * 0) == 1
           for: 3m
           labels: {severity: warning}
@@ -148,43 +148,6 @@ checks:
   ContainerUnreadable: {text: {en: A container is stuck or damaged, zh: 有容器已卡住或损坏}, part: name}
   ContainerUnhealthy: {text: {en: A container is unhealthy, zh: 有容器不健康}, part: name}
   ContainerRestarting: {text: {en: "More than {} restarts in 15 minutes", zh: "15 分钟内重启超过 {} 次"}, part: name}
-
-# For clusters that declared this pack with an earlier release.
-updates:
-  - edition: 11
-    patches:
-      - old: 'watchkeep_check_text{instance=%q,exporter=%q}` $labels.instance $labels.exporter |'
-        new: 'watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter |'
-  - edition: 12
-    replaces:
-      - old: "Container {{ $labels.name }} on {{ $labels.instance }} restarts again and again"
-        new: "Container {{ $labels.name }} on {{ $labels.instance }} keeps restarting"
-  - edition: 15
-    adds: [containers-unreadable]
-    replaces:
-      - old: 'increase(container_restarts_total{job="agent_containers"}[15m]) > 3'
-        new: 'increase(container_restarts_total{job="agent_containers"}[15m]) > 3 and increase(container_restarts_total{job="agent_containers"}[5m]) > 0'
-      - old:
-          en: "Container {{ $labels.name }} on {{ $labels.instance }} has stopped"
-          zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 已停止"
-        new: &stopped_with_code
-          en: "Container {{ $labels.name }} on {{ $labels.instance }} has stopped{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}"
-          zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 已停止{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}"
-      - old:
-          en: "Container {{ $labels.name }} on {{ $labels.instance }} keeps restarting"
-          zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 反复重启"
-        new: &restarting_with_code
-          en: "Container {{ $labels.name }} on {{ $labels.instance }} keeps restarting{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}"
-          zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 反复重启{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}"
-  - edition: 17
-    replaces:
-      - old: >-
-          container_unreadable{job="agent_containers"} == 1
-        new: *container_unreadable
-  - edition: 19
-    replaces:
-      - {old: *stopped_with_code, new: *container_stopped}
-      - {old: *restarting_with_code, new: *container_restarting}
 
 tests:
   - name: each rule fires

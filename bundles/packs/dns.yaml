@@ -68,14 +68,6 @@ checks:
   DnsFails: {text: {en: Lookup fails, zh: 解析失败}}
   DnsSlow: {text: {en: "Lookup takes more than {}", zh: "解析耗时超过 {}"}, unit: seconds}
 
-updates:
-  - edition: 12
-    replaces:
-      - old: "{{ $labels.instance }} does not answer for {{ $labels.record }}"
-        new: "{{ $labels.instance }} does not resolve {{ $labels.record }}"
-      - old: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to answer for {{ $labels.record }}"
-        new: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to resolve {{ $labels.record }}"
-
 tests:
   - name: nothing fires where all is well
     interval: 1m

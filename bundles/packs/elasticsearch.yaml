@@ -84,7 +84,7 @@ shared:
         - alert: ElasticsearchDown
           # When a scrape times out, the series has no collector. It is still the same alert.
           # With the usual series as its default, its end is a recovery.
-          expr: &elasticsearch_down >-
+          expr: >-
             label_replace(elasticsearch_scrape_success{collector=""} or elasticsearch_scrape_success{collector="cluster-info"},
             "collector", "cluster-info", "", "") == 0
           for: 2m
@@ -94,7 +94,7 @@ shared:
         - alert: ElasticsearchNoCluster
           # Without an elected master, a node responds, but not with the cluster's health.
           # The quotient is NaN while the server is down, which is no recovery.
-          expr: &elasticsearch_no_cluster >-
+          expr: >-
             (elasticsearch_scrape_success{collector="cluster-info"} / elasticsearch_scrape_success{collector="cluster-info"}
             unless on (project, instance, exporter) elasticsearch_cluster_health_status) == 1
           for: 5m
@@ -211,30 +211,6 @@ checks:
   ElasticsearchDiskFull: {text: {en: "Data disk more than {} full", zh: "数据磁盘使用率超过 {}"}, unit: ratio}
   ElasticsearchRejectsRequests: {text: {en: "More than {} rejected requests in 10 minutes", zh: "10 分钟内拒绝的请求超过 {} 个"}, part: type}
   ElasticsearchMemoryShort: {text: {en: "More than {} circuit breaker trips in 10 minutes", zh: "10 分钟内熔断超过 {} 次"}, part: breaker}
-
-# For clusters that declared this pack with an earlier release.
-updates:
-  - edition: 11
-    patches:
-      - old: 'on (instance, exporter)'
-        new: 'on (project, instance, exporter)'
-  - edition: 12
-    replaces:
-      - old: "The search node on {{ $labels.instance }} cannot be reached"
-        new: "The search node on {{ $labels.instance }} is down"
-  - edition: 17
-    replaces:
-      - old: >-
-          elasticsearch_scrape_success{collector="cluster-info"} == 1 unless on (project, instance, exporter)
-          elasticsearch_cluster_health_status
-        new: *elasticsearch_no_cluster
-      - old: elasticsearch_scrape_success{collector="cluster-info"} == 0
-        new: *elasticsearch_down
-  - edition: 20
-    replaces:
-      - old: >-
-          label_replace(elasticsearch_scrape_success{collector=~"cluster-info|"}, "collector", "cluster-info", "", "") == 0
-        new: *elasticsearch_down
 
 tests:
   - name: a healthy node

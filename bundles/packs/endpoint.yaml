@@ -16,7 +16,7 @@ own:
           # Jobs of the built-in packs, exporters and pushed series are left out by name. Other rules for the same outage
           # are known by their alerts, which are pending from the same scrape on. One that fires already goes on.
           # As in DeviceDown, nothing is known of a target while the exporter that polls it is down.
-          expr: &endpoint_down >-
+          expr: >-
             up{job!~"watchkeep(:.+)?|node|node_exporter|windows|java|haproxy|rabbitmq|snmp_exporter|blackbox_exporter|blackbox-(http|tcp|icmp|dns|certificate)",
             exporter="", sender=""} == 0
             unless on (project, job, instance) (
@@ -65,22 +65,6 @@ checks:
   EndpointDown: {text: {en: Cannot be scraped, zh: 无法抓取}}
   ProbeFails: {text: {en: Probe fails, zh: 探测失败}}
   ScrapedServerDown: {text: {en: Cannot reach its server, zh: 无法访问其服务}}
-
-updates:
-  - edition: 12
-    replaces:
-      - old: "The check of {{ $labels.instance }} fails"
-        new: "The probe of {{ $labels.instance }} fails"
-  - edition: 21
-    replaces:
-      - old: >-
-          up{job!~"watchkeep(:.+)?|node|node_exporter|windows|java|haproxy|rabbitmq|snmp_exporter|blackbox_exporter|blackbox-(http|tcp|icmp|dns|certificate)",
-          exporter="", sender=""} == 0
-          unless on (project, job, instance) (
-          ALERTS{alertname=~".+Down", alertname!~"EndpointDown|DependencyDown"}
-          unless on (project, job, instance) ALERTS{alertname="EndpointDown", alertstate="firing"}
-          )
-        new: *endpoint_down
 
 tests:
   - name: an endpoint is reported once, by this rule or by a more specific one

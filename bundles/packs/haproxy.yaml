@@ -186,14 +186,6 @@ checks:
   HaproxyErrors: {text: {en: "More than {} of requests fail", zh: "请求失败率超过 {}"}, unit: ratio, part: proxy}
   HaproxySessionsHigh: {text: {en: "More than {} of sessions used", zh: "会话使用率超过 {}"}, unit: ratio, part: proxy}
 
-updates:
-  - edition: 12
-    replaces:
-      - old: "HAProxy at {{ $labels.instance }} does not answer"
-        new: "HAProxy at {{ $labels.instance }} is down"
-      - old: "No server of {{ $labels.proxy }} is left on {{ $labels.instance }}"
-        new: "Backend {{ $labels.proxy }} on {{ $labels.instance }} has no servers left"
-
 tests:
   - name: nothing fires where all is well
     interval: 1m

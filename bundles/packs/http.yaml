@@ -193,18 +193,6 @@ checks:
   WebsiteSlow: {text: {en: "Response time above {}", zh: "响应时间超过 {}"}, unit: seconds}
   WebsiteCertificateEnds: {text: {en: "Certificate expires within {}", zh: "证书将在 {}内到期"}, unit: days_left}
 
-updates:
-  - edition: 12
-    replaces:
-      - old: "{{ $labels.instance }} cannot be reached"
-        new: "{{ $labels.instance }} is down"
-      - old: "{{ $labels.instance }} 无法访问"
-        new: "{{ $labels.instance }} 不可用"
-      - old: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to answer"
-        new: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to respond"
-      - old: "The certificate of {{ $labels.instance }} is valid until {{ $value | humanizeTimestamp }}"
-        new: "The certificate of {{ $labels.instance }} expires on {{ $value | humanizeTimestamp }}"
-
 tests:
   - name: nothing fires where all is well
     interval: 1m

@@ -45,7 +45,7 @@ shared:
         - alert: PingLoss
           # An outage that had its own alert stays in the average for 15 minutes, and is no news.
           # That is a side condition: when the outage begins, the loss has not recovered.
-          expr: &ping_loss >-
+          expr: >-
             avg_over_time(probe_success{job="blackbox-icmp"}[15m]) < 0.9 > 0 unless on (job, instance, project)
             last_over_time(ALERTS{alertname=~"PingFails|DependencyDown",alertstate="firing"}[15m])
           for: 5m
@@ -69,26 +69,6 @@ checks:
   PingFails: {text: {en: No reply to ping, zh: ping 没有响应}}
   PingLoss: {text: {en: "Packet loss above {}", zh: "丢包率超过 {}"}, unit: ratio, inverted: true}
   PingSlow: {text: {en: "Round trip above {}", zh: "往返时间超过 {}"}, unit: seconds}
-
-# For clusters that declared this pack with an earlier release.
-updates:
-  - edition: 9
-    replaces:
-      - {old: 'avg_over_time(probe_success{job="blackbox-icmp"}[15m]) < 0.9 > 0', new: *ping_loss}
-  - edition: 12
-    replaces:
-      - old: "{{ $labels.instance }} does not answer"
-        new: "{{ $labels.instance }} does not reply to ping"
-      - old: "Only {{ $value | humanizePercentage }} of the pings to {{ $labels.instance }} are answered"
-        new: "{{ $labels.instance }} replies to only {{ $value | humanizePercentage }} of pings"
-      - old: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to answer"
-        new: "{{ $labels.instance }}: ping round trip at {{ $value | humanizeDuration }}"
-  - edition: 17
-    replaces:
-      - old: >-
-          (avg_over_time(probe_success{job="blackbox-icmp"}[15m]) unless on (job, instance, project)
-          last_over_time(ALERTS{alertname=~"PingFails|DependencyDown",alertstate="firing"}[15m])) < 0.9 > 0
-        new: *ping_loss
 
 tests:
   - name: no warning about lost pings follows an outage

@@ -183,14 +183,6 @@ checks:
   JavaFilesHigh: {text: {en: "More than {} of file descriptors used", zh: "文件描述符使用率超过 {}"}, unit: ratio}
   JavaRestarts: {text: {en: "More than {} restarts in 30 minutes", zh: "30 分钟内重启超过 {} 次"}}
 
-updates:
-  - edition: 12
-    replaces:
-      - old: "The Java service at {{ $labels.instance }} does not respond"
-        new: "The Java service at {{ $labels.instance }} is down"
-      - old: "Requests on {{ $labels.instance }} get no database connection from {{ $labels.pool }} in time"
-        new: "{{ $labels.instance }}: connection pool {{ $labels.pool }} is exhausted"
-
 tests:
   - name: a healthy service, and another job
     interval: 1m

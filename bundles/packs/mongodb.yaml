@@ -68,7 +68,7 @@ shared:
       rules:
         - alert: MongodbDown
           # The series has a role only while the exporter is connected. As a default, its return is a recovery.
-          expr: &mongodb_down >-
+          expr: >-
             max without (cluster_role) (mongodb_up{cluster_role=""} or mongodb_up{cluster_role!=""}) == 0
           for: 2m
           labels: {severity: critical}
@@ -77,7 +77,7 @@ shared:
         - alert: MongodbNotRead
           # Anybody may ping it.
           # The quotient is NaN while the server is down, which is no recovery.
-          expr: &mongodb_not_read >-
+          expr: >-
             (mongodb_up{job="mongodb_exporter"} / mongodb_up{job="mongodb_exporter"}
             unless on (project, instance, exporter) mongodb_ss_uptime) == 1
           for: 5m
@@ -88,7 +88,7 @@ shared:
               zh: "{{ $labels.instance }} 上的 MongoDB 没有返回指标：采集器需要具有 clusterMonitor 角色的账号"
         - alert: MongodbNoPrimary
           # A member's state is a label, so an election ends its series. With a default, that is a recovery.
-          expr: &mongodb_no_primary >-
+          expr: >-
             (count without (member_idx, member_state, rs_state) (mongodb_rs_members_health)
             unless on (project, instance, exporter) mongodb_rs_members_health{member_state="PRIMARY"} == 1
             or max by (project, job, instance, exporter) (mongodb_up{cluster_role=""} or mongodb_up{cluster_role!=""}) * 0) != 0
@@ -101,7 +101,7 @@ shared:
         - alert: MongodbMemberLost
           # The primary's view, so that it fires once.
           # It has a default for the same reason, while the server is the primary.
-          expr: &mongodb_member_lost >-
+          expr: >-
             (mongodb_rs_members_health{rs_state="1"} or max by (project, job, instance, exporter) (mongodb_up) + 1
             unless on (project, instance, exporter) mongodb_rs_members_health{rs_state!="1"}) == 0
           for: 5m
@@ -197,40 +197,6 @@ checks:
   MongodbMemberLost: {text: {en: A member is unreachable, zh: 有成员无法连接}, part: member_idx}
   MongodbReplicationLag: {text: {en: "Replication lag above {}", zh: "复制延迟超过 {}"}, unit: seconds, part: member_idx}
   MongodbConnectionsHigh: {text: {en: "More than {} of connections used", zh: "连接使用率超过 {}"}, unit: ratio}
-
-# For clusters that declared this pack with an earlier release.
-updates:
-  - edition: 11
-    patches:
-      - old: 'on (instance, exporter)'
-        new: 'on (project, instance, exporter)'
-      - old: '(mongodb_rs_members_optimeDate{rs_state="1",member_state="PRIMARY"}'
-        new: '(max without (member_idx, member_state) (mongodb_rs_members_optimeDate{member_state="PRIMARY",rs_state="1"})'
-  - edition: 12
-    replaces:
-      - old: "MongoDB on {{ $labels.instance }} cannot be reached"
-        new: "MongoDB on {{ $labels.instance }} is down or refuses the login"
-  - edition: 17
-    replaces:
-      - old: >-
-          mongodb_up{job="mongodb_exporter"} == 1 unless on (project, instance, exporter) mongodb_ss_uptime
-        new: *mongodb_not_read
-      - old: >-
-          count without (member_idx, member_state, rs_state) (mongodb_rs_members_health) unless on (project, instance,
-          exporter) mongodb_rs_members_health{member_state="PRIMARY"} == 1
-        new: *mongodb_no_primary
-      - old: >-
-          mongodb_rs_members_health{rs_state="1"} == 0
-        new: *mongodb_member_lost
-  - edition: 20
-    replaces:
-      - old: mongodb_up == 0
-        new: *mongodb_down
-      - old: >-
-          (count without (member_idx, member_state, rs_state) (mongodb_rs_members_health)
-          unless on (project, instance, exporter) mongodb_rs_members_health{member_state="PRIMARY"} == 1
-          or max by (project, job, instance, exporter) (mongodb_up) * 0) != 0
-        new: *mongodb_no_primary
 
 tests:
   - name: a healthy primary with an arbiter, and a server without replication

@@ -109,7 +109,7 @@ shared:
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: &mysql_slow_queries
+            summary:
               en: 'MySQL on {{ $labels.instance }} has {{ $value | printf "%.1f" }} slow queries per second'
               zh: '{{ $labels.instance }} 上的 MySQL 每秒有 {{ $value | printf "%.1f" }} 个慢查询'
   - kind: dashboard
@@ -233,19 +233,6 @@ checks:
   MysqlReplicationStopped: {text: {en: Replication has stopped, zh: 复制已停止}}
   MysqlReplicationLag: {text: {en: "Replication lag above {}", zh: "复制延迟超过 {}"}, unit: seconds}
   MysqlSlowQueries: {text: {en: "More than {} slow queries per second", zh: "每秒慢查询超过 {} 个"}}
-
-# For clusters that declared this pack with an earlier release.
-updates:
-  - edition: 8
-    replaces:
-      - old:
-          en: "MySQL on {{ $labels.instance }} has {{ $value | humanize }} slow queries per second"
-          zh: "{{ $labels.instance }} 上的 MySQL 每秒有 {{ $value | humanize }} 个慢查询"
-        new: *mysql_slow_queries
-  - edition: 12
-    replaces:
-      - old: "MySQL on {{ $labels.instance }} cannot be reached"
-        new: "MySQL on {{ $labels.instance }} is down or refuses the login"
 
 tests:
   - name: nothing fires where all is well

@@ -68,7 +68,7 @@ shared:
           for: 5m
           labels: {severity: critical}
           annotations:
-            summary: &nginx_drops_connections
+            summary:
               en: 'NGINX on {{ $labels.instance }} drops {{ $value | printf "%.1f" }} connections per second'
               zh: '{{ $labels.instance }} 上的 NGINX 每秒丢弃 {{ $value | printf "%.1f" }} 个连接'
   - kind: dashboard
@@ -158,19 +158,6 @@ shared:
 checks:
   NginxDown: {text: {en: Server is down, zh: 服务不可用}}
   NginxDropsConnections: {text: {en: "More than {} dropped connections per second", zh: "每秒丢弃的连接超过 {} 个"}}
-
-# For clusters that declared this pack with an earlier release.
-updates:
-  - edition: 8
-    replaces:
-      - old:
-          en: "NGINX on {{ $labels.instance }} drops {{ $value | humanize }} connections per second"
-          zh: "{{ $labels.instance }} 上的 NGINX 每秒丢弃 {{ $value | humanize }} 个连接"
-        new: *nginx_drops_connections
-  - edition: 12
-    replaces:
-      - old: "NGINX on {{ $labels.instance }} does not answer"
-        new: "NGINX on {{ $labels.instance }} is down"
 
 tests:
   - name: nothing fires where all is well

@@ -26,7 +26,7 @@ own:
         - alert: HostDown
           # A machine that is down has no metrics to tell it by. So it is known by the jobs that hosts and pasted lists
           # get, by its metrics of the last day, and after that day by this alert. Nodes have WatchkeepNodeDown.
-          expr: &host_down >-
+          expr: >-
             up{job!="watchkeep"} == 0 and on (project, job, instance) (
             up{job=~"node|node_exporter"}
             or last_over_time(node_uname_info{job!~"node|node_exporter"}[1d])
@@ -46,7 +46,7 @@ own:
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: &host_disk_almost_full
+            summary:
               en: '{{ $labels.instance }}: {{ $value | printf "%.1f" }}% free on {{ $labels.mountpoint }}'
               zh: '{{ $labels.instance }} 的 {{ $labels.mountpoint }} 仅剩 {{ $value | printf "%.1f" }}%'
         - alert: HostDiskFullSoon
@@ -67,7 +67,7 @@ own:
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: &host_memory_short
+            summary:
               en: '{{ $labels.instance }}: {{ $value | printf "%.1f" }}% of memory available'
               zh: '{{ $labels.instance }} 的可用内存仅剩 {{ $value | printf "%.1f" }}%'
         - alert: HostCpuBusy
@@ -75,7 +75,7 @@ own:
           for: 30m
           labels: {severity: warning}
           annotations:
-            summary: &host_cpu_busy
+            summary:
               en: '{{ $labels.instance }}: CPU at {{ $value | printf "%.0f" }}%'
               zh: '{{ $labels.instance }} 的 CPU 使用率为 {{ $value | printf "%.0f" }}%'
         - alert: HostOutOfMemory
@@ -142,44 +142,6 @@ checks:
   HostMemoryShort: {text: {en: "Memory more than {} used", zh: "内存使用率超过 {}"}, unit: percent, inverted: true}
   HostCpuBusy: {text: {en: "CPU above {}", zh: "CPU 使用率超过 {}"}, unit: percent}
   HostOutOfMemory: {text: {en: Out-of-memory kill, zh: "内存耗尽，进程被终止"}}
-
-# For clusters that declared this pack with an earlier release.
-updates:
-  - edition: 8
-    adds: [node-host-down]
-    replaces:
-      - {old: 'up{job="node_exporter"} == 0', new: *host_down}
-      - old:
-          en: "{{ $labels.mountpoint }} on {{ $labels.instance }} has {{ $value | humanize }}% free"
-          zh: "{{ $labels.instance }} 的 {{ $labels.mountpoint }} 仅剩 {{ $value | humanize }}%"
-        new: *host_disk_almost_full
-      - old:
-          en: "{{ $labels.instance }} has {{ $value | humanize }}% of its memory available"
-          zh: "{{ $labels.instance }} 的可用内存仅剩 {{ $value | humanize }}%"
-        new: *host_memory_short
-      - old:
-          en: "The processors of {{ $labels.instance }} are {{ $value | humanize }}% busy"
-          zh: "{{ $labels.instance }} 的 CPU 使用率为 {{ $value | humanize }}%"
-        new: *host_cpu_busy
-  - edition: 11
-    patches:
-      - old: 'and on (job, instance) ('
-        new: 'and on (project, job, instance) ('
-  - edition: 12
-    replaces:
-      - old: "Host {{ $labels.instance }} does not answer"
-        new: "Host {{ $labels.instance }} is down"
-      - old: '{{ $labels.mountpoint }} on {{ $labels.instance }} has {{ $value | printf "%.1f" }} % free'
-        new: '{{ $labels.instance }}: {{ $value | printf "%.1f" }}% free on {{ $labels.mountpoint }}'
-      - old: '{{ $labels.instance }} has {{ $value | printf "%.1f" }} % of its memory available'
-        new: '{{ $labels.instance }}: {{ $value | printf "%.1f" }}% of memory available'
-      - old: 'The processors of {{ $labels.instance }} are {{ $value | printf "%.0f" }} % busy'
-        new: '{{ $labels.instance }}: CPU at {{ $value | printf "%.0f" }}%'
-      - old: "{{ $labels.instance }} ran out of memory and ended a program"
-        new: "{{ $labels.instance }} ran out of memory and killed a process"
-    patches:
-      - old: 'and node_filesystem_readonly == 0'
-        new: 'and node_filesystem_readonly == 0 unless (node_filesystem_size_bytes{mountpoint!="/"} and on (project, job, instance, device) node_filesystem_size_bytes{mountpoint="/"})'
 
 tests:
   - name: nothing fires where all is well

@@ -106,7 +106,7 @@ shared:
           # A base backup replays nothing, so its value is NaN.
           # From 0.20 on, the exporter writes an address with its mask. A replica is present in either spelling; changing
           # the label instead would make a new alert of each one that fires.
-          expr: &postgres_replica_lost >-
+          expr: >-
             max without (server, slot_name, state, pid)
             (last_over_time(pg_stat_replication_pg_wal_lsn_diff{application_name!~"pg_.+_sync_.+"}[1h]) > -Inf)
             unless max without (server, slot_name, state, pid) (pg_stat_replication_pg_wal_lsn_diff
@@ -131,7 +131,7 @@ shared:
         - alert: PostgresIdleInTransaction
           # What such a transaction has touched can be neither locked nor cleaned up by others.
           # Its series ends with it. With a default, that is a recovery.
-          expr: &postgres_idle_in_transaction >-
+          expr: >-
             (max without (server, usename, application_name, backend_type, wait_event_type, wait_event)
             (pg_stat_activity_max_tx_duration{state="idle in transaction"}) or pg_up * 0) > 600
           for: 5m
@@ -271,43 +271,6 @@ checks:
   PostgresDeadlocks: {text: {en: "More than {} deadlocks in 10 minutes", zh: "10 分钟内死锁超过 {} 次"}, part: datname}
   PostgresIdleInTransaction: {text: {en: "Idle in transaction for more than {}", zh: "事务空闲超过 {}"}, unit: seconds, part: datname}
   PostgresArchivingFails: {text: {en: WAL archiving fails, zh: WAL 归档失败}}
-
-# For clusters that declared this pack with an earlier release.
-updates:
-  - edition: 11
-    patches:
-      - old: 'on (instance, exporter)'
-        new: 'on (project, instance, exporter)'
-  - edition: 12
-    replaces:
-      - old: "PostgreSQL on {{ $labels.instance }} cannot be reached"
-        new: "PostgreSQL on {{ $labels.instance }} is down or refuses the login"
-      - old: "The replica {{ $labels.client_addr }} no longer copies {{ $labels.instance }}"
-        new: "The replica {{ $labels.client_addr }} has disconnected from {{ $labels.instance }}"
-      - old: "Transactions in {{ $labels.datname }} on {{ $labels.instance }} were ended by a deadlock"
-        new: "Deadlocks in {{ $labels.datname }} on {{ $labels.instance }}"
-      - old: "PostgreSQL on {{ $labels.instance }} cannot archive its log"
-        new: "PostgreSQL on {{ $labels.instance }} cannot archive its WAL"
-  - edition: 17
-    replaces:
-      - old: >-
-          max without (server, slot_name, state, pid)
-          (max_over_time(pg_stat_replication_pg_wal_lsn_diff{application_name!~"pg_.+_sync_.+"}[1h])) unless max without
-          (server, slot_name, state, pid) (pg_stat_replication_pg_wal_lsn_diff) and on (project, instance, exporter)
-          pg_up == 1
-        new: *postgres_replica_lost
-      - old: >-
-          max without (server, usename, application_name, backend_type, wait_event_type, wait_event)
-          (pg_stat_activity_max_tx_duration{state="idle in transaction"}) > 600
-        new: *postgres_idle_in_transaction
-  - edition: 21
-    replaces:
-      - old: >-
-          max without (server, slot_name, state, pid)
-          (last_over_time(pg_stat_replication_pg_wal_lsn_diff{application_name!~"pg_.+_sync_.+"}[1h]))
-          unless max without (server, slot_name, state, pid) (pg_stat_replication_pg_wal_lsn_diff)
-          and on (project, instance, exporter) pg_up == 1
-        new: *postgres_replica_lost
 
 tests:
   - name: nothing fires where all is well

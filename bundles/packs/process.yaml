@@ -130,21 +130,6 @@ checks:
   ProcessGone: {text: {en: A process is not running, zh: 有进程没有在运行}, part: groupname}
   ProcessFilesHigh: {text: {en: "More than {} of file descriptors used", zh: "文件描述符使用率超过 {}"}, unit: ratio, part: groupname}
 
-# For clusters that declared this pack with an earlier release.
-updates:
-  - edition: 11
-    patches:
-      - old: 'on (instance, exporter)'
-        new: 'on (project, instance, exporter)'
-      - old: '(time() - node_boot_time_seconds < 86400)'
-        new: '(time() - node_boot_time_seconds{project=~".*"} < 86400)'
-  - edition: 12
-    replaces:
-      - old: "{{ $labels.groupname }} does not run on {{ $labels.instance }}"
-        new: "{{ $labels.groupname }} is not running on {{ $labels.instance }}"
-      - old: "{{ $labels.groupname }} on {{ $labels.instance }} has opened {{ $value | humanizePercentage }} of the files that it may"
-        new: "{{ $labels.groupname }} on {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
-
 tests:
   - name: nothing fires where all is well
     interval: 1m

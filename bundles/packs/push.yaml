@@ -114,20 +114,6 @@ checks:
   SenderRefused: {text: {en: A push was refused, zh: 有推送被拒绝}}
   SenderNearLimit: {text: {en: "More than {} of the series limit used", zh: "序列数超过上限的 {}"}, unit: percent}
 
-updates:
-  - edition: 12
-    replaces:
-      - old: '{{ $labels.instance }} uses {{ $value | printf "%.0f" }} % of the series that it may send'
-        new: '{{ $labels.instance }} uses {{ $value | printf "%.0f" }}% of its series limit'
-  - edition: 16
-    replaces:
-      - old:
-          en: "Metrics from {{ $labels.instance }} were refused; its page says why"
-          zh: "{{ $labels.instance }} 发送的指标被拒绝，原因见它的页面"
-        new:
-          en: "Metrics from {{ $labels.instance }} were refused"
-          zh: "{{ $labels.instance }} 发送的指标被拒绝"
-
 tests:
   - name: each fault alerts, and the first two outlast a restart of the node
     interval: 1m

@@ -59,7 +59,7 @@ shared:
           for: 30m
           labels: {severity: warning}
           annotations:
-            summary: &rabbitmq_messages_wait
+            summary:
               en: '{{ $value | printf "%.0f" }} messages are queued at {{ $labels.instance }}, and the backlog is growing'
               zh: '{{ $labels.instance }} 上积压了 {{ $value | printf "%.0f" }} 条消息，并且还在增加'
         - alert: RabbitmqMessagesLost
@@ -172,25 +172,6 @@ checks:
   RabbitmqMessagesWait: {text: {en: "More than {} messages queued, and growing", zh: "积压消息超过 {} 条且在增长"}}
   RabbitmqMessagesLost: {text: {en: Unroutable messages are dropped, zh: 无法路由的消息被丢弃}}
   RabbitmqFilesHigh: {text: {en: "More than {} of file descriptors used", zh: "文件描述符使用率超过 {}"}, unit: ratio}
-
-# For clusters that declared this pack with an earlier release.
-updates:
-  - edition: 8
-    replaces:
-      - old:
-          en: "{{ $value | humanize }} messages wait at {{ $labels.instance }}, and there are more and more"
-          zh: "{{ $labels.instance }} 上积压了 {{ $value | humanize }} 条消息，并且还在增加"
-        new: *rabbitmq_messages_wait
-  - edition: 12
-    replaces:
-      - old: "RabbitMQ at {{ $labels.instance }} does not answer"
-        new: "RabbitMQ at {{ $labels.instance }} is down"
-      - old: '{{ $value | printf "%.0f" }} messages wait at {{ $labels.instance }}, and there are more and more'
-        new: '{{ $value | printf "%.0f" }} messages are queued at {{ $labels.instance }}, and the backlog is growing'
-      - old: "RabbitMQ at {{ $labels.instance }} drops messages that lead to no queue"
-        new: "RabbitMQ at {{ $labels.instance }} drops unroutable messages"
-      - old: "RabbitMQ at {{ $labels.instance }} has opened {{ $value | humanizePercentage }} of the files and connections that it may"
-        new: "RabbitMQ at {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
 
 tests:
   - name: nothing fires where all is well

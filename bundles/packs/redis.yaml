@@ -79,7 +79,7 @@ shared:
         - alert: RedisMemoryFull
           # A cache that makes room by itself is full by design. The info series changes its labels with a restart, and
           # after `and`, the end of the alert would wait five minutes for the old one.
-          expr: &redis_memory_full >-
+          expr: >-
             redis_memory_used_bytes / (redis_memory_max_bytes > 0) > 0.9
             unless on (project, instance, exporter) redis_instance_info{maxmemory_policy!="noeviction"}
           for: 5m
@@ -218,25 +218,6 @@ checks:
   RedisRejectsClients: {text: {en: Clients are rejected, zh: 有客户端被拒绝}}
   RedisReplicationStopped: {text: {en: Replication has stopped, zh: 复制已停止}}
   RedisSaveFailed: {text: {en: Saving to disk fails, zh: 保存到磁盘失败}}
-
-# For clusters that declared this pack with an earlier release.
-updates:
-  - edition: 11
-    patches:
-      - old: 'on (instance, exporter)'
-        new: 'on (project, instance, exporter)'
-  - edition: 12
-    replaces:
-      - old: "Redis on {{ $labels.instance }} cannot be reached"
-        new: "Redis on {{ $labels.instance }} is down or refuses the login"
-      - old: "Redis on {{ $labels.instance }} rejects clients: it has as many as it may"
-        new: "Redis on {{ $labels.instance }} rejects clients: maxclients is reached"
-  - edition: 17
-    replaces:
-      - old: >-
-          redis_memory_used_bytes / (redis_memory_max_bytes > 0) > 0.9
-          and on (project, instance, exporter) redis_instance_info{maxmemory_policy="noeviction"}
-        new: *redis_memory_full
 
 tests:
   - name: nothing fires where all is well

@@ -91,7 +91,7 @@ shared:
         - alert: DeviceDown
           # Nothing is known of a device while the exporter that polls it is down, which has an alert of its own.
           # On the nodes, the exporter's instance is its name, and its devices have no host.
-          expr: &device_down >-
+          expr: >-
             up{job="snmp_exporter",via!=""} == 0 unless on (project, host, via)
             label_replace(label_replace(up{job="snmp_exporter",exporter!=""} == 0,
             "via", "$1", "exporter", "(.+)"), "host", "$1", "instance", "(.+)")
@@ -105,7 +105,7 @@ shared:
         - alert: PortWentDown
           # It begins for a port that was up within the hour and is not dormant (5), and then holds itself until the port
           # is up or shut. The description is no label of it, since people edit that during an outage.
-          expr: &port_went_down >-
+          expr: >-
             max without (ifAlias) (ifOperStatus) != 1
             unless ignoring (ifAlias) ifAdminStatus == 2
             unless ignoring (ifAlias) (
@@ -115,7 +115,7 @@ shared:
           for: 2m
           labels: {severity: warning}
           annotations:
-            summary: &port_went_down_summary
+            summary:
               en: 'Port {{ $labels.ifName }} of {{ $labels.instance }} went down{{ with printf `ifOperStatus{project=%q,instance=%q,ifIndex=%q,ifName=%q,ifAlias!=""}` $labels.project $labels.instance $labels.ifIndex $labels.ifName | query }} ({{ . | first | label "ifAlias" }}){{ end }}'
               zh: '{{ $labels.instance }} 的端口 {{ $labels.ifName }}{{ with printf `ifOperStatus{project=%q,instance=%q,ifIndex=%q,ifName=%q,ifAlias!=""}` $labels.project $labels.instance $labels.ifIndex $labels.ifName | query }}（{{ . | first | label "ifAlias" }}）{{ end }}已断开'
         - alert: PortErrors
@@ -123,7 +123,7 @@ shared:
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: &port_errors
+            summary:
               en: 'Port {{ $labels.ifName }} of {{ $labels.instance }} has {{ $value | printf "%.1f" }} errors per second'
               zh: '{{ $labels.instance }} 的端口 {{ $labels.ifName }} 每秒有 {{ $value | printf "%.1f" }} 个错误包'
         - alert: PortFull
@@ -145,7 +145,7 @@ shared:
         - record: device_memory_percent
           # Some of Cisco's pools are always full. The name tells them apart, since newer firewalls give all one type.
           # The older MIB comes second, because its numbers are wrong above 4 GiB.
-          expr: &memory_percent >-
+          expr: >-
             100 * device_pool_used_bytes{pool_name=~"(?i)processor|(DP )?system memory"}
             / (device_pool_used_bytes + device_pool_free_bytes > 0)
             or ignoring (entity, part, pool, pool_name)
@@ -284,52 +284,6 @@ checks:
   DeviceCpuBusy: {text: {en: "CPU above {}", zh: "CPU 使用率超过 {}"}, unit: percent, part: part}
   DeviceMemoryShort: {text: {en: "Memory more than {} used", zh: "内存使用率超过 {}"}, unit: percent, part: part}
   DeviceHot: {text: {en: "Temperature above {}", zh: "温度超过 {}"}, unit: celsius, part: part}
-
-# For clusters that declared this pack with an earlier release.
-updates:
-  - edition: 8
-    replaces:
-      - old:
-          en: "Port {{ $labels.ifName }} of {{ $labels.instance }} has {{ $value | humanize }} errors per second"
-          zh: "{{ $labels.instance }} 的端口 {{ $labels.ifName }} 每秒有 {{ $value | humanize }} 个错误包"
-        new: *port_errors
-  - edition: 12
-    replaces:
-      - old: "{{ $labels.instance }} does not answer to SNMP"
-        new: "{{ $labels.instance }} does not respond to SNMP"
-      - old: "Port {{ $labels.ifName }} of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its speed"
-        new: "Port {{ $labels.ifName }} of {{ $labels.instance }} is at {{ $value | humanizePercentage }} of its bandwidth"
-      - old: 'The CPU of {{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }} is {{ $value | printf "%.0f" }} % busy'
-        new: '{{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }}: CPU at {{ $value | printf "%.0f" }}%'
-      - old: '{{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }} uses {{ $value | printf "%.0f" }} % of its memory'
-        new: '{{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }}: memory at {{ $value | printf "%.0f" }}%'
-  - edition: 16
-    adds: [snmp-sensors]
-    replaces:
-      - old: 100 * device_memory_used_bytes / (device_memory_used_bytes + device_memory_free_bytes)
-        new: *memory_percent
-      - old: up{job="snmp_exporter",via!=""} == 0
-        new: *device_down
-  - edition: 17
-    replaces:
-      - old: >-
-          ifOperStatus == 2 and ifAdminStatus == 1 and min_over_time(ifOperStatus[1h]) == 1
-        new: *port_went_down
-  - edition: 19
-    replaces:
-      - old: ifOperStatus == 2 unless min_over_time(ifOperStatus[1h]) * ifAdminStatus != 1
-        new: *port_went_down
-      - old:
-          en: "Port {{ $labels.ifName }} of {{ $labels.instance }} went down{{ with $labels.ifAlias }} ({{ . }}){{ end }}"
-          zh: "{{ $labels.instance }} 的端口 {{ $labels.ifName }}{{ with $labels.ifAlias }}（{{ . }}）{{ end }}已断开"
-        new: *port_went_down_summary
-  - edition: 21
-    replaces:
-      - old: >-
-          up{job="snmp_exporter",via!=""} == 0 unless on (project, host, via)
-          label_replace(label_replace(up{job="snmp_exporter",exporter!=""} == 0,
-          "via", "$1", "exporter", "(.+)"), "host", "$1", "instance", "(.+)")
-        new: *device_down
 
 tests:
   - name: nothing fires where all is well

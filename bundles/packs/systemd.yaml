@@ -121,12 +121,6 @@ checks:
   UnitFailed: {text: {en: A unit has failed, zh: 有服务运行失败}, part: name}
   UnitRestarts: {text: {en: "More than {} restarts in 30 minutes", zh: "30 分钟内重启超过 {} 次"}, part: name}
 
-updates:
-  - edition: 12
-    replaces:
-      - old: "{{ $labels.name }} on {{ $labels.instance }} starts again and again"
-        new: "{{ $labels.name }} on {{ $labels.instance }} keeps restarting"
-
 tests:
   - name: nothing fires where all is well
     interval: 1m

@@ -60,12 +60,6 @@ dashboard: probes
 checks:
   PortClosed: {text: {en: Port is closed, zh: 端口无法连接}}
 
-updates:
-  - edition: 12
-    replaces:
-      - old: "{{ $labels.instance }} takes no connections"
-        new: "{{ $labels.instance }} does not accept connections"
-
 tests:
   - name: a port that is closed
     interval: 1m

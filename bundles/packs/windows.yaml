@@ -161,18 +161,6 @@ checks:
   WindowsServiceStopped: {text: {en: An important service is not running, zh: 重要服务没有在运行}, part: name}
   WindowsCollectorFailing: {text: {en: A collector fails, zh: 有采集项失败}, part: collector}
 
-updates:
-  - edition: 12
-    replaces:
-      - old: "Windows machine {{ $labels.instance }} does not answer"
-        new: "Windows machine {{ $labels.instance }} is down"
-      - old: '{{ $labels.volume }} on {{ $labels.instance }} has {{ $value | printf "%.1f" }} % free'
-        new: '{{ $labels.instance }}: {{ $value | printf "%.1f" }}% free on {{ $labels.volume }}'
-      - old: '{{ $labels.instance }} has {{ $value | printf "%.1f" }} % of its memory available'
-        new: '{{ $labels.instance }}: {{ $value | printf "%.1f" }}% of memory available'
-      - old: 'The processors of {{ $labels.instance }} are {{ $value | printf "%.0f" }} % busy'
-        new: '{{ $labels.instance }}: CPU at {{ $value | printf "%.0f" }}%'
-
 tests:
   - name: nothing fires where all is well
     interval: 1m

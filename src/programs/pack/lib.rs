@@ -15,8 +15,8 @@
 //! A pack declares ordinary objects, which users can change like any other. Labels mark which ones belong together.
 //! Rules and dashboards exist once for all services of a pack, so that a threshold is changed in one place. The rules'
 //! tests are not declared as objects, since they would then refuse every changed threshold. A new definition is merged
-//! with the objects that the old one made (`upgrade`). A built-in pack has no stored old version, so it lists its
-//! changes under `updates`.
+//! with the objects that the old one made (`upgrade`). Of a built-in pack, a new release updates only the rules
+//! (`shipped`).
 //!
 //! Pure. The API declares objects with it, and `cli` prints its pages.
 
@@ -31,6 +31,7 @@ mod edit;
 mod fill;
 mod find;
 mod form;
+mod frozen;
 mod isolation;
 mod liveness;
 mod merge;
@@ -40,8 +41,8 @@ mod packs;
 mod pattern;
 mod placement;
 mod recover;
+pub mod shipped;
 mod translation;
-mod update;
 mod upgrade;
 
 pub use alerts::{ENDPOINT, MONITOR_KINDS, OfferedAlerts, PacksInUse, set_fallback};
@@ -57,7 +58,6 @@ pub use outage::{MonitorSeries, Outage, PROBE_SUCCESS, surely_reported};
 pub use packs::Packs;
 pub use recover::StoredForm;
 pub use translation::Translations;
-pub use update::Update;
 pub use upgrade::Upgrade;
 
 use find::Finds;
@@ -99,9 +99,9 @@ pub struct Pack {
     /// How its alerting rules read on a monitor's page, by the name of the alert.
     #[serde(default)]
     pub checks: BTreeMap<String, CheckText>,
-    /// Changes for clusters that declared the pack with an earlier release.
+    /// Must be empty. Stored definitions may have the field.
     #[serde(default)]
-    pub updates: Vec<Update>,
+    pub updates: Vec<Value>,
     /// Name of the dashboard that comes with the product, for packs that declare none.
     #[serde(default)]
     pub dashboard: Option<String>,

@@ -84,7 +84,7 @@ impl Template {
 }
 
 /// Extracts the values of a template's placeholders from the filled-in result.
-fn recover(template: &Value, value: &Value, values: &mut FormValues) {
+pub(super) fn recover(template: &Value, value: &Value, values: &mut FormValues) {
     match (template, value) {
         (Value::Object(fields), Value::Object(present)) => {
             for (name, template) in fields.iter().filter(|(name, _)| *name != WHEN) {

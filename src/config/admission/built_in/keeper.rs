@@ -3,12 +3,12 @@
 //! guarded by the state that it read, so the objects and the record of the delivery always agree, even
 //! with concurrent attempts or a crash.
 
-use super::{EDITION, GROUP, ORIGIN, merge::merged, shipped};
+use super::{EDITION, GROUP, ORIGIN, shipped};
 use crate::pack_alerts;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{
     Kind, Name, UnixMs,
@@ -19,6 +19,7 @@ use watchkeep_model::{
     resource::{Declared, Key},
     spec::RuleGroup,
 };
+use watchkeep_pack::shipped::{self as shipped_packs, DeliveredPacks, merge_rules};
 use watchkeep_store::{
     Store,
     command::{Change, Command, Precondition, Space},
@@ -34,6 +35,8 @@ pub const UNPROVEN_GROUPS: &str = "unproven_rule_groups";
 const AUTOMATIC_ALERTS: u32 = 11;
 /// From this edition on, a target also brings the alerts of the pack that its label `job` names.
 const PACKS_BY_LABEL: u32 = 21;
+/// From this feature level on, the record has the rules of the packs.
+const PACKS_LEVEL: u32 = 8;
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const DEADLINE: Duration = Duration::from_secs(5);
 /// The actor in the history.
@@ -46,13 +49,31 @@ struct Delivered {
     edition: u32,
     /// The spec of the group in that edition. Level 2.
     group: Value,
+    /// The rules of each built-in pack in that edition. Level 8.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    packs: Option<BTreeMap<String, Vec<Value>>>,
+}
+
+impl Delivered {
+    fn is_current(&self, state: &DeclaredState) -> bool {
+        let lacks_packs = self.packs.is_none() && records_packs(state);
+        self.edition > EDITION || (self.edition == EDITION && !lacks_packs)
+    }
+}
+
+fn records_packs(state: &DeclaredState) -> bool {
+    state.meta.feature_level >= PACKS_LEVEL
 }
 
 /// Whether the cluster has the built-in rules of this release.
 #[must_use]
 pub fn is_delivered(store: &Store) -> bool {
+    #[derive(Deserialize)]
+    struct Head {
+        edition: u32,
+    }
     let row = store.row(Space::Cluster, ROW).ok().flatten();
-    let delivered = row.and_then(|(_, row)| serde_json::from_slice::<Delivered>(&row).ok());
+    let delivered = row.and_then(|(_, row)| serde_json::from_slice::<Head>(&row).ok());
     delivered.is_some_and(|it| it.edition >= EDITION)
 }
 
@@ -73,7 +94,7 @@ impl Keeper {
         let row = self.store.row(Space::Cluster, ROW)?;
         let delivered: Option<Delivered> =
             row.as_ref().map(|(_, row)| serde_json::from_slice(row)).transpose()?;
-        if delivered.as_ref().is_some_and(|it| it.edition >= EDITION) {
+        if delivered.as_ref().is_some_and(|it| it.is_current(&self.store.state())) {
             return Ok(true);
         }
         // The cluster is not formed yet.
@@ -84,12 +105,8 @@ impl Keeper {
         self.store.barrier(DEADLINE).await?;
         let state = self.store.state();
         let mut command = command(&state, delivered.as_ref())?;
-        let row_revision = (Bytes::from_static(ROW), row.map(|it| it.0));
-        command.preconditions.push(Precondition::Row(
-            Space::Cluster,
-            row_revision.0,
-            row_revision.1,
-        ));
+        let revision = row.map(|(revision, _)| revision);
+        command.preconditions.push(Precondition::Row(Space::Cluster, ROW.into(), revision));
         self.store.write(command, DEADLINE).await?;
         Ok(true)
     }
@@ -108,7 +125,9 @@ impl Task for Keeper {
     }
 
     async fn round(&mut self, is_done: &mut bool) -> RoundResult {
-        *is_done = self.deliver().await?;
+        // After an upgrade the level rises later, and the record is completed then.
+        let is_final = records_packs(&self.store.state());
+        *is_done = self.deliver().await? && is_final;
         Ok(())
     }
 }
@@ -126,9 +145,9 @@ fn command(state: &DeclaredState, before: Option<&Delivered>) -> anyhow::Result<
     let put = match (before, stored) {
         (None, None) => Some((shipped().clone(), labels())),
         (Some(before), Some(stored)) => {
-            let delivered: RuleGroup = serde_json::from_value(before.group.clone())?;
-            let group = merged(&delivered, stored.try_spec()?, shipped());
-            Some((group, stored.labels.clone()))
+            let current: &RuleGroup = stored.try_spec()?;
+            let group = merged(&before.group, current)?;
+            (group != *current).then(|| (group, stored.labels.clone()))
         }
         // A user's own group of that name, or an admin removed ours.
         (None, Some(_)) | (Some(_), None) => None,
@@ -154,7 +173,11 @@ fn command(state: &DeclaredState, before: Option<&Delivered>) -> anyhow::Result<
     if before.is_some_and(|before| before.edition < PACKS_BY_LABEL) {
         changes.extend(pack_alerts::offer_for_relabelled(state));
     }
-    let delivered = Delivered { edition: EDITION, group: serde_json::to_value(shipped())? };
+    let delivered = Delivered {
+        edition: EDITION,
+        group: serde_json::to_value(shipped())?,
+        packs: records_packs(state).then(shipped_packs::rules),
+    };
     let row = serde_json::to_vec(&delivered)?;
     changes.push(Change::PutRow(Space::Cluster, Bytes::from_static(ROW), row.into()));
     let mut request = [0u8; 16];
@@ -169,19 +192,29 @@ fn command(state: &DeclaredState, before: Option<&Delivered>) -> anyhow::Result<
     })
 }
 
+/// The `current` group with the changes since the `delivered` one.
+fn merged(delivered: &Value, current: &RuleGroup) -> serde_json::Result<RuleGroup> {
+    // All pass through the type, so a default that is spelled out is no change.
+    let rules = |group: &RuleGroup| -> serde_json::Result<Vec<Value>> {
+        group.rules.iter().map(serde_json::to_value).collect()
+    };
+    let delivered: RuleGroup = serde_json::from_value(delivered.clone())?;
+    let rules = merge_rules(&rules(&delivered)?, &rules(current)?, &rules(shipped())?);
+    Ok(RuleGroup { rules: serde_json::from_value(rules.into())?, ..current.clone() })
+}
+
 /// The objects of packs that have changed since the edition that was delivered.
 fn pack_updates(
     state: &DeclaredState,
     before: Option<&Delivered>,
 ) -> anyhow::Result<Vec<Declared>> {
     let edition = before.map_or(0, |before| before.edition);
-    let language = state.settings().language.unwrap_or_default();
-    let mut puts = Vec::new();
-    let built_in = watchkeep_pack::built_in::all().iter();
-    for pack in built_in.filter(|it| state.get(Kind::PackDefinition, it.name.as_str()).is_none()) {
-        puts.extend(pack.updated(state, edition, language)?);
+    // Only the record is incomplete. A second merge would repeat an update that a user has undone.
+    if edition == EDITION {
+        return Ok(Vec::new());
     }
-    Ok(puts)
+    let recorded = before.and_then(|before| before.packs.clone());
+    Ok(DeliveredPacks::new(edition, recorded)?.updates(state)?)
 }
 
 /// A precondition that an object is still as in `state`.

@@ -1,12 +1,11 @@
 //! The rules with which Watchkeep monitors itself. They are an ordinary rule group that exists from the first start,
 //! and that admins can change or remove like any other.
 //!
-//! The last delivered version is stored next to it, so a newer release updates only the rules that nobody
-//! has changed, and does not restore removed ones. Rejected: rendering the rules from the binary, because
+//! The last delivered version is stored next to it, so a newer release updates only what nobody
+//! has changed, and does not restore removed rules. Rejected: rendering the rules from the binary, because
 //! nodes of different releases would run different rules, and changing one would need a separate kind.
 
 mod keeper;
-mod merge;
 
 pub use keeper::{Keeper, UNPROVEN_GROUPS, is_delivered};
 
@@ -24,7 +23,7 @@ pub const GROUP: &str = "watchkeep";
 /// Label of the object that says where it came from.
 pub const ORIGIN: (&str, &str) = ("origin", "watchkeep");
 
-/// Increase it with every change of [`RULES`] and every update of a pack. It keeps an older release in the cluster
+/// Increase it with every change of [`RULES`] or of a pack's rules. It keeps an older release in the cluster
 /// from reverting them.
 const EDITION: u32 = 23;
 const RULES: &str = include_str!("rules.yml");
@@ -62,7 +61,18 @@ fn shipped() -> &'static RuleGroup {
     static SHIPPED: LazyLock<RuleGroup> = LazyLock::new(|| {
         let file: RuleFile = serde_saphyr::from_str(RULES).unwrap_or_default();
         let rules = file.groups.into_iter().flat_map(|group| group.rules).collect();
-        RuleGroup { rules, ..merge::empty_group() }
+        RuleGroup {
+            fallback: None,
+            replaces_packs: None,
+            title: String::new(),
+            project: String::new(),
+            read_all_projects: false,
+            interval: None,
+            limit: None,
+            query_offset: None,
+            labels: Labels::new(),
+            rules,
+        }
     });
     &SHIPPED
 }

@@ -3,7 +3,8 @@ use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use std::{collections::BTreeMap, time::Duration};
 use watchkeep_base::atomic_file;
-use watchkeep_model::{Kind, UnixMs, fixture, language::Language, process::RunOnce, resource::Key};
+use watchkeep_model::{Kind, UnixMs, fixture, process::RunOnce, resource::Key};
+use watchkeep_pack::shipped::DeliveredPacks;
 use watchkeep_render::checkers;
 use watchkeep_store::{
     Store,
@@ -15,7 +16,8 @@ const DEADLINE: Duration = testing::PATIENCE;
 
 #[test]
 fn a_change_of_the_rules_comes_with_a_new_edition() {
-    let hash = data_encoding::HEXLOWER.encode(&Sha256::digest(RULES)[..8]);
+    let rules = format!("{RULES}{}", json!(watchkeep_pack::shipped::rules()));
+    let hash = data_encoding::HEXLOWER.encode(&Sha256::digest(rules)[..8]);
     let known = (23, "cbf87bd551313571");
     assert_eq!((EDITION, hash.as_str()), known, "count EDITION up and write the new hash here");
 }
@@ -149,10 +151,75 @@ async fn a_newer_release_changes_what_nobody_here_has_changed() {
     site.store.close().await.unwrap();
 }
 
+#[tokio::test]
+async fn packs_are_recorded_once_the_level_allows_it_and_an_undone_update_stays_undone() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut site = Site::open(dir.path()).await;
+    let frozen: Value =
+        serde_json::from_str(include_str!("../../../programs/pack/frozen/rules.json")).unwrap();
+    let old =
+        json!({"rules": watchkeep_model::language::Language::En.localized(&frozen["endpoint"])});
+    site.delivered(20, &json!([])).await;
+    for level in [7, 8] {
+        let mut meta = json!(site.store.state().meta);
+        meta["feature_level"] = level.into();
+        site.write(Change::PutRow(Space::Cluster, "meta".into(), meta.to_string().into())).await;
+        site.write(Change::Put {
+            kind: Kind::RuleGroup,
+            name: "endpoint".parse().unwrap(),
+            labels: [("pack".to_owned(), "endpoint".to_owned())].into(),
+            spec: old.clone(),
+        })
+        .await;
+        site.start_node().await;
+        let is_updated = *site.store.state().get(Kind::RuleGroup, "endpoint").unwrap().spec != old;
+        assert_eq!(is_updated, level == 7);
+        let (_, row) = site.store.row(Space::Cluster, b"built_in_rules").unwrap().unwrap();
+        let row: Value = serde_json::from_slice(&row).unwrap();
+        assert_eq!(row.get("packs").is_some(), level == 8);
+    }
+    site.store.close().await.unwrap();
+}
+
 #[test]
-fn every_update_of_a_pack_has_an_edition_that_is_delivered() {
-    for pack in watchkeep_pack::built_in::all() {
-        assert!(pack.updates.iter().all(|update| update.edition <= EDITION), "{}", pack.name);
+fn the_packs_of_every_release_get_todays_expressions_and_keep_edits_and_deletions() {
+    for (release, edition) in [("2591dfb", 7), ("5aef0c9", 10), ("8f671f3", 16), ("b0dbd74", 20)] {
+        let path = format!("tests/data/released/{release}/export-of-node.yaml");
+        let text =
+            std::fs::read_to_string(watchkeep_base::testing::repository_path(&path)).unwrap();
+        let mut groups: Vec<Value> = serde_saphyr::from_multiple(&text).unwrap();
+        groups.retain(|it| it["kind"] == "rule-group" && it["labels"]["pack"].is_string());
+        let mut n_compared = 0;
+        for mut group in groups.into_iter().map(|it| crate::document::parse_value(it).unwrap()) {
+            let Some(pack) = watchkeep_pack::built_in::get(&group.labels["pack"]) else { continue };
+            let rules = group.spec["rules"].as_array_mut().unwrap();
+            *rules.last_mut().unwrap() = json!({"alert": "Own", "expr": "up"});
+            rules[0]["for"] = "77m".into();
+            let mut state = fixture::empty();
+            state.suppose(&group);
+            let before: RuleGroup = serde_json::from_value(group.spec).unwrap();
+            for put in DeliveredPacks::new(edition, None).unwrap().updates(&state).unwrap() {
+                state.suppose(&put);
+            }
+            let after: &RuleGroup = state.spec(group.name.as_str()).unwrap();
+            assert_eq!(after.rules.len(), before.rules.len());
+            for (old, new) in before.rules.iter().zip(&after.rules) {
+                // With other labels, an alert that fires would be notified again.
+                assert_eq!(
+                    (&old.alert, &old.for_, &old.labels),
+                    (&new.alert, &new.for_, &new.labels)
+                );
+                let today =
+                    pack.rules().find(|it| new.alert.is_some() && it["alert"] == json!(new.alert));
+                if let Some(expr) =
+                    today.and_then(|it| it["expr"].as_str()).filter(|it| !it.contains("${"))
+                {
+                    assert_eq!(new.expr, expr, "{release}");
+                    n_compared += 1;
+                }
+            }
+        }
+        assert!(n_compared > 0, "{release}");
     }
 }
 
@@ -192,8 +259,7 @@ async fn a_pack_of_an_earlier_release_is_updated_once_and_keeps_what_was_changed
     assert!(is_inhibited(&site));
 
     site.write(Change::Delete(inhibition.clone())).await;
-    let pack = watchkeep_pack::built_in::get("node").unwrap();
-    let later = pack.updated(&site.store.state(), 8, Language::En).unwrap();
+    let later = DeliveredPacks::new(8, None).unwrap().updates(&site.store.state()).unwrap();
     assert!(later.is_empty(), "a later edition brings back nothing that was removed");
     site.store.close().await.unwrap();
 }
@@ -219,8 +285,7 @@ fn stored_rules_of_packs_keep_to_their_project_after_an_upgrade_even_if_they_wer
             labels: [("pack".to_owned(), pack.to_owned())].into(),
             spec: spec(&old),
         });
-        let updated =
-            watchkeep_pack::built_in::get(pack).unwrap().updated(&state, 10, Language::En);
+        let updated = DeliveredPacks::new(10, None).unwrap().updates(&state);
         assert_eq!(updated.unwrap()[0].spec, spec(&new));
     }
 }

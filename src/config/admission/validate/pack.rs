@@ -25,7 +25,7 @@ pub(super) fn check(declared: &Declared, state: &DeclaredState, findings: &mut F
         findings.spec("version", Code::BadValue, r#"must be a version in quotes, such as "1.0""#);
     }
     if !pack.updates.is_empty() {
-        findings.spec("updates", Code::BadValue, "is for built-in packs; raise `version` instead");
+        findings.spec("updates", Code::BadValue, "is not supported; raise `version` instead");
     }
     let mut problems: BTreeSet<_> = pack.problems(&Packs::of(state)).into_iter().collect();
     if problems.is_empty() {
