@@ -15,10 +15,11 @@ use std::collections::BTreeMap;
 use watchkeep_model::{
     NodeId,
     cluster::DeclaredState,
+    label::Labels,
     promql,
     shard::{Shard, Spread},
 };
-use watchkeep_observe::prometheus::form;
+use watchkeep_observe::prometheus::{QueryResult, Series, form};
 use watchkeep_render::{Placement, REGION_TOTALS};
 use watchkeep_scope::params;
 
@@ -29,33 +30,19 @@ const CONCURRENT_QUERIES: usize = 8;
 const NAME: &str = "__name__";
 const TEXT: &str = "text/plain; version=0.0.4; charset=utf-8";
 
-type Labels = BTreeMap<String, String>;
-
 /// A `match[]` parameter, as text and parsed.
 struct Selector {
     text: String,
     series: VectorSelector,
 }
 
-/// The response to an instant query. Unlike the client's types, it keeps each value as Prometheus has written it.
+/// The response to an instant query.
 #[derive(Deserialize)]
 struct QueryResponse {
-    data: Data,
+    data: QueryResult,
     /// Nodes whose Prometheus did not take part.
     #[serde(default)]
     missing: Vec<String>,
-}
-
-#[derive(Deserialize)]
-struct Data {
-    result: Vec<Sample>,
-}
-
-#[derive(Deserialize)]
-struct Sample {
-    metric: Labels,
-    /// Timestamp and value. A histogram has none.
-    value: Option<(f64, String)>,
 }
 
 /// # Errors
@@ -85,7 +72,8 @@ pub(super) async fn respond(
     let mut series = BTreeMap::new();
     while let Some((name, samples)) = results.try_next().await? {
         series.extend(samples.into_iter().filter_map(|sample| {
-            let (mut labels, (_, value)) = (sample.metric, sample.value?);
+            let value = sample.number()?;
+            let mut labels = sample.metric;
             if let Some(name) = name {
                 labels.insert(NAME.to_owned(), name.to_owned());
             }
@@ -130,7 +118,7 @@ async fn instant(
     replicas: &Replicas,
     state: &DeclaredState,
     expression: &str,
-) -> Result<Vec<Sample>, QueryError> {
+) -> Result<Vec<Series>, QueryError> {
     let request = get(&format!("/api/v1/query?{}", form(&[("query", expression)])));
     let (node, response) = match thanos_query::send(replicas, state, &request).await {
         Some(response) => response,
@@ -170,7 +158,7 @@ fn text_response(status: StatusCode, text: String) -> Response<Bytes> {
 }
 
 /// In Prometheus' text format.
-fn to_text_format(series: BTreeMap<Labels, String>, cluster: &str) -> String {
+fn to_text_format(series: BTreeMap<Labels, f64>, cluster: &str) -> String {
     let lines = series.into_iter().filter_map(|(mut labels, value)| {
         labels.entry("cluster".to_owned()).or_insert_with(|| cluster.to_owned());
         // An empty one keeps the scraper from adding its own.
@@ -179,9 +167,18 @@ fn to_text_format(series: BTreeMap<Labels, String>, cluster: &str) -> String {
         let others = labels.iter().filter(|(label, _)| *label != NAME);
         let others =
             others.map(|(label, value)| format!("{}=\"{}\"", legacy_name(label), escaped(value)));
+        let value = number_text(value);
         Some(format!("{name}{{{}}} {value}\n", others.collect::<Vec<_>>().join(",")))
     });
     lines.collect::<Vec<_>>().concat()
+}
+
+fn number_text(value: f64) -> String {
+    match value {
+        f64::INFINITY => "+Inf".to_owned(),
+        f64::NEG_INFINITY => "-Inf".to_owned(),
+        _ => value.to_string(),
+    }
 }
 
 /// Replaces the characters that old releases of Prometheus do not accept in names, as its own `/federate` does.
@@ -236,14 +233,18 @@ mod tests {
                     ("instance", "a"),
                     ("path", "C:\\\"x\"\n"),
                 ]),
-                "1".to_owned(),
+                1.0,
             ),
-            (labels(&[(NAME, "9.lives"), ("a.b", "c")]), "NaN".to_owned()),
-            (labels(&[("project", "without a name")]), "2".to_owned()),
+            (labels(&[(NAME, "9.lives"), ("a.b", "c")]), f64::NAN),
+            (labels(&[("project", "without a name")]), 2.0),
         ]);
         let text = "__lives{a_b=\"c\",cluster=\"lab\",instance=\"\"} NaN\n\
                     up{cluster=\"own\",instance=\"a\",path=\"C:\\\\\\\"x\\\"\\n\"} 1\n";
         assert_eq!(to_text_format(series, "lab"), text);
+        assert_eq!(
+            [f64::INFINITY, f64::NEG_INFINITY, 0.1].map(number_text),
+            ["+Inf", "-Inf", "0.1"]
+        );
     }
 
     #[test]
