@@ -176,7 +176,7 @@ fn observed(
     Some(ObservedRegion {
         name: name.to_owned(),
         title: region.title.clone(),
-        url: region.servers.first().cloned().unwrap_or_default(),
+        url: deps.regions.portal(name, region),
         state: match (lost, last) {
             (Some(_), _) => RegionState::Lost,
             (None, Some(_)) => RegionState::Reachable,

@@ -89,6 +89,11 @@ impl RegionClient {
         })
     }
 
+    /// The address of the server that responded last.
+    pub(super) fn last_server(&self) -> Option<&str> {
+        self.servers.get(self.last.load(Ordering::Relaxed)).map(|it| it.base.as_str())
+    }
+
     /// The first successful response from a server. `query` is already encoded.
     pub(super) async fn get(&self, path: &str, query: &str) -> Result<Response, RegionError> {
         self.call(path, query, &[], |client, url| client.get(url)).await

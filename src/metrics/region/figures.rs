@@ -2,6 +2,7 @@
 
 use super::{client::RegionClient, error::RegionError, obstacle::RegionObstacle, union};
 use bytes::Bytes;
+use reqwest::Url;
 use serde::Deserialize;
 use serde_json::Value;
 use std::{collections::BTreeMap, time::Duration};
@@ -37,6 +38,8 @@ pub struct Figures {
     /// The region's own cluster name.
     pub cluster: String,
     pub cluster_id: String,
+    /// Its setting `public_url`, or else the server that has responded.
+    pub portal: Option<String>,
     pub quorum: bool,
     /// Sorted by name.
     pub nodes: Vec<Node>,
@@ -73,33 +76,62 @@ struct List {
     facets: BTreeMap<String, BTreeMap<String, usize>>,
 }
 
+#[derive(Deserialize)]
+struct SettingsObject {
+    spec: Settings,
+}
+
+#[derive(Deserialize)]
+struct Settings {
+    public_url: Option<String>,
+}
+
+/// What only a token for all projects can find out.
+#[derive(Default)]
+struct Probe {
+    obstacle: Option<RegionObstacle>,
+    public_url: Option<String>,
+}
+
 /// Fetches everything concurrently. A region still counts as reachable if its lists fail or exceed `list_timeout`.
 pub(super) async fn fetch(
     client: &RegionClient,
     list_timeout: Duration,
 ) -> Result<Figures, RegionError> {
-    let (alerts, receipts) =
-        (format!("state=firing&limit={MAX_ITEMS}"), format!("limit={MAX_ITEMS}"));
-    let (status, alerts, receipts, store) = tokio::join!(
+    let alerts = format!("state=firing&limit={MAX_ITEMS}");
+    let receipts = format!("limit={MAX_ITEMS}");
+    let (status, alerts, receipts, probed) = tokio::join!(
         client.read::<Status>("/api/v1/status", ""),
         timeout(list_timeout, client.read::<List>("/api/v1/alerts", &alerts)),
         timeout(list_timeout, client.read::<List>("/api/v1/receipts", &receipts)),
-        timeout(list_timeout, probe_store_api(client)),
+        timeout(list_timeout, probe(client)),
     );
-    let (alerts, receipts) = (alerts.ok().and_then(Result::ok), receipts.ok().and_then(Result::ok));
-    let obstacle = store.ok().and_then(Result::err);
+    let alerts = alerts.ok().and_then(Result::ok);
+    let receipts = receipts.ok().and_then(Result::ok);
+    let Probe { obstacle, public_url } = probed.unwrap_or_default();
+    let portal = public_url.or_else(|| client.last_server().map(str::to_owned));
     // One failed request is no reason to leave out a region whose status has arrived.
     let obstacle = obstacle.filter(|it| !matches!(it, RegionObstacle::Lost | RegionObstacle::Slow));
-    Ok(Figures { obstacle, ..combine(status?, alerts, receipts) })
+    Ok(Figures { obstacle, portal, ..combine(status?, alerts, receipts) })
 }
 
 /// Reads the token's scope first, since the region would audit each refusal.
-async fn probe_store_api(client: &RegionClient) -> Result<(), RegionObstacle> {
+async fn probe(client: &RegionClient) -> Probe {
     let session = client.read::<Value>("/api/v1/session", "").await;
-    if session.is_ok_and(|it| it.get("everywhere").is_some_and(Value::is_null)) {
-        return Err(RegionObstacle::Confined);
+    if session.as_ref().is_ok_and(|it| it.get("everywhere").is_some_and(Value::is_null)) {
+        return Probe { obstacle: Some(RegionObstacle::Confined), public_url: None };
     }
-    client.store_api(union::INFO, Bytes::new()).await.map(drop)
+    let obstacle = client.store_api(union::INFO, Bytes::new()).await.err();
+    // Each further request with a revoked token would count as wrong credentials there.
+    let public_url = if session.is_ok() { public_url(client).await } else { None };
+    Probe { obstacle, public_url }
+}
+
+async fn public_url(client: &RegionClient) -> Option<String> {
+    let settings: SettingsObject = client.read("/api/v1/settings/default", "").await.ok()?;
+    // It becomes a link in this cluster's portal.
+    let url = Url::parse(&settings.spec.public_url?).ok()?;
+    matches!(url.scheme(), "http" | "https").then(|| url.into())
 }
 
 fn combine(status: Status, alerts: Option<List>, receipts: Option<List>) -> Figures {
@@ -115,6 +147,7 @@ fn combine(status: Status, alerts: Option<List>, receipts: Option<List>) -> Figu
     Figures {
         cluster: status.cluster.name,
         cluster_id: status.cluster.id,
+        portal: None,
         quorum: status.cluster.quorum,
         nodes: status.nodes,
         n_faults: status.faults.len(),

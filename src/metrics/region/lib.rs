@@ -12,6 +12,7 @@
 
 mod alerts;
 mod client;
+mod duplicates;
 mod error;
 mod federate;
 mod figures;
@@ -25,6 +26,7 @@ pub mod union;
 mod watch;
 
 pub use alerts::AlertList;
+pub use duplicates::{Duplicate, remove_duplicates};
 pub use error::{CODE, ErrorKind, RegionError};
 pub use federate::router;
 pub use figures::{Alerts, Figures, Node};

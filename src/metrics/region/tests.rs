@@ -120,3 +120,26 @@ async fn a_confined_token_is_noticed_without_a_refusal_and_its_alerts_are_partia
         assert_eq!((list.items.len(), list.obstacle), (1, of_alerts));
     }
 }
+
+#[tokio::test]
+async fn the_portal_is_at_the_public_url_or_else_on_a_server_that_responds() {
+    let public = Some("https://eu.example/mon");
+    for (declared, expected) in [(public, public), (None, None), (Some("ftp://eu.example"), None)] {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let live = listener.local_addr().unwrap();
+        let status = r#"{"cluster": {"name": "eu", "quorum": true}, "nodes": []}"#;
+        let settings = json!({"spec": {"public_url": declared}}).to_string();
+        let app = Router::new()
+            .route("/api/v1/status", get(status))
+            .route("/api/v1/session", get(r#"{"everywhere": "viewer"}"#))
+            .route("/api/v1/settings/default", get(settings));
+        tokio::spawn(async move { axum::serve(listener, app).await });
+        // Bound but not listening, so it refuses connections.
+        let stopped = tokio::net::TcpSocket::new_v4().unwrap();
+        stopped.bind(([127, 0, 0, 1], 0).into()).unwrap();
+        let servers = [stopped.local_addr().unwrap(), live];
+        let figures =
+            fetch(&client(&servers, TOKEN, &servers), Duration::from_secs(30)).await.unwrap();
+        assert_eq!(figures.portal.unwrap(), expected.unwrap_or(&format!("http://{live}")));
+    }
+}

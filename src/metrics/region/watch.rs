@@ -116,6 +116,15 @@ impl Regions {
         lock(&self.observations).get(name)?.obstacle()
     }
 
+    /// Where people open a region's portal, without a trailing slash.
+    #[must_use]
+    pub fn portal(&self, name: &str, region: &Region) -> String {
+        let observations = lock(&self.observations);
+        let polled =
+            observations.get(name).and_then(|it| it.last_status.as_ref()?.1.portal.as_ref());
+        polled.or(region.servers.first()).map_or("", |it| it.trim_end_matches('/')).to_owned()
+    }
+
     pub(super) fn is_unreachable(&self, name: &str) -> bool {
         self.obstacle(name) == Some(RegionObstacle::Lost)
     }

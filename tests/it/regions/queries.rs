@@ -21,6 +21,7 @@ use std::time::{Duration, Instant};
 
 const ALL: &str = "_all";
 const SUM: &str = "sum by (region) (orders)";
+const SERIES: &str = "/prometheus/regions/_all/api/v1/series?match[]=orders";
 const CHOICES: &str = "/api/v1/query-regions";
 /// The manual's 15 seconds, and time for the query itself.
 const PARTIAL_WITHIN: Duration = Duration::from_secs(20);
@@ -54,6 +55,10 @@ async fn one_query_sums_all_regions_and_names_the_one_that_is_cut_off() {
     gives(&confined, ALL, SUM, json!({own: 3, "eu": 30, "us": 300})).await;
     gives(&confined, "eu", "sum(orders)", json!({"": 30})).await;
     lists_alerts(&centre, &confined, &us).await;
+    let stranger = centre.with_token(&centre.project_token("bank", "viewer").await);
+    let empty = stranger.get(&path("eu", SUM)).await.unwrap();
+    assert!(empty["warnings"].to_string().contains("also declared here"), "{empty}");
+    counts_a_second_name_once(&centre, &eu, json!({own: 7, "eu": 70, "us": 700})).await;
 
     kill_process(us.nodes[0].pid(), Signal::STOP).unwrap();
     lacks_us(&centre, json!({own: 7, "eu": 70})).await;
@@ -63,6 +68,8 @@ async fn one_query_sums_all_regions_and_names_the_one_that_is_cut_off() {
     us.delete(&format!("tokens/{}", centre.nodes[0].config.address)).await;
     let partial = lacks_us(&centre, json!({own: 7, "eu": 70})).await;
     assert_eq!(partial["missing_regions"][0]["obstacle"], "token", "{partial}");
+    let list = centre.get(SERIES).await.unwrap();
+    assert_eq!(list["missing_regions"], partial["missing_regions"], "{list}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -168,10 +175,28 @@ async fn lists_alerts(centre: &Site, confined: &Client, us: &Site) {
     assert_eq!(alert["labels"]["region"], "us");
     let page = alert["region"]["url"].as_str().unwrap().strip_prefix(&us.url).unwrap();
     assert_eq!(us.get(&format!("/api/v1{page}")).await.unwrap()["name"], "Busy");
+    us.change_settings(json!({"public_url": format!("{}/public", us.url)})).await;
+    let is_public =
+        |it: &Value| it["items"][0]["region"]["url"].to_string().contains("/public/alerts/");
+    confined.get_until("/api/v1/alerts?q=Busy&region=us", is_public).await;
     let listed = centre.nodes[0].config.run(&["alert", "list", "--all-regions"]);
     assert_eq!(listed.status.code(), Some(3), "eu is missing: {listed:?}");
     let table = String::from_utf8_lossy(&listed.stdout);
     assert!(table.contains(alert["fingerprint"].as_str().unwrap()), "{table}");
+}
+
+async fn counts_a_second_name_once(centre: &Site, eu: &Site, sums: Value) {
+    centre.put("regions/europe", json!({"servers": [eu.url], "token_secret": "eu"})).await;
+    let warnings = json!(["region europe is left out: it is the same cluster as eu"]);
+    centre
+        .get_until(&path(ALL, SUM), |it| by_region(it) == sums && it["warnings"] == warnings)
+        .await;
+    // Thanos itself returns no warnings on this path.
+    let list = centre.get(SERIES).await.unwrap();
+    assert_eq!(list["warnings"], warnings, "{list}");
+    assert_eq!(list["data"].as_array().unwrap().len(), 9, "{list}");
+    gives(centre, ALL, r#"sum(orders{region="europe"})"#, json!({"": 70})).await;
+    centre.delete("regions/europe").await;
 }
 
 async fn lacks_us(centre: &Site, rest: Value) -> Value {

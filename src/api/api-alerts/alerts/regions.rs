@@ -7,7 +7,7 @@ use std::collections::HashMap;
 use watchkeep_channel::alert::Fingerprint;
 use watchkeep_health::alert::KnownAlert;
 use watchkeep_model::{Kind, language::Language, spec::Region};
-use watchkeep_region::{MissingRegion, RegionObstacle, union};
+use watchkeep_region::{MissingRegion, RegionObstacle, remove_duplicates, union};
 use watchkeep_scope::Projects;
 use watchkeep_web::{
     deps::{Deps, off_runtime},
@@ -102,9 +102,11 @@ fn chosen(deps: &Deps, choice: &str) -> Result<Vec<(String, String)>, Problem> {
         return Err(Problem::missing(format!("region {choice}")));
     }
     let names = state.of(Kind::Region).map(|it| it.name.as_str());
-    let regions = names.filter(|name| choice == union::ALL || choice == *name).filter_map(|name| {
-        let portal = state.spec::<Region>(name)?.servers.first()?.trim_end_matches('/');
-        Some((name.to_owned(), portal.to_owned()))
+    let mut names = names.filter(|name| choice == union::ALL || choice == *name).collect();
+    remove_duplicates(&mut names, &deps.regions.observations());
+    let regions = names.into_iter().filter_map(|name| {
+        let portal = deps.regions.portal(name, state.spec::<Region>(name)?);
+        Some((name.to_owned(), portal))
     });
     Ok(regions.collect())
 }

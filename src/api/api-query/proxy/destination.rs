@@ -8,7 +8,10 @@ use watchkeep_region::{MissingRegion, union};
 use watchkeep_render::{PROMETHEUS, known, thanos};
 use watchkeep_replica::{self as replica, all_regions, sample_limit};
 use watchkeep_scope::paths::Path;
-use watchkeep_web::{deps::Deps, error::Problem};
+use watchkeep_web::{
+    deps::{Deps, off_runtime},
+    error::Problem,
+};
 
 /// The paths of Prometheus' API that take a region.
 pub const REGION_PATHS: [&str; 8] = [
@@ -91,12 +94,12 @@ async fn to_all(
     deps: &Deps,
     request: &Request<Bytes>,
 ) -> Result<(NodeId, Response<Bytes>), Problem> {
-    let (replicas, state) = (deps.replicas(), deps.unconfined_state());
-    if let Some((node, response)) = all_regions::send(&replicas, &state, request).await {
-        // Thanos drops the warnings of this path.
-        let lacks_warnings = request.uri().path() == "/api/v1/series";
-        let more = if lacks_warnings { warnings_from_polls(deps) } else { Vec::new() };
-        let response = response.map(|body| replica::with_warnings(body, &more));
+    let replicas = deps.replicas();
+    let state = deps.unconfined_state();
+    if let Some((node, mut response)) = all_regions::send(&replicas, &state, request).await {
+        if request.uri().path() == "/api/v1/series" {
+            response = off_runtime(move || response.map(union::restore_warnings)).await?;
+        }
         return Ok((node, response.map(with_missing_regions)));
     }
     let detail = if state.of(Kind::Region).next().is_none() {
@@ -107,13 +110,6 @@ async fn to_all(
         "a query over all regions needs Thanos in this cluster; choose one region"
     };
     Err(Problem::new(StatusCode::SERVICE_UNAVAILABLE, "WK-3091", detail))
-}
-
-fn warnings_from_polls(deps: &Deps) -> Vec<String> {
-    let observations = deps.regions.observations().into_iter();
-    observations
-        .filter_map(|(name, it)| Some(MissingRegion { name, obstacle: it.obstacle()? }.to_string()))
-        .collect()
 }
 
 /// Repeats the warnings about regions as data, which the portal can translate.

@@ -4,6 +4,7 @@ use super::destination::Destination;
 use axum::http::{Method, Request, Response, StatusCode, header};
 use bytes::Bytes;
 use watchkeep_model::{Kind, NodeId};
+use watchkeep_replica::with_warnings;
 use watchkeep_scope::{
     Projects, Refusal,
     paths::ResponseFilter,
@@ -11,6 +12,10 @@ use watchkeep_scope::{
     responses,
 };
 use watchkeep_web::{deps::Deps, error::Problem};
+
+/// A scope is resolved to the projects of this cluster, also for a query of its regions.
+const NO_PROJECT: &str = "your scope matches no project of this cluster: a project of a region is \
+                          visible only if it is also declared here";
 
 /// Confines the call, sends it, and filters the response.
 pub(super) async fn forward(
@@ -24,7 +29,13 @@ pub(super) async fn forward(
     let (node, response) = destination.send(deps, &request).await?;
     let state = deps.state();
     let is_visible = |name: &str| state.get(Kind::TimeInterval, name).is_some();
-    Ok((node, filter_response(response, &confined, projects, &is_visible)?))
+    let mut response = filter_response(response, &confined, projects, &is_visible)?;
+    let reads_regions = !matches!(destination, Destination::Own(_));
+    let sees_nothing = projects.names().is_some_and(|names| names.is_empty());
+    if reads_regions && sees_nothing && response.status().is_success() {
+        response = response.map(|body| with_warnings(body, &[NO_PROJECT.to_owned()]));
+    }
+    Ok((node, response))
 }
 
 /// The HTTP request for a confined call.

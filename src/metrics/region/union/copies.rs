@@ -8,7 +8,14 @@ use super::{
     relabel::LABEL,
 };
 use promql_parser::parser::{Expr, VectorSelector};
-use watchkeep_model::{matcher::Matcher, promql, spec::Region};
+use std::collections::{HashMap, HashSet};
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    matcher::Matcher,
+    monitor, promql,
+    spec::{Region, RuleGroup},
+};
 use watchkeep_render::REGION_TOTALS;
 
 /// Followed by the region's name, it is the `job` of copies that had none.
@@ -33,28 +40,60 @@ impl Federation {
         Self { name: name.to_owned(), cluster, selectors: selectors.collect() }
     }
 
-    /// A copy keeps a `region` or `cluster` of its own, so either one may point to the region.
-    fn has_copied(&self, series: &Series) -> bool {
-        let is_from_there = series.label(LABEL) == self.name
-            || self.cluster.as_deref() == Some(series.label("cluster"));
-        is_from_there
-            && self.selectors.iter().any(|selector| {
-                selector.name.as_deref().is_none_or(|name| name == series.label(NAME))
-                    && selector
-                        .matchers
-                        .matchers
-                        .iter()
-                        .all(|it| it.is_match(series.label(&it.name)))
-            })
+    fn selects(&self, series: &Series) -> bool {
+        self.selectors.iter().any(|selector| {
+            let mut matchers = selector.matchers.matchers.iter();
+            selector.name.as_deref().is_none_or(|name| name == series.label(NAME))
+                && matchers.all(|it| it.is_match(series.label(&it.name)))
+        })
     }
 }
 
-pub(super) fn is_copy(federations: &[Federation], item: &Item) -> bool {
+/// What this cluster scrapes and records itself.
+#[derive(Default)]
+pub(super) struct OwnSeries {
+    instances_by_job: HashMap<String, HashSet<String>>,
+    recorded: HashSet<String>,
+}
+
+impl OwnSeries {
+    pub(super) fn of(state: &DeclaredState) -> Self {
+        let mut own = Self::default();
+        for monitor in monitor::all(state).iter() {
+            let instances = own.instances_by_job.entry(monitor.label("job").to_owned());
+            instances.or_default().insert(monitor.label("instance").to_owned());
+        }
+        let groups = state.of(Kind::RuleGroup).filter_map(|it| it.try_spec::<RuleGroup>().ok());
+        own.recorded.extend(groups.flat_map(|it| &it.rules).filter_map(|it| it.record.clone()));
+        own
+    }
+
+    pub(super) fn contains(&self, series: &Series) -> bool {
+        let Some(instances) = self.instances_by_job.get(series.label("job")) else { return false };
+        match series.label("instance") {
+            "" => self.recorded.contains(series.label(NAME)),
+            instance => instances.contains(instance),
+        }
+    }
+}
+
+pub(super) fn is_copy(
+    federations: &[Federation],
+    item: &Item,
+    is_own: impl Fn(&Series) -> bool,
+) -> bool {
     let Item::Series(series) = item else { return false };
-    !series.label("cluster").is_empty()
-        && !series.label(LABEL).is_empty()
-        && (series.label("job").starts_with(JOB_PREFIX)
-            || federations.iter().any(|it| it.has_copied(series)))
+    // Federation gives a series each of these that it lacks.
+    if ADDED.iter().chain(&[LABEL]).any(|label| series.label(label).is_empty()) {
+        return false;
+    }
+    let is_from = |region: &Federation| {
+        let has_its_cluster = region.cluster.as_deref() == Some(series.label("cluster"));
+        // A copy keeps a `cluster` of its own. It then looks like a series of the centre that has both labels.
+        has_its_cluster || (series.label(LABEL) == region.name && !is_own(series))
+    };
+    series.label("job").starts_with(JOB_PREFIX)
+        || federations.iter().any(|it| it.selects(series) && is_from(it))
 }
 
 /// The call for the copies of the built-in totals of `regions`, if `call` may select any. A region with shards stores no

@@ -5,6 +5,7 @@ mod frames;
 mod messages;
 mod origins;
 mod relabel;
+mod series_list;
 mod server;
 mod sources;
 #[cfg(test)]
@@ -12,18 +13,23 @@ mod tests;
 
 pub use messages::Call;
 pub use relabel::{LABEL, exported};
+pub use series_list::restore_warnings;
 
 use crate::{
+    duplicates::remove_duplicates,
     obstacle::{MissingRegion, RegionObstacle},
     watch::Regions,
 };
 use axum::body::Body;
-use copies::Federation;
+use copies::{Federation, OwnSeries};
 use frames::{Chunks, Items, Sender};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use messages::Item;
 use origins::Origins;
-use std::{future::ready, sync::Arc};
+use std::{
+    future::ready,
+    sync::{Arc, LazyLock},
+};
 use watchkeep_model::{Kind, NodeId, cluster::DeclaredState};
 use watchkeep_peer::cluster::Cluster;
 
@@ -58,24 +64,30 @@ impl Union {
     fn read_all(&self, call: &Call) -> Items {
         let state = self.regions.store.state();
         let names = state.of(Kind::Region).map(|it| it.name.as_str());
-        let names: Vec<&str> = names.filter(|name| call.selects(LABEL, name)).collect();
+        let mut names: Vec<&str> = names.filter(|name| call.selects(LABEL, name)).collect();
+        let observations = self.regions.observations();
+        let duplicates = remove_duplicates(&mut names, &observations);
         let own = own_name(&state);
-        let origins = Origins::new(&own, &state.meta.cluster_id, self.regions.observations());
+        let origins = Origins::new(&own, &state.meta.cluster_id, observations);
         let request = |name: &str| origins.confine(name, relabel::request(call));
         let mut all: Vec<Items> =
             names.iter().map(|name| self.read_region(name, call, request(name))).collect();
+        all.extend(
+            duplicates.iter().map(|it| stream::iter([Item::Warning(it.to_string())]).boxed()),
+        );
         if let Some(totals) = copies::totals_request(call, &names) {
             let items = sources::read(&*self.cluster, self.me, &state, totals);
             all.push(items.filter_map(|item| ready(copies::as_original(item))).boxed());
         }
         if call.selects(LABEL, &own) {
-            let (items, call) = (self.read_own(&state, request(&own)), call.clone());
+            let items = self.read_own(&state, request(&own));
+            let call = call.clone();
             all.push(items.map(move |item| relabel::result(&call, &own, item)).boxed());
         }
         stream::select_all(all).boxed()
     }
 
-    fn read_own(&self, state: &DeclaredState, call: Call) -> Items {
+    fn read_own(&self, state: &Arc<DeclaredState>, call: Call) -> Items {
         let observations = self.regions.observations();
         let federations = state.of(Kind::Region).filter_map(|region| {
             let name = region.name.as_str();
@@ -85,11 +97,17 @@ impl Union {
         });
         let federations: Vec<Federation> = federations.collect();
         let items = sources::read(&*self.cluster, self.me, state, call);
-        items.filter(move |item| ready(!copies::is_copy(&federations, item))).boxed()
+        let state = Arc::clone(state);
+        // It reads all monitors, and few queries need it.
+        let own = LazyLock::new(move || OwnSeries::of(&state));
+        items
+            .filter(move |item| ready(!copies::is_copy(&federations, item, |it| own.contains(it))))
+            .boxed()
     }
 
     fn read_region(&self, name: &str, call: &Call, request: Call) -> Items {
-        let (name, call) = (name.to_owned(), call.clone());
+        let name = name.to_owned();
+        let call = call.clone();
         let response = send(Arc::clone(&self.regions), name.clone(), request);
         let items = frames::read(stream::once(response).try_flatten().boxed(), Sender::Region);
         let items = items.map(move |item| match item {

@@ -5,6 +5,7 @@ use super::{
     frames::{self, HEADER_BYTES, Items},
     messages::{Call, InfoResponse, Item, LabelsResponse, Method, StoreInfo},
     relabel::LABEL,
+    series_list::warning_as_series,
 };
 use axum::{
     Router,
@@ -44,6 +45,10 @@ async fn store(State(union): State<Union>, Path(method): Path<String>, request: 
     };
     let items = union.read_all(&call);
     match call.method {
+        // Only `/api/v1/series` requests no chunks.
+        Method::Series if call.selection.skip_chunks => {
+            success(frames::body(items.map(warning_as_series).boxed()))
+        }
         Method::Series => success(frames::body(items)),
         method => unary(&labels(method, items).await),
     }

@@ -1,5 +1,5 @@
 use super::{
-    copies::{self, Federation},
+    copies::{self, Federation, OwnSeries},
     frames::{self, Chunks, Sender},
     messages::{Call, Envelope, Item, Label, Method, Series, SeriesRequest},
     origins::Origins,
@@ -12,7 +12,7 @@ use proptest::{collection::vec, prelude::*};
 use prost::Message as _;
 use serde_json::json;
 use tokio::time::Instant;
-use watchkeep_model::{UnixMs, matcher::Matcher, spec::Region};
+use watchkeep_model::{Kind, UnixMs, fixture, matcher::Matcher, spec::Region};
 
 /// From `name=value name=value`.
 fn series(labels: &'static str) -> Item {
@@ -41,10 +41,32 @@ fn a_series_keeps_its_own_region_under_another_name() {
 
 #[test]
 fn copies_are_recognised_and_the_centres_own_series_are_not() {
-    let spec = json!({"servers": [], "token_secret": "eu", "federate": ["up"]});
+    let spec = json!({"servers": [], "token_secret": "eu", "federate": ["up", "total"]});
     let region: Region = serde_json::from_value(spec).unwrap();
     let federations = [Federation::new("eu", &region, Some("paris".to_owned()))];
+    let mut state = fixture::empty();
+    fixture::put(&mut state, Kind::Project, "shop", json!({}));
+    fixture::put(&mut state, Kind::ScrapeJob, "app", json!({}));
+    fixture::put(
+        &mut state,
+        Kind::Target,
+        "app",
+        json!({"project": "shop", "job": "app", "targets": ["here:80"]}),
+    );
+    fixture::put(
+        &mut state,
+        Kind::RuleGroup,
+        "sums",
+        json!({"rules": [{"record": "total", "expr": "sum(up)"}]}),
+    );
+    let own = OwnSeries::of(&state);
     for (labels, expected) in [
+        ("__name__=total cluster=office region=eu", false),
+        ("__name__=total cluster=office job=app region=eu", false),
+        ("__name__=total cluster=paris job=app region=eu", true),
+        ("__name__=up cluster=office instance=here:80 job=app region=eu", false),
+        ("__name__=up cluster=office instance=there:80 job=app region=eu", true),
+        ("__name__=up cluster=paris instance=here:80 job=app region=eu", true),
         ("__name__=up cluster=paris job=node region=eu", true),
         ("__name__=up cluster=k8s job=node region=eu", true),
         ("__name__=up cluster=paris job=node region=aws", true),
@@ -53,7 +75,11 @@ fn copies_are_recognised_and_the_centres_own_series_are_not() {
         ("__name__=up job=node region=eu", false),
         ("__name__=load cluster=k8s job=node region=eu", false),
     ] {
-        assert_eq!(copies::is_copy(&federations, &series(labels)), expected, "{labels}");
+        assert_eq!(
+            copies::is_copy(&federations, &series(labels), |it| own.contains(it)),
+            expected,
+            "{labels}"
+        );
     }
 }
 
@@ -185,4 +211,13 @@ fn a_cluster_is_read_without_the_blocks_of_the_others() {
     }
     let labels = Call { method: Method::LabelNames, ..call(&[]) };
     assert_eq!(origins.confine("eu", labels.clone()), labels);
+}
+
+#[test]
+fn a_list_of_series_gets_its_warnings_back_and_keeps_a_series_that_looks_like_one() {
+    let alike = json!({"__missing__": "x", "region": "eu"});
+    let sent = json!({"status": "success", "data": [{"__missing__": "eu is \"slow\""}, alike], "warnings": ["cut"]});
+    let expected =
+        json!({"status": "success", "data": [alike], "warnings": ["cut", "eu is \"slow\""]});
+    assert_eq!(super::restore_warnings(sent.to_string().into()), expected.to_string());
 }
