@@ -1,4 +1,4 @@
-/** Alerts in the hands of whoever is called: what is over, what can be done, also on a phone. */
+/** The alert pages for a person on call: ended alerts and the actions on an alert, also on a phone. */
 import type { APIRequestContext } from "@playwright/test";
 import { cleanUp, entry, expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, save, test } from "./portal";
 

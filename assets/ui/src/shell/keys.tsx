@@ -9,7 +9,8 @@ export interface Key {
   key: string;
   /** What it does, in the reader's language. */
   text: string;
-  act: () => void;
+  /** Without it the key is only listed, and left to the browser. */
+  act?: () => void;
 }
 
 const OFF = "wk-keys-off";
@@ -75,7 +76,7 @@ export function listen(): () => void {
     prefix = "";
     clearTimeout(timer);
     const found = all.find(({ key }) => key === wanted);
-    if (found) {
+    if (found?.act) {
       event.preventDefault();
       found.act();
     } else if (all.some(({ key }) => key.startsWith(`${event.key} `))) {

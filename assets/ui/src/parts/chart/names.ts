@@ -37,14 +37,15 @@ function byLabels(sets: readonly Labels[]): string[] {
   const keys = [...new Set(sets.flatMap((labels) => Object.keys(labels)))].filter(
     (key) => key !== "__name__",
   );
-  const telling = keys.filter((key) => sets.some((labels) => labels[key] !== first[key]));
+  const differing = keys.filter((key) => sets.some((labels) => labels[key] !== first[key]));
   // One label is enough where no two series share its value.
-  const one = ["instance", ...telling].find(
+  const unique = ["instance", ...differing].find(
     (key) => new Set(sets.map((labels) => labels[key])).size === sets.length,
   );
-  if (one !== undefined && telling.includes(one)) return sets.map((labels) => pair(one, labels[one] ?? ""));
+  if (unique !== undefined && differing.includes(unique))
+    return sets.map((labels) => pair(unique, labels[unique] ?? ""));
   return sets.map((labels) => {
-    const used = telling.length > 0 ? telling : keys.filter((key) => ["instance", "job"].includes(key));
+    const used = differing.length > 0 ? differing : keys.filter((key) => ["instance", "job"].includes(key));
     const others = used.filter((key) => key !== "instance" && labels[key] !== labels.instance);
     const shown = used.some((key) => !others.includes(key)) ? ["instance", ...others] : others;
     return shown.flatMap((key) => (labels[key] ? [pair(key, labels[key])] : [])).join(" ");

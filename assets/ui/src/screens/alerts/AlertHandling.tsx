@@ -28,11 +28,11 @@ export function AlertHandling({ alert, children }: CareProps) {
   const { t } = useTranslation();
   const { session } = useSession();
   const may = useMayChange("silence");
-  const care = useAlertAction();
+  const action = useAlertAction();
   const [giving, setGiving] = useState(false);
   const { fingerprint, acknowledged: holder } = alert;
   const mine = holder != null && holder.by === session?.user;
-  const busy = { disabled: care.isPending };
+  const busy = { disabled: action.isPending };
   return (
     <>
       <p className={style.holder} role="status">
@@ -52,9 +52,9 @@ export function AlertHandling({ alert, children }: CareProps) {
         {may && !mine ? (
           <Button
             size="sm"
-            loading={care.isPending}
+            loading={action.isPending}
             leftSection={<IconUserCheck size={16} aria-hidden />}
-            onClick={() => care.mutate(() => acknowledge(fingerprint, holder != null))}
+            onClick={() => action.mutate(() => acknowledge(fingerprint, holder != null))}
           >
             {t(holder == null ? "alerts.care.take" : "alerts.care.take_over")}
           </Button>
@@ -63,9 +63,9 @@ export function AlertHandling({ alert, children }: CareProps) {
           <Button
             size="sm"
             variant="default"
-            loading={care.isPending}
+            loading={action.isPending}
             leftSection={<IconArrowBackUp size={16} aria-hidden />}
-            onClick={() => care.mutate(() => release(fingerprint))}
+            onClick={() => action.mutate(() => release(fingerprint))}
           >
             {t("alerts.care.release")}
           </Button>
@@ -83,14 +83,14 @@ export function AlertHandling({ alert, children }: CareProps) {
         ) : null}
         {children}
       </Group>
-      {care.error ? <ProblemBox error={care.error} title={t("alerts.care.failed")} /> : null}
+      {action.error ? <ProblemBox error={action.error} title={t("alerts.care.failed")} /> : null}
       {giving ? (
         <Suspense>
           <AssignDialog
             close={() => setGiving(false)}
             give={(to) => {
               setGiving(false);
-              care.mutate(() => assign(fingerprint, to));
+              action.mutate(() => assign(fingerprint, to));
             }}
           />
         </Suspense>

@@ -13,8 +13,8 @@ const MOST = 2000;
 export function Comment({ fingerprint }: { fingerprint: string }) {
   const { t } = useTranslation();
   const [text, setText] = useState("");
-  const care = useAlertAction();
-  const submit = () => care.mutate(() => comment(fingerprint, text), { onSuccess: () => setText("") });
+  const action = useAlertAction();
+  const submit = () => action.mutate(() => comment(fingerprint, text), { onSuccess: () => setText("") });
   return (
     <form
       className={style.comment}
@@ -39,11 +39,11 @@ export function Comment({ fingerprint }: { fingerprint: string }) {
         variant="default"
         mt="xs"
         disabled={text.trim() === ""}
-        loading={care.isPending}
+        loading={action.isPending}
       >
         {t("alerts.care.say")}
       </Button>
-      {care.error ? <ProblemBox error={care.error} title={t("alerts.care.failed")} /> : null}
+      {action.error ? <ProblemBox error={action.error} title={t("alerts.care.failed")} /> : null}
     </form>
   );
 }

@@ -59,19 +59,20 @@ export function useSelection(): SelectedAlerts {
   };
   const chosen = () =>
     selected.size > 0 ? [...selected.values()] : [current()].filter((alert) => alert !== undefined);
-  const care = useAlertAction();
-  const may = useMayChange("silence");
-  const take = () => {
-    const own = chosen().filter((alert) => alert.acknowledged == null);
-    if (!may || own.length === 0) return;
-    care.mutate(async () => {
-      for (const { fingerprint } of own) await acknowledge(fingerprint);
+  const action = useAlertAction();
+  const mayAcknowledge = useMayChange("silence");
+  const acknowledgeChosen = () => {
+    const alerts = chosen().filter((alert) => alert.acknowledged == null);
+    if (!mayAcknowledge || alerts.length === 0) return;
+    action.mutate(async () => {
+      for (const { fingerprint } of alerts) await acknowledge(fingerprint);
       clear();
     });
   };
   const silence = () => {
-    const own = chosen();
-    if (own.length > 0) void navigate({ to: "/silences/new", search: { m: matchersOf(own).join("\n") } });
+    const alerts = chosen();
+    if (alerts.length > 0)
+      void navigate({ to: "/silences/new", search: { m: matchersOf(alerts).join("\n") } });
   };
   useKeys([
     { key: "j", text: t("alerts.key_down"), act: () => step(1) },
@@ -84,10 +85,9 @@ export function useSelection(): SelectedAlerts {
         if (alert) toggle(alert);
       },
     },
-    { key: "a", text: t("alerts.key_take"), act: take },
+    { key: "a", text: t("alerts.key_take"), act: acknowledgeChosen },
     { key: "s", text: t("alerts.key_silence"), act: silence },
-    // The link handles Enter itself; it is only listed here.
-    { key: "Enter ", text: t("alerts.key_open"), act: () => {} },
+    { key: "Enter", text: t("alerts.key_open") },
     { key: "Escape", text: t("alerts.key_clear"), act: clear },
   ]);
   return {
@@ -96,8 +96,8 @@ export function useSelection(): SelectedAlerts {
     alerts: [...selected.values()],
     clear,
     silence,
-    acknowledge: take,
-    busy: care.isPending,
-    error: care.error,
+    acknowledge: acknowledgeChosen,
+    busy: action.isPending,
+    error: action.error,
   };
 }
