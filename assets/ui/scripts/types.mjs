@@ -6,7 +6,7 @@ const source = new URL("../../../assets/api/openapi.json", import.meta.url);
 const target = new URL("../src/api/schema.d.ts", import.meta.url);
 
 const head = "// Generated from assets/api/openapi.json by `npm run types`. Do not edit.\n";
-const wanted = head + astToString(await openapi(source));
+const wanted = head + astToString(await openapi(source, { emptyObjectsUnknown: true }));
 if (process.argv.includes("--check")) {
   const present = await readFile(target, "utf8").catch(() => "");
   if (present !== wanted) {

@@ -1,7 +1,8 @@
 /** Accounts, their passwords and sessions, and API tokens. */
+
 import { queryOptions } from "@tanstack/react-query";
 import { call, get } from "./http";
-import type { MadePassword, MadeToken, SessionLine, SignInChecked, Token, TokenUse, User } from "./types";
+import type { MadePassword, MadeToken, Of, Schemas, SignInChecked, Token, User } from "./types";
 
 /** The API's largest page. */
 const LIMIT = 1000;
@@ -10,11 +11,11 @@ const LIMIT = 1000;
 export const sessions = (user?: string) =>
   queryOptions({
     queryKey: ["sessions", user ?? ""],
-    queryFn: ({ signal }) => get<{ items: SessionLine[] }>("/api/v1/sessions", { user }, signal),
+    queryFn: ({ signal }) => get("/api/v1/sessions", { params: { user }, signal }),
   });
 
 export function endSession(id: string): Promise<void> {
-  return call("DELETE", `/api/v1/sessions/${encodeURIComponent(id)}`);
+  return call("DELETE", "/api/v1/sessions/{id}", { path: { id } });
 }
 
 /** Ends all sessions but the current one, or all sessions of another account. */
@@ -25,7 +26,8 @@ export function endSessions(user?: string): Promise<{ n_ended: number }> {
 export const users = () =>
   queryOptions({
     queryKey: ["users"],
-    queryFn: ({ signal }) => get<{ items: User[] }>("/api/v1/users", { limit: LIMIT }, signal),
+    queryFn: ({ signal }): Promise<Of<"UserPage", { items: User[] }>> =>
+      get("/api/v1/users", { params: { limit: LIMIT }, signal }),
   });
 
 /** Changing one's own password needs the current one. Without a new password, a random one is set and returned. */
@@ -33,29 +35,23 @@ export function setPassword(
   user: string,
   body: { password?: string; current?: string },
 ): Promise<MadePassword | undefined> {
-  return call("POST", `/api/v1/users/${encodeURIComponent(user)}/password`, { body });
+  return call("POST", "/api/v1/users/{name}/password", { path: { name: user }, body });
 }
 
 export const tokens = () =>
   queryOptions({
     queryKey: ["tokens"],
-    queryFn: ({ signal }) => get<{ items: Token[] }>("/api/v1/tokens", { limit: LIMIT }, signal),
+    queryFn: ({ signal }): Promise<Of<"TokenPage", { items: Token[] }>> =>
+      get("/api/v1/tokens", { params: { limit: LIMIT }, signal }),
   });
 
 export const tokenUses = () =>
   queryOptions({
     queryKey: ["token-uses"],
-    queryFn: ({ signal }) => get<{ items: TokenUse[] }>("/api/v1/token-uses", {}, signal),
+    queryFn: ({ signal }) => get("/api/v1/token-uses", { signal }),
   });
 
-export interface NewToken {
-  name: string;
-  title: string;
-  role: string;
-  scope: string[];
-  /** RFC 3339. */
-  expires?: string;
-}
+export type NewToken = Schemas["NewToken"];
 
 /** The response is the only time that the token is shown. */
 export function makeToken(body: NewToken): Promise<MadeToken> {
@@ -63,10 +59,10 @@ export function makeToken(body: NewToken): Promise<MadeToken> {
 }
 
 export function revokeToken(name: string): Promise<void> {
-  return call("DELETE", `/api/v1/tokens/${encodeURIComponent(name)}`);
+  return call("DELETE", "/api/v1/tokens/{name}", { path: { name } });
 }
 
 /** Tests the providers in these settings, saved or not. Nothing is written. */
-export function checkSignIn(settings: unknown): Promise<SignInChecked> {
+export function checkSignIn(settings: object): Promise<SignInChecked> {
   return call("POST", "/api/v1/sign-in/check", { body: settings });
 }

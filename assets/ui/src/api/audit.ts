@@ -1,7 +1,8 @@
 /** The audit log, and the verification of its hash chain. */
+
 import { infiniteQueryOptions, keepPreviousData, queryOptions } from "@tanstack/react-query";
-import { address, get } from "./http";
-import type { AuditPage, AuditRecord, HistoryEntry, Verified } from "./types";
+import { get, routeAddress } from "./http";
+import type { AuditPage, AuditRecord, History, HistoryEntry, Verified } from "./types";
 
 export interface ActivityFilter {
   q?: string | undefined;
@@ -14,7 +15,7 @@ export interface ActivityFilter {
 }
 
 export type Activity = HistoryEntry | AuditRecord;
-type ActivityPage = { items: Activity[]; next?: string | null };
+type ActivityPage = Pick<History | AuditPage, "next"> & { items: Activity[] };
 
 /**
  * Newest first. A page may be short, and still have a next one. Changes are read from the history, which unlike the audit
@@ -23,10 +24,11 @@ type ActivityPage = { items: Activity[]; next?: string | null };
 export const activity = ({ q, kind, name, by, verb, outcome }: ActivityFilter) =>
   infiniteQueryOptions({
     queryKey: ["history", "activity", { q, kind, name, by, verb, outcome }],
-    queryFn: ({ signal, pageParam }) => {
+    queryFn: ({ signal, pageParam }): Promise<ActivityPage> => {
       const shared = { q, kind, name, limit: 50, cursor: pageParam || undefined };
-      const own = verb ? { actor: by, verb: verb === "all" ? undefined : verb, outcome } : { by };
-      return get<ActivityPage>(verb ? "/api/v1/audit" : "/api/v1/history", { ...shared, ...own }, signal);
+      if (!verb) return get("/api/v1/history", { params: { ...shared, by }, signal }) as Promise<History>;
+      const params = { ...shared, actor: by, verb: verb === "all" ? undefined : verb, outcome };
+      return get("/api/v1/audit", { params, signal }) as Promise<AuditPage>;
     },
     initialPageParam: "",
     getNextPageParam: (last) => last.next ?? undefined,
@@ -35,11 +37,11 @@ export const activity = ({ q, kind, name, by, verb, outcome }: ActivityFilter) =
 
 /** Verifies the whole chain on the node that responds. */
 export function verifyAudit(): Promise<Verified> {
-  return get<Verified>("/api/v1/audit/verify");
+  return get("/api/v1/audit/verify");
 }
 
 /** Everything that is kept, as JSON lines with the hashes. */
-export const exportAddress = () => address("/api/v1/audit/export");
+export const exportAddress = () => routeAddress("/api/v1/audit/export");
 
 /** One record; `null` if it has expired or the user may not see it. */
 export const oneRecord = (seq: string) =>
@@ -47,7 +49,10 @@ export const oneRecord = (seq: string) =>
     queryKey: ["audit", "one", seq],
     queryFn: async ({ signal }) => {
       // The newest one below the next number.
-      const page = await get<AuditPage>("/api/v1/audit", { cursor: Number(seq) + 1, limit: 1 }, signal);
+      const page: AuditPage = await get("/api/v1/audit", {
+        params: { cursor: Number(seq) + 1, limit: 1 },
+        signal,
+      });
       const [record] = page.items;
       return record?.seq === Number(seq) ? record : null;
     },

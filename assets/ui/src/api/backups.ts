@@ -1,6 +1,7 @@
 /** Backups on a schedule, and one to carry away. */
+
 import { queryOptions } from "@tanstack/react-query";
-import { call, exchange, get } from "./http";
+import { blob, call, get } from "./http";
 import type { Schemas } from "./types";
 
 export type Backups = Schemas["Backups"];
@@ -10,7 +11,7 @@ export const SHORTEST_PASSPHRASE = 12;
 export const backups = () =>
   queryOptions({
     queryKey: ["backups"],
-    queryFn: ({ signal }) => get<Backups>("/api/v1/backups", {}, signal),
+    queryFn: ({ signal }) => get("/api/v1/backups", { signal }),
     refetchInterval: ({ state }) => (state.data?.place && state.data.items.length === 0 ? 2_000 : 30_000),
   });
 
@@ -19,8 +20,7 @@ export function backUpNow(): Promise<Backups> {
 }
 
 /** A new backup, encrypted with the passphrase. */
-export async function fetchBackup(passphrase: string): Promise<Blob> {
+export function fetchBackup(passphrase: string): Promise<Blob> {
   const encoded = btoa(String.fromCharCode(...new TextEncoder().encode(passphrase)));
-  const response = await exchange("GET", "/api/v1/snapshot", { headers: { "X-WK-Passphrase": encoded } });
-  return response.blob();
+  return blob("/api/v1/snapshot", { headers: { "X-WK-Passphrase": encoded } });
 }

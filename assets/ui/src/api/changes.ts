@@ -1,26 +1,27 @@
 /** Writes to the configuration. When the server refuses, every function throws `Problem` and nothing is changed. */
-import { call, type Params } from "./http";
+import { call, type Options, type Untyped, untypedCall } from "./http";
 import type { Chosen } from "./recipients";
-import type { Labels, Plan, Schemas, TestResult } from "./types";
+import type { Method, Plural, Route } from "./routes";
+import type { Labels, Plan, TestResult } from "./types";
 
 /** An object to delete. */
-export interface Removed {
+export type Removed = {
   kind: string;
   name: string;
   delete: true;
   /** Refused when the object is at another revision. */
   if_match?: string;
-}
+};
 
 /** An object to create or replace. */
-export interface Declared<Spec = unknown> {
+export type Declared<Spec = unknown> = {
   kind: string;
   name: string;
   labels?: Labels;
   /** Refused when the object is at another revision. */
   if_match?: string;
   spec: Spec;
-}
+};
 
 /** An item of a batch. */
 export type Change = Declared | Removed | Chosen;
@@ -36,7 +37,7 @@ export interface Done {
 
 /** A dry run of a batch: its changes and errors. Nothing is written. */
 export function plan(documents: Change[]): Promise<Plan> {
-  return call<Plan>("POST", "/api/v1/apply", { params: { dry_run: true }, body: documents });
+  return call("POST", "/api/v1/apply", { params: { dry_run: true }, body: documents });
 }
 
 /** Writes a batch, all or nothing; `why` is kept in the history. */
@@ -45,31 +46,35 @@ export function apply(documents: Change[], why = ""): Promise<Done> {
 }
 
 /** Replaces one object, if it still is at `revision`. */
-export function replace(plural: string, document: Declared, revision: string, why = ""): Promise<Done> {
-  return write("PUT", `/api/v1/${plural}/${encodeURIComponent(document.name)}`, {
-    body: document,
-    headers: { "If-Match": `"${revision}"`, ...reason(why) },
-  });
+export function replace(plural: Plural, document: Declared, revision: string, why = ""): Promise<Done> {
+  return put(plural, document, { "If-Match": `"${revision}"`, ...reason(why) });
 }
 
 /** Creates one object, unless its name is taken. */
-export function create(plural: string, document: Declared, why = ""): Promise<Done> {
-  return write("PUT", `/api/v1/${plural}/${encodeURIComponent(document.name)}`, {
-    body: document,
-    headers: { "If-None-Match": "*", ...reason(why) },
+export function create(plural: Plural, document: Declared, why = ""): Promise<Done> {
+  return put(plural, document, { "If-None-Match": "*", ...reason(why) });
+}
+
+function put(plural: Plural, document: Declared, headers: Record<string, string>): Promise<Done> {
+  // A form's spec may be incomplete: the server says what is wrong with it.
+  return write("PUT", `/api/v1/${plural}/{name}`, {
+    path: { name: document.name },
+    body: document as never,
+    headers,
   });
 }
 
 /** Deletes one object, if it is still at the revision that was shown. */
-export function remove(plural: string, object: { name: string; revision: string }): Promise<Done> {
-  return write("DELETE", `/api/v1/${plural}/${encodeURIComponent(object.name)}`, {
+export function remove(plural: Plural, object: { name: string; revision: string }): Promise<Done> {
+  return write("DELETE", `/api/v1/${plural}/{name}`, {
+    path: { name: object.name },
     headers: { "If-Match": `"${object.revision}"` },
   });
 }
 
 /** Adds addresses to those that channels may connect to. */
 export async function allowOutgoing(addresses: readonly string[]): Promise<Done> {
-  const { items } = await call<{ items: Schemas["SettingsResource"][] }>("GET", "/api/v1/settings");
+  const { items } = await call("GET", "/api/v1/settings");
   const [stored] = items;
   const outgoing = stored?.spec.outgoing;
   const allow = [...new Set([...(outgoing?.allow ?? []), ...addresses])];
@@ -94,29 +99,32 @@ export interface Reverted {
 
 /** Undoes a revision, or a part of it, by a new one. */
 export function revert(what: Reverted, why = ""): Promise<Done> {
-  return write("POST", pathOf(what), { params: paramsOf(what), headers: reason(why) });
+  return write("POST", "/api/v1/history/{revision}/revert", {
+    path: { revision: what.revision },
+    params: paramsOf(what),
+    headers: reason(why),
+  });
 }
 
 /** A dry run of the undo. Nothing is written. */
 export function foreseeRevert(what: Reverted): Promise<Plan> {
-  return call<Plan>("POST", pathOf(what), { params: { ...paramsOf(what), dry_run: true } });
+  return call("POST", "/api/v1/history/{revision}/revert", {
+    path: { revision: what.revision },
+    params: { ...paramsOf(what), dry_run: true },
+  });
 }
 
-function pathOf({ revision }: Reverted): string {
-  return `/api/v1/history/${encodeURIComponent(revision)}/revert`;
-}
-
-function paramsOf({ object, force }: Reverted): Params {
+function paramsOf({ object, force }: Reverted) {
   return { ...object, force: force || undefined };
 }
 
 const ABOUT_MONITORS = /\(WK-106[01]\)$/;
 
 /** Sends a write and returns its revision. */
-export async function write(
-  method: string,
-  path: string,
-  options: { body?: unknown; params?: Params; headers?: Record<string, string> },
+export async function write<M extends Method, R extends Route<M>>(
+  method: M,
+  route: R,
+  ...[options]: Options<M, R>
 ): Promise<Done> {
   let revision: string | undefined;
   let ofHeader: string[] = [];
@@ -124,7 +132,10 @@ export async function write(
     revision = indexOf(headers);
     ofHeader = headers.get("X-WK-Warning")?.split(",").map(decodeURIComponent) ?? [];
   };
-  const body = await call<{ warnings?: string[] } | undefined>(method, path, { ...options, seen });
+  const body = await untypedCall<Partial<Pick<Plan, "warnings">> | undefined>(method, route, {
+    ...(options as Untyped),
+    seen,
+  });
   const warnings = [...ofHeader, ...(body?.warnings ?? []).filter((it) => ABOUT_MONITORS.test(it))];
   return warnings.length > 0 ? { revision, warnings } : { revision };
 }
@@ -140,11 +151,10 @@ function indexOf(headers: Headers): string | undefined {
 
 /** Sends a real test message to a receiver or channel, and returns the service's response. */
 export async function sendTest(plural: "receivers" | "channels", name: string): Promise<TestResult[]> {
-  const path = `/api/v1/${plural}/${encodeURIComponent(name)}/test`;
-  return (await call<{ results: TestResult[] }>("POST", path)).results;
+  return (await call("POST", `/api/v1/${plural}/{name}/test`, { path: { name } })).results;
 }
 
 /** Dismisses a fault, so that it is no longer listed. */
 export function dismissFault(code: string, object: string): Promise<void> {
-  return call("POST", `/api/v1/faults/${encodeURIComponent(code)}/dismiss`, { body: { object } });
+  return call("POST", "/api/v1/faults/{code}/dismiss", { path: { code }, body: { object } });
 }

@@ -1,10 +1,10 @@
 /** Queries Prometheus for the options of dashboard variables. */
+
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { intervalOf, type TimeSearch } from "../app/timeRange";
 import { pattern } from "../parts/dashboard/json";
 import type { Ask } from "../parts/dashboard/variables";
-import { get } from "./http";
-import { queryPath } from "./prometheus";
+import { getPrometheus, queryPath } from "./prometheus";
 import type { Labels } from "./types";
 import { samplesOf } from "./values";
 
@@ -21,7 +21,7 @@ export const choices = (question: string, ask: Ask, time: TimeSearch, region?: s
       const { from, to } = intervalOf(time, Date.now() / 1000);
       const span = { start: Math.floor(from), end: Math.ceil(to) };
       const read = <Answer>(path: string, params: Record<string, string | number | undefined>) =>
-        get<Answer>(queryPath(path, region), params, signal);
+        getPrometheus<Answer>(queryPath(path, region), params, signal);
       const values = async (label: string, match?: string) =>
         (await read<Names>(`label/${encodeURIComponent(label)}/values`, { ...span, "match[]": match })).data;
       switch (ask.ask) {

@@ -1,18 +1,12 @@
-/** What the codes of errors and faults mean, in the reader's language. */
 import { queryOptions } from "@tanstack/react-query";
 import { call } from "./http";
-
-interface CodeTitle {
-  code: string;
-  title: string;
-}
 
 /** The server's messages are in English, so English needs no titles. */
 export const codeTitles = (language: string) =>
   queryOptions({
     queryKey: ["codes", language],
     queryFn: async ({ signal }): Promise<Record<string, string>> => {
-      const codes = await call<CodeTitle[]>("GET", "/api/v1/codes", { signal, quiet: true });
+      const codes = await call("GET", "/api/v1/codes", { signal, quiet: true });
       return Object.fromEntries(codes.map(({ code, title }) => [code, title]));
     },
     enabled: language !== "en",

@@ -1,47 +1,24 @@
 /** Dashboards: those that are declared, and those that come with the product. */
+
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { get } from "./http";
 import type { Scope } from "./queries";
-import type { Schemas } from "./types";
+import type { Of, Schemas } from "./types";
 
 /** Grafana's classic JSON model, with `project`. */
 export type Model = Readonly<Record<string, unknown>>;
 
-export type Dashboard = Omit<Schemas["TargetResource"], "spec"> & { spec: Model };
+export type Dashboard = Schemas["DashboardResource"];
 
 /** A dashboard in the list, without its panels. */
-export interface DashboardLine {
-  name: string;
-  title: string;
-  description: string;
-  tags: string[];
-  /** Empty for a shared dashboard. */
-  project: string;
-  panels: number;
-  built_in: boolean;
-  updated?: string | null;
-  by: string;
-}
+export type DashboardLine = DashboardList["items"][number];
 
-export interface DashboardList {
-  items: DashboardLine[];
-  total: number;
-}
+export type DashboardList = Schemas["DashboardList"];
 
-export interface BuiltInDashboard {
-  name: string;
-  title: string;
-  spec: Model;
-}
+export type BuiltInDashboard = Of<"BuiltInDashboard", { spec: Model }>;
 
 /** The import's result for one panel. */
-export interface ImportedPanel {
-  id?: number | null;
-  title: string;
-  type: string;
-  drawn: boolean;
-  reason?: string;
-}
+export type ImportedPanel = Schemas["ImportedPanel"];
 
 /** The API's largest page. */
 const LIMIT = 1000;
@@ -50,7 +27,7 @@ export const dashboards = (scope: Scope, q: string | undefined, language: string
   queryOptions({
     queryKey: ["dashboards", "list", scope, q, language],
     queryFn: ({ signal }) =>
-      get<DashboardList>("/api/v1/dashboard-list", { ...scope, q, language, limit: LIMIT }, signal),
+      get("/api/v1/dashboard-list", { params: { ...scope, q, language, limit: LIMIT }, signal }),
     staleTime: 30_000,
     placeholderData: keepPreviousData,
   });
@@ -58,15 +35,15 @@ export const dashboards = (scope: Scope, q: string | undefined, language: string
 export const dashboard = (name: string) =>
   queryOptions({
     queryKey: ["dashboards", "one", name],
-    queryFn: ({ signal }) => get<Dashboard>(`/api/v1/dashboards/${encodeURIComponent(name)}`, {}, signal),
+    queryFn: ({ signal }) => get("/api/v1/dashboards/{name}", { path: { name }, signal }),
     staleTime: 10_000,
   });
 
 export const builtInDashboard = (name: string, language: string) =>
   queryOptions({
     queryKey: ["built-in-dashboards", name, language],
-    queryFn: ({ signal }) =>
-      get<BuiltInDashboard>(`/api/v1/dashboards/built-in/${encodeURIComponent(name)}`, { language }, signal),
+    queryFn: ({ signal }): Promise<BuiltInDashboard> =>
+      get("/api/v1/dashboards/built-in/{name}", { path: { name }, params: { language }, signal }),
     // It changes only with a release.
     staleTime: Number.POSITIVE_INFINITY,
   });

@@ -1,7 +1,8 @@
 /** Explains who was notified of an alert, or why nobody was. */
+
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { call } from "./http";
-import type { Labels } from "./types";
+import type { Labels, Of } from "./types";
 
 /** A finding that the portal has a translated sentence for. */
 export type TraceFinding =
@@ -51,30 +52,17 @@ export type TraceFinding =
   | "changed";
 
 /** One stage that the alert passed through. */
-export interface TraceStep {
-  what: TraceFinding;
-  verdict: "passed" | "stopped" | "unknown";
-  at?: string | null;
-  name: string;
-  more: string;
-}
+export type TraceStep = Of<"WhyStep", { what: TraceFinding; verdict: "passed" | "stopped" | "unknown" }>;
 
-export interface DeliveryTrace {
-  /** Absent if it is no longer known. */
-  notified?: boolean | null;
-  steps: TraceStep[];
-}
+export type DeliveryTrace = Of<"WhyAnswer", { steps: TraceStep[] }>;
 
-export interface TraceQuery {
-  labels: Labels;
-  /** RFC 3339. Default: now. */
-  at?: string;
-}
+export type TraceQuery = Of<"WhyQuestion", { labels: Labels }>;
 
 export const why = (question: TraceQuery) =>
   queryOptions({
     queryKey: ["alerts", "why", question],
-    queryFn: ({ signal }) => call<DeliveryTrace>("POST", "/api/v1/alerts/why", { body: question, signal }),
+    queryFn: ({ signal }): Promise<DeliveryTrace> =>
+      call("POST", "/api/v1/alerts/why", { body: question, signal }),
     enabled: Object.keys(question.labels).length > 0,
     placeholderData: keepPreviousData,
     gcTime: 30_000,

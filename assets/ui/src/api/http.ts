@@ -2,9 +2,10 @@
  * All requests to the server go through here: JSON in and out below the base path, problem documents as exceptions, and
  * the header that every write with a cookie needs.
  */
+import type { Method, ParamValue, RequestOf, ResponseOf, Route } from "./routes";
 import type { FieldError, ProblemDocument } from "./types";
 
-export type Params = Record<string, string | number | boolean | undefined | null>;
+export type Params = Record<string, ParamValue>;
 
 /** An error response, or a network error (`status` 0). */
 export class Problem extends Error {
@@ -63,9 +64,10 @@ export function address(path: string, params: Params = {}): string {
   return url.toString();
 }
 
-export interface Call {
-  params?: Params;
-  body?: unknown;
+/** As `address`, for a route of the API document. */
+export const routeAddress: (route: Route<"GET">, params?: Params) => string = address;
+
+interface Transport {
   /** Instead of `body`: a text or a file as it is. */
   text?: { type: string; body: string | Blob };
   headers?: Record<string, string>;
@@ -78,13 +80,57 @@ export interface Call {
   seen?: (headers: Headers) => void;
 }
 
-/** One JSON request. Throws `Problem`; an aborted request throws what `fetch` throws. */
-export async function call<Answer>(method: string, path: string, options: Call = {}): Promise<Answer> {
-  const body = await (await exchange(method, path, options)).text();
-  return (body === "" ? undefined : JSON.parse(body)) as Answer;
+export interface Untyped extends Transport {
+  /** The values of a route's `{placeholders}`. */
+  path?: Record<string, string | number>;
+  params?: Params;
+  body?: unknown;
 }
 
-export async function exchange(method: string, path: string, options: Call): Promise<Response> {
+/** A route with placeholders needs options. */
+export type Options<M extends Method, R extends Route<M>> = [R] extends [`${string}{${string}`]
+  ? [options: Transport & RequestOf<M, R>]
+  : [options?: Transport & RequestOf<M, R>];
+
+/**
+ * One JSON request. Throws `Problem`; an aborted request throws what `fetch` throws. The caller may expect a narrower
+ * result than the document has, made with `Of`.
+ */
+export function call<
+  M extends Method,
+  R extends Route<M>,
+  Result extends ResponseOf<M, R> = ResponseOf<M, R>,
+>(method: M, route: R, ...[options]: Options<M, R>): Promise<Result> {
+  return untypedCall(method, route, options as Untyped);
+}
+
+export function get<R extends Route<"GET">, Result extends ResponseOf<"GET", R> = ResponseOf<"GET", R>>(
+  route: R,
+  ...[options]: Options<"GET", R>
+): Promise<Result> {
+  return untypedCall("GET", route, options as Untyped);
+}
+
+export async function text<R extends Route<"GET">>(route: R, ...[options]: Options<"GET", R>) {
+  return (
+    await exchange("GET", route, { ...(options as Untyped), headers: { Accept: "text/plain" } })
+  ).text();
+}
+
+export async function blob<R extends Route<"GET">>(route: R, ...[options]: Options<"GET", R>) {
+  return (await exchange("GET", route, options as Untyped)).blob();
+}
+
+/** Only for functions that give it types of their own. */
+export async function untypedCall<Result>(method: Method, route: string, options?: Untyped): Promise<Result> {
+  const body = await (await exchange(method, route, options)).text();
+  return (body === "" ? undefined : JSON.parse(body)) as Result;
+}
+
+async function exchange(method: Method, route: string, options: Untyped = {}): Promise<Response> {
+  const path = route.replace(/\{(\w+)\}/g, (_, name: string) =>
+    encodeURIComponent(options.path?.[name] ?? ""),
+  );
   const headers: Record<string, string> = {
     Accept: "application/json",
     // The page's language, which may differ from the browser's.
@@ -136,11 +182,3 @@ async function problemOf(response: Response): Promise<Problem> {
 interface Refusal {
   error?: string;
 }
-
-export const get = <Answer>(path: string, params?: Params, signal?: AbortSignal) =>
-  call<Answer>("GET", path, { ...(params ? { params } : {}), signal });
-
-export const text = (path: string, params?: Params, signal?: AbortSignal) =>
-  exchange("GET", path, { ...(params ? { params } : {}), signal, headers: { Accept: "text/plain" } }).then(
-    (response) => response.text(),
-  );

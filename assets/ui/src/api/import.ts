@@ -1,14 +1,17 @@
 /** Import of existing files, which the server parses: lists of hosts, rule files, configurations. */
-import { type Call, call } from "./http";
-import type { Schemas } from "./types";
 
-export type ImportFinding = Schemas["ImportFinding"];
-export type ImportedObject = Omit<Schemas["ImportedObject"], "spec" | "action"> & {
-  spec: unknown;
-  action: "create" | "update" | "unchanged" | "delete";
-};
-export type ImportedFile = Omit<Schemas["ImportedFile"], "objects"> & { objects: ImportedObject[] };
-export type Imported = Omit<Schemas["Imported"], "files"> & { files: ImportedFile[] };
+import { call } from "./http";
+import type { RequestOf } from "./routes";
+import type { Of } from "./types";
+
+export type ImportedObject = Of<
+  "ImportedObject",
+  {
+    action: "create" | "update" | "unchanged" | "delete";
+  }
+>;
+export type ImportedFile = Of<"ImportedFile", { objects: ImportedObject[] }>;
+export type Imported = Of<"Imported", { files: ImportedFile[] }>;
 
 /** A file as it was chosen, or a text that was pasted. */
 export interface Source {
@@ -45,7 +48,7 @@ export function textOf({ bytes }: Source): string | undefined {
 
 /** Parses the files, without checking them against the declared state. */
 export function readFiles(sources: readonly Source[], usual: Usual, signal?: AbortSignal): Promise<Imported> {
-  return send(sources, { ...usual, only_read: true }, { signal });
+  return send(sources, { ...usual, only_read: true }, signal);
 }
 
 /** What importing them would do. */
@@ -58,13 +61,13 @@ export function runImport(sources: readonly Source[], usual: Usual, partial: boo
   return send(sources, { ...usual, partial, plan });
 }
 
-function send(sources: readonly Source[], params: Call["params"], options: Call = {}): Promise<Imported> {
+function send(
+  sources: readonly Source[],
+  params: RequestOf<"POST", "/api/v1/import">["params"],
+  signal?: AbortSignal,
+): Promise<Imported> {
   const files = sources.map(({ name, bytes }) => ({ file: name, content: base64(bytes) }));
-  return call<Imported>("POST", "/api/v1/import", {
-    ...options,
-    ...(params ? { params } : {}),
-    body: { files },
-  });
+  return call("POST", "/api/v1/import", { params, body: { files }, signal });
 }
 
 /** In chunks, because the number of arguments of a call is limited. */

@@ -3,7 +3,6 @@ import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import type { InstanceNames } from "../parts/chart/names";
 import { get } from "./http";
-import type { Schemas } from "./types";
 import { type Sample, valuesAt } from "./values";
 
 /** The `host` of a probe is the machine that it is sent from. The cluster's own programs go by their node. */
@@ -27,7 +26,7 @@ export function useInstanceNames(enabled = true): InstanceNames {
   const { data } = useQuery({ ...valuesAt(NAMED, {}), ...seldom, enabled, select: namesOf });
   const { data: titled } = useQuery({
     queryKey: ["targets", "titles"],
-    queryFn: ({ signal }) => get<Schemas["MonitorTitles"]>("/api/v1/monitor-titles", {}, signal),
+    queryFn: ({ signal }) => get("/api/v1/monitor-titles", { signal }),
     ...seldom,
     enabled,
   });

@@ -2,8 +2,9 @@
  * Live updates: one event stream, open while the tab is visible. Events only name what changed; the affected queries
  * are refetched, at most once a second.
  */
+
 import type { QueryClient } from "@tanstack/react-query";
-import { address } from "./http";
+import { routeAddress } from "./http";
 
 export type LiveState = "live" | "connecting" | "lost";
 
@@ -78,7 +79,7 @@ export class LiveStream {
   }
 
   private open(): void {
-    const source = new EventSource(address("/api/v1/events"));
+    const source = new EventSource(routeAddress("/api/v1/events"));
     this.source = source;
     // A frozen node takes the connection and never answers.
     this.awaitLife(() => this.fail());

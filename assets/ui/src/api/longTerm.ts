@@ -1,13 +1,13 @@
 /** Long-term storage of metrics. */
 import { queryOptions } from "@tanstack/react-query";
 import { call, get } from "./http";
-import type { StorageChecked, StorageState } from "./types";
+import type { StorageChecked } from "./types";
 
 /** The place is in the settings. The rest comes from its programs, which send no events. */
 export const longTerm = () =>
   queryOptions({
     queryKey: ["settings", "storage"],
-    queryFn: ({ signal }) => get<StorageState>("/api/v1/storage", {}, signal),
+    queryFn: ({ signal }) => get("/api/v1/storage", { signal }),
     refetchInterval: 30_000,
   });
 

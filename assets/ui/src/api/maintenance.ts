@@ -1,8 +1,9 @@
 /** Maintenance and dependencies of monitors. */
+
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { type Done, write } from "./changes";
 import { call, get } from "./http";
-import type { Schemas } from "./types";
+import type { Of, Schemas } from "./types";
 
 /** What the dialogs need of a selected monitor. */
 export interface SelectedMonitor {
@@ -12,17 +13,20 @@ export interface SelectedMonitor {
 }
 
 export type MaintenanceSpec = Schemas["MaintenanceResource"]["spec"];
-export type ObservedMaintenance = Omit<Schemas["MaintenanceState"], "state"> & {
-  state: "active" | "scheduled" | "finished";
-};
+export type ObservedMaintenance = Of<
+  "MaintenanceState",
+  {
+    state: "active" | "scheduled" | "finished";
+  }
+>;
 export type ObservedDependency = Schemas["DependencyState"];
 
 /** Those that are open or to come; with a monitor's id, those that cover it. */
 export const maintenances = (monitor: string | undefined) =>
   queryOptions({
     queryKey: ["maintenances", "observed", monitor],
-    queryFn: ({ signal }) =>
-      get<{ items: ObservedMaintenance[] }>("/api/v1/observed/maintenances", { monitor }, signal),
+    queryFn: ({ signal }): Promise<Of<"MaintenanceStates", { items: ObservedMaintenance[] }>> =>
+      get("/api/v1/observed/maintenances", { params: { monitor }, signal }),
     // Windows open and end without an event.
     refetchInterval: 15_000,
   });
@@ -30,28 +34,26 @@ export const maintenances = (monitor: string | undefined) =>
 export const maintenancePreview = (spec: MaintenanceSpec) =>
   queryOptions({
     queryKey: ["maintenance-preview", spec],
-    queryFn: ({ signal }) =>
-      call<Schemas["MaintenancePreview"]>("POST", "/api/v1/maintenances/preview", { body: { spec }, signal }),
+    queryFn: ({ signal }) => call("POST", "/api/v1/maintenances/preview", { body: { spec }, signal }),
     placeholderData: keepPreviousData,
   });
 
 export const endMaintenance = (name: string): Promise<Done> =>
-  write("POST", `/api/v1/maintenances/${encodeURIComponent(name)}/end`, {});
+  write("POST", "/api/v1/maintenances/{name}/end", { path: { name } });
 
 export const dependencies = (monitor: string | undefined) =>
   queryOptions({
     queryKey: ["dependencies", "observed", monitor],
-    queryFn: ({ signal }) =>
-      get<{ items: ObservedDependency[] }>("/api/v1/observed/dependencies", { monitor }, signal),
+    queryFn: ({ signal }) => get("/api/v1/observed/dependencies", { params: { monitor }, signal }),
   });
 
-export type MonitorChoice = SelectedMonitor & { pack?: string | null };
+export type MonitorChoice = SelectedMonitor & Pick<Schemas["Monitor"], "pack">;
 
 /** Monitors by a part of their name. */
 export const monitorChoices = (q: string, project?: string) =>
   queryOptions({
     queryKey: ["monitors", "choices", q, project],
     queryFn: ({ signal }) =>
-      get<{ items: MonitorChoice[] }>("/api/v1/monitors", { q, project, sort: "name", limit: 50 }, signal),
+      get("/api/v1/monitors", { params: { q, project, sort: "name", limit: 50 }, signal }),
     placeholderData: keepPreviousData,
   });

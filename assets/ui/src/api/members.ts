@@ -1,13 +1,15 @@
 /** Adding and removing machines: join tokens, and the removal of a node. */
+
 import { queryOptions } from "@tanstack/react-query";
 import { call, get } from "./http";
-import type { JoinToken, Level, MadeJoinToken } from "./types";
+import type { JoinToken, Level, MadeJoinToken, Of } from "./types";
 
 /** The remaining join tokens, without their secrets. Administrators only. */
 export const joinTokens = () =>
   queryOptions({
     queryKey: ["join-tokens"],
-    queryFn: ({ signal }) => get<{ items: JoinToken[] }>("/api/v1/join-tokens", {}, signal),
+    queryFn: ({ signal }): Promise<Of<"JoinTokens", { items: JoinToken[] }>> =>
+      get("/api/v1/join-tokens", { signal }),
   });
 
 /** Creates a token for a number of machines and seconds. The response is the only time that it is shown. */
@@ -24,19 +26,19 @@ export function makeJoinToken(
 }
 
 export function revokeJoinToken(id: string): Promise<void> {
-  return call("DELETE", `/api/v1/join-tokens/${encodeURIComponent(id)}`);
+  return call("DELETE", "/api/v1/join-tokens/{id}", { path: { id } });
 }
 
 /** Starts to remove a node permanently; the list of members shows the progress. */
-export function removeMember(id: string): Promise<void> {
-  return call("DELETE", `/api/v1/members/${encodeURIComponent(id)}`);
+export function removeMember(id: string) {
+  return call("DELETE", "/api/v1/members/{node}", { path: { node: id } });
 }
 
 /** Whether an upgrade has a step left. */
 export const level = () =>
   queryOptions({
     queryKey: ["level"],
-    queryFn: ({ signal }) => get<Level>("/api/v1/level", {}, signal),
+    queryFn: ({ signal }) => get("/api/v1/level", { signal }),
     refetchInterval: 10_000,
   });
 

@@ -1,8 +1,9 @@
 /** Monitors: machines, websites and services with their state, as a view over hosts, targets and exporters. */
+
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { call, get } from "./http";
 import type { ListFilter, Scope } from "./queries";
-import type { AlertState, ListOf, Of, TargetSpec } from "./types";
+import type { AlertState, Of, Schemas, TargetSpec } from "./types";
 
 /** The worst first. */
 export const monitorStates = ["down", "degraded", "unknown", "maintenance", "paused", "up"] as const;
@@ -29,8 +30,8 @@ export type Monitor = Of<
     alerts: Of<"MonitorAlert", { state: AlertState }>[];
   }
 >;
-export type MonitorPage = ListOf<"Monitors", Monitor>;
-export type CheckResult = Of<"MonitorCheckResult">;
+export type MonitorPage = Of<"Monitors", { items: Monitor[] }>;
+export type CheckResult = Schemas["MonitorCheckResult"];
 
 export interface MonitorFilter extends Pick<ListFilter, "q" | "state" | "sort" | "limit" | "offset"> {
   type?: string | undefined;
@@ -44,12 +45,12 @@ export interface MonitorFilter extends Pick<ListFilter, "q" | "state" | "sort" |
 
 /** Scrapes send no event. */
 const REFRESH_MS = 10_000;
-const pathOf = (id: string) => `/api/v1/monitors/${encodeURIComponent(id)}`;
 
 export const monitors = (scope: Scope, filter: MonitorFilter) =>
   queryOptions({
     queryKey: ["monitors", "list", scope, filter],
-    queryFn: ({ signal }) => get<MonitorPage>("/api/v1/monitors", { ...scope, ...filter }, signal),
+    queryFn: ({ signal }): Promise<MonitorPage> =>
+      get("/api/v1/monitors", { params: { ...scope, ...filter }, signal }),
     refetchInterval: REFRESH_MS,
     placeholderData: keepPreviousData,
   });
@@ -57,18 +58,18 @@ export const monitors = (scope: Scope, filter: MonitorFilter) =>
 export const monitor = (id: string) =>
   queryOptions({
     queryKey: ["monitors", "one", id],
-    queryFn: ({ signal }) => get<Monitor>(pathOf(id), {}, signal),
+    queryFn: ({ signal }): Promise<Monitor> => get("/api/v1/monitors/{id}", { path: { id }, signal }),
     refetchInterval: REFRESH_MS / 2,
   });
 
-export type MonitorEventList = Of<"MonitorEvents">;
-export type MonitorEvent = Of<"MonitorEvent">;
+export type MonitorEventList = Schemas["MonitorEvents"];
+export type MonitorEvent = Schemas["MonitorEvent"];
 
 /** It reads a month of samples, so it is repeated seldom, and when the state changes. */
 export const monitorEvents = (id: string, state: MonitorState) =>
   queryOptions({
     queryKey: ["monitor-events", id, state],
-    queryFn: ({ signal }) => get<MonitorEventList>(`${pathOf(id)}/events`, {}, signal),
+    queryFn: ({ signal }) => get("/api/v1/monitors/{id}/events", { path: { id }, signal }),
     refetchInterval: state === "up" ? 6 * REFRESH_MS : REFRESH_MS,
     placeholderData: keepPreviousData,
   });
@@ -80,20 +81,20 @@ export function searchOfTarget({ targets, job, project }: TargetSpec): string {
 
 /** Scrapes or probes the monitor once, outside its schedule. */
 export function checkMonitor(id: string): Promise<CheckResult> {
-  return call<CheckResult>("POST", `${pathOf(id)}/check`);
+  return call("POST", "/api/v1/monitors/{id}/check", { path: { id } });
 }
 
-export type JobStatus = Of<"JobStatus">;
+export type JobStatus = Schemas["JobStatus"];
 
 export const jobStatus = (name: string) =>
   queryOptions({
     queryKey: ["jobs", "status", name],
-    queryFn: ({ signal }) => get<JobStatus>(`/api/v1/jobs/${encodeURIComponent(name)}/status`, {}, signal),
+    queryFn: ({ signal }) => get("/api/v1/jobs/{name}/status", { path: { name }, signal }),
   });
 
 export const missingAlerts = () =>
   queryOptions({
     queryKey: ["missing-alerts"],
-    queryFn: ({ signal }) => get<Of<"MissingAlerts">>("/api/v1/missing-alerts", {}, signal),
+    queryFn: ({ signal }) => get("/api/v1/missing-alerts", { signal }),
     refetchInterval: 60_000,
   });

@@ -1,43 +1,18 @@
 /** Kinds of declared objects that are few enough to be read at once, such as receivers and channels. */
 import { queryOptions } from "@tanstack/react-query";
-import type { ExporterResource } from "./hosts";
 import { get } from "./http";
-import type { QuietHours, RotationResource } from "./onCall";
-import type { RemoteStorageResource } from "./remoteStorages";
-import type { SourceResource } from "./sources";
+import type { ResponseOf } from "./routes";
 import type { Schemas } from "./types";
 
-/** What the API gives for each kind, and the path it is under. */
-export interface Objects {
-  team: Schemas["TeamResource"];
-  contact: Schemas["ContactResource"] & {
-    spec: { channels?: string[]; quiet_hours?: QuietHours | null };
-  };
-  rotation: RotationResource;
-  receiver: Schemas["ReceiverResource"] & { spec: { rotation?: string | null } };
-  channel: Schemas["ChannelResource"];
-  policy: Schemas["PolicyResource"];
-  route: Schemas["RouteResource"];
-  "time-interval": Schemas["TimeIntervalResource"];
-  inhibition: Schemas["InhibitionResource"];
-  silence: Schemas["SilenceResource"];
-  maintenance: Schemas["MaintenanceResource"];
-  dependency: Schemas["DependencyResource"];
-  threshold: Schemas["ThresholdResource"];
-  secret: Schemas["SecretResource"];
-  project: Schemas["ProjectResource"];
-  department: Schemas["DepartmentResource"];
-  host: Schemas["HostResource"];
-  exporter: ExporterResource;
-  job: Schemas["JobResource"];
-  "remote-storage": RemoteStorageResource;
-  source: SourceResource;
-  role: Schemas["RoleResource"];
-  settings: Schemas["SettingsResource"];
-}
-export type ObjectKind = keyof Objects;
+export type ObjectKind = keyof typeof plurals;
 
-export const plurals: Record<ObjectKind, string> = {
+/** What the API gives for each kind. */
+export type Objects = {
+  [Kind in ObjectKind]: ResponseOf<"GET", `/api/v1/${(typeof plurals)[Kind]}/{name}`>;
+};
+type Page<Kind extends ObjectKind> = Omit<Schemas["TeamPage"], "items"> & { items: Objects[Kind][] };
+
+export const plurals = {
   team: "teams",
   contact: "contacts",
   rotation: "rotations",
@@ -61,7 +36,7 @@ export const plurals: Record<ObjectKind, string> = {
   source: "sources",
   role: "roles",
   settings: "settings",
-};
+} as const;
 
 export type Spec<Kind extends ObjectKind> = Objects[Kind]["spec"];
 
@@ -73,7 +48,9 @@ export const objects = <Kind extends ObjectKind>(kind: Kind) =>
   queryOptions({
     queryKey: [plurals[kind], "all"],
     queryFn: ({ signal }) =>
-      get<{ items: Objects[Kind][]; total: number }>(`/api/v1/${plurals[kind]}`, { limit: LIMIT }, signal),
+      get(`/api/v1/${plurals[kind as ObjectKind]}`, { params: { limit: LIMIT }, signal }) as Promise<
+        Page<Kind>
+      >,
     staleTime: 30_000,
   });
 
@@ -82,7 +59,9 @@ export const object = <Kind extends ObjectKind>(kind: Kind, name: string) =>
   queryOptions({
     queryKey: [plurals[kind], "one", name],
     queryFn: ({ signal }) =>
-      get<Objects[Kind]>(`/api/v1/${plurals[kind]}/${encodeURIComponent(name)}`, {}, signal),
+      get(`/api/v1/${plurals[kind as ObjectKind]}/{name}`, { path: { name }, signal }) as Promise<
+        Objects[Kind]
+      >,
   });
 
 /** An object's display name. */

@@ -15,7 +15,8 @@ export interface OverviewFilter {
 export const overview = (scope: Scope, filter: OverviewFilter) =>
   queryOptions({
     queryKey: ["overview", scope, filter],
-    queryFn: ({ signal }) => get<Overview>("/api/v1/overview", { ...scope, ...filter }, signal),
+    queryFn: ({ signal }): Promise<Overview> =>
+      get("/api/v1/overview", { params: { ...scope, ...filter }, signal }),
     refetchInterval: 10_000,
     placeholderData: keepPreviousData,
   });
@@ -29,8 +30,7 @@ export type Outage = Schemas["Page_CurrentOutage"]["items"][number];
 export const outages = (scope: Scope) =>
   queryOptions({
     queryKey: ["monitors", "outages", scope],
-    queryFn: ({ signal }) =>
-      get<{ items: Outage[] }>("/api/v1/outages", { ...scope, limit: ALL_PROJECTS }, signal),
+    queryFn: ({ signal }) => get("/api/v1/outages", { params: { ...scope, limit: ALL_PROJECTS }, signal }),
     refetchInterval: 10_000,
     placeholderData: keepPreviousData,
   });
@@ -40,11 +40,10 @@ export const periodReport = (scope: Scope, period: { from: string; to: string })
   queryOptions({
     queryKey: ["availability", "report", scope, period],
     queryFn: ({ signal }) =>
-      get<Schemas["Availability"]>(
-        "/api/v1/availability",
-        { ...scope, ...period, machines: true, monitors: true },
+      get("/api/v1/availability", {
+        params: { ...scope, ...period, machines: true, monitors: true },
         signal,
-      ),
+      }),
     staleTime: 10_000,
   });
 
@@ -54,7 +53,7 @@ export const dayAvailability = (project: string) =>
     queryKey: ["availability", "day", project],
     queryFn: async ({ signal }) => {
       const params = { project, day: "true", from: new Date(Date.now() - 86_400_000).toISOString() };
-      const { items } = await get<Schemas["Availability"]>("/api/v1/availability", params, signal);
+      const { items } = await get("/api/v1/availability", { params, signal });
       const points = (items[0]?.day ?? []).map(({ at, availability }) => ({
         at: Date.parse(at) / 1000,
         value: availability,

@@ -10,13 +10,13 @@ export type OwnContact = Of<"OwnContact", { details: ContactDetails }>;
 export const people = () =>
   queryOptions({
     queryKey: ["contacts", "people"],
-    queryFn: ({ signal }) => get<Schemas["PeopleList"]>("/api/v1/people", {}, signal),
+    queryFn: ({ signal }) => get("/api/v1/people", { signal }),
   });
 
 export const ownContact = () =>
   queryOptions({
     queryKey: ["contacts", "own"],
-    queryFn: ({ signal }) => get<OwnContact>("/api/v1/session/contact", {}, signal),
+    queryFn: ({ signal }): Promise<OwnContact> => get("/api/v1/session/contact", { signal }),
   });
 
 export function setOwnContact(body: ContactDetails): Promise<void> {

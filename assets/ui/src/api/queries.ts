@@ -4,18 +4,7 @@
  */
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { get, text } from "./http";
-import type {
-  Alert,
-  Alerts,
-  History,
-  Members,
-  ObservedTargets,
-  ProjectPage,
-  Receipts,
-  ScrapeJobPage,
-  Status,
-  Target,
-} from "./types";
+import type { Alert, Alerts, History, Members, ObservedTargets, Receipts, Status } from "./types";
 
 /** The dimensions that filter every list. */
 export interface Scope {
@@ -55,21 +44,21 @@ const observed = { refetchInterval: 10_000, placeholderData: keepPreviousData } 
 export const observedTargets = (scope: Scope, filter: ListFilter) =>
   queryOptions({
     queryKey: ["targets", "observed", scope, filter],
-    queryFn: ({ signal }) =>
-      get<ObservedTargets>("/api/v1/observed/targets", { ...scope, ...filter }, signal),
+    queryFn: ({ signal }): Promise<ObservedTargets> =>
+      get("/api/v1/observed/targets", { params: { ...scope, ...filter }, signal }),
     ...observed,
   });
 
 export const target = (name: string) =>
   queryOptions({
     queryKey: ["targets", "declared", name],
-    queryFn: ({ signal }) => get<Target>(`/api/v1/targets/${encodeURIComponent(name)}`, {}, signal),
+    queryFn: ({ signal }) => get("/api/v1/targets/{name}", { path: { name }, signal }),
   });
 
 export const projects = (scope: Scope = {}) =>
   queryOptions({
     queryKey: ["projects", scope],
-    queryFn: ({ signal }) => get<ProjectPage>("/api/v1/projects", { ...scope, limit: 500 }, signal),
+    queryFn: ({ signal }) => get("/api/v1/projects", { params: { ...scope, limit: 500 }, signal }),
     staleTime: 60_000,
     placeholderData: keepPreviousData,
   });
@@ -77,14 +66,15 @@ export const projects = (scope: Scope = {}) =>
 export const scrapeJobs = () =>
   queryOptions({
     queryKey: ["scrape-jobs"],
-    queryFn: ({ signal }) => get<ScrapeJobPage>("/api/v1/scrape-jobs", { limit: 500 }, signal),
+    queryFn: ({ signal }) => get("/api/v1/scrape-jobs", { params: { limit: 500 }, signal }),
     staleTime: 60_000,
   });
 
 export const alerts = (scope: Scope, filter: ListFilter) =>
   queryOptions({
     queryKey: ["alerts", "list", scope, filter],
-    queryFn: ({ signal }) => get<Alerts>("/api/v1/alerts", { ...scope, ...filter }, signal),
+    queryFn: ({ signal }): Promise<Alerts> =>
+      get("/api/v1/alerts", { params: { ...scope, ...filter }, signal }),
     ...observed,
   });
 
@@ -98,7 +88,8 @@ export const firstAlerts = (scope: Scope, { q, state, severity, acknowledged, re
 export const alert = (fingerprint: string) =>
   queryOptions({
     queryKey: ["alerts", "one", fingerprint],
-    queryFn: ({ signal }) => get<Alert>(`/api/v1/alerts/${encodeURIComponent(fingerprint)}`, {}, signal),
+    queryFn: ({ signal }): Promise<Alert> =>
+      get("/api/v1/alerts/{fingerprint}", { path: { fingerprint }, signal }),
     refetchInterval: 10_000,
   });
 
@@ -106,14 +97,14 @@ export const alert = (fingerprint: string) =>
 export const receipts = (limit: number) =>
   queryOptions({
     queryKey: ["receipts", limit],
-    queryFn: ({ signal }) => get<Receipts>("/api/v1/receipts", { limit }, signal),
+    queryFn: ({ signal }): Promise<Receipts> => get("/api/v1/receipts", { params: { limit }, signal }),
     ...observed,
   });
 
 export const status = () =>
   queryOptions({
     queryKey: ["status"],
-    queryFn: ({ signal }) => get<Status>("/api/v1/status", {}, signal),
+    queryFn: ({ signal }): Promise<Status> => get("/api/v1/status", { signal }),
     ...observed,
     refetchInterval: 5_000,
   });
@@ -121,7 +112,7 @@ export const status = () =>
 export const members = () =>
   queryOptions({
     queryKey: ["members"],
-    queryFn: ({ signal }) => get<Members>("/api/v1/members", {}, signal),
+    queryFn: ({ signal }): Promise<Members> => get("/api/v1/members", { signal }),
     staleTime: 60_000,
     // Needed most when this node no longer answers.
     gcTime: Number.POSITIVE_INFINITY,
@@ -137,7 +128,8 @@ export const history = (filter: {
 }) =>
   queryOptions({
     queryKey: ["history", filter],
-    queryFn: ({ signal }) => get<History>("/api/v1/history", { ...filter, limit: 50 }, signal),
+    queryFn: ({ signal }): Promise<History> =>
+      get("/api/v1/history", { params: { ...filter, limit: 50 }, signal }),
     placeholderData: keepPreviousData,
   });
 
@@ -145,15 +137,16 @@ export const history = (filter: {
 export const comparison = (revision: string, against: string) =>
   queryOptions({
     queryKey: ["history", "against", revision, against],
-    queryFn: ({ signal }) =>
-      get<History>(`/api/v1/history/${encodeURIComponent(revision)}`, { against }, signal),
+    queryFn: ({ signal }): Promise<History> =>
+      get("/api/v1/history/{revision}", { path: { revision }, params: { against }, signal }),
     staleTime: Number.POSITIVE_INFINITY,
   });
 
 export const revision = (id: string) =>
   queryOptions({
     queryKey: ["history", "one", id],
-    queryFn: ({ signal }) => get<History>(`/api/v1/history/${encodeURIComponent(id)}`, {}, signal),
+    queryFn: ({ signal }): Promise<History> =>
+      get("/api/v1/history/{revision}", { path: { revision: id }, signal }),
   });
 
 const LOG_LINES = 400;
@@ -163,10 +156,10 @@ export const log = (node: string, component: string) =>
   queryOptions({
     queryKey: ["logs", node, component],
     queryFn: ({ signal }) =>
-      text(
-        `/api/v1/logs/${encodeURIComponent(node)}/${encodeURIComponent(component)}`,
-        { tail: LOG_LINES },
+      text("/api/v1/logs/{node}/{component}", {
+        path: { node, component },
+        params: { tail: LOG_LINES },
         signal,
-      ),
+      }),
     refetchInterval: 3_000,
   });

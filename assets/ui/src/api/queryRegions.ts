@@ -13,7 +13,7 @@ const ALL_REGIONS_UID = "wk-regions";
 export const queryRegions = () =>
   queryOptions({
     queryKey: ["regions", "choices"],
-    queryFn: ({ signal }) => get<Schemas["QueryRegions"]>("/api/v1/query-regions", {}, signal),
+    queryFn: ({ signal }) => get("/api/v1/query-regions", { signal }),
     // A wall link cannot read regions.
     enabled: !boot.isWall,
     staleTime: 10_000,

@@ -9,14 +9,14 @@ const LOOK_MS = 5_000;
 export const observedRegions = () =>
   queryOptions({
     queryKey: ["regions", "observed"],
-    queryFn: ({ signal }) => get<ObservedRegion[]>("/api/v1/observed/regions", {}, signal),
+    queryFn: ({ signal }): Promise<ObservedRegion[]> => get("/api/v1/observed/regions", { signal }),
     refetchInterval: LOOK_MS,
   });
 
 export const observedRegion = (name: string) =>
   queryOptions({
     queryKey: ["regions", "observed", name],
-    queryFn: ({ signal }) =>
-      get<RegionDetail>(`/api/v1/observed/regions/${encodeURIComponent(name)}`, {}, signal),
+    queryFn: ({ signal }): Promise<RegionDetail> =>
+      get("/api/v1/observed/regions/{name}", { path: { name }, signal }),
     refetchInterval: LOOK_MS,
   });

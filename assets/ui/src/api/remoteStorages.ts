@@ -1,31 +1,12 @@
 /** Remote storages that this cluster writes its series to, and the state of sending. */
+
 import { queryOptions } from "@tanstack/react-query";
 import { call, get } from "./http";
-import type { Labels } from "./types";
+import type { Of, Schemas } from "./types";
 
-export interface RemoteStorageSpec {
-  title?: string;
-  url: string;
-  matchers?: string[];
-  headers?: Record<string, string>;
-  basic_auth?: { username: string; password_secret: string } | null;
-  authorization?: { type?: string | null; credentials_secret: string } | null;
-  tls_config?: { ca?: string | null; server_name?: string | null } | null;
-  /** Of remote write: 1 or 2. */
-  protocol?: number;
-  read?: { url: string; read_recent?: boolean; filter_external_labels?: boolean } | null;
-}
+export type RemoteStorageSpec = Schemas["RemoteStorage"];
 
-export interface RemoteStorageResource {
-  kind?: "remote-storage";
-  name: string;
-  labels: Labels;
-  spec: RemoteStorageSpec;
-  revision: string;
-  created: string;
-  updated: string;
-  by: string;
-}
+export type RemoteStorageResource = Schemas["RemoteStorageResource"];
 
 export type RemoteState = "current" | "unknown" | "behind" | "losing";
 
@@ -45,47 +26,21 @@ export type Meaning =
   | "inside";
 
 /** The sending state of one Prometheus. */
-export interface Sender {
-  /** Name of its node. */
-  node: string;
-  component: string;
-  state: RemoteState;
-  /** None while nothing has arrived yet. */
-  behind_seconds?: number | null;
-  pending: number;
-  /** Samples within the last hour. */
-  failed: number;
-  dropped: number;
-  /** Only for operators, like the log. */
-  error?: { at: string; meaning: Meaning; said: string } | null;
-}
+export type Sender = Of<"RemoteSender", { error?: Of<"RemoteError", { meaning: Meaning }> | null }>;
 
-export interface ObservedStorage {
-  name: string;
-  state: RemoteState;
-  /** Whether old series are read back from it. */
-  reads: boolean;
-  senders: Sender[];
-}
+export type ObservedStorage = Of<"ObservedRemoteStorage", { senders: Sender[] }>;
 
 /** A storage's response to an empty write request. */
-export interface Tried {
-  ok: boolean;
-  meaning: Meaning;
-  said: string;
-  /** Name of the node that sent the request. */
-  node: string;
-  took_ms: number;
-}
+export type Tried = Of<"RemoteStorageTest", { meaning: Meaning }>;
 
 /** The sending state of all remote storages. */
 export const observedStorages = () =>
   queryOptions({
     queryKey: ["remote-storages", "observed"],
-    queryFn: ({ signal }) => get<ObservedStorage[]>("/api/v1/observed/remote-storages", {}, signal),
+    queryFn: ({ signal }): Promise<ObservedStorage[]> => get("/api/v1/observed/remote-storages", { signal }),
     refetchInterval: 10_000,
   });
 
 /** Tests whether a storage accepts writes, saved or not. Writes nothing. */
-export const tryStorage = (name: string, spec: RemoteStorageSpec) =>
-  call<Tried>("POST", `/api/v1/remote-storages/${encodeURIComponent(name)}/test`, { body: { spec } });
+export const tryStorage = (name: string, spec: RemoteStorageSpec): Promise<Tried> =>
+  call("POST", "/api/v1/remote-storages/{name}/test", { path: { name }, body: { spec } });

@@ -1,24 +1,9 @@
 /** Rules: their declarations, their state, and previews. */
+
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { call, get, text } from "./http";
 import type { Scope } from "./queries";
-import type {
-  AlertHistory,
-  Labels,
-  Metrics,
-  ObservedRules,
-  Preview,
-  PreviewRange,
-  Rule,
-  RuleAudience,
-  RuleCheck,
-  RuleGroup,
-  RuleGroupPage,
-  RuleTemplates,
-  RuleTest,
-  RuleTestPage,
-  Tested,
-} from "./types";
+import type { ObservedRules, Preview, Rule, RuleTemplates, RuleTest, Schemas } from "./types";
 
 export interface RuleFilter {
   q?: string | undefined;
@@ -34,7 +19,8 @@ export interface RuleFilter {
 export const observedRules = (scope: Scope, filter: RuleFilter) =>
   queryOptions({
     queryKey: ["rules", "observed", scope, filter],
-    queryFn: ({ signal }) => get<ObservedRules>("/api/v1/observed/rules", { ...scope, ...filter }, signal),
+    queryFn: ({ signal }): Promise<ObservedRules> =>
+      get("/api/v1/observed/rules", { params: { ...scope, ...filter }, signal }),
     refetchInterval: 10_000,
     placeholderData: keepPreviousData,
   });
@@ -42,14 +28,14 @@ export const observedRules = (scope: Scope, filter: RuleFilter) =>
 export const ruleGroups = () =>
   queryOptions({
     queryKey: ["rule-groups", "all"],
-    queryFn: ({ signal }) => get<RuleGroupPage>("/api/v1/rule-groups", { limit: 1000 }, signal),
+    queryFn: ({ signal }) => get("/api/v1/rule-groups", { params: { limit: 1000 }, signal }),
     staleTime: 30_000,
   });
 
 export const ruleGroup = (name: string) =>
   queryOptions({
     queryKey: ["rule-groups", "one", name],
-    queryFn: ({ signal }) => get<RuleGroup>(`/api/v1/rule-groups/${encodeURIComponent(name)}`, {}, signal),
+    queryFn: ({ signal }) => get("/api/v1/rule-groups/{name}", { path: { name }, signal }),
   });
 
 /** As of now; `null` where there is none of that name, which is no error. */
@@ -57,7 +43,7 @@ export const ruleGroupNamed = (name: string) =>
   queryOptions({
     queryKey: ["rule-groups", "named", name],
     queryFn: async ({ signal }) => {
-      const page = await get<RuleGroupPage>("/api/v1/rule-groups", { q: name, limit: 1000 }, signal);
+      const page = await get("/api/v1/rule-groups", { params: { q: name, limit: 1000 }, signal });
       return page.items.find((group) => group.name === name) ?? null;
     },
     staleTime: 0,
@@ -67,37 +53,27 @@ export const ruleGroupNamed = (name: string) =>
 export const ruleTemplates = () =>
   queryOptions({
     queryKey: ["rule-templates"],
-    queryFn: ({ signal }) => get<RuleTemplates>("/api/v1/rules/templates", {}, signal),
+    queryFn: ({ signal }): Promise<RuleTemplates> => get("/api/v1/rules/templates", { signal }),
     staleTime: Number.POSITIVE_INFINITY,
   });
 
 export const metrics = (q: string, limit = 50, region?: string) =>
   queryOptions({
     queryKey: ["metrics", q, limit, region],
-    queryFn: ({ signal }) => get<Metrics>("/api/v1/rules/metrics", { q, limit, region }, signal),
+    queryFn: ({ signal }) => get("/api/v1/rules/metrics", { params: { q, limit, region }, signal }),
     staleTime: 60_000,
     placeholderData: keepPreviousData,
   });
 
 /** What the server needs to know of a rule to try it on recent data. */
-export interface Tried {
-  project: string;
-  expr: string;
-  for: string;
-  keep_firing_for: string;
-  range: PreviewRange;
-  /** The thresholds of this alert apply. */
-  alert?: string;
-  severity?: string;
-  /** Only the series that it selects, with its value. */
-  threshold?: { monitors: string[]; matchers: string[]; value: number | null };
-}
+export type Tried = Schemas["PreviewRequest"];
 
 /** A newer preview cancels the older one, because the key changes. */
 export const preview = (tried: Tried) =>
   queryOptions({
     queryKey: ["rule-preview", tried],
-    queryFn: ({ signal }) => call<Preview>("POST", "/api/v1/rules/preview", { body: filled(tried), signal }),
+    queryFn: ({ signal }): Promise<Preview> =>
+      call("POST", "/api/v1/rules/preview", { body: filled(tried), signal }),
     enabled: tried.expr.trim() !== "",
     retry: false,
     staleTime: 30_000,
@@ -105,19 +81,12 @@ export const preview = (tried: Tried) =>
     placeholderData: keepPreviousData,
   });
 
-export interface AudienceRequest {
-  project: string;
-  group: string;
-  alert: string;
-  expr: string;
-  labels: Labels;
-}
+export type AudienceRequest = Schemas["AudienceRequest"];
 
 export const audiences = (rule: AudienceRequest) =>
   queryOptions({
     queryKey: ["routes", "audiences", rule],
-    queryFn: ({ signal }) =>
-      call<{ items: RuleAudience[] }>("POST", "/api/v1/rules/audiences", { body: rule, signal }),
+    queryFn: ({ signal }) => call("POST", "/api/v1/rules/audiences", { body: rule, signal }),
     retry: false,
     gcTime: 30_000,
     placeholderData: keepPreviousData,
@@ -126,8 +95,7 @@ export const audiences = (rule: AudienceRequest) =>
 export const checked = (project: string, rule: Rule) =>
   queryOptions({
     queryKey: ["rule-check", project, rule],
-    queryFn: ({ signal }) =>
-      call<RuleCheck>("POST", "/api/v1/rules/check", { body: filled({ project, rule }), signal }),
+    queryFn: ({ signal }) => call("POST", "/api/v1/rules/check", { body: filled({ project, rule }), signal }),
     enabled: rule.expr.trim() !== "",
     retry: false,
     staleTime: Number.POSITIVE_INFINITY,
@@ -150,7 +118,7 @@ export interface AlertHistoryFilter extends Scope {
 export const alertHistory = (filter: AlertHistoryFilter) =>
   queryOptions({
     queryKey: ["alerts", "history", filter],
-    queryFn: ({ signal }) => get<AlertHistory>("/api/v1/alert-history", { ...filter }, signal),
+    queryFn: ({ signal }) => get("/api/v1/alert-history", { params: { ...filter }, signal }),
     refetchInterval: 10_000,
     placeholderData: keepPreviousData,
   });
@@ -158,20 +126,20 @@ export const alertHistory = (filter: AlertHistoryFilter) =>
 export const ruleTests = () =>
   queryOptions({
     queryKey: ["rule-tests", "all"],
-    queryFn: ({ signal }) => get<RuleTestPage>("/api/v1/rule-tests", { limit: 1000 }, signal),
+    queryFn: ({ signal }) => get("/api/v1/rule-tests", { params: { limit: 1000 }, signal }),
   });
 
 /** Runs tests that need not be saved. */
 export function runTests(test: Pick<RuleTest["spec"], "rule_groups" | "tests" | "evaluation_interval">) {
-  return call<Tested>("POST", "/api/v1/rules/test", { body: test });
+  return call("POST", "/api/v1/rules/test", { body: test });
 }
 
 /** The rules of a project (or all) as a Prometheus rule file. */
 export function exportRules(project: string | undefined, group?: string): Promise<string> {
-  return text("/api/v1/rules/export", { project, group });
+  return text("/api/v1/rules/export", { params: { project, group } });
 }
 
 /** Drops empty strings, which are not valid durations. */
-function filled<Body extends object>(body: Body): Partial<Body> {
-  return Object.fromEntries(Object.entries(body).filter(([, value]) => value !== "")) as Partial<Body>;
+function filled<Body extends object>(body: Body): Body {
+  return Object.fromEntries(Object.entries(body).filter(([, value]) => value !== "")) as Body;
 }

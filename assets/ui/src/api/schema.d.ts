@@ -5289,7 +5289,7 @@ export interface components {
         /** @description What a client needs to know before it sends blocks. */
         BlockImportPlan: {
             /** @description Retention, free room, and the project labels for old series. */
-            destination: Record<string, never>;
+            destination: Record<string, unknown>;
             /** @description The blocks that the cluster has already. */
             present: string[];
         };
@@ -5313,7 +5313,7 @@ export interface components {
             /** @description Unique among them. */
             name: string;
             /** @description Grafana's classic JSON model, as in the `spec` of a dashboard. */
-            spec: Record<string, never>;
+            spec: Record<string, unknown>;
             /** @description The display name. */
             title: string;
         };
@@ -5341,7 +5341,7 @@ export interface components {
             /** @description The machine's name; required. */
             Node?: string | null;
             /** @description `Service` (its name), `ID`, `Address`, `Port`, `Tags` and `Meta`. */
-            Service?: Record<string, never> | null;
+            Service?: Record<string, unknown> | null;
             /** @description Keeps the address of a node that exists. */
             SkipNodeUpdate?: boolean | null;
         };
@@ -5562,7 +5562,7 @@ export interface components {
             /** @description Phone number with its country code. */
             phone: string;
             /** @description As in the spec of a contact. */
-            subscriptions: Record<string, never>;
+            subscriptions: Record<string, unknown>;
             /** @description The display name. */
             title: string;
             /** @description Open ID at the WeChat official account. */
@@ -5977,7 +5977,7 @@ export interface components {
             /** @description For a dashboard: its panels, without the rows. */
             panels?: components["schemas"]["ImportedPanel"][];
             /** @description Its spec after the import. */
-            spec: Record<string, never>;
+            spec: Record<string, unknown>;
         };
         /** @description Whether a panel of a dashboard can be drawn. */
         ImportedPanel: {
@@ -6249,7 +6249,7 @@ export interface components {
         /** @description A maintenance that is not saved yet. */
         MaintenanceDraft: {
             /** @description The spec of a `maintenance`. */
-            spec: Record<string, never>;
+            spec: Record<string, unknown>;
         };
         /** @description What a maintenance would do. */
         MaintenancePreview: {
@@ -6521,7 +6521,7 @@ export interface components {
             /** @description For `move`: their new project. */
             project?: string | null;
             /** @description For `notify`: who gets their alerts, as `recipients` in `apply`. */
-            recipients?: Record<string, never> | null;
+            recipients?: Record<string, unknown> | null;
             /** @description For `edit` of one monitor: its new name. */
             title?: string | null;
         };
@@ -6672,7 +6672,7 @@ export interface components {
             /** @description Its id; else that is derived from the title, or from the pack and the place. */
             name?: string | null;
             /** @description Who gets its alerts, as `recipients` in `apply`. */
-            recipients?: Record<string, never> | null;
+            recipients?: Record<string, unknown> | null;
             /** @description Passwords, by field. They become values of secrets and are never shown again. */
             secrets?: {
                 [key: string]: string;
@@ -6682,7 +6682,7 @@ export interface components {
             /** @description In a dry run: the nodes try to log in, if they are to run the exporter. */
             try_login?: boolean;
             /** @description What was filled in, by field: a text, or a list of texts. */
-            values?: Record<string, never>;
+            values?: Record<string, unknown>;
         };
         /** @description A page of monitors. */
         Monitors: components["schemas"]["Page_Monitor"] & {
@@ -7345,7 +7345,7 @@ export interface components {
                  * @description Only of a rule for all projects that is listed because it watches yours: its definition, as in a `rule-group`.
                  *     You cannot read or change its group.
                  */
-                shared?: Record<string, never> | null;
+                shared?: Record<string, unknown> | null;
                 /**
                  * @description `inactive`, `pending`, `firing`; `unknown` while no replica shows the rule; `disabled` for
                  *     one that is not run.
@@ -7820,7 +7820,7 @@ export interface components {
         /** @description Who gets the alerts of one subject. */
         RecipientChoice: {
             /** @description As `recipients` in `apply`. None if the client may not change it, or its policy was written by hand. */
-            choice?: Record<string, never> | null;
+            choice?: Record<string, unknown> | null;
             /** @description Where its alerts go, in the order of the route tree. */
             current: components["schemas"]["RecipientRoute"][];
             /** @description Its policy was written by hand. */
@@ -7973,12 +7973,12 @@ export interface components {
              */
             Address: string | null;
             /** @description A check that the service reports itself: `{"TTL": "30s"}`. */
-            Check?: Record<string, never>;
+            Check?: Record<string, unknown>;
             /**
              * @description Several such checks.
              * @default null
              */
-            Checks: Record<string, never>[];
+            Checks: Record<string, unknown>[];
             /**
              * @description Unique; defaults to the name.
              * @default null
@@ -8092,12 +8092,12 @@ export interface components {
         /** @description A report that need not be saved. */
         ReportDraft: {
             /** @description As an item of `reports` in the settings. */
-            report: Record<string, never>;
+            report: Record<string, unknown>;
         };
         /** @description What leaves with a host. */
         Retirement: {
             /** @description The batch for `POST /api/v1/apply` that removes the host, and the items that are not kept. */
-            documents: Record<string, never>[];
+            documents: Record<string, unknown>[];
             /** @description Its objects that the client may change. */
             items: components["schemas"]["RetirementItem"][];
         };
@@ -8264,7 +8264,7 @@ export interface components {
             metrics: string[];
             params: components["schemas"]["TemplateParam"][];
             /** @description As in a rule-group's `rules`. */
-            rule: Record<string, never>;
+            rule: Record<string, unknown>;
             title: components["schemas"]["LocalText"];
         };
         /** @description Ready-made rules. */
@@ -8283,7 +8283,7 @@ export interface components {
             /** @description Unique in its kind. */
             name: string;
             /** @description Fields of its spec. */
-            spec?: Record<string, never>;
+            spec?: Record<string, unknown>;
         };
         /** @description An alert, with its labels and annotations as `/api/v1/alerts` has them. */
         SampleAlert: {
@@ -8330,7 +8330,7 @@ export interface components {
         /** @description Fields that are left out stay as they are; empty ones are cleared. Never printed. */
         ServiceChange: {
             /** @description Who gets its alerts, as `recipients` in `apply`. */
-            recipients?: Record<string, never> | null;
+            recipients?: Record<string, unknown> | null;
             /** @description Passwords, by field. */
             secrets?: {
                 [key: string]: string;
@@ -8339,7 +8339,7 @@ export interface components {
             title?: string | null;
             /** @description In a dry run: the nodes try to log in, if they are to run the exporter. */
             try_login?: boolean;
-            values?: Record<string, never>;
+            values?: Record<string, unknown>;
         };
         /** @description The form of a service, read back from its objects. */
         ServiceForm: {
@@ -8348,7 +8348,7 @@ export interface components {
             /** @description Empty if its monitors are called by their addresses. */
             title: string;
             /** @description By field: a text, or a list of texts. */
-            values: Record<string, never>;
+            values: Record<string, unknown>;
         };
         /** @description Who is signed in. */
         Session: {
@@ -8954,7 +8954,7 @@ export interface components {
             labels: components["schemas"]["BTreeMap"];
             /** @description `default` */
             name: string;
-            spec: Record<string, never>;
+            spec: Record<string, unknown>;
         };
         /** @description A flow of data between two kinds of program. */
         TopologyFlow: {

@@ -1,9 +1,9 @@
 /** Range queries to Prometheus within the user's scope, aligned to an even grid. */
+
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { type Interval, intervalOf, type TimeSearch } from "../app/timeRange";
 import { bucketSeries, type Histogram } from "./buckets";
-import { get } from "./http";
-import { queryPath, type RegionGaps } from "./prometheus";
+import { getPrometheus, queryPath, type RegionGaps } from "./prometheus";
 import { numberOf } from "./sample";
 import type { Labels } from "./types";
 
@@ -56,7 +56,7 @@ export const series = (expr: string, time: TimeSearch, step: number, region?: st
         data,
         missing = [],
         ...gaps
-      } = await get<Matrix>(queryPath("query_range", region), params, signal);
+      } = await getPrometheus<Matrix>(queryPath("query_range", region), params, signal);
       const all = data.result.flatMap(plain).map(({ metric, values = [] }) => ({
         labels: metric,
         values: onGrid(values, start, end, step),
@@ -98,8 +98,8 @@ export const metricNames = (matchers: string, time: TimeSearch) =>
     queryFn: async ({ signal }) => {
       const { from, to } = intervalOf(time, Date.now() / 1000);
       const params = { "match[]": `{${matchers}}`, start: Math.floor(from), end: Math.ceil(to) };
-      const response = await get<{ data: string[] }>(
-        "/prometheus/api/v1/label/__name__/values",
+      const response = await getPrometheus<{ data: string[] }>(
+        queryPath("label/__name__/values"),
         params,
         signal,
       );
@@ -118,7 +118,7 @@ export const scrapeInterval = (matchers: string, time: TimeSearch) =>
     queryFn: async ({ signal }) => {
       const at = Math.floor(intervalOf(time, Date.now() / 1000).to);
       const params = { query: `up{${matchers}}[15m]`, time: at };
-      const { data } = await get<Matrix>("/prometheus/api/v1/query", params, signal);
+      const { data } = await getPrometheus<Matrix>(queryPath("query"), params, signal);
       return usualDistance(data.result[0]?.values?.map(([at]) => at) ?? []);
     },
     staleTime: 300_000,

@@ -8,15 +8,14 @@ export type RecordType = Schemas["RecordType"];
 export type SourceSpec = Schemas["Source"];
 export type SourceResource = Schemas["SourceResource"];
 export type SourceState = Schemas["SourceState"];
-export type ObservedSource = Schemas["ObservedSource"];
 
 export const observedSources = () =>
   queryOptions({
     queryKey: ["sources", "observed"],
-    queryFn: ({ signal }) => get<ObservedSource[]>("/api/v1/observed/sources", {}, signal),
+    queryFn: ({ signal }) => get("/api/v1/observed/sources", { signal }),
     refetchInterval: 5_000,
   });
 
 /** Pulls a source now. With `letPass`, its list may remove any number of targets. */
 export const pullSource = (name: string, letPass: boolean) =>
-  call<void>("POST", `/api/v1/sources/${encodeURIComponent(name)}/pull${letPass ? "?let_pass=true" : ""}`);
+  call("POST", "/api/v1/sources/{name}/pull", { path: { name }, params: { let_pass: letPass || undefined } });

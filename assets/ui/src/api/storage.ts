@@ -1,6 +1,7 @@
 /** What every Prometheus keeps, from its own series. */
+
 import { queryOptions } from "@tanstack/react-query";
-import { get } from "./http";
+import { getPrometheus, queryPath } from "./prometheus";
 
 interface Vector {
   data: { result: { metric: Record<string, string>; value: [number, string] }[] };
@@ -21,7 +22,8 @@ const query =
 export const storage = () =>
   queryOptions({
     queryKey: ["status", "storage"],
-    queryFn: async ({ signal }) => storedOf(await get<Vector>("/prometheus/api/v1/query", { query }, signal)),
+    queryFn: async ({ signal }) =>
+      storedOf(await getPrometheus<Vector>(queryPath("query"), { query }, signal)),
     refetchInterval: 60_000,
     staleTime: 30_000,
     retry: false,

@@ -16,6 +16,5 @@ export interface MonitorRef {
 export const monitorChecks = (id: string) =>
   queryOptions({
     queryKey: ["thresholds", "checks", id],
-    queryFn: ({ signal }) =>
-      get<MonitorCheck[]>(`/api/v1/monitors/${encodeURIComponent(id)}/checks`, {}, signal),
+    queryFn: ({ signal }) => get("/api/v1/monitors/{id}/checks", { path: { id }, signal }),
   });

@@ -1,7 +1,7 @@
 /** How far the cluster has grown, and how much each shard has. */
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { get } from "./http";
-import type { Shards, TopologyState } from "./types";
+import type { TopologyState } from "./types";
 
 /** Settings change it, and programs that come and go, which send no events. */
 const observed = { refetchInterval: 10_000, placeholderData: keepPreviousData } as const;
@@ -9,13 +9,13 @@ const observed = { refetchInterval: 10_000, placeholderData: keepPreviousData } 
 export const topology = () =>
   queryOptions({
     queryKey: ["settings", "topology"],
-    queryFn: ({ signal }) => get<TopologyState>("/api/v1/topology", {}, signal),
+    queryFn: ({ signal }): Promise<TopologyState> => get("/api/v1/topology", { signal }),
     ...observed,
   });
 
 export const shards = () =>
   queryOptions({
     queryKey: ["settings", "shards"],
-    queryFn: ({ signal }) => get<Shards>("/api/v1/shards", {}, signal),
+    queryFn: ({ signal }) => get("/api/v1/shards", { signal }),
     ...observed,
   });

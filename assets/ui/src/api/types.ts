@@ -1,19 +1,24 @@
 /**
  * Names for the generated types. Where the OpenAPI document has only a string or any value, the documented values are
- * narrowed here, and nowhere else.
+ * narrowed with `Of`.
  */
-import type { Acknowledged, AlertAction } from "./alertActions";
-import type { Declared } from "./changes";
+import type { AlertAction } from "./alertActions";
 import type { components } from "./schema";
 
 /** All of them by name. */
 export type Schemas = components["schemas"];
+/** Each field of `Known` must be one of `Base`, so one that the server renames or retypes is an error. */
+type Within<Base, Known> = { [Field in keyof Known]: Field extends keyof Base ? Base[Field] : never };
 /** `Base` with narrower types for some fields. */
-type Narrow<Base, Known> = Omit<Base, keyof Known> & Known;
+type Narrow<Base, Known extends Within<Base, Known>> = Omit<Base, keyof Known> & Known;
 /** A schema with narrower types for some fields. */
-export type Of<Name extends keyof Schemas, Known = unknown> = Narrow<Schemas[Name], Known>;
-/** A list schema with a narrower type for its items. */
-export type ListOf<Name extends keyof Schemas, Item> = Of<Name, { items: Item[] }>;
+export type Of<Name extends keyof Schemas, Known extends Within<Schemas[Name], Known>> = Narrow<
+  Schemas[Name],
+  Known
+>;
+
+/** The generated types require a field that has a default, but a stored spec may lack it. */
+export type Defaulted<Base, Field extends keyof Base> = Omit<Base, Field> & Partial<Pick<Base, Field>>;
 
 export type Labels = Record<string, string>;
 export type ProblemDocument = Schemas["Problem"];
@@ -24,25 +29,21 @@ export type Member = Of<
   "MemberLine",
   { role: "leader" | "voter" | "learner"; state: "settled" | "joining" | "leaving" }
 >;
-export type Members = ListOf<"Members", Member>;
+export type Members = Of<"Members", { items: Member[] }>;
 export type JoinToken = Of<"JoinTokenLine", { state: "valid" | "used" | "expired" }>;
 export type MadeJoinToken = Schemas["MadeJoinToken"];
 export type Level = Schemas["Level"];
 export type LevelStep = Schemas["LevelStep"];
 export type TargetSpec = Schemas["Target"];
 export type Project = Schemas["ProjectResource"];
-export type ScrapeJob = Schemas["ScrapeJobResource"];
 export type Target = Schemas["TargetResource"];
-export type ProjectPage = Schemas["ProjectPage"];
-export type ScrapeJobPage = Schemas["ScrapeJobPage"];
 
 /** `none`: the account's role was deleted. */
 export type Role = "none" | "viewer" | "developer" | "operator" | "admin";
 export type Session = Of<"Session", { role: Role; everywhere?: Role | null }>;
 
-export type AuditObject = Schemas["AuditObject"];
 export type AuditRecord = Of<"AuditLine", { outcome: "done" | "refused" }>;
-export type AuditPage = ListOf<"AuditPage", AuditRecord>;
+export type AuditPage = Of<"AuditPage", { items: AuditRecord[] }>;
 export type Verified = Schemas["Verified"];
 export type SessionLine = Schemas["SessionLine"];
 export type User = Of<"UserResource", { spec: Of<"User", { role: string; scope: string[] }> }>;
@@ -55,14 +56,10 @@ export type StorageState = Schemas["StorageState"];
 export type StorageChecked = Schemas["StorageChecked"];
 
 export type NewFactor = Schemas["NewFactor"];
-export type SecondFactorState = Schemas["SecondFactor"];
 
 export type Health = "up" | "down" | "unknown";
-export type ObservedTarget = Narrow<Schemas["Page_ObservedTarget"]["items"][number], { state: Health }> & {
-  /** The source that reported it. */
-  source?: string | null;
-};
-export type ObservedTargets = ListOf<"ObservedTargets", ObservedTarget>;
+export type ObservedTarget = Narrow<Schemas["Page_ObservedTarget"]["items"][number], { state: Health }>;
+export type ObservedTargets = Of<"ObservedTargets", { items: ObservedTarget[] }>;
 
 export type ProjectState = "critical" | "warning" | "unknown" | "ok";
 export type ProjectHealth = Narrow<
@@ -82,11 +79,10 @@ export type Alert = Of<
     state: AlertState;
     receipts: Receipt[];
     timeline?: TimelineEntry[];
-    acknowledged?: Acknowledged | null;
   }
 >;
 /** One thing that happened to an alert. */
-export type TimelineEntry = Of<"TimelineEntry", { what: TimelineEvent; by?: string | null } & ServiceReply>;
+export type TimelineEntry = Of<"TimelineEntry", { what: TimelineEvent }>;
 export type TimelineEvent =
   | "pending"
   | "firing"
@@ -99,13 +95,7 @@ export type TimelineEvent =
   | "resolved"
   | "inactive"
   | AlertAction;
-export type Alerts = ListOf<"Alerts", Alert>;
-
-/** The classified cause of a service's response, and the service's own message. */
-interface ServiceReply {
-  cause?: string;
-  said?: string;
-}
+export type Alerts = Of<"Alerts", { items: Alert[] }>;
 
 /** The delivery result of one notification over one channel to one recipient. */
 export type Receipt = Of<
@@ -118,25 +108,20 @@ export type Receipt = Of<
   }
 >;
 /** Who a notification is for, and why others do not get it. */
-export interface ReceiptPerson {
-  /** Name of the contact. */
-  contact: string;
-  /** The rotation that has them on call; empty if a channel names them. */
-  rotation: string;
-  quiet_until?: string | null;
-  not_told: { contact: string; why: "not_on_call" | "away" | "unreachable" }[];
-}
+export type ReceiptPerson = Of<
+  "ReceiptPerson",
+  { not_told: Of<"ReceiptNotTold", { why: "not_on_call" | "away" | "unreachable" }>[] }
+>;
 export type ReceiptState = "pending" | "delivered" | "accepted" | "failed" | "merged";
 export type ReceiptAlert = Schemas["ReceiptAlert"];
 export type ReceiptAttempt = Of<
   "ReceiptAttempt",
   {
     outcome: "delivered" | "accepted" | "retry" | "limited" | "rejected" | "unknown" | "sending";
-  } & ServiceReply
+  }
 >;
-export type Receipts = ListOf<"Receipts", Receipt>;
+export type Receipts = Of<"Receipts", { items: Receipt[] }>;
 export type TemplateDraft = Schemas["TemplateDraft"];
-export type TemplatePreview = Schemas["TemplatePreview"];
 
 export type ProcessState =
   | "starting"
@@ -153,7 +138,7 @@ export type Status = Of<"Status", { nodes: ClusterNode[]; components: Component[
 
 export type Action = "create" | "update" | "delete";
 export type HistoryEntry = Of<"HistoryLine", { action: Action }>;
-export type History = ListOf<"History", HistoryEntry>;
+export type History = Of<"History", { items: HistoryEntry[] }>;
 
 /** `POST /api/v1/apply`: what was done or, with `dry_run=true`, would be. */
 export type Plan = Of<
@@ -173,9 +158,7 @@ export type Effect = "targets" | "reload" | "restart" | "start" | "stop";
 
 export type Rule = Schemas["Rule"];
 export type RuleGroup = Schemas["RuleGroupResource"];
-export type RuleGroupPage = Schemas["RuleGroupPage"];
 export type RuleTest = Schemas["RuleTestResource"];
-export type RuleTestPage = Schemas["RuleTestPage"];
 
 export type RuleState = "firing" | "pending" | "unknown" | "inactive" | "disabled";
 export type ActiveSeries = Of<"ActiveAlert", { state: "pending" | "firing" }>;
@@ -190,24 +173,19 @@ export type ObservedRule = Narrow<
     shared?: Rule;
   }
 >;
-export type ObservedRules = ListOf<"ObservedRules", ObservedRule>;
+export type ObservedRules = Of<"ObservedRules", { items: ObservedRule[] }>;
 
 export type PreviewRange = "6h" | "24h" | "7d";
 /** Seconds since the epoch and the value; `null` is a gap. */
 export type PreviewSeries = Of<"PreviewSeries", { values: [number, number | null][] }>;
 export type Preview = Of<"RulePreview", { series: PreviewSeries[] }>;
-export type RuleCheck = Schemas["RuleChecked"];
-export type TemplateParam = Schemas["TemplateParam"];
 export type RuleTemplate = Of<"RuleTemplate", { rule: Rule }>;
-export interface RuleTemplates {
-  items: RuleTemplate[];
-}
+export type RuleTemplates = Of<"RuleTemplates", { items: RuleTemplate[] }>;
 export type Metric = Schemas["RuleMetric"];
 export type Metrics = Schemas["RuleMetrics"];
 export type Transition = Schemas["AlertChange"];
-export type AlertHistory = Schemas["AlertHistory"];
 export type Tested = Schemas["Tested"];
-export type TestResult = Of<"TestResult", ServiceReply>;
+export type TestResult = Schemas["TestResult"];
 
 export type RegionState = Schemas["RegionState"];
 export type RegionFigures = Schemas["RegionFigures"];
@@ -226,7 +204,10 @@ export type ObservedRegion = Of<
   "ObservedRegion",
   { lost?: Of<"RegionLost", { meaning: RegionMeaning }> | null }
 >;
-export type RegionDetail = ObservedRegion & { alerts: Alert[]; receipts: Receipt[] };
+export type RegionDetail = Of<
+  "RegionDetail",
+  { lost?: ObservedRegion["lost"]; alerts: Alert[]; receipts: Receipt[] }
+>;
 
 export type ShardLine = Schemas["ShardLine"];
 export type Shards = Schemas["Shards"];
@@ -236,7 +217,7 @@ export type TopologyStage = Of<
   {
     topology: Topology;
     needs: ("receiver" | "nodes" | "thanos" | "region" | "place" | "fewer_nodes")[];
-    change?: Declared | null;
+    change?: Of<"TopologyChange", { if_match?: string }> | null;
   }
 >;
 export type TopologyFlow = Of<"TopologyFlow", { what: "scrape" | "alerts" | "queries" | "blocks" }>;

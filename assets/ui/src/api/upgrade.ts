@@ -1,50 +1,27 @@
 /** Upgrades of all nodes: how far they are, ending one, and the way back. */
+
 import { queryOptions } from "@tanstack/react-query";
 import { call, get } from "./http";
-import type { Schemas } from "./types";
-
-export interface UpgradeBuild {
-  version: string;
-  sha256: string;
-}
+import type { Of, Schemas } from "./types";
 
 export type UpgradeStep = "preparing" | "ready" | "exchanging" | "done" | "refused" | "returned";
 
-export interface UpgradeNode {
-  id: string;
-  name: string;
-  state: UpgradeStep;
-  why: string;
-}
+export type UpgradeNode = Of<"UpgradeNode", { state: UpgradeStep }>;
 
-export interface UpgradeWait {
-  node: string;
-  on: "answer" | "quorum" | "file" | "exchange" | "program";
-  program?: string | null;
-}
+export type UpgradeWait = Of<"UpgradeWait", { on: "answer" | "quorum" | "file" | "exchange" | "program" }>;
 
-export interface UpgradePlan {
-  to: UpgradeBuild;
-  rehearsal: boolean;
-  by: string;
-  since: string;
-  state: "running" | "done" | "stopped";
-  why: string;
-  waits?: UpgradeWait | null;
-  nodes: UpgradeNode[];
-}
+export type UpgradePlan = Of<
+  "UpgradePlan",
+  { state: "running" | "done" | "stopped"; waits?: UpgradeWait | null; nodes: UpgradeNode[] }
+>;
 
-export interface Upgrades {
-  plan?: UpgradePlan | null;
-  /** What all nodes can return to. */
-  back?: UpgradeBuild | null;
-}
+export type Upgrades = Of<"Upgrade", { plan?: UpgradePlan | null }>;
 
 /** The newest upgrade. */
 export const upgrade = () =>
   queryOptions({
     queryKey: ["upgrade"],
-    queryFn: ({ signal }) => get<Upgrades>("/api/v1/upgrade", {}, signal),
+    queryFn: ({ signal }): Promise<Upgrades> => get("/api/v1/upgrade", { signal }),
     refetchInterval: ({ state }) => (state.data?.plan?.state === "running" ? 2_000 : 30_000),
   });
 

@@ -1,8 +1,8 @@
 /** Instant queries to Prometheus within the user's scope. */
+
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { intervalOf, type TimeSearch } from "../app/timeRange";
-import { get } from "./http";
-import { queryPath, type RegionGaps } from "./prometheus";
+import { getPrometheus, queryPath, type RegionGaps } from "./prometheus";
 import type { Labels } from "./types";
 
 type Value = [number, string];
@@ -47,7 +47,7 @@ export const valuesAt = (expr: string, { from, to }: TimeSearch, region?: string
         data,
         missing = [],
         ...gaps
-      } = await get<Answer>(queryPath("query", region), { query: expr, time }, signal);
+      } = await getPrometheus<Answer>(queryPath("query", region), { query: expr, time }, signal);
       return { ...gaps, samples: samplesOf({ data }), missing };
     },
     refetchInterval: to === undefined ? 15_000 : false,

@@ -1,57 +1,28 @@
 /** Wall links, which show a page on an unattended screen, and the queries of such a screen. */
+
 import { queryOptions } from "@tanstack/react-query";
 import { call, get, isTransient, Problem } from "./http";
+import type { Of, Schemas } from "./types";
 
 /** A page that can hang on a wall, as links name it. */
 export type WallPage = "overview" | `dashboard/${string}` | `built-in/${string}`;
 
-export interface WallLink {
-  /** Of the token behind it. */
-  name: string;
-  /** Which screen it is for. */
-  title: string;
-  page: WallPage;
-  /** Matchers; empty = all projects that its creator may show. */
-  scope: string[];
-  by: string;
-  created: string;
-  expires?: string | null;
-  /** It still opens its page. */
-  live: boolean;
-  last?: string | null;
-  from: string[];
-}
+export type WallLink = Of<"WallLink", { page: WallPage }>;
 
-export interface NewWallLink {
-  title: string;
-  page: WallPage;
-  scope: string[];
-  /** RFC 3339. */
-  expires: string;
-}
+export type NewWallLink = Of<"NewWallLink", { page: WallPage }>;
 
 /** The response is the only time that the token is shown. */
-export interface MadeWallLink {
-  name: string;
-  token: string;
-  /** The portal's public URL, if the settings have one. */
-  portal?: string | null;
-}
+export type MadeWallLink = Schemas["MadeWallLink"];
 
 /** What a screen shows. */
-export interface WallView {
-  title: string;
-  page: WallPage;
-  expires?: string | null;
-  /** Of the node that answered. */
-  version: string;
-}
+export type WallView = Of<"WallView", { page: WallPage }>;
 
 /** The user's own links; all links for an admin. */
 export const wallLinks = () =>
   queryOptions({
     queryKey: ["tokens", "walls"],
-    queryFn: ({ signal }) => get<{ items: WallLink[] }>("/api/v1/wall-links", {}, signal),
+    queryFn: ({ signal }): Promise<Of<"WallLinks", { items: WallLink[] }>> =>
+      get("/api/v1/wall-links", { signal }),
   });
 
 export function makeWallLink(body: NewWallLink): Promise<MadeWallLink> {
@@ -59,7 +30,7 @@ export function makeWallLink(body: NewWallLink): Promise<MadeWallLink> {
 }
 
 export function endWallLink(name: string): Promise<void> {
-  return call("DELETE", `/api/v1/wall-links/${encodeURIComponent(name)}`);
+  return call("DELETE", "/api/v1/wall-links/{name}", { path: { name } });
 }
 
 /** A frozen node accepts the request and never responds. */
@@ -78,7 +49,7 @@ export const wallView = () =>
       const timer = setTimeout(end, PATIENCE_MS);
       signal.addEventListener("abort", end);
       try {
-        return await get<WallView>("/api/v1/wall", {}, late.signal);
+        return await get("/api/v1/wall", { signal: late.signal });
       } catch (error) {
         throw late.signal.aborted && !signal.aborted ? new Problem({ status: 0 }) : error;
       } finally {

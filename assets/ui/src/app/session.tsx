@@ -37,7 +37,7 @@ export function SessionProvider({ children }: { children: ReactNode }) {
   const signIn = useCallback(
     async (user: string, password: string, totp?: string) => {
       const body = { user, password, ...(totp ? { totp } : {}) };
-      const made = await call<Session>("POST", "/api/v1/session", { body, quiet: true });
+      const made: Session = await call("POST", "/api/v1/session", { body, quiet: true });
       setSession((before) => {
         // Another account must not see what the first one had loaded.
         if (before && before.user !== made.user) queries.clear();

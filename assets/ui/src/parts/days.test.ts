@@ -36,6 +36,7 @@ describe("turns of a contact", () => {
   const rotation = (name: string, days: OnCallDay[]): OnCallRotation => ({
     name,
     title: name.toUpperCase(),
+    unused: false,
     project: "",
     now: { contact: "ann", title: "ann" },
     unreachable: false,

@@ -1,7 +1,7 @@
 /** The editor's completions: names and values from the running Prometheus. */
+
 import type { PrometheusClient } from "@prometheus-io/codemirror-promql/dist/esm/client/prometheus";
-import { get } from "../api/http";
-import { queryPath } from "../api/prometheus";
+import { getPrometheus, queryPath } from "../api/prometheus";
 
 interface Answer<Data> {
   data: Data;
@@ -18,7 +18,7 @@ const selector = (metric?: string): Record<string, string> => (metric ? { "match
 export function prometheusWords(region?: string): PrometheusClient {
   async function ask<Data>(path: string, fallback: Data, params: Record<string, string> = {}): Promise<Data> {
     try {
-      return (await get<Answer<Data>>(queryPath(path, region), { start: since(), ...params })).data;
+      return (await getPrometheus<Answer<Data>>(queryPath(path, region), { start: since(), ...params })).data;
     } catch {
       // Completion is optional, so errors are ignored.
       return fallback;

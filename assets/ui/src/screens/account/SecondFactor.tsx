@@ -5,19 +5,17 @@ import { type FormEvent, type ReactNode, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { renderSVG } from "uqr";
 import { call, get } from "../../api/http";
-import type { NewFactor, SecondFactorState } from "../../api/types";
+import type { NewFactor } from "../../api/types";
 import { CopyButton } from "../../parts/Copy";
 import { Dialog } from "../../parts/Dialog";
 import { useProblemText } from "../../parts/problemText";
-
-const PATH = "/api/v1/session/totp";
 
 export default function SecondFactor({ close }: { close: () => void }) {
   const { t } = useTranslation();
   const queries = useQueryClient();
   const state = useQuery({
     queryKey: ["second-factor"],
-    queryFn: ({ signal }) => get<SecondFactorState>(PATH, undefined, signal),
+    queryFn: ({ signal }) => get("/api/v1/session/totp", { signal }),
   });
   const done = async () => {
     await queries.invalidateQueries({ queryKey: ["second-factor"] });
@@ -46,7 +44,7 @@ function TurnOn({ done }: { done: () => Promise<void> }) {
   const [password, setPassword] = useState("");
   const [code, setCode] = useState("");
   if (made === null) {
-    const begin = async () => setMade(await call<NewFactor>("POST", PATH, { body: { password } }));
+    const begin = async () => setMade(await call("POST", "/api/v1/session/totp", { body: { password } }));
     return (
       <Step lead={t("factor.why")} action={t("factor.begin")} ready={password !== ""} run={begin}>
         <Password value={password} change={setPassword} />
@@ -54,7 +52,7 @@ function TurnOn({ done }: { done: () => Promise<void> }) {
     );
   }
   const confirm = async () => {
-    await call("PUT", PATH, { body: { code } });
+    await call("PUT", "/api/v1/session/totp", { body: { code } });
     await done();
   };
   return (
@@ -82,7 +80,7 @@ function TurnOff({ done }: { done: () => Promise<void> }) {
   const [password, setPassword] = useState("");
   const [code, setCode] = useState("");
   const off = async () => {
-    await call("POST", `${PATH}/off`, { body: { password, code } });
+    await call("POST", "/api/v1/session/totp/off", { body: { password, code } });
     await done();
   };
   const ready = password !== "" && code !== "";

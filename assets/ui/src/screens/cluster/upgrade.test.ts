@@ -3,7 +3,7 @@ import type { UpgradePlan } from "../../api/upgrade";
 import { isShown } from "./upgrade";
 
 const plan = (state: UpgradePlan["state"]): UpgradePlan => ({
-  to: { version: "2.0.0", sha256: "ab" },
+  to: { version: "2.0.0", sha256: "ab", level: 8 },
   rehearsal: false,
   by: "ann",
   since: "2026-01-01T00:00:00Z",

@@ -19,7 +19,7 @@ export const isImportable = ({ files }: Imported) =>
   );
 
 const isDashboard = ({ kind }: ImportedObject) => kind === "dashboard";
-const panelsOf = (object: ImportedObject) => (object as { panels?: ImportedPanel[] }).panels ?? [];
+const panelsOf = (object: ImportedObject) => object.panels ?? [];
 
 export function ImportPlan({ answer }: { answer: Imported }) {
   const { t } = useTranslation();

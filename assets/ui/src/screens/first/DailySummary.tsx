@@ -4,6 +4,7 @@ import { useQuery } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { type Objects, objects } from "../../api/objects";
+import type { Schemas } from "../../api/types";
 import { known } from "../../app/i18n";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { Dialog } from "../../parts/Dialog";
@@ -18,14 +19,6 @@ import { ownZone, zones } from "../../parts/zones";
 import { settingsWith } from "./settings";
 
 /** The value in the settings. */
-interface Summary {
-  receiver: string;
-  time?: string;
-  location?: string;
-  always?: boolean;
-  language?: string;
-}
-
 const MORNING = "08:00";
 
 export function DailySummary({ close }: { close: () => void }) {
@@ -47,13 +40,13 @@ export function DailySummary({ close }: { close: () => void }) {
 
 function Form({ existing, close }: { existing: Objects["settings"] | undefined; close: () => void }) {
   const { t, i18n } = useTranslation();
-  const declared = (existing?.spec as { daily_summary?: Summary | null } | undefined)?.daily_summary;
+  const declared = existing?.spec.daily_summary;
   const [receiver, setReceiver] = useState(declared?.receiver ?? "");
   const [time, setTime] = useState(declared?.time ?? MORNING);
   const [location, setLocation] = useState(declared ? (declared.location ?? "UTC") : ownZone());
   const [always, setAlways] = useState(declared?.always ?? false);
   const [dialogOpen, setDialogOpen] = useState(false);
-  const summary: Summary = {
+  const summary: Schemas["DailySummary"] = {
     receiver,
     time,
     location,

@@ -1,7 +1,6 @@
 /** What the page of a machine shows beyond that of any monitor: what its agent reports. */
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
-import { observed } from "../../api/hosts";
 import { object } from "../../api/objects";
 import { Card } from "../../parts/Card";
 import { Stale } from "../../parts/Stale";
@@ -20,7 +19,7 @@ interface HostProps {
 
 function useHost({ name, paused }: HostProps) {
   const query = useQuery({ ...object("host", name), refetchInterval: REFRESH_MS, enabled: !paused });
-  return { query, seen: query.data ? observed(query.data) : undefined };
+  return { query, seen: query.data ? query.data.observed : undefined };
 }
 
 export function HostNotices(props: HostProps) {

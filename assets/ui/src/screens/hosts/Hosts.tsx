@@ -5,7 +5,7 @@ import { useQuery } from "@tanstack/react-query";
 import { Link, Outlet } from "@tanstack/react-router";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
-import { hostHealth, observed } from "../../api/hosts";
+import { hostHealth } from "../../api/hosts";
 import { useMayEverywhere } from "../../app/session";
 import { Ago } from "../../parts/Ago";
 import { HealthChip } from "../../parts/Chip";
@@ -57,11 +57,11 @@ export function Hosts() {
               <Link to="/hosts/$name" params={{ name: host.name }} search={{}} className={cells.link}>
                 {host.spec.title || host.name}
               </Link>
-              <HostProblemLine wrong={observed(host)?.wrong ?? []} />
+              <HostProblemLine wrong={host.observed?.wrong ?? []} />
             </TitleCell>
             <td>{host.spec.address}</td>
             <td data-wide data-quiet>
-              {observed(host)?.os ?? "–"}
+              {host.observed?.os ?? "–"}
             </td>
             <td data-wide data-quiet>
               <Ago at={host.created} />

@@ -1,11 +1,12 @@
 /** Removes a machine, and those of its monitors, jobs, exporters and secrets that stay checked. */
+
 import { Button, Checkbox, Group, Stack, Text } from "@mantine/core";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Change } from "../../api/changes";
 import { get } from "../../api/http";
-import type { Schemas } from "../../api/types";
+import type { Of } from "../../api/types";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { CopyButton } from "../../parts/Copy";
 import { Dialog } from "../../parts/Dialog";
@@ -14,10 +15,7 @@ import { ProblemBox } from "../../parts/Problem";
 
 const UNINSTALL = "watchkeep agent uninstall";
 
-interface Retirement {
-  items: Schemas["RetirementItem"][];
-  documents: Change[];
-}
+type Retirement = Of<"Retirement", { documents: Change[] }>;
 
 interface RetireHostProps {
   host: string;
@@ -34,10 +32,14 @@ export function RetireHost({ host, name, warning, onConfirm, close, done }: Reti
   const { called } = useKindWords();
   const [keep, setKeep] = useState<string[]>([]);
   const [documents, setDocuments] = useState<Change[]>();
-  const path = `/api/v1/hosts/${encodeURIComponent(host)}/retirement`;
   const { data, error, isPlaceholderData } = useQuery({
     queryKey: ["retirement", host, keep],
-    queryFn: ({ signal }) => get<Retirement>(path, { keep: keep.join(",") }, signal),
+    queryFn: ({ signal }): Promise<Retirement> =>
+      get("/api/v1/hosts/{name}/retirement", {
+        path: { name: host },
+        params: { keep: keep.join(",") },
+        signal,
+      }),
     placeholderData: keepPreviousData,
     enabled: !documents,
     gcTime: 0,

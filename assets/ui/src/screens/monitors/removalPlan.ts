@@ -1,6 +1,6 @@
 /** The plan of a removal, as its review shows it. */
 import { get } from "../../api/http";
-import type { Monitor, MonitorPage } from "../../api/monitors";
+import type { Monitor } from "../../api/monitors";
 import type { Plan } from "../../api/types";
 
 type Removed = Pick<Monitor, "id" | "project" | "labels">;
@@ -20,7 +20,7 @@ export async function removalPlan(plan: Plan, removed: Removed[]): Promise<Plan>
 
 /** A line's matchers do not tell duplicates apart, and the one that stays may lose recipients. */
 async function mayHaveSurvivor({ labels }: Removed, removed: Removed[]): Promise<boolean> {
-  const page = await get<MonitorPage>("/api/v1/monitors", { q: labels.instance }).catch(() => undefined);
+  const page = await get("/api/v1/monitors", { params: { q: labels.instance } }).catch(() => undefined);
   if (!page || page.total > page.items.length) return true;
   const others = page.items.filter(({ id }) => !removed.some((it) => it.id === id));
   const names = ["project", "instance", "exporter"];

@@ -1,8 +1,9 @@
 /** The line that installs windows_exporter and registers the machine. */
+
 import { Stack, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
-import { windowsInstaller } from "../../api/packs";
+import { hostInstaller } from "../../api/hosts";
 import { useMayEverywhere } from "../../app/session";
 import { CopyableText } from "../../parts/OneTimeSecret";
 import panel from "../../parts/Panel.module.css";
@@ -11,7 +12,7 @@ import { Stale } from "../../parts/Stale";
 export function WindowsLine() {
   const { t } = useTranslation();
   const isAdmin = useMayEverywhere("admin");
-  const installer = useQuery({ ...windowsInstaller(), enabled: isAdmin });
+  const installer = useQuery({ ...hostInstaller(), enabled: isAdmin });
   return (
     <>
       <h3 className={panel.section}>{t("packs.windows_title")}</h3>

@@ -11,6 +11,7 @@ const field = (name: string, type: PackField["type"], more: Partial<PackField> =
   choices: [],
   default: "",
   optional: false,
+  advanced: false,
   ...more,
 });
 
@@ -27,6 +28,8 @@ const redis: Pack = {
   ],
   program: "redis_exporter",
   program_missing: false,
+  single: false,
+  needs_name: false,
   manual: "",
   services: [],
 };

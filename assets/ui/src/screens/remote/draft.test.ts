@@ -40,7 +40,13 @@ describe("how sending goes", () => {
   const counts = { pending: 0, failed: 0, dropped: 0 };
   const sender: Sender = { node: "a", component: "prometheus", state: "current", ...counts };
   const of = (state: Sender["state"], more: Partial<Sender> = {}) =>
-    sentenceOf({ name: "far", state, reads: false, senders: [sender, { ...sender, state, ...more }] });
+    sentenceOf({
+      name: "far",
+      state,
+      text: "",
+      reads: false,
+      senders: [sender, { ...sender, state, ...more }],
+    });
 
   it("is said by the worst of all", () => {
     expect(of("current")).toEqual({ key: "current" });

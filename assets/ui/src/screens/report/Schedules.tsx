@@ -5,6 +5,7 @@ import { type FormEvent, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { call } from "../../api/http";
 import { type Objects, objects } from "../../api/objects";
+import type { Defaulted, Schemas } from "../../api/types";
 import { known } from "../../app/i18n";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { Dialog } from "../../parts/Dialog";
@@ -23,15 +24,7 @@ import { GROUPINGS, type Grouping } from "./rows";
 const SCHEDULES = ["weekly", "monthly"] as const;
 const MORNING = "08:00";
 
-interface Scheduled {
-  receiver: string;
-  schedule: (typeof SCHEDULES)[number];
-  time?: string;
-  location?: string;
-  projects?: string[];
-  group_by?: Grouping;
-  language?: string;
-}
+type Scheduled = Defaulted<Schemas["ScheduledReport"], "time" | "group_by">;
 
 interface SchedulesProps {
   /** The grouping of a new one. */
@@ -66,7 +59,7 @@ function Form({ existing, by, close }: SchedulesProps & { existing: Objects["set
     group_by: by,
     language: known(i18n.language),
   });
-  const declared = (existing?.spec as { reports?: Scheduled[] } | undefined)?.reports;
+  const declared = existing?.spec.reports;
   const [rows, setRows] = useState(() =>
     (declared?.length ? declared : [blank()]).map((report, key) => ({ key, report })),
   );

@@ -45,7 +45,7 @@ export function PolicySteps({ steps, change }: PolicyStepsProps) {
             />
             <ReceiverSelect
               label={t("routes.steps.receiver")}
-              value={rotation ? `rotation/${rotation}` : receiver}
+              value={rotation ? `rotation/${rotation}` : (receiver ?? "")}
               change={(to) =>
                 put(
                   id,

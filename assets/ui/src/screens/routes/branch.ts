@@ -1,16 +1,9 @@
 /** What a policy and an advanced route have in common, as a form holds it and as the API takes it. */
+import type { Spec } from "../../api/objects";
+import type { Defaulted } from "../../api/types";
 import { areMatchers, first, isBetween, isName } from "../../parts/form/rules";
 import type { Faults } from "../../parts/form/useFields";
-import {
-  type SpecTiming,
-  type Times,
-  type Timing,
-  timesOf,
-  timesSpec,
-  timingFaults,
-  timingOf,
-  timingSpec,
-} from "./timing";
+import { type Times, type Timing, timesOf, timesSpec, timingFaults, timingOf, timingSpec } from "./timing";
 
 /** The server's default order. */
 const ORDER = "100";
@@ -24,13 +17,7 @@ export interface Branch extends Times, Timing {
   continue: boolean;
 }
 
-interface SpecBranch extends Partial<Times>, SpecTiming {
-  title?: string;
-  order?: number;
-  matchers?: string[];
-  receiver: string;
-  continue?: boolean;
-}
+type SpecBranch = Defaulted<Pick<Spec<"route">, keyof Spec<"route" | "policy">>, "order">;
 
 export function branchOf(existing: { name: string; spec: SpecBranch } | undefined): Branch {
   const spec = existing?.spec;

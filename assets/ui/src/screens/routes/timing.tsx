@@ -1,6 +1,7 @@
 /** How notifications are grouped and repeated: shared by policies and advanced routes. */
 import { TagsInput, TextInput } from "@mantine/core";
 import { useTranslation } from "react-i18next";
+import type { Spec } from "../../api/objects";
 import { Fold } from "../../parts/Fold";
 import { Row } from "../../parts/form/Row";
 import { type Fault, isDuration } from "../../parts/form/rules";
@@ -15,12 +16,7 @@ export interface Timing {
 
 const durations = ["group_wait", "group_interval", "repeat_interval"] as const;
 
-export interface SpecTiming {
-  group_by?: string[] | null;
-  group_wait?: string | null;
-  group_interval?: string | null;
-  repeat_interval?: string | null;
-}
+export type SpecTiming = Pick<Spec<"route">, "group_by" | (typeof durations)[number]>;
 
 export function timingOf(spec: SpecTiming | undefined): Timing {
   return {

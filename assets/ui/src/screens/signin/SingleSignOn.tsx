@@ -1,7 +1,8 @@
 /** Links to the OpenID provider, if one is declared, and back to the requested page. */
+
 import { Button, Text } from "@mantine/core";
 import { useTranslation } from "react-i18next";
-import { address } from "../../api/http";
+import { routeAddress } from "../../api/http";
 import { boot } from "../../app/boot";
 
 export function SingleSignOn() {
@@ -15,7 +16,7 @@ export function SingleSignOn() {
       </Text>
       <Button
         component="a"
-        href={address("/api/v1/session/oidc", { next: here() })}
+        href={routeAddress("/api/v1/session/oidc", { next: here() })}
         variant="default"
         size="md"
         fullWidth

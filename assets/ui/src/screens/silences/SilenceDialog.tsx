@@ -4,7 +4,6 @@ import { useTranslation } from "react-i18next";
 import { apply, type Declared, plan } from "../../api/changes";
 import { get } from "../../api/http";
 import { expireSilence, type ObservedSilence } from "../../api/notifications";
-import type { Objects } from "../../api/objects";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { absolute } from "../../parts/time";
 import { extended, whatOf } from "./silence";
@@ -53,7 +52,7 @@ export function SilenceDialog({ act, close }: { act: SilenceAct; close: () => vo
 
 /** The list of silences does not have the labels of their objects. */
 async function withLabels(document: Declared): Promise<Declared> {
-  const stored = await get<Objects["silence"]>(`/api/v1/silences/${encodeURIComponent(document.name)}`);
+  const stored = await get("/api/v1/silences/{name}", { path: { name: document.name } });
   return { ...document, labels: stored.labels };
 }
 

@@ -226,7 +226,7 @@ interface ShardChoiceProps {
 function ShardChoice({ value, change }: ShardChoiceProps) {
   const { t } = useTranslation();
   const settings = useQuery({ ...objects("settings"), enabled: useMayEverywhere("viewer") }).data?.items[0];
-  const spec = settings?.spec as { prometheus?: { shards?: number } } | undefined;
+  const spec = settings?.spec;
   const count = Math.max(spec?.prometheus?.shards ?? 1, Number(value ?? 0) + 1);
   if (count < 2 && value === undefined) return null;
   return (

@@ -1,6 +1,8 @@
 /** An OpenID Connect provider. */
+
 import { Stack, TagsInput, Text } from "@mantine/core";
 import { useTranslation } from "react-i18next";
+import type { Route } from "../../api/routes";
 import { boot } from "../../app/boot";
 import { CopyButton } from "../../parts/Copy";
 import { Fold } from "../../parts/Fold";
@@ -30,7 +32,7 @@ export function OidcFields({ fields }: { fields: Fields<OidcDraft> }) {
     />
   );
   const portal = draft.public_url.trim().replace(/\/+$/, "") || window.location.origin + boot.prefix;
-  const callback = `${portal}/api/v1/session/oidc/callback`;
+  const callback = portal + ("/api/v1/session/oidc/callback" satisfies Route<"GET">);
   return (
     <Stack gap="md" mt="md">
       <Row>
