@@ -148,6 +148,26 @@ must_be_static() {
   case $found in *"not a dynamic executable"* | *"statically linked"*) ;; *) die "$1 is not static: ${found:0:300}" ;; esac
 }
 
+# The bytes of memory that this process can get: the machine's, or the lowest limit of its cgroup and those above it.
+memory_limit() {
+  local controllers group
+  {
+    echo $(($(awk '/^MemTotal:/ { print $2 }' /proc/meminfo) * 1024))
+    while IFS=: read -r _ controllers group; do
+      case $controllers in "" | memory) ;; *) continue ;; esac
+      while :; do
+        cat "/sys/fs/cgroup$group/memory.max" "/sys/fs/cgroup/memory$group/memory.limit_in_bytes" 2>/dev/null || true
+        [ -n "$group" ] || break
+        group=${group%/*}
+      done
+    done </proc/self/cgroup
+  } | grep -vx max | sort -n | sed -n 1p
+}
+
+# shellcheck disable=SC2034
+LTO_NEEDS="link-time optimisation needs 5.5 GB of memory"
+has_memory_for_lto() { [ "$(memory_limit)" -ge 5500000000 ]; }
+
 # Builds the optimised static binary. With KEEP_SYMBOLS set, it is not stripped.
 build_release() {
   say "building the optimised binary"
