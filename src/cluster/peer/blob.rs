@@ -6,8 +6,9 @@ use axum::{
     Router,
     body::Body,
     extract::{Path as UrlPath, State},
+    handler::Handler as _,
     response::{IntoResponse, Response},
-    routing::get,
+    routing::get_service,
 };
 use data_encoding::HEXLOWER;
 use futures_util::TryStreamExt;
@@ -59,7 +60,7 @@ pub enum BlobError {
 
 /// The route for the cluster port.
 pub fn router(find: FindBlob) -> Router {
-    Router::new().route("/peer/v1/blobs/{sha256}", get(serve)).with_state(find)
+    Router::new().route("/peer/v1/blobs/{sha256}", get_service(serve.with_state(find)))
 }
 
 /// Whether it is 64 lower-case hex digits, which rules out path traversal.

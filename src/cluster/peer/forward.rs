@@ -6,8 +6,9 @@ use axum::{
     Router,
     body::Body,
     extract::{Request, State},
+    handler::Handler as _,
     response::{IntoResponse, Response},
-    routing::any,
+    routing::any_service,
 };
 use futures_util::future::BoxFuture;
 use http::{HeaderName, HeaderValue, Method, StatusCode, Uri};
@@ -61,9 +62,10 @@ impl Forwarder {
 
     /// The route for the cluster port.
     pub fn router(&self) -> Router {
-        Router::new()
-            .route("/peer/v1/forward/{component}/{*path}", any(from_peer))
-            .with_state(self.clone())
+        Router::new().route(
+            "/peer/v1/forward/{component}/{*path}",
+            any_service(from_peer.with_state(self.clone())),
+        )
     }
 
     /// Forwards a request to a component of this node, keeping its query. `path` is the component's own, without a

@@ -9,8 +9,9 @@ use axum::{
     Extension, Router,
     body::{Body, to_bytes},
     extract::{Request, State},
+    handler::Handler as _,
     response::{IntoResponse, Response},
-    routing::post,
+    routing::post_service,
 };
 use bytes::Bytes;
 use futures_util::TryStreamExt;
@@ -37,10 +38,10 @@ type Services = Arc<Vec<(&'static str, Arc<dyn Service>)>>;
 
 /// The two routes.
 pub(super) fn router(services: Vec<(&'static str, Arc<dyn Service>)>) -> Router {
+    let services = Arc::new(services);
     Router::new()
-        .route("/peer/v1/rpc/{*method}", post(call))
-        .route("/peer/v1/file/{*method}", post(file))
-        .with_state(Arc::new(services))
+        .route("/peer/v1/rpc/{*method}", post_service(call.with_state(Arc::clone(&services))))
+        .route("/peer/v1/file/{*method}", post_service(file.with_state(services)))
 }
 
 fn method_of(request: &Request, base: &str) -> String {

@@ -16,8 +16,9 @@ use axum::{
     Router,
     body::{Body, to_bytes},
     extract::{Path, Request, State},
+    handler::Handler as _,
     response::{IntoResponse, Response},
-    routing::get,
+    routing::get_service,
 };
 use http::{StatusCode, Uri, header};
 use rustls::ServerConfig;
@@ -98,9 +99,14 @@ impl ScrapePort {
             fallback: OnceLock::new(),
         });
         let router = Router::new()
-            .route("/components/{name}/metrics", get(component))
-            .route("/exporters/{name}/metrics", get(exporter))
-            .with_state(Arc::clone(&shared))
+            .route(
+                "/components/{name}/metrics",
+                get_service(component.with_state(Arc::clone(&shared))),
+            )
+            .route(
+                "/exporters/{name}/metrics",
+                get_service(exporter.with_state(Arc::clone(&shared))),
+            )
             .merge(more);
         tokio::spawn(accept_loop(listener, Arc::clone(&shared), router.clone(), shutdown));
         Ok(Self { shared, router })

@@ -27,8 +27,7 @@ fn between<'t>(text: &'t str, open: &str, close: &str) -> Vec<&'t str> {
 #[test]
 fn every_file_is_a_pack_that_is_called_like_it() {
     for (name, text) in built_in::files() {
-        let pack: Result<Pack, _> = serde_saphyr::from_str(text);
-        let pack = pack.unwrap_or_else(|error| panic!("{name}: {error}"));
+        let pack = built_in::parse(text).unwrap_or_else(|error| panic!("{name}: {error}"));
         assert_eq!(pack.name.as_str(), name);
         assert_eq!(pack.problems(&Packs::default()), [], "{name}");
         let job = pack.job().unwrap_or(name);

@@ -193,13 +193,23 @@ async fn join(
     }
 }
 
+type Step = Box<dyn FnOnce(&Negotiation) -> Result<(), NegotiationError> + Send>;
+
+/// Not generic, so that tokio's task is compiled once.
+pub(super) fn spawn_step(
+    negotiation: &Arc<Negotiation>,
+    step: Step,
+) -> tokio::task::JoinHandle<Result<(), NegotiationError>> {
+    let negotiation = Arc::clone(negotiation);
+    tokio::task::spawn_blocking(move || step(&negotiation))
+}
+
 pub(super) async fn blocking(
     negotiation: &Arc<Negotiation>,
     step: impl FnOnce(&Negotiation) -> Result<(), NegotiationError> + Send + 'static,
 ) -> Result<(), NegotiationError> {
-    let negotiation = Arc::clone(negotiation);
     let path = negotiation.dir.dir().to_owned();
-    tokio::task::spawn_blocking(move || step(&negotiation)).await.unwrap_or_else(|error| {
+    spawn_step(negotiation, Box::new(step)).await.unwrap_or_else(|error| {
         let source = io::Error::other(error);
         Err(NegotiationError::Failed(IdentityError::File { path, source }.into()))
     })

@@ -110,8 +110,7 @@ async fn step(
     negotiation: &Arc<Negotiation>,
     step: impl FnOnce(&Negotiation) -> Result<(), NegotiationError> + Send + 'static,
 ) -> Reply {
-    let negotiation = Arc::clone(negotiation);
-    match tokio::task::spawn_blocking(move || step(&negotiation)).await {
+    match super::drive::spawn_step(negotiation, Box::new(step)).await {
         Ok(Ok(())) => Reply::Accepted,
         Ok(Err(NegotiationError::Refused(reason))) => Reply::Refused { reason },
         Ok(Err(NegotiationError::Failed(failed))) => {

@@ -11,8 +11,9 @@ use axum::{
     Router,
     body::Body,
     extract::{Request, State},
+    handler::Handler as _,
     response::{IntoResponse as _, Response},
-    routing::get,
+    routing::get_service,
 };
 use futures_util::{StreamExt as _, stream::FuturesUnordered};
 use http::{HeaderMap, HeaderName, StatusCode, header};
@@ -58,18 +59,14 @@ impl Tunnels {
 
     /// The route for other nodes, on the cluster port.
     pub fn peer_router(&self) -> Router {
-        let scrape = async |State(tunnels): State<Self>, request: Request| {
-            let scrape = Scrape::of(request, PEER_PREFIX);
-            let Some(scrape) = scrape else { return StatusCode::BAD_REQUEST.into_response() };
-            tunnels.send(&scrape).await.unwrap_or_else(|| StatusCode::NOT_FOUND.into_response())
-        };
-        Router::new().route("/peer/v1/hosts/{*path}", get(scrape)).with_state(self.clone())
+        Router::new()
+            .route("/peer/v1/hosts/{*path}", get_service(scrape_for_peer.with_state(self.clone())))
     }
 
     /// The route for this node's Prometheus, on the scrape port.
     pub fn scrape_router(&self, client: PeerClient, others: OtherNodes) -> Router {
         let scraper = Scraper { tunnels: self.clone(), client, others, started: Instant::now() };
-        Router::new().route("/hosts/{*path}", get(scrape)).with_state(Arc::new(scraper))
+        Router::new().route("/hosts/{*path}", get_service(scrape.with_state(Arc::new(scraper))))
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<HostId, SendRequest<Body>>> {
@@ -147,4 +144,10 @@ async fn scrape(State(scraper): State<Arc<Scraper>>, request: Request) -> Respon
     let status =
         if is_starting { StatusCode::SERVICE_UNAVAILABLE } else { StatusCode::BAD_GATEWAY };
     (status, "the host is not connected").into_response()
+}
+
+async fn scrape_for_peer(State(tunnels): State<Tunnels>, request: Request) -> Response {
+    let scrape = Scrape::of(request, PEER_PREFIX);
+    let Some(scrape) = scrape else { return StatusCode::BAD_REQUEST.into_response() };
+    tunnels.send(&scrape).await.unwrap_or_else(|| StatusCode::NOT_FOUND.into_response())
 }
