@@ -13,6 +13,19 @@ mod totp;
 mod users;
 mod walls;
 
+/// What the command line reads, through [`watchkeep_web::lenient`].
+pub mod responses {
+    pub use crate::{
+        audit::line::AuditLine,
+        audit::{AuditPage, Verified},
+        session::Session,
+        sessions::{Ended, Sessions, TokenUses},
+        tokens::MadeToken,
+        users::MadePassword,
+        walls::WallLinks,
+    };
+}
+
 use watchkeep_web::router::GuardedRouter;
 
 /// Adds the routes of this crate.

@@ -22,6 +22,7 @@ use watchkeep_web::{
     deps::Deps,
     error::{CODE_NEEDED, Problem},
     extract::{ScopedDeps, SecretJson},
+    lenient,
     preferences::{Home, Preferences},
     router::GuardedRouter,
     routes,
@@ -68,15 +69,23 @@ pub struct Session {
     pub projects: Vec<String>,
     /// Chosen by the account for every browser: `en` or `zh`; null = what the browser asks for.
     #[schema(value_type = Option<String>)]
-    pub language: Option<Language>,
+    #[serde(deserialize_with = "lenient::unread")]
+    language: Option<Language>,
     /// The first page the account chose: `manager`, `developer` or `operations`; null = by role.
     #[schema(value_type = Option<String>)]
-    pub home: Option<Home>,
+    #[serde(deserialize_with = "lenient::unread")]
+    home: Option<Home>,
     /// The provider's sign-out page; null for a local account, and if the provider has none.
     pub sign_out_url: Option<String>,
 }
 
 impl Session {
+    /// The language that the account has chosen. A client does not read it.
+    #[must_use]
+    pub const fn language(&self) -> Option<Language> {
+        self.language
+    }
+
     /// The session document of an identity.
     #[must_use]
     pub fn of(deps: &Deps, identity: &Identity) -> Self {

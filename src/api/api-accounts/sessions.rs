@@ -29,7 +29,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 
 /// An open session.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-pub(crate) struct SessionLine {
+pub struct SessionLine {
     /// Its handle, which is not the cookie.
     pub id: String,
     pub user: String,
@@ -51,7 +51,7 @@ pub(crate) struct SessionLine {
 
 /// Sessions, newest use first.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-pub(crate) struct Sessions {
+pub struct Sessions {
     /// Newest use first.
     pub items: Vec<SessionLine>,
 }
@@ -132,7 +132,7 @@ async fn end_session(
 
 /// Sessions that were ended.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-pub(crate) struct Ended {
+pub struct Ended {
     /// How many.
     pub n_ended: usize,
 }
@@ -174,7 +174,7 @@ async fn end(
 
 /// When a token was last used.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-pub(crate) struct TokenUse {
+pub struct TokenUse {
     /// Name of the token.
     pub name: String,
     /// Last use, at most an hour old; none = never.
@@ -185,7 +185,7 @@ pub(crate) struct TokenUse {
 
 /// Uses of all tokens.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-pub(crate) struct TokenUses {
+pub struct TokenUses {
     /// By name.
     pub items: Vec<TokenUse>,
 }

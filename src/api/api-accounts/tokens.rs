@@ -52,11 +52,11 @@ pub(crate) struct NewToken {
 }
 
 /// A new token. It is not shown again.
-#[derive(Serialize, utoipa::ToSchema)]
-pub(crate) struct MadeToken {
-    name: String,
+#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+pub struct MadeToken {
+    pub name: String,
     /// The token itself: `Authorization: Bearer …`
-    token: String,
+    pub token: String,
 }
 
 /// Create an API token. It is shown only in this response.

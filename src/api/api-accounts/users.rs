@@ -45,12 +45,12 @@ pub(crate) struct SetPassword {
 }
 
 /// A generated password.
-#[derive(Serialize, utoipa::ToSchema)]
-pub(crate) struct MadePassword {
+#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+pub struct MadePassword {
     /// The account.
-    user: String,
+    pub user: String,
     /// It is not shown again.
-    password: String,
+    pub password: String,
 }
 
 /// Set a password. All sessions of the account end; one's own goes on with a new cookie.

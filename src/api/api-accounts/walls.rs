@@ -69,35 +69,35 @@ pub(crate) struct MadeWallLink {
 }
 
 /// A wall link.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct WallLink {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct WallLink {
     /// The token's name.
-    name: String,
+    pub name: String,
     /// Which screen it is for.
-    title: String,
+    pub title: String,
     /// `overview`, `dashboard/NAME`, `built-in/NAME`
-    page: String,
+    pub page: String,
     /// Matchers; none = all projects that its maker may show.
-    scope: Vec<String>,
+    pub scope: Vec<String>,
     /// Who made it.
-    by: String,
+    pub by: String,
     /// RFC 3339.
-    created: String,
+    pub created: String,
     /// RFC 3339.
-    expires: Option<String>,
+    pub expires: Option<String>,
     /// Whether it still works: it has not expired, and its creator may still show the page.
-    live: bool,
+    pub live: bool,
     /// Last use, at most an hour old; none = never.
-    last: Option<String>,
+    pub last: Option<String>,
     /// Addresses it came from, newest first, at most 8.
-    from: Vec<String>,
+    pub from: Vec<String>,
 }
 
 /// Wall links.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct WallLinks {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct WallLinks {
     /// By name.
-    items: Vec<WallLink>,
+    pub items: Vec<WallLink>,
 }
 
 /// What a screen shows.

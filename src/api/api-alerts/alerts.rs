@@ -41,7 +41,9 @@ use watchkeep_web::{
     deps::{Deps, off_runtime},
     error::Problem,
     extract::{Path, Query, ScopedDeps},
+    lenient,
     list::Page,
+    open::Open,
     router::GuardedRouter,
     routes,
 };
@@ -188,16 +190,17 @@ impl Alert {
 }
 
 /// A page of alerts.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Alerts {
     /// Items, total, facets.
-    #[serde(flatten)]
+    #[serde(flatten, deserialize_with = "lenient::object")]
     pub page: Page<Alert>,
     /// Ids of nodes whose Alertmanager did not respond.
     pub missing: Vec<String>,
     /// The chosen regions whose alerts are missing or incomplete.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub missing_regions: Vec<MissingRegion>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<MissingRegion>)]
+    pub missing_regions: Vec<Open<MissingRegion>>,
     /// How many visible alerts lie outside the requested scope.
     pub outside: usize,
 }
@@ -269,7 +272,8 @@ async fn alerts(
     let items = page.items.iter().filter_map(|it| described.remove(&it.fingerprint)).collect();
     let page = Page { items, total: page.total, next: page.next, facets };
     let missing = missing.iter().map(ToString::to_string).collect();
-    Ok(axum::Json(Alerts { page, missing, missing_regions: regions.missing, outside }))
+    let missing_regions = regions.missing.into_iter().map(Open::from).collect();
+    Ok(axum::Json(Alerts { page, missing, missing_regions, outside }))
 }
 
 /// This cluster's alerts as items of the list.

@@ -53,10 +53,10 @@ impl From<Holder> for Acknowledged {
 }
 
 /// Who holds the alert after the action.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct AlertHolder {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct AlertHolder {
     /// None = nobody.
-    acknowledged: Option<Acknowledged>,
+    pub acknowledged: Option<Acknowledged>,
 }
 
 /// Acknowledges an alert.

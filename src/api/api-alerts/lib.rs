@@ -16,6 +16,24 @@ mod test_send;
 mod timeline;
 mod why;
 
+/// What the command line reads, through [`watchkeep_web::lenient`].
+pub mod responses {
+    pub use crate::{
+        alerts::{Alert, Alerts},
+        handling::AlertHolder,
+        maintenance::{MaintenancePreview, MaintenanceState, MaintenanceStates, TimeWindow},
+        messages::PushedMessage,
+        on_call::{OnCallList, OnCallRotation},
+        receipts::{Receipt, ReceiptAttempt, Receipts},
+        routing::explain::Explained,
+        routing::recipients::OnCall,
+        silences::{SilenceState, Silences},
+        why::{WhyAnswer, WhyVerdict},
+    };
+    pub use watchkeep_channel::outcome::Class as AttemptOutcome;
+    pub use watchkeep_notify::receipt::State as ReceiptState;
+}
+
 use watchkeep_web::router::GuardedRouter;
 
 /// Adds the routes of this crate.

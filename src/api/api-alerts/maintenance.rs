@@ -41,12 +41,12 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 }
 
 /// A monitor that an object names.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct NamedMonitor {
-    id: String,
-    name: String,
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct NamedMonitor {
+    pub id: String,
+    pub name: String,
     /// The display name.
-    title: String,
+    pub title: String,
 }
 
 impl From<&Monitor> for NamedMonitor {
@@ -56,12 +56,12 @@ impl From<&Monitor> for NamedMonitor {
 }
 
 /// A span of time.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct TimeWindow {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct TimeWindow {
     /// RFC 3339.
-    from: String,
+    pub from: String,
     /// RFC 3339.
-    until: String,
+    pub until: String,
 }
 
 impl From<Window> for TimeWindow {
@@ -95,43 +95,43 @@ pub(crate) struct MaintenanceQuery {
 }
 
 /// Maintenances and their states.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct MaintenanceStates {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct MaintenanceStates {
     /// Open ones first, then by their next start, then finished ones.
-    items: Vec<MaintenanceState>,
+    pub items: Vec<MaintenanceState>,
 }
 
 /// One maintenance.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct MaintenanceState {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct MaintenanceState {
     /// Name of the object.
-    name: String,
+    pub name: String,
     /// Its title, or else its name.
-    title: String,
+    pub title: String,
     /// Empty = all projects.
-    project: String,
+    pub project: String,
     /// `active`, `scheduled` or `finished`.
-    state: &'static str,
+    pub state: String,
     /// The open window, or else the next one.
-    window: Option<TimeWindow>,
+    pub window: Option<TimeWindow>,
     /// It has a `repeat`.
-    repeats: bool,
+    pub repeats: bool,
     /// `weekly` or `monthly`, if it repeats.
-    repetition: Option<&'static str>,
+    pub repetition: Option<String>,
     /// The time zone of its schedule.
-    zone: String,
+    pub zone: String,
     /// The monitors that it names.
-    monitors: Vec<NamedMonitor>,
+    pub monitors: Vec<NamedMonitor>,
     /// How many more it covers because they depend on these.
-    behind: usize,
+    pub behind: usize,
     /// Names that match no monitor.
-    unmatched: Vec<String>,
+    pub unmatched: Vec<String>,
     /// It is outside of your scope, but covers monitors in it. Then `monitors` lists those, and its texts are empty.
-    outside_scope: bool,
+    pub outside_scope: bool,
     /// A window is open, and every Alertmanager that responds has its silences.
-    in_effect: bool,
+    pub in_effect: bool,
     /// Who changed it last.
-    by: String,
+    pub by: String,
 }
 
 /// Which maintenances are open or to come, and whether their silences are in effect.
@@ -232,13 +232,14 @@ fn describe(
             (Some(_), _) => "active",
             (None, Some(_)) => "scheduled",
             (None, None) => "finished",
-        },
+        }
+        .into(),
         window: open.or(window).map(TimeWindow::from),
         repeats: spec.repeat.is_some(),
         repetition: spec
             .repeat
             .as_ref()
-            .map(|it| if it.week.or(it.day).is_some() { "monthly" } else { "weekly" }),
+            .map(|it| if it.week.or(it.day).is_some() { "monthly" } else { "weekly" }.into()),
         zone: if spec.zone.is_empty() { "UTC" } else { &spec.zone }.to_owned(),
         monitors: all.select(project, names).into_iter().map(Into::into).collect(),
         behind: graph.coverage(project, names).behind.len(),
@@ -259,18 +260,18 @@ pub(crate) struct MaintenanceDraft {
 }
 
 /// What a maintenance would do.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct MaintenancePreview {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct MaintenancePreview {
     /// The open window and the next ones, up to three.
-    windows: Vec<TimeWindow>,
+    pub windows: Vec<TimeWindow>,
     /// How many monitors it covers, with the exporters and probes of machines, and with those behind.
-    covered: usize,
+    pub covered: usize,
     /// How many of these are covered because they depend on another one.
-    behind: usize,
+    pub behind: usize,
     /// Names that match no monitor.
-    unmatched: Vec<String>,
+    pub unmatched: Vec<String>,
     /// The project to save it with: the spec's, or else the one that its monitors are of. None = all projects.
-    project: Option<String>,
+    pub project: Option<String>,
 }
 
 /// When would this maintenance be open, and what would it cover?

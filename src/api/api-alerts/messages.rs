@@ -79,12 +79,12 @@ pub(crate) struct MessageLink {
 }
 
 /// A queued message.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct PushedMessage {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct PushedMessage {
     /// `GET /api/v1/receipts?fingerprint=ID` shows its delivery.
-    pub(crate) id: String,
+    pub id: String,
     /// It was already accepted with the same idempotency key, and is not sent again.
-    pub(crate) repeated: bool,
+    pub repeated: bool,
 }
 
 /// Send a message to a receiver, over all of its channels.

@@ -16,6 +16,7 @@ use watchkeep_notify::audience::on_call;
 use watchkeep_web::{
     error::Problem,
     extract::{Query, ScopedDeps},
+    lenient,
     router::GuardedRouter,
     routes,
 };
@@ -54,45 +55,46 @@ impl OnCallQuery {
 }
 
 /// Who is on call.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct OnCallList {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct OnCallList {
     /// The requested time, RFC 3339.
-    at: String,
+    pub at: String,
     /// One for each rotation, by name.
-    items: Vec<OnCallRotation>,
+    pub items: Vec<OnCallRotation>,
 }
 
 /// A rotation.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct OnCallRotation {
-    name: String,
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct OnCallRotation {
+    pub name: String,
     /// The display name; defaults to `name`.
-    title: String,
+    pub title: String,
     /// The owning project; empty = shared.
-    project: String,
+    pub project: String,
     /// Who is on call.
-    now: OnCallTurn,
+    pub now: OnCallTurn,
     /// Who takes over; none = nobody within a year.
-    next: Option<OnCallTurn>,
+    pub next: Option<OnCallTurn>,
     /// The contact on call has no working channel, so others are notified, if there are any.
-    unreachable: bool,
+    pub unreachable: bool,
     /// No route or step leads to it, so it gets no alerts.
-    unused: bool,
+    pub unused: bool,
     /// Times in the next four weeks in which nobody is on call, or only a contact who is away.
-    gaps: Vec<TimeWindow>,
+    pub gaps: Vec<TimeWindow>,
     /// Day by day.
+    #[serde(deserialize_with = "lenient::unread")]
     days: Vec<OnCallDay>,
 }
 
 /// An unbroken shift of one contact.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct OnCallTurn {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct OnCallTurn {
     /// Name of the contact; empty = nobody, on a day that is not staffed.
-    contact: String,
+    pub contact: String,
     /// The contact's display name; defaults to its name.
-    title: String,
+    pub title: String,
     /// When the next one takes over, RFC 3339; none = not within a year.
-    until: Option<String>,
+    pub until: Option<String>,
 }
 
 /// One day of a rotation, from one handover to the next.

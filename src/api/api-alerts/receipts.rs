@@ -9,7 +9,7 @@ use axum::{
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy};
-use watchkeep_channel::{cause::Cause, message::Item};
+use watchkeep_channel::{cause::Cause, message::Item, outcome::Class};
 use watchkeep_model::{label::Labels, spec::RoleName};
 use watchkeep_notify::{
     Inbound,
@@ -28,6 +28,7 @@ use watchkeep_web::{
     error::Problem,
     extract::{Path, Query, ScopedDeps},
     list::{self, Scope},
+    open::Open,
     router::GuardedRouter,
     routes,
 };
@@ -103,12 +104,12 @@ fn parsed<T>(
 }
 
 /// A page of receipts.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct Receipts {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Receipts {
     /// Newest first.
-    items: Vec<Receipt>,
+    pub items: Vec<Receipt>,
     /// Give it as `before` for the next page.
-    next: Option<String>,
+    pub next: Option<String>,
 }
 
 /// The outcome of one notification, over one channel to one recipient.
@@ -133,7 +134,8 @@ pub struct Receipt {
     /// `firing`, `repeat` or `resolved`.
     pub about: String,
     /// `pending`, `delivered`, `accepted` (the other side queued it), `failed` or `merged`.
-    pub state: String,
+    #[schema(value_type = String)]
+    pub state: Open<receipt::State>,
     /// Further explanation of `state`.
     pub reason: String,
     /// The receipt of the message that this one was merged into.
@@ -186,7 +188,8 @@ pub struct ReceiptAttempt {
     /// Milliseconds.
     pub took_ms: u64,
     /// `delivered`, `accepted`, `retry`, `limited`, `rejected`, `unknown`, or `sending`.
-    pub outcome: String,
+    #[schema(value_type = String)]
+    pub outcome: Open<Class>,
     /// The service's response, as text.
     pub answer: String,
     /// The class of a failure: `gone`, `credentials`, `keyword`, `too_many`, … Empty if it has none.
@@ -233,7 +236,7 @@ impl Receipt {
             kind: receipt.kind.clone(),
             to: receipt.to.clone(),
             about: variant_name(&receipt.about),
-            state: variant_name(&receipt.state),
+            state: receipt.state.into(),
             reason: receipt.reason.clone(),
             merged_into: receipt.merged_into.map(|id| id.to_string()),
             attempts: receipt.attempts.iter().map(ReceiptAttempt::from).collect(),
@@ -269,7 +272,7 @@ impl From<&Attempt> for ReceiptAttempt {
             n: attempt.n,
             at: attempt.at.to_string(),
             took_ms: outcome.map_or(0, |outcome| outcome.took_ms),
-            outcome: outcome.map_or("sending", |outcome| outcome.class.as_str()).to_owned(),
+            outcome: outcome.map_or_else(|| Open::named("sending"), |it| it.class.into()),
             answer: outcome.map_or_else(String::new, |outcome| outcome.reason.clone()),
             cause: outcome.and_then(|it| it.cause).map_or_else(String::new, Cause::as_text),
             said: outcome.map_or_else(String::new, |outcome| outcome.detail.clone()),

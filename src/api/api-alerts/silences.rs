@@ -29,6 +29,7 @@ use watchkeep_web::{
     deps::Deps,
     error::Problem,
     extract::{Json, Path, ScopedDeps},
+    lenient,
     router::GuardedRouter,
     routes,
 };
@@ -126,38 +127,39 @@ fn main_project(matchers: &[SilenceMatcher], hidden: &[KnownAlert]) -> Option<St
 }
 
 /// All declared silences and their states.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct Silences {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Silences {
     /// Active ones first, then those that begin later, then ended ones; the next to end first,
     /// the last ended first.
-    items: Vec<SilenceState>,
+    pub items: Vec<SilenceState>,
     /// How many hide alerts now.
-    active: usize,
+    pub active: usize,
 }
 
 /// One declared silence.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct SilenceState {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct SilenceState {
     /// Name of the object.
-    name: String,
+    pub name: String,
     /// `active`, `pending` or `expired`.
-    state: String,
+    pub state: String,
     /// As declared.
     #[schema(value_type = Vec<MatcherForm>)]
+    #[serde(deserialize_with = "lenient::unread")]
     matchers: Vec<SilenceMatcher>,
     /// RFC 3339.
-    starts_at: String,
+    pub starts_at: String,
     /// RFC 3339.
-    ends_at: String,
-    comment: String,
+    pub ends_at: String,
+    pub comment: String,
     /// Who changed it last.
-    by: String,
+    pub by: String,
     /// Alerts it hides now.
-    hides: usize,
+    pub hides: usize,
     /// Names of the nodes whose Alertmanager responds but does not have it as declared.
-    missing_on: Vec<String>,
+    pub missing_on: Vec<String>,
     /// Why it is not in effect; none = it is.
-    error: Option<String>,
+    pub error: Option<String>,
 }
 
 /// What is silenced, and whether every Alertmanager has it.

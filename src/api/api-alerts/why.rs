@@ -18,6 +18,7 @@ use watchkeep_web::{
     deps::Deps,
     error::Problem,
     extract::{Json, ScopedDeps},
+    open::Open,
     router::GuardedRouter,
     routes,
 };
@@ -46,23 +47,23 @@ pub(crate) struct WhyQuestion {
 }
 
 /// The path of an alert, stage by stage.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct WhyAnswer {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct WhyAnswer {
     /// The requested instant, RFC 3339.
-    at: String,
+    pub at: String,
     /// The alert that is meant, with all that is known of its labels.
-    labels: Labels,
+    pub labels: Labels,
     /// Alertmanager's fingerprint; none where no such alert is remembered.
-    fingerprint: Option<String>,
+    pub fingerprint: Option<String>,
     /// Whether anybody was notified; none = that is no longer known.
-    notified: Option<bool>,
+    pub notified: Option<bool>,
     /// In the order in which an alert passes them.
-    steps: Vec<WhyStep>,
+    pub steps: Vec<WhyStep>,
 }
 
 /// One stage.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct WhyStep {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct WhyStep {
     /// `rule`, `rule_dependency`, `rule_disabled`, `rule_missing`, `rule_unnamed`; `fired`, `pending`, `over`, `quiet`,
     /// `forgotten`; `ended_recovered`, `ended_gone`, `ended_unmatched`, `ended_removed`, `ended_paused`, `ended_changed`, `ended_replaced`,
     /// `open_no_data`, `open_ending`;
@@ -70,17 +71,26 @@ pub(crate) struct WhyStep {
     /// `delivered`, `merged`, `attempt_failed`, `failed`, `limited`, `quiet_hours`, `waiting`; `grouping`, `too_short`,
     /// `unwatched`, `no_data`, `outside_alertmanager`, `unexplained`; `nothing_sent`,
     /// `sent_forgotten`; `changed`.
-    what: &'static str,
+    pub what: String,
     /// `passed`, `stopped`, or `unknown`.
-    verdict: &'static str,
+    #[schema(value_type = String)]
+    pub verdict: Open<WhyVerdict>,
     /// RFC 3339: since when, where that is known.
-    at: Option<String>,
+    pub at: Option<String>,
     /// Whom or what it is about; may be empty. `?` is something that you may not see.
-    name: String,
+    pub name: String,
     /// Details; may be empty.
-    more: String,
+    pub more: String,
     /// English.
-    words: String,
+    pub words: String,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum WhyVerdict {
+    Passed,
+    Stopped,
+    Unknown,
 }
 
 /// Why an alert was or was not notified at some time, from the stored history of alert states, silences, routes and
@@ -258,11 +268,17 @@ fn history(deps: &Deps, at: UnixMs, now: UnixMs) -> Result<(Vec<Transition>, Uni
 impl From<why::Step> for WhyStep {
     fn from(step: why::Step) -> Self {
         let verdict = match step.verdict {
-            Verdict::Passed => "passed",
-            Verdict::Stopped => "stopped",
-            Verdict::Unknown => "unknown",
+            Verdict::Passed => WhyVerdict::Passed,
+            Verdict::Stopped => WhyVerdict::Stopped,
+            Verdict::Unknown => WhyVerdict::Unknown,
         };
-        let (words, at) = (step.text(), step.at.map(|at| at.to_string()));
-        Self { what: step.what, verdict, at, name: step.name, more: step.detail, words }
+        Self {
+            what: step.what.into(),
+            verdict: verdict.into(),
+            words: step.text(),
+            at: step.at.map(|at| at.to_string()),
+            name: step.name,
+            more: step.detail,
+        }
     }
 }

@@ -1,7 +1,7 @@
 //! `/api/v1/backups`: lists the scheduled backups, and makes one on request.
 
 use axum::http::StatusCode;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_backup::{
     job,
@@ -22,28 +22,28 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 }
 
 /// The backups on a schedule.
-#[derive(Debug, Default, Serialize, utoipa::ToSchema)]
-pub(crate) struct Backups {
+#[derive(Debug, Default, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Backups {
     /// `nodes`, the path of a folder on each node, or `s3://ENDPOINT/BUCKET/PREFIX`; none = there is no schedule.
-    place: Option<String>,
+    pub place: Option<String>,
     /// When the next one is made, RFC 3339.
-    next: Option<String>,
+    pub next: Option<String>,
     /// Why the last attempt failed or was incomplete.
-    failure: Option<String>,
+    pub failure: Option<String>,
     /// The retained backups, the newest first.
-    items: Vec<BackupLine>,
+    pub items: Vec<BackupLine>,
 }
 
 /// A backup that was stored and read back.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-pub(crate) struct BackupLine {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct BackupLine {
     /// The name of its file.
-    name: String,
+    pub name: String,
     /// When it was made, RFC 3339.
-    at: String,
-    bytes: u64,
+    pub at: String,
+    pub bytes: u64,
     /// Names of the nodes that have a copy; empty for a bucket.
-    nodes: Vec<String>,
+    pub nodes: Vec<String>,
 }
 
 impl From<Schedule> for Backups {

@@ -30,10 +30,10 @@ pub(crate) struct ClockConfirmation {
 }
 
 /// The time that the cluster trusts now.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-pub(crate) struct ConfirmedClock {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ConfirmedClock {
     /// RFC 3339.
-    time: String,
+    pub time: String,
 }
 
 /// Confirm the clock of the responding node after a jump. What has expired by it is then deleted.

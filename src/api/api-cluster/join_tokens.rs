@@ -71,44 +71,44 @@ const fn once() -> u32 {
 }
 
 /// A new join token. It is not shown again.
-#[derive(Serialize, utoipa::ToSchema)]
-pub(crate) struct MadeJoinToken {
+#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+pub struct MadeJoinToken {
     /// For `token revoke`.
-    id: String,
+    pub id: String,
     /// The token itself, for `up --token-file` or `agent --token-file`.
-    token: String,
+    pub token: String,
     /// RFC 3339.
-    expires: String,
+    pub expires: String,
     /// How many machines it lets in.
-    uses: u32,
+    pub uses: u32,
 }
 
 /// One join token without its secret.
-#[derive(Serialize, utoipa::ToSchema)]
-pub(crate) struct JoinTokenLine {
+#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+pub struct JoinTokenLine {
     /// `formation` for what is kept of the formation token.
-    id: String,
+    pub id: String,
     /// What its holder becomes.
-    role: String,
+    pub role: String,
     /// Who made it.
-    by: String,
+    pub by: String,
     /// RFC 3339.
-    created: String,
+    pub created: String,
     /// RFC 3339.
-    expires: String,
+    pub expires: String,
     /// Machines it still lets in; none = any number.
-    uses_left: Option<u32>,
+    pub uses_left: Option<u32>,
     /// Only for these addresses; empty = any.
-    addresses: Vec<String>,
+    pub addresses: Vec<String>,
     /// `valid`, `used` or `expired`.
-    state: String,
+    pub state: String,
 }
 
 /// All join tokens.
-#[derive(Serialize, utoipa::ToSchema)]
-pub(crate) struct JoinTokens {
+#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+pub struct JoinTokens {
     /// By id.
-    items: Vec<JoinTokenLine>,
+    pub items: Vec<JoinTokenLine>,
 }
 
 /// Make a token that lets machines join as nodes or enrol as hosts; the response is the only time it is shown.

@@ -1,13 +1,13 @@
 //! `/api/v1/keys`: replacing the cluster's CA and data key.
 
 use axum::http::StatusCode;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_membership::keys;
 use watchkeep_model::{audit::Verb, spec::RoleName};
 use watchkeep_peer::replacement::{Keys, Stage};
 use watchkeep_web::{
-    deps::Deps, error::Problem, extract::ScopedDeps, router::GuardedRouter, routes,
+    deps::Deps, error::Problem, extract::ScopedDeps, open::Open, router::GuardedRouter, routes,
 };
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
@@ -15,16 +15,27 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 }
 
 /// The CA and the data key of the cluster.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-pub(crate) struct KeysStatus {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct KeysStatus {
     /// Hash of the CA, as new tokens carry it.
-    ca_hash: String,
+    pub ca_hash: String,
     /// Of a replacement: `requested`, `trust`, `switch` or `retire`; `done` when none is under way.
-    stage: &'static str,
+    #[schema(value_type = String)]
+    pub stage: Open<KeysStage>,
     /// When that stage began, RFC 3339; none = the keys were never replaced.
-    since: Option<String>,
+    pub since: Option<String>,
     /// The nodes and programs that have not reached this stage yet.
-    waiting_for: Vec<String>,
+    pub waiting_for: Vec<String>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum KeysStage {
+    Requested,
+    Trust,
+    Switch,
+    Retire,
+    Done,
 }
 
 /// The hash of the CA, and how far a replacement is.
@@ -63,11 +74,11 @@ fn status(deps: &Deps) -> Result<KeysStatus, Problem> {
     // In this order: the write that begins a replacement removes the request.
     let (is_requested, replacement) = (keys::is_requested(&deps.store)?, stored(deps)?.replacement);
     let stage = match replacement.stage {
-        Stage::Done | Stage::Trust if is_requested => "requested",
-        Stage::Trust => "trust",
-        Stage::Switch => "switch",
-        Stage::Retire => "retire",
-        Stage::Done => "done",
+        Stage::Done | Stage::Trust if is_requested => KeysStage::Requested,
+        Stage::Trust => KeysStage::Trust,
+        Stage::Switch => KeysStage::Switch,
+        Stage::Retire => KeysStage::Retire,
+        Stage::Done => KeysStage::Done,
     };
     let statuses: Vec<_> = deps.cluster.nodes().into_iter().map(|it| it.status).collect();
     let waiting_for = match replacement.stage {
@@ -75,5 +86,5 @@ fn status(deps: &Deps) -> Result<KeysStatus, Problem> {
         _ => keys::awaited(&deps.store, &replacement, &statuses)?,
     };
     let since = (replacement.step > 0).then(|| replacement.since.to_string());
-    Ok(KeysStatus { ca_hash: (deps.ca_hash)(), stage, since, waiting_for })
+    Ok(KeysStatus { ca_hash: (deps.ca_hash)(), stage: stage.into(), since, waiting_for })
 }

@@ -32,42 +32,42 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 }
 
 /// The feature level: what the nodes of a cluster may write for each other to read.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-pub(crate) struct Level {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Level {
     /// The cluster's level: that of the oldest binary that may run in it.
-    level: u32,
+    pub level: u32,
     /// The highest level that the responding node's binary knows.
-    newest: u32,
+    pub newest: u32,
     /// The pending step, if there is one.
-    next: Option<LevelStep>,
+    pub next: Option<LevelStep>,
     /// Seconds after the last change of a binary until the level rises automatically; none = only when confirmed.
-    wait_s: Option<u64>,
+    pub wait_s: Option<u64>,
 }
 
 /// A pending rise of the level, which waits for its confirmation or its time.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-pub(crate) struct LevelStep {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct LevelStep {
     /// Feature level after it.
-    level: u32,
+    pub level: u32,
     /// Kinds of objects that can be declared after it.
-    kinds: Vec<String>,
+    pub kinds: Vec<String>,
     /// Fields that can be used after it: `channel: proxy`.
-    fields: Vec<String>,
+    pub fields: Vec<String>,
     /// What is no longer possible after it, in a sentence.
-    ends: String,
+    pub ends: String,
     /// Nodes that cannot follow yet; it can be confirmed when there are none.
-    behind: Vec<LevelBehind>,
+    pub behind: Vec<LevelBehind>,
     /// When it happens automatically, provided that no node is behind and no binary changes; none = never, or not known yet.
-    rises: Option<String>,
+    pub rises: Option<String>,
 }
 
 /// A node that a step waits for.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-pub(crate) struct LevelBehind {
-    id: String,
-    name: String,
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct LevelBehind {
+    pub id: String,
+    pub name: String,
     /// Highest feature level that its binary knows; none = it does not respond.
-    level: Option<u32>,
+    pub level: Option<u32>,
 }
 
 /// The confirmation of a step.

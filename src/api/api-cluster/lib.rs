@@ -22,6 +22,36 @@ mod storage_place;
 mod topology;
 mod upgrade;
 
+/// What the command line reads, through [`watchkeep_web::lenient`].
+pub mod responses {
+    pub use crate::{
+        backups::Backups,
+        clock::ConfirmedClock,
+        join_tokens::{JoinTokens, MadeJoinToken},
+        keys::{KeysStage, KeysStatus},
+        level::{Level, LevelStep},
+        members::{Members, Removal},
+        regions::{ObservedRegion, RegionState},
+        remote_storages::ObservedRemoteStorage,
+        shards::Shards,
+        status::{
+            ClusterLine, ComponentLine, ConfigLine, DownloadLine, FaultLine, NodeLine, NodeRole,
+            NodeState, Status,
+        },
+        storage::blocks::StorageBlocks,
+        storage::import::BlockImportPlan,
+        storage::reports::StorageNodeState,
+        storage::{StorageChecked, StorageState},
+        storage_place::Verdict,
+        topology::{TopologyChange, TopologyStage, TopologyState},
+        upgrade::view::{
+            Upgrade, UpgradeBuild, UpgradeNodeState, UpgradeObstacle, UpgradePlan, UpgradeState,
+        },
+        upgrade::{UpgradeFile, UpgradePrograms},
+    };
+    pub use watchkeep_health::topology::Needs;
+}
+
 use watchkeep_web::router::GuardedRouter;
 
 /// Adds the routes of this crate.

@@ -1,6 +1,7 @@
 //! `/api/v1/members`: lists the members with their progress, and removes one.
 
 use super::status::divergence;
+use crate::status::NodeRole;
 use axum::http::StatusCode;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -19,6 +20,7 @@ use watchkeep_web::{
     deps::{Deps, ObservedNode},
     error::Problem,
     extract::{Path, ScopedDeps},
+    open::Open,
     router::GuardedRouter,
     routes,
 };
@@ -34,7 +36,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 
 /// One member of the cluster.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
-pub(crate) struct MemberLine {
+pub struct MemberLine {
     pub id: String,
     /// The display name.
     pub name: String,
@@ -43,7 +45,8 @@ pub(crate) struct MemberLine {
     /// The URL of its portal; empty for confined clients.
     pub url: String,
     /// `leader`, `voter` or `learner`.
-    pub role: String,
+    #[schema(value_type = String)]
+    pub role: Open<NodeRole>,
     /// It votes.
     pub voter: bool,
     /// Left out of placement.
@@ -68,7 +71,7 @@ pub(crate) struct MemberLine {
 
 /// All members.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
-pub(crate) struct Members {
+pub struct Members {
     /// By name.
     pub items: Vec<MemberLine>,
     /// Number and hash of the newest audit record on the responding node, as `NUMBER:HASH`. If it is kept elsewhere, it
@@ -109,7 +112,7 @@ fn line(
     standing: Option<&Standing>,
 ) -> MemberLine {
     let voter = raft.voters.contains(&member.id);
-    let role = role(member.id, raft);
+    let role = Open::from(role(member.id, raft));
     let (last_contact_ms, index) = match report {
         _ if member.id == me => (Some(0), Some(raft.applied)),
         Some(report) => (Some(report.age_ms), Some(report.status.applied_index)),
@@ -130,7 +133,7 @@ fn line(
         name: member.name.clone(),
         address: member.address.to_string(),
         url: member.url.clone(),
-        role: role.into(),
+        role,
         voter,
         gone: member.gone,
         state: state.into(),
@@ -157,22 +160,22 @@ fn with_state(line: MemberLine, report: &ObservedNode, reports: &[ObservedNode])
 }
 
 /// A member's Raft role: `leader`, `voter` or `learner`.
-pub(super) fn role(node: NodeId, raft: &RaftStatus) -> &'static str {
+pub(super) fn role(node: NodeId, raft: &RaftStatus) -> NodeRole {
     match (raft.leader == Some(node), raft.voters.contains(&node)) {
-        (true, _) => "leader",
-        (false, true) => "voter",
-        (false, false) => "learner",
+        (true, _) => NodeRole::Leader,
+        (false, true) => NodeRole::Voter,
+        (false, false) => NodeRole::Learner,
     }
 }
 
 /// A removal that has begun.
-#[derive(Serialize, utoipa::ToSchema)]
-pub(crate) struct Removal {
+#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Removal {
     /// The id of the node.
-    id: String,
-    name: String,
+    pub id: String,
+    pub name: String,
     /// `leaving`
-    state: String,
+    pub state: String,
 }
 
 /// Remove a node from the cluster permanently. This starts at once; `GET /api/v1/members` shows when it is done. The

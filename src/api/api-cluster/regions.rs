@@ -1,7 +1,7 @@
 //! `/api/v1/observed/regions`: the other clusters that this one polls as their centre, as this node sees them.
 
 use super::status::FaultLine;
-use serde::{Serialize, de::DeserializeOwned};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use watchkeep_access::Policy;
@@ -13,6 +13,7 @@ use watchkeep_web::{
     deps::Deps,
     error::Problem,
     extract::{Path, ScopedDeps},
+    open::Open,
     router::GuardedRouter,
     routes,
 };
@@ -26,7 +27,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 /// Whether a region responds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "lowercase")]
-pub(crate) enum RegionState {
+pub enum RegionState {
     Reachable,
     /// It does not respond, so its figures are old.
     Lost,
@@ -35,86 +36,89 @@ pub(crate) enum RegionState {
 }
 
 /// Another cluster as this node sees it.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct ObservedRegion {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ObservedRegion {
     /// Name of the `region`.
-    name: String,
+    pub name: String,
     /// The display name; may be empty.
-    title: String,
+    pub title: String,
     /// Address of its own portal.
-    url: String,
-    state: RegionState,
+    pub url: String,
+    #[schema(value_type = RegionState)]
+    pub state: Open<RegionState>,
     /// Why it does not respond, if it is lost.
-    lost: Option<RegionLost>,
+    pub lost: Option<RegionLost>,
     /// Its last figures; none if it has never responded to this node.
-    last: Option<RegionFigures>,
+    pub last: Option<RegionFigures>,
     /// The distribution of rules and dashboards to it; none if there are none for it.
-    handed: Option<RegionHanded>,
+    pub handed: Option<RegionHanded>,
     /// Why it is missing from queries over all regions.
-    obstacle: Option<RegionObstacle>,
+    #[schema(value_type = Option<RegionObstacle>)]
+    pub obstacle: Option<Open<RegionObstacle>>,
 }
 
 /// The result of sending rules and dashboards to a region.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct RegionHanded {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct RegionHanded {
     /// Since when this result holds, RFC 3339.
-    since: String,
+    pub since: String,
     /// The number of objects for the region.
-    n_objects: usize,
+    pub n_objects: usize,
     /// What the region keeps unchanged, since its own users have declared or changed it.
-    stays: Vec<String>,
+    pub stays: Vec<String>,
     /// Why it accepted nothing; empty on success.
-    trouble: String,
+    pub trouble: String,
 }
 
 /// A region that does not respond.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct RegionLost {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct RegionLost {
     /// RFC 3339.
-    since: String,
+    pub since: String,
     /// `secret`, `token`, `role`, `inside`, `name`, `certificate`, `late`, `silent` or `broken`.
-    meaning: String,
+    pub meaning: String,
     /// An explanation, with what to do.
-    text: String,
+    pub text: String,
     /// The error, and the address at which it occurred.
-    said: String,
+    pub said: String,
 }
 
 /// The figures that a region reports.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct RegionFigures {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct RegionFigures {
     /// The time of the report, RFC 3339.
-    at: String,
+    pub at: String,
     /// Its age in seconds.
-    age_seconds: u64,
+    pub age_seconds: u64,
     /// The name of the region's cluster.
-    cluster: String,
+    pub cluster: String,
     /// Whether it has a quorum.
-    quorum: bool,
-    nodes: Vec<RegionNode>,
+    pub quorum: bool,
+    pub nodes: Vec<RegionNode>,
     /// The number of its faults.
-    n_faults: usize,
+    pub n_faults: usize,
     /// Its firing alerts; none if it cannot tell.
-    alerts: Option<RegionAlerts>,
+    pub alerts: Option<RegionAlerts>,
 }
 
 /// A node of a region.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct RegionNode {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct RegionNode {
     /// The display name.
-    name: String,
+    pub name: String,
     /// `ready`, `degraded`, `silent` or `gone`.
-    state: String,
+    #[schema(value_type = String)]
+    pub state: Open<crate::status::NodeState>,
     /// The version of its binary.
-    version: String,
+    pub version: String,
 }
 
 /// Alerts that fire in a region.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct RegionAlerts {
-    total: usize,
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct RegionAlerts {
+    pub total: usize,
     /// The counts by severity.
-    severities: BTreeMap<String, usize>,
+    pub severities: BTreeMap<String, usize>,
 }
 
 /// A region with its worst alerts and newest receipts.
@@ -181,7 +185,8 @@ fn observed(
             (Some(_), _) => RegionState::Lost,
             (None, Some(_)) => RegionState::Reachable,
             (None, None) => RegionState::Unknown,
-        },
+        }
+        .into(),
         lost: lost.map(Into::into),
         last: last.map(|(at, figures)| RegionFigures {
             at: at.to_string(),
@@ -196,7 +201,7 @@ fn observed(
             }),
         }),
         handed: deps.regions.sync_result(name).map(Into::into),
-        obstacle: seen.and_then(RegionObservation::obstacle),
+        obstacle: seen.and_then(RegionObservation::obstacle).map(Open::from),
     })
 }
 
@@ -220,7 +225,11 @@ impl From<&Lost> for RegionLost {
 
 impl From<&region::Node> for RegionNode {
     fn from(node: &region::Node) -> Self {
-        Self { name: node.name.clone(), state: node.state.clone(), version: node.version.clone() }
+        Self {
+            name: node.name.clone(),
+            state: Open::named(&node.state),
+            version: node.version.clone(),
+        }
     }
 }
 

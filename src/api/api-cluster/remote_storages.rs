@@ -22,6 +22,7 @@ use watchkeep_web::{
     deps::Deps,
     error::Problem,
     extract::{Json, Path, ScopedDeps, parse_name},
+    open::Open,
     router::GuardedRouter,
     routes,
 };
@@ -34,9 +35,11 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 }
 
 /// The state of remote write to a storage; with several Prometheus, the worst.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, utoipa::ToSchema)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, utoipa::ToSchema,
+)]
 #[serde(rename_all = "lowercase")]
-pub(crate) enum RemoteState {
+pub enum RemoteState {
     /// Everything has arrived.
     Current,
     /// No Prometheus has metrics about it.
@@ -59,51 +62,53 @@ impl From<State> for RemoteState {
 }
 
 /// A remote storage, as each Prometheus sees it.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct ObservedRemoteStorage {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ObservedRemoteStorage {
     /// Name of the `remote-storage`.
-    name: String,
+    pub name: String,
     /// The worst of `senders`.
-    state: RemoteState,
+    #[schema(value_type = RemoteState)]
+    pub state: Open<RemoteState>,
     /// The state, in a sentence.
-    text: String,
+    pub text: String,
     /// Whether old series are read back from it; never together with Thanos.
-    reads: bool,
+    pub reads: bool,
     /// Every Prometheus that sends there.
-    senders: Vec<RemoteSender>,
+    pub senders: Vec<RemoteSender>,
 }
 
 /// The state of remote write in one Prometheus.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct RemoteSender {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct RemoteSender {
     /// Name of its node.
-    node: String,
+    pub node: String,
     /// Its component there: `prometheus`.
-    component: String,
-    state: RemoteState,
+    pub component: String,
+    #[schema(value_type = RemoteState)]
+    pub state: Open<RemoteState>,
     /// The age of the oldest unsent sample; none while nothing has arrived since it started.
-    behind_seconds: Option<u64>,
+    pub behind_seconds: Option<u64>,
     /// Samples in its queue, not counting those still in the write-ahead log.
-    pending: u64,
+    pub pending: u64,
     /// Samples that the storage refused within the last hour.
-    failed: u64,
+    pub failed: u64,
     /// Samples that were dropped for another reason within the last hour.
-    dropped: u64,
+    pub dropped: u64,
     /// The last error. Only for operators, since it quotes the log.
-    error: Option<RemoteError>,
+    pub error: Option<RemoteError>,
 }
 
 /// The last error of remote write.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct RemoteError {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct RemoteError {
     /// RFC 3339.
-    at: String,
+    pub at: String,
     /// The class of the error, as in the result of a test.
-    meaning: String,
+    pub meaning: String,
     /// An explanation of that class.
-    text: String,
+    pub text: String,
     /// Prometheus' own message.
-    said: String,
+    pub said: String,
 }
 
 impl From<LastError> for RemoteError {
@@ -120,7 +125,7 @@ impl RemoteSender {
         Self {
             node: member.map_or_else(|| sender.node.to_string(), |member| member.name.clone()),
             component: sender.shard.prometheus().to_owned(),
-            state: sender.state.into(),
+            state: RemoteState::from(sender.state).into(),
             behind_seconds: sender.behind_seconds,
             pending: sender.pending,
             failed: sender.failed,
@@ -144,9 +149,9 @@ async fn observed_remote_storages(
     let storages = seen.into_iter().map(|(name, senders)| {
         let senders = senders.into_iter().map(|sender| RemoteSender::new(sender, &state));
         let senders: Vec<RemoteSender> = senders.collect();
-        let worst = senders.iter().map(|sender| sender.state).max();
+        let worst = senders.iter().filter_map(|sender| sender.state.known()).max();
         ObservedRemoteStorage {
-            state: worst.unwrap_or(RemoteState::Unknown),
+            state: worst.unwrap_or(RemoteState::Unknown).into(),
             text: sentence(&senders),
             reads: !are_joined && is_read(&state, &name),
             name,
@@ -168,10 +173,10 @@ fn is_read(state: &DeclaredState, name: &str) -> bool {
 
 /// Summarises the worst sender in one sentence.
 fn sentence(senders: &[RemoteSender]) -> String {
-    let worst = senders.iter().max_by_key(|sender| (sender.state, sender.behind_seconds));
+    let worst = senders.iter().max_by_key(|sender| (sender.state.known(), sender.behind_seconds));
     let Some(worst) = worst else { return "no Prometheus runs".to_owned() };
     let lost: u64 = senders.iter().map(|sender| sender.failed + sender.dropped).sum();
-    match (worst.state, worst.behind_seconds) {
+    match (worst.state.known().unwrap_or(RemoteState::Unknown), worst.behind_seconds) {
         (RemoteState::Current, _) => "up to date".to_owned(),
         (RemoteState::Unknown, _) => "no metrics of it yet".to_owned(),
         (RemoteState::Behind, None) => {

@@ -2,7 +2,7 @@
 
 use super::program;
 use futures_util::future::join_all;
-use serde::{Serialize, de::DeserializeOwned};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::Value;
 use watchkeep_access::Policy;
 use watchkeep_model::{
@@ -13,7 +13,7 @@ use watchkeep_model::{
 };
 use watchkeep_observe::prometheus::{self, QueryRequest, QueryResult, Series};
 use watchkeep_render::Placement;
-use watchkeep_web::{deps::Deps, extract::ScopedDeps, router::GuardedRouter, routes};
+use watchkeep_web::{deps::Deps, extract::ScopedDeps, lenient, router::GuardedRouter, routes};
 
 /// The jobs with most samples per scrape. Prometheus includes removed targets for five more minutes.
 const OWNERS: &str = "topk(10, sum by (project, job) (scrape_samples_scraped))";
@@ -24,14 +24,15 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 }
 
 /// The shards of a cluster; one where targets are not spread.
-#[derive(Serialize, utoipa::ToSchema)]
-pub(crate) struct Shards {
+#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Shards {
     /// By number.
+    #[serde(deserialize_with = "lenient::unread")]
     items: Vec<ShardLine>,
     /// The previous number of shards, while targets are being moved; none otherwise.
-    before: Option<u16>,
+    pub before: Option<u16>,
     /// The number of shards in the settings.
-    wanted: u16,
+    pub wanted: u16,
 }
 
 /// One shard.

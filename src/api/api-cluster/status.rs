@@ -16,11 +16,14 @@ use serde::{Deserialize, Serialize};
 use watchkeep_access::Policy;
 use watchkeep_model::{
     cluster::{DeclaredState, Member},
+    observed::ProcessState,
     spec::RoleName,
 };
 use watchkeep_scope::Owner;
 use watchkeep_store::RaftStatus;
-use watchkeep_web::{AppState, deps::Deps, extract::ScopedDeps, router::GuardedRouter, routes};
+use watchkeep_web::{
+    AppState, deps::Deps, extract::ScopedDeps, open::Open, router::GuardedRouter, routes,
+};
 
 /// The code of the fault that a node reports before it stops, since it cannot write.
 pub const STORAGE_FAILED: &str = "WK-3004";
@@ -105,20 +108,47 @@ pub struct NodeLine {
     /// Address under which the others reach it.
     pub address: String,
     /// `leader`, `voter` or `learner`.
-    pub role: String,
+    #[schema(value_type = String)]
+    pub role: Open<NodeRole>,
     /// Version of its binary; empty until it has reported.
     pub version: String,
     /// Commit of its binary, 7 hex digits; absent before 0.3.0 and for builds outside a checkout.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub commit: Option<String>,
     /// `ready`, `degraded` (it has faults), `silent` (it does not report), `gone` (left out of placement).
-    pub state: String,
+    #[schema(value_type = String)]
+    pub state: Open<NodeState>,
     /// RFC 3339; none until it has reported.
     pub last_seen: Option<String>,
     /// Log index that `state_hash` is of.
     pub index: Option<u64>,
     /// Hash of its replicated state: the same on all nodes at the same index.
     pub state_hash: Option<String>,
+}
+
+impl NodeLine {
+    /// Whether it is a member that reports.
+    #[must_use]
+    pub fn is_up(&self) -> bool {
+        self.state != NodeState::Silent && self.state != NodeState::Gone
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum NodeRole {
+    Leader,
+    Voter,
+    Learner,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum NodeState {
+    Ready,
+    Degraded,
+    Silent,
+    Gone,
 }
 
 /// One supervised program.
@@ -134,7 +164,8 @@ pub struct ComponentLine {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub running: Option<String>,
     /// `starting`, `ready`, `unhealthy`, `back_off`, `stopping` or `stopped`; `unknown` while its node is silent.
-    pub state: String,
+    #[schema(value_type = String)]
+    pub state: Open<ProcessState>,
     /// Process id while there is one.
     pub pid: Option<u32>,
     /// Starts after the first one.

@@ -1,9 +1,9 @@
 //! `/api/v1/storage`: the state of long-term storage, and a test of its place.
 
-mod blocks;
-mod import;
+pub(crate) mod blocks;
+pub(crate) mod import;
 mod local;
-mod reports;
+pub(crate) mod reports;
 
 use super::program::{self, TIMEOUT};
 use crate::storage_place::{self, StorageStep};
@@ -43,25 +43,25 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 }
 
 /// Long-term storage as Thanos' programs see it.
-#[derive(Serialize, utoipa::ToSchema)]
-pub(crate) struct StorageState {
+#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+pub struct StorageState {
     /// `s3`, `directory` or `site`; none = no place is declared, and only `local_only` has entries.
     #[serde(rename = "type")]
-    kind: Option<&'static str>,
+    pub kind: Option<String>,
     /// Its location, for display.
-    place: String,
+    pub place: String,
     /// What each Prometheus has uploaded.
-    uploads: Vec<StorageUploads>,
+    pub uploads: Vec<StorageUploads>,
     /// The Stores, which serve queries from it.
-    stores: Vec<StorageReader>,
+    pub stores: Vec<StorageReader>,
     /// Compact; none = it does not run at the moment.
-    compact: Option<StorageCompact>,
+    pub compact: Option<StorageCompact>,
     /// Gaps and overlaps of its blocks; none = no Store reports them.
-    blocks: Option<StorageBlocks>,
+    pub blocks: Option<StorageBlocks>,
     /// The nodes that hold the data; only for `site`.
-    nodes: Vec<StorageNode>,
+    pub nodes: Vec<StorageNode>,
     /// The blocks of each Prometheus that are not in long-term storage; all of them if there is no such storage.
-    local_only: Vec<local::LocalOnlyBlocks>,
+    pub local_only: Vec<local::LocalOnlyBlocks>,
 }
 
 /// Long-term storage: what was uploaded, who reads it, and whether old blocks are merged and deleted. Counts are since
@@ -82,7 +82,7 @@ async fn storage(ScopedDeps(deps): ScopedDeps, identity: Identity) -> axum::Json
         }
     };
     let mut state = StorageState {
-        kind,
+        kind: kind.map(str::to_owned),
         place,
         uploads: Vec::new(),
         stores: Vec::new(),
@@ -255,10 +255,10 @@ struct StorageTestRequest {
 }
 
 /// The result of the test.
-#[derive(Serialize, utoipa::ToSchema)]
-pub(crate) struct StorageChecked {
+#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+pub struct StorageChecked {
     /// In the order in which they ran. The steps after a failure are skipped, except the deletion.
-    steps: Vec<StorageStep>,
+    pub steps: Vec<StorageStep>,
 }
 
 /// Test a place for long-term storage, declared or not: this node writes a small object there, reads it, lists it and

@@ -1,6 +1,6 @@
 //! `/api/v1/topology`: the cluster's stage of growth, from one machine to many, and what the other stages need.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use watchkeep_access::Policy;
 use watchkeep_health::topology::{Needs, Topology, stages};
@@ -9,6 +9,8 @@ use watchkeep_render::{ALERTMANAGER, PROMETHEUS, entry, grafana, thanos};
 use watchkeep_web::{
     deps::{Deps, ObservedNode},
     extract::ScopedDeps,
+    lenient,
+    open::Open,
     router::GuardedRouter,
     routes,
 };
@@ -18,50 +20,51 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 }
 
 /// The topology of a cluster.
-#[derive(Serialize, utoipa::ToSchema)]
-pub(crate) struct TopologyState {
+#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+pub struct TopologyState {
     /// Where the cluster is: `single`, `alerting`, `ha`, `sharded`, `federated` or `distributed`.
     #[schema(value_type = String)]
-    here: Topology,
+    pub here: Open<Topology>,
     /// All stages, in order.
-    stages: Vec<TopologyStage>,
+    pub stages: Vec<TopologyStage>,
     /// The current flows of data between programs.
+    #[serde(deserialize_with = "lenient::unread")]
     flows: Vec<TopologyFlow>,
 }
 
 /// A stage of growth.
-#[derive(Serialize, utoipa::ToSchema)]
-pub(crate) struct TopologyStage {
+#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+pub struct TopologyStage {
     /// Its name, as in `here`.
     #[schema(value_type = String)]
-    topology: Topology,
+    pub topology: Open<Topology>,
     /// What it brings, in a sentence.
-    brings: &'static str,
+    pub brings: String,
     /// What it costs, in a sentence.
-    costs: &'static str,
+    pub costs: String,
     /// What is missing for it: `receiver`, `nodes`, `thanos`, `region`, `place` or `fewer_nodes`.
     #[schema(value_type = Vec<String>)]
-    needs: Vec<Needs>,
+    pub needs: Vec<Open<Needs>>,
     /// The settings that switch to it, for `POST /api/v1/apply`. None if something else is missing first, if no setting
     /// leads there, or if it is the current stage.
-    change: Option<TopologyChange>,
+    pub change: Option<TopologyChange>,
 }
 
 /// The settings of the cluster as they would be.
-#[derive(Serialize, utoipa::ToSchema)]
-pub(crate) struct TopologyChange {
+#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+pub struct TopologyChange {
     /// `settings`
     #[schema(value_type = String)]
-    kind: Kind,
+    pub kind: Kind,
     /// `default`
-    name: &'static str,
+    pub name: String,
     /// The current labels.
-    labels: Labels,
+    pub labels: Labels,
     /// The current revision, so that a concurrent change is not overwritten.
     #[serde(skip_serializing_if = "Option::is_none")]
-    if_match: Option<String>,
+    pub if_match: Option<String>,
     #[schema(value_type = Object)]
-    spec: Value,
+    pub spec: Value,
 }
 
 /// A flow of data between two kinds of program.
@@ -88,21 +91,24 @@ fn describe(deps: &Deps) -> TopologyState {
     let stages = stages(&state, runs(&nodes, thanos::QUERY)).into_iter().map(|stage| {
         let change = |spec| TopologyChange {
             kind: Kind::Settings,
-            name: "default",
+            name: "default".into(),
             labels: settings.map(|it| it.labels.clone()).unwrap_or_default(),
             if_match: settings.map(|it| it.revision.to_string()),
             spec,
         };
         TopologyStage {
-            topology: stage.topology,
-            brings: stage.topology.brings(),
-            costs: stage.topology.costs(),
-            needs: stage.needs,
+            topology: stage.topology.into(),
+            brings: stage.topology.brings().into(),
+            costs: stage.topology.costs().into(),
+            needs: stage.needs.into_iter().map(Open::from).collect(),
             change: stage.settings.map(change),
         }
     });
-    let (here, stages) = (Topology::of(&state), stages.collect());
-    TopologyState { here, stages, flows: flows(&state, |name| runs(&nodes, name)) }
+    TopologyState {
+        here: Topology::of(&state).into(),
+        stages: stages.collect(),
+        flows: flows(&state, |name| runs(&nodes, name)),
+    }
 }
 
 fn runs(nodes: &[ObservedNode], component: &str) -> bool {

@@ -1,6 +1,6 @@
 //! `/api/v1/history`: who changed what, when and why, with the diff.
 
-mod revert;
+pub(crate) mod revert;
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -29,7 +29,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 
 /// What happened to one object.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
-pub(crate) struct HistoryLine {
+pub struct HistoryLine {
     /// Revision of the change; several objects may share one.
     pub revision: String,
     pub at: String,
@@ -50,7 +50,7 @@ pub(crate) struct HistoryLine {
 
 /// A page of the history, newest first.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
-pub(crate) struct History {
+pub struct History {
     /// Newest first.
     pub items: Vec<HistoryLine>,
     /// Pass it as `cursor` for the next page; absent at the end of the retained history.

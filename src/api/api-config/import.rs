@@ -28,11 +28,11 @@ use watchkeep_model::{
 };
 use watchkeep_protocol::import_limits::MAX_OBJECTS;
 use watchkeep_web::{
-    change::action_text,
     context::INDEX,
     deps::Deps,
     error::Problem,
     extract::{Query, ScopedDeps, flag},
+    open::Open,
     router::GuardedRouter,
     routes,
 };
@@ -91,79 +91,80 @@ struct UploadedFile {
 }
 
 /// The result of an import.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct Imported {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Imported {
     /// It was a dry run: nothing was written.
-    dry_run: bool,
+    pub dry_run: bool,
     /// Id of this plan; send it as `plan` to confirm.
-    plan: String,
+    pub plan: String,
     /// Log index of the write; none when nothing was written.
-    index: Option<String>,
+    pub index: Option<String>,
     /// In the order in which they were sent.
-    files: Vec<ImportedFile>,
+    pub files: Vec<ImportedFile>,
     /// What could not be checked.
-    warnings: Vec<String>,
+    pub warnings: Vec<String>,
     /// Of a `prometheus.yml` or `alertmanager.yml`: before and after. Each difference is a problem of its file.
     #[serde(skip_serializing_if = "Option::is_none")]
-    comparison: Option<ImportComparison>,
+    pub comparison: Option<ImportComparison>,
 }
 
 /// The result for one file.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct ImportedFile {
-    file: String,
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ImportedFile {
+    pub file: String,
     /// `targets`, `rules`, `prometheus`, `alertmanager`, `dashboard`, `resources` or `other`.
-    kind: String,
+    pub kind: String,
     /// Its encoding: `UTF-8`, `GB18030`, …
-    encoding: String,
+    pub encoding: String,
     /// It has problems and changes nothing.
-    left_out: bool,
+    pub left_out: bool,
     /// The objects made from it.
-    objects: Vec<ImportedObject>,
+    pub objects: Vec<ImportedObject>,
     /// Errors, and what cannot be represented.
-    problems: Vec<ImportFinding>,
+    pub problems: Vec<ImportFinding>,
     /// Choices that the import made for the user.
-    notes: Vec<ImportFinding>,
+    pub notes: Vec<ImportFinding>,
 }
 
 /// The result for one object.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct ImportedObject {
-    kind: String,
-    name: String,
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ImportedObject {
+    pub kind: String,
+    pub name: String,
     /// The line at which it begins, if known.
-    line: Option<u32>,
+    pub line: Option<u32>,
     /// Its labels, if it has any.
     #[serde(skip_serializing_if = "Labels::is_empty")]
-    labels: Labels,
+    pub labels: Labels,
     /// Its spec after the import.
     #[schema(value_type = Object)]
-    spec: Value,
+    pub spec: Value,
     /// `create`, `update`, `unchanged`, or `delete` for what an earlier import has created.
-    action: String,
+    #[schema(value_type = String)]
+    pub action: Open<Action>,
     /// Unified diff of its YAML; none where nothing was planned.
     #[serde(skip_serializing_if = "String::is_empty")]
-    diff: String,
+    pub diff: String,
     /// For a dashboard: its panels, without the rows.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    panels: Vec<ImportedPanel>,
+    pub panels: Vec<ImportedPanel>,
 }
 
 /// Whether a panel of a dashboard can be drawn.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct ImportedPanel {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ImportedPanel {
     /// Its number in the dashboard.
-    id: Option<u64>,
+    pub id: Option<u64>,
     /// May be empty.
-    title: String,
+    pub title: String,
     /// `timeseries`, …
     #[serde(rename = "type")]
-    kind: String,
+    pub kind: String,
     /// It is drawn; else its queries are shown as a table.
-    drawn: bool,
+    pub drawn: bool,
     /// Why it is not drawn.
     #[serde(skip_serializing_if = "String::is_empty")]
-    reason: String,
+    pub reason: String,
 }
 
 impl From<PanelReport> for ImportedPanel {
@@ -176,14 +177,14 @@ impl From<PanelReport> for ImportedPanel {
 }
 
 /// A problem or note about a file.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct ImportFinding {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ImportFinding {
     /// Line in the file, from 1, where it is about one.
-    line: Option<u32>,
+    pub line: Option<u32>,
     /// Stable code, `WK-1234`.
-    code: String,
+    pub code: String,
     /// What it is, and what to do about it.
-    message: String,
+    pub message: String,
 }
 
 /// Import existing files: lists of hosts in any form, rule files, `prometheus.yml`,
@@ -376,7 +377,7 @@ impl ImportPlan {
             line,
             labels: put.declared.labels.clone(),
             spec,
-            action: action_text(action).into(),
+            action: action.into(),
             diff,
         }
     }
@@ -399,7 +400,7 @@ fn stored_object(key: &Key, action: Action, state: &DeclaredState) -> ImportedOb
         line: None,
         labels: declared.map(|it| it.labels.clone()).unwrap_or_default(),
         spec: declared.map(|it| (*it.spec).clone()).unwrap_or_default(),
-        action: action_text(action).into(),
+        action: action.into(),
         diff: String::new(),
         panels: Vec::new(),
     }

@@ -10,6 +10,16 @@ mod rule_check;
 mod rule_files;
 mod secrets;
 
+/// What the command line reads, through [`watchkeep_web::lenient`].
+pub mod responses {
+    pub use crate::{
+        history::revert::Reverted,
+        history::{History, HistoryLine},
+        import::{ImportFinding, Imported, ImportedFile, ImportedObject},
+        secrets::ObservedSecret,
+    };
+}
+
 use watchkeep_web::router::GuardedRouter;
 
 /// Adds the routes of this crate.

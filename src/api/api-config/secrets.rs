@@ -1,8 +1,7 @@
 //! `POST /api/v1/secrets/NAME/value`: sets a secret's value. Nothing reads it back.
 
 use axum::http::StatusCode;
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::authorize::may_touch;
 use watchkeep_base::redact::Secret;
@@ -15,6 +14,7 @@ use watchkeep_web::{
     deps::Deps,
     error::Problem,
     extract::{Path, ScopedDeps, SecretJson, parse_name},
+    observed::Observed,
     router::GuardedRouter,
     routes,
 };
@@ -24,11 +24,19 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Write(Kind::Secret), routes!(set_secret))
 }
 
+/// What is observed of a secret.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct ObservedSecret {
+    pub has_value: bool,
+}
+
 /// A secret as it is read, with whether it has a value.
-pub(super) fn view(deps: &Deps, secret: &Resource) -> Value {
-    let mut view = json!(secret);
-    view["observed"] = json!({"has_value": !lacks_value(&deps.store, secret)});
-    view
+pub(super) fn view<'a>(
+    deps: &Deps,
+    secret: &'a Resource,
+) -> Observed<ObservedSecret, &'a Resource> {
+    let has_value = !lacks_value(&deps.store, secret);
+    Observed { object: secret, observed: Some(ObservedSecret { has_value }) }
 }
 
 /// A secret's new value. Never printed.

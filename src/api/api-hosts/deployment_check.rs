@@ -1,6 +1,6 @@
 //! Checks whether hosts can run an exporter, before it is deployed to any of them.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, time::Duration};
 use watchkeep_admission::programs;
 use watchkeep_model::{
@@ -16,27 +16,27 @@ use watchkeep_web::{deps::Deps, error::Problem};
 const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// One host of a deployment.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct DeploymentHost {
-    pub(super) host: String,
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct DeploymentHost {
+    pub host: String,
     /// Its operating system, as its agent reports it.
-    pub(super) os: String,
-    pub(super) arch: String,
+    pub os: String,
+    pub arch: String,
     /// Its wave, from 1; none = it is left out.
-    pub(super) wave: Option<usize>,
+    pub wave: Option<usize>,
     /// Why the exporter cannot run there.
-    pub(super) obstacles: Vec<DeploymentObstacle>,
+    pub obstacles: Vec<DeploymentObstacle>,
 }
 
 /// A reason why an exporter cannot run on a host.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct DeploymentObstacle {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct DeploymentObstacle {
     /// `silent`, `down`, `machine`, `port` or `disk`.
-    pub(super) what: String,
+    pub what: String,
     /// The subject: `9104 (nginx)`; may be empty.
-    pub(super) about: String,
+    pub about: String,
     /// In English.
-    pub(super) message: String,
+    pub message: String,
 }
 
 /// Each host with the reasons why it cannot run the exporter.

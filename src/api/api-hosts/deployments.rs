@@ -32,6 +32,7 @@ use watchkeep_web::{
     deps::{Deps, WRITE_DEADLINE},
     error::Problem,
     extract::{Json, Path, Query, ScopedDeps, flag},
+    open::Open,
     router::GuardedRouter,
     routes,
 };
@@ -88,10 +89,10 @@ pub(crate) struct DeploymentQuery {
 }
 
 /// What a deployment does, or would do.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct DeploymentPlan {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct DeploymentPlan {
     /// The hosts that do not run the exporter yet, by name.
-    hosts: Vec<DeploymentHost>,
+    pub hosts: Vec<DeploymentHost>,
 }
 
 /// Deploy an exporter to more hosts: first to a few, then wave by wave. It stops if too many fail.
@@ -216,17 +217,18 @@ fn add_hosts(author: &Author, exporter: &Resource, hosts: &[Name]) -> Request {
 }
 
 /// The progress of a deployment.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ObservedDeployment {
-    phase: Phase,
+    #[schemars(with = "Phase")]
+    pub phase: Open<Phase>,
     /// The number of hosts that the waves have reached.
-    reached: usize,
+    pub reached: usize,
     /// The number of all its hosts.
-    total: usize,
+    pub total: usize,
     /// When the last wave began, or it was stopped or resumed; RFC 3339.
-    since: String,
+    pub since: String,
     /// Who started it.
-    by: String,
+    pub by: String,
 }
 
 /// All deployments, by exporter.
@@ -238,7 +240,7 @@ pub(super) fn all(deps: &Deps) -> Result<BTreeMap<String, ObservedDeployment>, S
         let Deployment { phase, reached, by, .. } = it;
         Some((
             str::from_utf8(key).ok()?.to_owned(),
-            ObservedDeployment { phase, reached, total, since, by },
+            ObservedDeployment { phase: phase.into(), reached, total, since, by },
         ))
     };
     Ok(rows.filter_map(|(key, _, row)| deployment(&key, &row)).collect())

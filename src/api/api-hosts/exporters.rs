@@ -2,7 +2,7 @@
 
 use super::{deployments::ObservedDeployment, version_rollouts::ObservedRenewal};
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use watchkeep_access::Policy;
 use watchkeep_admission::programs;
@@ -10,7 +10,7 @@ use watchkeep_model::{
     host::{ExporterReport, ExporterState},
     spec::RoleName,
 };
-use watchkeep_web::{error::Problem, extract::ScopedDeps, router::GuardedRouter, routes};
+use watchkeep_web::{error::Problem, extract::ScopedDeps, lenient, router::GuardedRouter, routes};
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Role(RoleName::Viewer), routes!(exporter_programs))
@@ -50,13 +50,15 @@ impl ObservedExporter {
 }
 
 /// The state of an exporter on all of its hosts.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct OnHosts {
     /// By host name; `null` = that host has not reported on it yet.
-    pub hosts: BTreeMap<String, Option<ObservedExporter>>,
+    #[serde(deserialize_with = "lenient::unread")]
+    pub(crate) hosts: BTreeMap<String, Option<ObservedExporter>>,
     /// Its state on the nodes, by node name, if it runs there.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub nodes: BTreeMap<String, Option<ObservedExporter>>,
+    #[serde(deserialize_with = "lenient::unread")]
+    pub(crate) nodes: BTreeMap<String, Option<ObservedExporter>>,
     /// Hosts that are named and have not enrolled.
     pub missing: Vec<String>,
     /// Its deployment to more hosts.

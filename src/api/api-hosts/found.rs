@@ -1,28 +1,28 @@
 //! Services that run on hosts and are not monitored yet, as the API shows them.
 
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use watchkeep_pack::{DetectedService, Product};
 
 /// A program that a host has detected, and how it would be monitored.
-#[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
-pub(super) struct FoundService {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct FoundService {
     /// The pack that would monitor it.
-    pack: String,
+    pub pack: String,
     /// What it is, as `MariaDB`; only where the host's package manager has installed it.
     #[serde(skip_serializing_if = "Option::is_none")]
-    product: Option<String>,
+    pub product: Option<String>,
     /// Which version of it runs.
     #[serde(skip_serializing_if = "Option::is_none")]
-    version: Option<String>,
+    pub version: Option<String>,
     /// The container or Compose service that it runs in.
     #[serde(skip_serializing_if = "Option::is_none")]
-    container: Option<String>,
+    pub container: Option<String>,
     /// Where it listens.
-    port: u16,
+    pub port: u16,
     /// The values of the pack's form that are already known.
-    values: BTreeMap<String, String>,
+    pub values: BTreeMap<String, String>,
 }
 
 impl From<DetectedService> for FoundService {

@@ -8,7 +8,7 @@ use super::{
     version_rollouts::{self, ObservedRenewal},
 };
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, sync::Arc};
 use watchkeep_access::Identity;
 use watchkeep_admission::kept_fault;
@@ -29,57 +29,69 @@ use watchkeep_web::{
     cache::TimedCache,
     deps::{Deps, off_runtime},
     error::Problem,
+    lenient,
+    observed::Observed,
+    open::Open,
 };
 
 /// An upper bound that is never reached.
 const MAX_ROWS: usize = 100_000;
 
 /// A host as its agent reports it.
-#[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct ObservedHost {
     /// The time of the report; RFC 3339. A host on which nothing changes reports once an hour.
-    at: String,
+    pub at: String,
     /// Version of the agent.
-    version: String,
+    pub version: String,
     /// `Debian GNU/Linux 13 (trixie)`
-    os: String,
+    pub os: String,
     /// `6.12.48+deb13-amd64`
-    kernel: String,
+    pub kernel: String,
     /// `x86_64`
-    arch: String,
-    processors: u32,
-    memory_bytes: u64,
+    pub arch: String,
+    pub processors: u32,
+    pub memory_bytes: u64,
     /// Local file systems.
+    #[serde(deserialize_with = "lenient::unread")]
     disks: Vec<Disk>,
     /// Its addresses, the most likely to be reachable first.
-    addresses: Vec<String>,
+    pub addresses: Vec<String>,
     /// How far its clock is ahead of the cluster's; negative = behind.
-    clock_ahead_ms: Option<i64>,
+    pub clock_ahead_ms: Option<i64>,
     /// The declared exporters that it has reported on, by name.
+    #[serde(deserialize_with = "lenient::unread")]
     exporters: BTreeMap<String, ObservedExporter>,
     /// Services that run there and could be monitored, but are not.
-    found: Vec<FoundService>,
+    pub found: Vec<FoundService>,
     /// It runs Docker or Podman, which its agent reads only after `watchkeep agent allow-containers`.
-    containers_need_permission: bool,
+    pub containers_need_permission: bool,
     /// Problems that need attention, the worst first.
-    wrong: Vec<Wrong>,
+    #[schemars(with = "Vec<Wrong>")]
+    pub wrong: Vec<HostProblem>,
+}
+
+/// A [`Wrong`] whose kind a client need not know.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct HostProblem {
+    pub what: Open<HostFault>,
+    pub about: String,
+    pub value: Option<i64>,
+    pub message: String,
+}
+
+impl From<Wrong> for HostProblem {
+    fn from(Wrong { what, about, value, message }: Wrong) -> Self {
+        Self { what: what.into(), about, value, message }
+    }
 }
 
 /// The observed state of an object.
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
-pub(super) enum Observation {
+pub enum Observation {
     Host(Box<ObservedHost>),
     Exporter(Box<OnHosts>),
-}
-
-/// An object with its observed state.
-#[derive(Debug, Serialize)]
-pub struct ObservedObject<'a> {
-    #[serde(flatten)]
-    object: &'a Resource,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    observed: Option<Observation>,
 }
 
 /// The latest reports of all hosts, by agent id.
@@ -127,7 +139,7 @@ impl HostView {
     }
 
     /// A declared host or exporter with its latest report.
-    pub fn with<'a>(&self, object: &'a Resource) -> ObservedObject<'a> {
+    pub fn with<'a>(&self, object: &'a Resource) -> Observed<Observation, &'a Resource> {
         let observed = match object.kind {
             Kind::Exporter => object
                 .spec()
@@ -137,7 +149,7 @@ impl HostView {
                 .of(object)
                 .map(|stored| Observation::Host(Box::new(self.host(object, stored)))),
         };
-        ObservedObject { object, observed }
+        Observed { object, observed }
     }
 
     fn host(&self, object: &Resource, stored: &StoredHost) -> ObservedHost {
@@ -169,7 +181,7 @@ impl HostView {
             exporters: exporters.collect(),
             found: found.into_iter().map(FoundService::from).collect(),
             containers_need_permission: report.containers.needs_permission,
-            wrong: wrong(stored, &duplicates).into_iter().chain(refused).collect(),
+            wrong: wrong(stored, &duplicates).into_iter().chain(refused).map(Into::into).collect(),
         }
     }
 

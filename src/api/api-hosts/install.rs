@@ -12,7 +12,7 @@ use axum::{
     http::{HeaderMap, Uri, header},
     response::{IntoResponse as _, Response},
 };
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 use tokio::{io::AsyncReadExt as _, time::timeout};
 use tokio_util::io::ReaderStream;
@@ -47,17 +47,17 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 }
 
 /// How to install the agent on a machine.
-#[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct HostInstaller {
+#[derive(Debug, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct HostInstaller {
     /// To be run on each machine. It asks for a token of role `host`, or takes its file with
     /// `--token-file`.
-    line: String,
+    pub line: String,
     /// Where agents reach the nodes, as `--server` takes them.
-    servers: Vec<String>,
+    pub servers: Vec<String>,
     /// The responding node's public key, for curl: `sha256//…`; none without TLS.
-    pin: Option<String>,
+    pub pin: Option<String>,
     /// For PowerShell on a Windows machine, which gets `windows_exporter` instead of an agent. It asks for an API token.
-    windows_line: String,
+    pub windows_line: String,
 }
 
 /// The line that makes a machine a host. It holds no secret.

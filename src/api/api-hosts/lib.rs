@@ -28,6 +28,28 @@ mod version_rollouts;
 mod versions;
 mod website_trial;
 
+/// What the command line reads, through [`watchkeep_web::lenient`].
+pub mod responses {
+    pub use crate::{
+        deployment_check::DeploymentHost,
+        deployments::{DeploymentPlan, ObservedDeployment},
+        exporters::OnHosts,
+        found::FoundService,
+        hosts::ObservedHost,
+        install::HostInstaller,
+        jobs::{JobReport, JobStatus},
+        pack_alerts::MissingAlerts,
+        pack_edit::ServiceForm,
+        pack_list::{PackField, PackLine, PackService},
+        pack_trial::{LoginFinding, LoginTrial},
+        packs::MonitorOutcome,
+        retirement::{Retirement, RetirementItem},
+        source_pulls::{ObservedSource, SourceState},
+        version_rollouts::{ObservedRenewal, Waves},
+        versions::{WaysBack, WentBack},
+    };
+}
+
 use watchkeep_web::router::GuardedRouter;
 
 /// Adds the routes of this crate.

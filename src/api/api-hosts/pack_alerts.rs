@@ -7,7 +7,7 @@ use axum::{
     http::request::Parts,
     response::{IntoResponse as _, Response},
 };
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::{
@@ -45,12 +45,12 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 }
 
 /// The monitors in your scope that no rule reports when they are down. Those with a `never` threshold do not count.
-#[derive(Debug, Default, Serialize, utoipa::ToSchema)]
-struct MissingAlerts {
+#[derive(Debug, Default, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct MissingAlerts {
     /// How many they are.
-    monitors: usize,
+    pub monitors: usize,
     /// The packs whose alerts would report them.
-    packs: BTreeSet<String>,
+    pub packs: BTreeSet<String>,
 }
 
 /// How many monitors lack an outage alert.

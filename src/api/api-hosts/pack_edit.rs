@@ -44,15 +44,15 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 }
 
 /// The form of a service, read back from its objects.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-struct ServiceForm {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ServiceForm {
     /// Empty if its monitors are called by their addresses.
-    title: String,
+    pub title: String,
     /// By field: a text, or a list of texts.
     #[schema(value_type = Object)]
-    values: BTreeMap<String, InputValue>,
+    pub values: BTreeMap<String, InputValue>,
     /// Fields that are stored in a secret, and cannot be shown.
-    sealed: Vec<String>,
+    pub sealed: Vec<String>,
 }
 
 /// Fields that are left out stay as they are; empty ones are cleared. Never printed.

@@ -13,10 +13,11 @@ use watchkeep_model::{
     spec::RoleName,
 };
 use watchkeep_pack::MONITOR_KINDS;
-use watchkeep_pack::{Field, PACK, Pack, SERVICE};
+use watchkeep_pack::{Field, FieldKind, PACK, Pack, SERVICE};
 use watchkeep_web::{
     error::Problem,
     extract::{Query, ScopedDeps},
+    open::Open,
     preferences,
     router::GuardedRouter,
     routes,
@@ -36,81 +37,82 @@ pub(crate) struct PackQuery {
 }
 
 /// Everything to monitor one kind of thing.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct PackLine {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct PackLine {
     /// `mysqld`, `http`, …
-    name: String,
+    pub name: String,
     /// None for a built-in one.
-    version: Option<String>,
+    pub version: Option<String>,
     /// A newer version that a bundle has brought.
-    update: Option<String>,
+    pub update: Option<String>,
     /// What is monitored.
-    title: String,
+    pub title: String,
     /// The type of its monitors: `machine`, `website`, …
     #[serde(rename = "type")]
-    monitor_type: &'static str,
+    pub monitor_type: String,
     /// What its metrics show.
-    about: String,
+    pub about: String,
     /// The form.
-    fields: Vec<PackField>,
+    pub fields: Vec<PackField>,
     /// The exporter that hosts run for it; none if the monitored system serves metrics itself.
-    program: Option<String>,
+    pub program: Option<String>,
     /// No bundle of the cluster has that program yet.
-    program_missing: bool,
+    pub program_missing: bool,
     /// Set if its exporter can run on the nodes, with the field `central` instead of hosts.
-    central: Option<CentralAccess>,
+    pub central: Option<CentralAccess>,
     /// It is added once, for everything of its kind.
-    single: bool,
+    pub single: bool,
     /// A service must be given a name.
-    needs_name: bool,
+    pub needs_name: bool,
     /// Its built-in dashboard; none if a dashboard is declared with the first service.
-    dashboard: Option<String>,
+    pub dashboard: Option<String>,
     /// Its manual, in Markdown: what to prepare, and what it provides.
-    manual: String,
+    pub manual: String,
     /// Its services that the client may see.
-    services: Vec<PackService>,
+    pub services: Vec<PackService>,
 }
 
 /// What a server must allow, so that the nodes can read it. Empty for a client that may not declare exporters.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct CentralAccess {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct CentralAccess {
     /// Of all nodes, since a Prometheus can move to any of them.
-    addresses: Vec<String>,
+    pub addresses: Vec<String>,
     /// Commands or configuration for the server; `${user}` stands for the field `user`. May be empty.
-    account: String,
+    pub account: String,
 }
 
 /// A field of a pack's form.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct PackField {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct PackField {
     /// Its key in `values` or `secrets`.
-    name: String,
+    pub name: String,
     /// `text`, `secret`, `list`, `words`, `hosts`, `project`, `lines`, `headers` or `flag`.
     #[serde(rename = "type")]
-    kind: String,
+    #[schema(value_type = String)]
+    pub kind: Open<FieldKind>,
     /// The display name.
-    title: String,
+    pub title: String,
     /// Further explanation; may be empty.
-    help: String,
+    pub help: String,
     /// The allowed values; empty = any.
-    choices: Vec<String>,
+    pub choices: Vec<String>,
     /// The default value; may be empty.
-    default: String,
+    pub default: String,
     /// It may stay empty.
-    optional: bool,
+    pub optional: bool,
     /// Rarely needed, so the form hides it at first.
-    advanced: bool,
+    pub advanced: bool,
 }
 
 /// A service that a pack monitors.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct PackService {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct PackService {
     /// Unique in its pack.
-    name: String,
+    pub name: String,
     /// The display name; may be empty.
-    title: String,
+    pub title: String,
     /// The objects that were declared only for this service: `exporter/mysqld-db-1`.
-    objects: Vec<String>,
+    pub objects: Vec<String>,
 }
 
 /// The packs, and what is monitored by each.
@@ -162,7 +164,7 @@ impl PackLine {
         let localise = |text: &Text| text.of(language).to_owned();
         let field = |field: &Field| PackField {
             name: field.name.clone(),
-            kind: field.kind.as_str().to_owned(),
+            kind: Open::named(field.kind.as_str()),
             title: localise(&field.title),
             help: field.help.as_ref().map(localise).unwrap_or_default(),
             default: field.default.clone(),
@@ -175,7 +177,7 @@ impl PackLine {
             version: Some(pack.version.clone()).filter(|it| !it.is_empty()),
             update: None,
             title: localise(&pack.title),
-            monitor_type: pack.monitor.monitor_type.as_str(),
+            monitor_type: pack.monitor.monitor_type.as_str().into(),
             about: localise(&pack.about),
             fields: pack.fields.iter().map(field).collect(),
             program: pack.program().map(str::to_owned),

@@ -4,7 +4,7 @@ use super::pack_list::objects_of;
 use futures_util::future::join_all;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use reqwest::Url;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use watchkeep_admission::Outcome;
 use watchkeep_base::redact::Secret;
 use watchkeep_egress::outgoing::{ConnectError, Guard};
@@ -17,27 +17,37 @@ use watchkeep_model::{
 };
 use watchkeep_pack::Pack;
 use watchkeep_render::Placement;
-use watchkeep_web::deps::Deps;
+use watchkeep_web::{deps::Deps, open::Open};
 
 /// One node's attempt to log in.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct LoginTrial {
-    node: String,
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct LoginTrial {
+    pub node: String,
     /// `up`, `partial` (up, but with an error), `failed` or `untried`.
-    finding: &'static str,
+    #[schema(value_type = String)]
+    pub finding: Open<LoginFinding>,
     /// The exporter's own words, or why it was not run.
-    detail: String,
+    pub detail: String,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum LoginFinding {
+    Up,
+    Partial,
+    Failed,
+    Untried,
 }
 
 impl LoginTrial {
     fn new(node: String, result: TrialResult) -> Self {
         let (finding, detail) = match result {
-            TrialResult::Up => ("up", String::new()),
-            TrialResult::Partial(detail) => ("partial", detail),
-            TrialResult::Failed(detail) => ("failed", detail),
-            TrialResult::Untried(detail) => ("untried", detail),
+            TrialResult::Up => (LoginFinding::Up, String::new()),
+            TrialResult::Partial(detail) => (LoginFinding::Partial, detail),
+            TrialResult::Failed(detail) => (LoginFinding::Failed, detail),
+            TrialResult::Untried(detail) => (LoginFinding::Untried, detail),
         };
-        Self { node, finding, detail }
+        Self { node, finding: finding.into(), detail }
     }
 }
 

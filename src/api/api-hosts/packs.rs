@@ -23,7 +23,7 @@ use watchkeep_notify::secret::SecretError;
 use watchkeep_pack::{self as pack, MONITOR_KINDS, Pack};
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_store::command::Change;
-use watchkeep_web::{context::INDEX, deps::Deps, error::Problem};
+use watchkeep_web::{context::INDEX, deps::Deps, error::Problem, lenient};
 use watchkeep_web_alerts::{
     apply::{self, Applied},
     notifier,
@@ -41,16 +41,16 @@ pub(crate) struct MonitorQuery {
 }
 
 /// The result of adding or changing a service, or of its dry run.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct MonitorOutcome {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct MonitorOutcome {
     /// Its id.
-    service: String,
+    pub service: String,
     /// With `try_login`, for an exporter on the nodes: the result from each node that would run it.
     #[serde(skip_serializing_if = "Option::is_none")]
-    logins: Option<Vec<LoginTrial>>,
+    pub logins: Option<Vec<LoginTrial>>,
     /// The changed objects and the affected components.
-    #[serde(flatten)]
-    applied: Applied,
+    #[serde(flatten, deserialize_with = "lenient::object")]
+    pub applied: Applied,
 }
 
 /// The choice of `recipients` for the first of `keys` that declares monitors.

@@ -32,28 +32,28 @@ struct RetirementQuery {
 }
 
 /// What leaves with a host.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-struct Retirement {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Retirement {
     /// Its objects that the client may change.
-    items: Vec<RetirementItem>,
+    pub items: Vec<RetirementItem>,
     /// The batch for `POST /api/v1/apply` that removes the host, and the items that are not kept.
     #[schema(value_type = Vec<Object>)]
-    documents: Vec<Value>,
+    pub documents: Vec<Value>,
 }
 
 /// An object that belongs to a host.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-struct RetirementItem {
-    kind: String,
-    name: String,
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct RetirementItem {
+    pub kind: String,
+    pub name: String,
     /// The titles of the monitors that end.
-    monitors: Vec<String>,
+    pub monitors: Vec<String>,
     /// The projects of these monitors.
-    projects: Vec<String>,
+    pub projects: Vec<String>,
     /// It also serves other machines, so it is changed and not deleted.
-    shared: bool,
+    pub shared: bool,
     /// It is named in `keep`, or such an item needs it.
-    kept: bool,
+    pub kept: bool,
 }
 
 /// The monitors, jobs, exporters and secrets of a host, and the batch that removes them with it. Changes nothing.

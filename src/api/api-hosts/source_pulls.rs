@@ -9,6 +9,7 @@ use watchkeep_model::Kind;
 use watchkeep_web::{
     error::Problem,
     extract::{Path, Query, ScopedDeps, flag},
+    open::Open,
     router::GuardedRouter,
     routes,
 };
@@ -22,7 +23,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 /// How the last pull of a source went.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "lowercase")]
-pub(crate) enum SourceState {
+pub enum SourceState {
     /// The targets match its list.
     Current,
     /// It has not been pulled yet.
@@ -36,31 +37,32 @@ pub(crate) enum SourceState {
 }
 
 /// A source as the leader sees it.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct ObservedSource {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ObservedSource {
     /// Name of the `source`.
-    name: String,
+    pub name: String,
     /// The result of the last pull.
-    state: SourceState,
+    #[schema(value_type = SourceState)]
+    pub state: Open<SourceState>,
     /// When it was last pulled, RFC 3339.
-    at: Option<String>,
+    pub at: Option<String>,
     /// When targets last changed because of it, RFC 3339.
-    changed_at: Option<String>,
+    pub changed_at: Option<String>,
     /// Targets in its list.
-    found: usize,
+    pub found: usize,
     /// Targets that the last change made.
-    added: usize,
+    pub added: usize,
     /// Targets that the last change changed.
-    changed: usize,
+    pub changed: usize,
     /// Targets that the last change removed.
-    removed: usize,
+    pub removed: usize,
     /// Fields that users have changed, and that are kept.
-    stays: usize,
+    pub stays: usize,
     /// How many targets the held list would remove; none if no list is held.
-    would_remove: Option<usize>,
-    errors: Vec<String>,
+    pub would_remove: Option<usize>,
+    pub errors: Vec<String>,
     /// How its list was understood, where that had to be guessed.
-    notes: Vec<String>,
+    pub notes: Vec<String>,
 }
 
 impl ObservedSource {
@@ -76,7 +78,7 @@ impl ObservedSource {
         let pull = pull.unwrap_or_default();
         Self {
             name: name.to_owned(),
-            state,
+            state: state.into(),
             at,
             changed_at: pull.changed_at.map(|at| at.to_string()),
             found: pull.found,

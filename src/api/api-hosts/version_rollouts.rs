@@ -4,7 +4,7 @@
 use super::{hosts::Reports, versions::version_problem};
 use axum::http::StatusCode;
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::versions::{self, Goal};
@@ -26,6 +26,7 @@ use watchkeep_web::{
     deps::{Deps, WRITE_DEADLINE},
     error::Problem,
     extract::{Path, ScopedDeps},
+    open::Open,
     router::GuardedRouter,
     routes,
 };
@@ -38,25 +39,26 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 }
 
 /// The rollout of a newer version of an exporter's program.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ObservedRenewal {
     /// The new version.
-    version: String,
+    pub version: String,
     /// The version that hosts run until the rollout reaches them.
-    before: String,
-    phase: RenewalPhase,
+    pub before: String,
+    #[schemars(with = "RenewalPhase")]
+    pub phase: Open<RenewalPhase>,
     /// When the last wave began, or the rollout was stopped, resumed or rolled back; RFC 3339.
-    since: String,
+    pub since: String,
     /// Its progress; none after a rollback.
-    waves: Option<Waves>,
+    pub waves: Option<Waves>,
     /// The hosts on which it fails, with their errors. Only for operators.
-    failed: BTreeMap<String, String>,
+    pub failed: BTreeMap<String, String>,
 }
 
 /// The phase of a rollout.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-enum RenewalPhase {
+pub enum RenewalPhase {
     /// It is in progress.
     Going,
     /// Somebody has stopped it.
@@ -66,18 +68,18 @@ enum RenewalPhase {
 }
 
 /// The progress of a rollout.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
-struct Waves {
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Waves {
     /// The current wave, from 1.
-    wave: usize,
+    pub wave: usize,
     /// The number of waves.
-    waves: usize,
+    pub waves: usize,
     /// The number of hosts that run the new version.
-    running: usize,
+    pub running: usize,
     /// The number of hosts that the waves have reached.
-    reached: usize,
+    pub reached: usize,
     /// The number of all its hosts.
-    total: usize,
+    pub total: usize,
 }
 
 /// All rollouts, by program.
@@ -109,7 +111,8 @@ fn observed(
     let before = renewal.steady;
     let Some(next) = renewal.next else {
         let Failed { version, at, hosts: failed } = renewal.failed?;
-        let (phase, since) = (RenewalPhase::TakenBack, at.to_string());
+        let phase = RenewalPhase::TakenBack.into();
+        let since = at.to_string();
         return Some(ObservedRenewal { version, before, phase, since, waves: None, failed });
     };
     let (wave, waves) = next.wave();
@@ -136,7 +139,14 @@ fn observed(
         Phase::Going | Phase::Done => RenewalPhase::Going,
     };
     let waves = Some(Waves { wave, waves, running, reached, total: hosts.len() });
-    Some(ObservedRenewal { version, before, phase, since: since.to_string(), waves, failed })
+    Some(ObservedRenewal {
+        version,
+        before,
+        phase: phase.into(),
+        since: since.to_string(),
+        waves,
+        failed,
+    })
 }
 
 /// Stop, resume or undo the rollout of a newer version.

@@ -37,21 +37,21 @@ pub(crate) struct GoBack {
 }
 
 /// Components that can go back to an older version.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-pub(crate) struct WaysBack {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct WaysBack {
     /// By name.
-    items: Vec<WentBack>,
+    pub items: Vec<WentBack>,
 }
 
 /// A change of a component's version.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-pub(crate) struct WentBack {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct WentBack {
     /// The component.
-    component: String,
+    pub component: String,
     /// The current version.
-    from: String,
+    pub from: String,
     /// The target version.
-    to: String,
+    pub to: String,
 }
 
 /// The version that each component would go back to, where there is one.

@@ -18,6 +18,13 @@ mod rule_help;
 pub mod shard_series;
 mod targets;
 
+/// What the command line reads, through [`watchkeep_web::lenient`].
+pub mod responses {
+    pub use crate::{
+        monitors::response::Monitor, observed_rules::ObservedRule, rule_audiences::RuleAudience,
+    };
+}
+
 pub use proxy::destination::REGION_PATHS;
 
 use watchkeep_web::router::GuardedRouter;

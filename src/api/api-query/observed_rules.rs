@@ -4,7 +4,7 @@ mod order;
 
 use super::rule_audiences::{RuleAudience, is_within};
 use axum::extract::State as AxumState;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::{borrow::Cow, sync::Arc, time::Duration};
 use watchkeep_access::Policy;
 use watchkeep_admission::built_in::BuiltIn;
@@ -29,6 +29,7 @@ use watchkeep_web::{
     deps::Deps,
     error::Problem,
     extract::{Query, ScopedDeps},
+    lenient,
     list::{self, Page},
     router::GuardedRouter,
     routes,
@@ -43,67 +44,69 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 }
 
 /// One declared rule.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct ObservedRule {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ObservedRule {
     /// Name of its rule-group.
-    group: String,
+    pub group: String,
     /// Its place in the group, from 0.
-    index: usize,
+    pub index: usize,
     /// Name of the alert or of the recorded series.
-    rule: String,
+    pub rule: String,
     /// Its pack's sentence for it, such as `Disk more than 90% full`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    title: Option<String>,
+    pub title: Option<String>,
     /// `alerting` or `recording`.
-    kind: &'static str,
+    pub kind: String,
     /// The project of its group.
-    project: String,
+    pub project: String,
     /// Its label `severity`, the group's where it has none; may be empty.
-    severity: String,
+    pub severity: String,
     /// `inactive`, `pending`, `firing`; `unknown` while no replica shows the rule; `disabled` for
     /// one that is not run.
-    state: &'static str,
+    pub state: String,
     /// It is stored, but not evaluated.
-    disabled: bool,
+    pub disabled: bool,
     /// `ok`, `err` or `unknown`.
-    health: String,
+    pub health: String,
     /// Why its last evaluation failed; may be empty.
-    last_error: String,
+    pub last_error: String,
     /// RFC 3339; none = never.
-    last_evaluation: Option<String>,
+    pub last_evaluation: Option<String>,
     /// How long it took.
-    evaluation_seconds: Option<f64>,
+    pub evaluation_seconds: Option<f64>,
     /// Firing, then pending ones, at most 100.
+    #[serde(deserialize_with = "lenient::unread")]
     active: Vec<ActiveAlert>,
     /// How many there are.
-    n_active: usize,
+    pub n_active: usize,
     /// How often it fired today and the 6 days before (UTC).
-    fired_7d: u64,
+    pub fired_7d: u64,
     /// How often it fired today and the 29 days before (UTC).
-    fired_30d: u64,
+    pub fired_30d: u64,
     /// It fires often and briefly: at least ten times in 7 days, on average for less than 10
     /// minutes.
-    noisy: bool,
+    pub noisy: bool,
     /// For a rule that came with Watchkeep: `original`, or `changed` by a user. None for all others.
-    built_in: Option<&'static str>,
+    pub built_in: Option<String>,
     /// Titles of the receivers in `audiences`; empty = nobody; none for a recording rule.
-    receivers_words: Option<String>,
+    pub receivers_words: Option<String>,
     /// Who is notified, by the series that the rule watches in your projects: at most 50, the one that reaches nobody
     /// first.
-    audiences: Vec<RuleAudience>,
+    pub audiences: Vec<RuleAudience>,
     /// Only of a rule for all projects that is listed because it watches yours: its definition, as in a `rule-group`.
     /// You cannot read or change its group.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Object>)]
+    #[serde(deserialize_with = "lenient::unread")]
     shared: Option<spec::Rule>,
     #[serde(skip)]
     alerting: Option<AlertingRule>,
     /// RFC 3339: when its group was changed.
-    updated: String,
+    pub updated: String,
     /// Who changed it.
-    by: String,
+    pub by: String,
     /// The revision of its group, for `If-Match`.
-    revision: String,
+    pub revision: String,
 }
 
 /// One pending or firing alert of a rule.
@@ -347,10 +350,10 @@ fn item(
         index,
         rule: name.to_owned(),
         title: None,
-        kind: if rule.alert.is_some() { "alerting" } else { "recording" },
+        kind: if rule.alert.is_some() { "alerting" } else { "recording" }.into(),
         project: spec.project.clone(),
         severity: severity.cloned().unwrap_or_default(),
-        state: seen.map_or(absent, state),
+        state: seen.map_or(absent, state).into(),
         disabled: rule.disabled,
         health: seen.map_or_else(|| "unknown".to_owned(), |seen| seen.health.clone()),
         last_error: seen.map_or_else(String::new, |seen| seen.last_error.clone()),
@@ -363,7 +366,7 @@ fn item(
         fired_7d,
         fired_30d,
         noisy: !is_confined && fired[0].is_some_and(is_noisy),
-        built_in: BuiltIn::of(group, rule).map(BuiltIn::as_str),
+        built_in: BuiltIn::of(group, rule).map(|it| it.as_str().into()),
         receivers_words: None,
         audiences: Vec::new(),
         shared: None,

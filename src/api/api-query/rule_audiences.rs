@@ -26,17 +26,17 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 }
 
 /// Alerts of a rule that reach the same receivers.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct RuleAudience {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct RuleAudience {
     /// Titles of the receivers; empty = nobody.
-    receivers: Vec<String>,
+    pub receivers: Vec<String>,
     /// The projects that have such series, at most 20; an empty name stands for series without one. Empty for a rule
     /// of all projects that has no series: `receivers` are then all that it could reach.
-    projects: Vec<String>,
+    pub projects: Vec<String>,
     /// How many projects there are.
-    n_projects: usize,
+    pub n_projects: usize,
     /// The labels of one such alert, for `/api/v1/routes/explain`.
-    labels: Labels,
+    pub labels: Labels,
 }
 
 impl RuleAudience {

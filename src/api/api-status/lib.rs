@@ -18,6 +18,11 @@ mod select;
 mod tests;
 mod view;
 
+/// What the command line reads, through [`watchkeep_web::lenient`].
+pub mod responses {
+    pub use crate::manage::StatusPageList;
+}
+
 pub use public::router;
 pub use publisher::Publisher;
 use watchkeep_web::router::GuardedRouter;

@@ -30,25 +30,25 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(Policy::Write(Kind::StatusPage), routes!(add_status_note))
 }
 
-#[derive(Serialize, utoipa::ToSchema)]
-struct StatusPageList {
+#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+pub struct StatusPageList {
     /// Whether the setting `public_status_pages` is on.
-    allowed: bool,
-    items: Vec<StatusPageItem>,
+    pub allowed: bool,
+    pub items: Vec<StatusPageItem>,
 }
 
-#[derive(Serialize, utoipa::ToSchema)]
-struct StatusPageItem {
-    name: String,
-    title: String,
+#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+pub struct StatusPageItem {
+    pub name: String,
+    pub title: String,
     #[schema(required = true)]
-    project: Option<String>,
+    pub project: Option<String>,
     /// Relative to the portal.
-    path: String,
+    pub path: String,
     /// Below the setting `public_url`, or else at this node.
-    url: String,
+    pub url: String,
     /// The ids of the monitors that it shows.
-    monitors: Vec<String>,
+    pub monitors: Vec<String>,
 }
 
 /// The status pages, with their addresses.

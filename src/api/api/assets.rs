@@ -92,7 +92,7 @@ fn fill(
     let client = auth::identify(state, parts).ok().flatten();
     let session =
         client.zip(state.deps().ok()).map(|(identity, deps)| Session::of(deps, &identity));
-    let chosen = session.as_ref().and_then(|session| session.language);
+    let chosen = session.as_ref().and_then(|session| session.language());
     let site = state.deps().ok().and_then(language::of_site);
     let template = state.settings().brand.link(template);
     template

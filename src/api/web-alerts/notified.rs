@@ -1,40 +1,41 @@
 //! Who is notified before and after a change, for a dry run.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use watchkeep_admission::Outcome;
 use watchkeep_model::Kind;
 use watchkeep_render::routing::{Notified, Shift};
-use watchkeep_web::deps::Deps;
+use watchkeep_web::{deps::Deps, lenient};
 
 /// Alerts whose recipients change.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct NotifiedLine {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct NotifiedLine {
     /// Names of projects; an empty one stands for alerts of no project.
-    projects: Vec<String>,
+    pub projects: Vec<String>,
     /// Severities, the worst first.
-    severities: Vec<String>,
+    pub severities: Vec<String>,
     /// Further matchers that the alerts must satisfy, in Alertmanager's syntax.
-    matchers: Vec<String>,
+    pub matchers: Vec<String>,
     /// Who is notified now; empty = nobody.
-    before: Vec<NotifiedReceiver>,
+    pub before: Vec<NotifiedReceiver>,
     /// Who will be; empty = nobody.
-    after: Vec<NotifiedReceiver>,
+    pub after: Vec<NotifiedReceiver>,
 }
 
 /// A receiver, and when it is notified.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct NotifiedReceiver {
-    receiver: String,
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct NotifiedReceiver {
+    pub receiver: String,
     /// The display name; defaults to the receiver's name.
-    title: String,
+    pub title: String,
     /// The titles of its channels; empty if the client may not see them.
-    channels: Vec<String>,
+    pub channels: Vec<String>,
     /// The escalation steps, as long as nobody acknowledges the alert.
+    #[serde(deserialize_with = "lenient::unread")]
     steps: Vec<NotifiedStep>,
     /// Names of the time intervals during which it is notified; empty = always.
-    within: Vec<String>,
+    pub within: Vec<String>,
     /// Names of the time intervals during which it is muted.
-    except: Vec<String>,
+    pub except: Vec<String>,
 }
 
 /// Who is notified next.

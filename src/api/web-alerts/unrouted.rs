@@ -1,18 +1,18 @@
 //! Alerts that a change sets up and that would reach nobody.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use watchkeep_admission::{Action, Outcome};
 use watchkeep_health::unrouted;
 use watchkeep_replica::candidates;
 use watchkeep_web::deps::Deps;
 
 /// Alerts of one project that would reach nobody.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct UnroutedLine {
     /// Name of the project; empty = no project.
-    project: String,
+    pub project: String,
     /// Names of the alerts; empty = any critical alert.
-    alerts: Vec<String>,
+    pub alerts: Vec<String>,
     /// The warning, in English.
     pub message: String,
 }

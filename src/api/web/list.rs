@@ -180,7 +180,7 @@ fn number(name: &str, text: Option<&str>, default: usize) -> Result<usize, Probl
 }
 
 /// One page of a list.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Page<T> {
     /// The items of this page.
     pub items: Vec<T>,

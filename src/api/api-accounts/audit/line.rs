@@ -11,7 +11,7 @@ use watchkeep_web::history::visible;
 
 /// One action, or one attempt at it.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
-pub(crate) struct AuditLine {
+pub struct AuditLine {
     /// Position in the chain.
     pub seq: u64,
     pub at: String,
@@ -54,7 +54,7 @@ pub(crate) struct AuditLine {
 
 /// An object that a record is about.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
-pub(crate) struct AuditObject {
+pub struct AuditObject {
     pub kind: String,
     pub name: String,
     /// Its revision before; none = it was created.

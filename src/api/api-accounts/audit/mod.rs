@@ -5,7 +5,7 @@
 
 mod export;
 mod filter;
-mod line;
+pub(crate) mod line;
 
 use filter::Filter;
 pub(crate) use line::AuditLine;
@@ -39,7 +39,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 
 /// A page of the audit, newest first.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
-pub(crate) struct AuditPage {
+pub struct AuditPage {
     /// Newest first.
     pub items: Vec<AuditLine>,
     /// Pass it as `cursor` for the next page; absent at the end of the retained audit. A page may be shorter than
@@ -141,7 +141,7 @@ fn page(
 
 /// The result of verifying the audit's hash chain.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
-pub(crate) struct Verified {
+pub struct Verified {
     /// Whether every record's hash follows from the previous one.
     pub ok: bool,
     /// The number of records that were verified.

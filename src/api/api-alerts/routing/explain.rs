@@ -18,6 +18,7 @@ use watchkeep_web::{
     deps::Deps,
     error::Problem,
     extract::{Json, ScopedDeps},
+    lenient,
 };
 use watchkeep_web_alerts::apply;
 
@@ -38,85 +39,87 @@ pub(crate) struct Question {
 }
 
 /// Who would be notified.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct Explained {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Explained {
     /// The requested instant, RFC 3339.
-    at: String,
+    pub at: String,
     /// The alert's labels, including the project's.
-    labels: Labels,
+    pub labels: Labels,
     /// Every route that matches the alert; at least one.
-    told: Vec<ToldWay>,
+    pub told: Vec<ToldWay>,
     /// Inhibitions that suppress it while their source fires.
-    inhibitions: Vec<HeldBack>,
+    pub inhibitions: Vec<HeldBack>,
     /// Names of the silences that match it at that instant.
-    silences: Vec<String>,
+    pub silences: Vec<String>,
     /// Nobody would be notified at that instant: no receiver, muted, outside hours or silenced.
-    nobody: bool,
+    pub nobody: bool,
     /// All matching routes, in English.
-    words: String,
+    pub words: String,
 }
 
 /// One path from the root of the route tree to a receiver.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct ToldWay {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ToldWay {
     /// Its branches; the root only if nothing else matches the alert.
+    #[serde(deserialize_with = "lenient::unread")]
     path: Vec<Part>,
     /// English: `policy Night shift → line Critical → receiver on-call`.
-    words: String,
+    pub words: String,
     /// The object that decides; none for the default receiver.
+    #[serde(deserialize_with = "lenient::unread")]
     from: Option<From>,
     /// Who is notified; none = nobody.
-    receiver: Option<String>,
+    pub receiver: Option<String>,
     /// The display name; may be empty.
-    receiver_title: String,
+    pub receiver_title: String,
     /// Where the notification goes.
-    channels: Vec<ReachedChannel>,
+    pub channels: Vec<ReachedChannel>,
     /// The contacts behind the receiver, as far as they are declared.
-    people: Vec<Person>,
+    pub people: Vec<Person>,
     /// Who is on call at that instant; none = the receiver names no rotation.
-    on_call: Option<OnCall>,
+    pub on_call: Option<OnCall>,
     /// The escalation steps, as long as nobody acknowledges the alert.
-    steps: Vec<ToldStep>,
+    pub steps: Vec<ToldStep>,
     /// The labels by which alerts are grouped.
-    group_by: Vec<String>,
+    pub group_by: Vec<String>,
     /// Alertmanager duration.
-    group_wait: String,
+    pub group_wait: String,
     /// Alertmanager duration.
-    group_interval: String,
+    pub group_interval: String,
     /// Alertmanager duration.
-    repeat_interval: String,
+    pub repeat_interval: String,
     /// Time intervals that mute it at that instant.
-    muted_by: Vec<String>,
+    pub muted_by: Vec<String>,
     /// The route's active time intervals, if that instant lies outside all of them.
-    outside: Vec<String>,
+    pub outside: Vec<String>,
     /// It would notify at that instant, apart from silences and inhibitions.
-    active: bool,
+    pub active: bool,
 }
 
 /// An escalation step for an alert that nobody acknowledges.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct ToldStep {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ToldStep {
     /// The delay after the previous notification: `10m`.
-    after: String,
+    pub after: String,
     /// Name of the receiver, or `rotation/NAME` for whoever is on call.
-    receiver: String,
+    pub receiver: String,
     /// The display name; may be empty.
-    receiver_title: String,
+    pub receiver_title: String,
     /// The contacts behind the receiver, as far as they are declared.
-    people: Vec<Person>,
+    pub people: Vec<Person>,
     /// Who is on call at that instant; none = it names no rotation.
-    on_call: Option<OnCall>,
+    pub on_call: Option<OnCall>,
 }
 
 /// An inhibition that can suppress the alert.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct HeldBack {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct HeldBack {
     /// Name of the inhibition.
-    name: String,
+    pub name: String,
     /// The display name; may be empty.
-    title: String,
+    pub title: String,
     /// Its condition, in English.
-    words: String,
+    pub words: String,
 }
 
 /// Who would be notified of an alert with these labels. Writes nothing.

@@ -2,10 +2,10 @@
 
 mod choice_route;
 mod choices;
-mod explain;
+pub(crate) mod explain;
 mod options;
 mod part;
-mod recipients;
+pub(crate) mod recipients;
 mod tree;
 
 use watchkeep_access::Policy;

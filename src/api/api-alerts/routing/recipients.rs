@@ -1,6 +1,6 @@
 //! Where a receiver's notifications go: its channels with masked addresses, and the contacts behind them.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind, UnixMs,
@@ -13,39 +13,41 @@ use watchkeep_model::{
 use watchkeep_notify::audience::{destination::Destination, on_call, people::ladders};
 
 /// One channel of a receiver.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct ReachedChannel {
-    name: String,
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ReachedChannel {
+    pub name: String,
     /// `webhook`, `mail`, …
     #[serde(rename = "type")]
-    type_: &'static str,
+    pub type_: String,
     /// The display name; may be empty.
-    title: String,
+    pub title: String,
     /// Masked addresses: `l***@example.org`, `https://host/…`.
-    to: Vec<String>,
+    pub to: Vec<String>,
 }
 
 /// A contact who is notified.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, utoipa::ToSchema)]
-pub(crate) struct Person {
+#[derive(
+    Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, utoipa::ToSchema,
+)]
+pub struct Person {
     /// Name of the contact.
-    name: String,
+    pub name: String,
     /// The display name; may be empty.
-    title: String,
+    pub title: String,
 }
 
 /// The contact on call.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct OnCall {
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct OnCall {
     /// Name of the rotation.
-    rotation: String,
+    pub rotation: String,
     /// Name of the contact.
-    name: String,
+    pub name: String,
     /// The display name; may be empty.
-    title: String,
+    pub title: String,
     /// When the next one takes over, RFC 3339; none = not within a year, or they stand in for somebody who
     /// cannot be reached.
-    until: Option<String>,
+    pub until: Option<String>,
 }
 
 /// The channels and contacts of a receiver.
@@ -158,7 +160,8 @@ fn masked_channel(state: &DeclaredState, name: String, channel: &Channel) -> Rea
         // An address that is a secret is not shown.
         _ => Vec::new(),
     };
-    let (type_, title) = (channel.kind().as_str(), channel.common().title.to_owned());
+    let type_ = channel.kind().as_str().to_owned();
+    let title = channel.common().title.to_owned();
     ReachedChannel { name, type_, title, to }
 }
 

@@ -1,6 +1,6 @@
 //! Members, programs and their files as the status document has them.
 
-use super::{ComponentLine, ConfigLine, DownloadLine, NodeLine, SILENT_AGE_MS};
+use super::{ComponentLine, ConfigLine, DownloadLine, NodeLine, NodeState, SILENT_AGE_MS};
 use crate::members::role;
 use watchkeep_base::clock::now;
 use watchkeep_membership::{rejoin::DAMAGED, status::ports::BLOCKED};
@@ -12,7 +12,7 @@ use watchkeep_model::{
 };
 use watchkeep_render::grafana::FAILS_CHECK;
 use watchkeep_store::RaftStatus;
-use watchkeep_web::deps::ObservedNode;
+use watchkeep_web::{deps::ObservedNode, open::Open};
 
 pub(super) fn node(member: &Member, raft: &RaftStatus, report: Option<&ObservedNode>) -> NodeLine {
     let role = role(member.id, raft);
@@ -23,11 +23,11 @@ pub(super) fn node(member: &Member, raft: &RaftStatus, report: Option<&ObservedN
             || !report.status.components.iter().all(ready)
     };
     let state = match report {
-        _ if member.gone => "gone",
-        None => "silent",
-        Some(report) if report.age_ms >= SILENT_AGE_MS => "silent",
-        Some(report) if is_degraded(report) => "degraded",
-        Some(_) => "ready",
+        _ if member.gone => NodeState::Gone,
+        None => NodeState::Silent,
+        Some(report) if report.age_ms >= SILENT_AGE_MS => NodeState::Silent,
+        Some(report) if is_degraded(report) => NodeState::Degraded,
+        Some(_) => NodeState::Ready,
     };
     let hash = report.and_then(|report| report.status.state_hashes.last());
     NodeLine {
@@ -52,7 +52,7 @@ pub(super) fn components(node: &ObservedNode) -> impl Iterator<Item = ComponentL
         }
         // The last report of a silent node says nothing about now.
         let since = UnixMs(now().0.saturating_sub(node.age_ms)).to_string();
-        ComponentLine { state: "unknown".into(), since, ..line }
+        ComponentLine { state: Open::named("unknown"), since, ..line }
     })
 }
 
@@ -63,7 +63,7 @@ fn component_line(component: &ComponentStatus, node: &ObservedNode) -> Component
         name: component.name.clone(),
         version: component.version.clone(),
         running: None,
-        state: state_text(component.state).into(),
+        state: component.state.into(),
         pid: component.pid,
         restarts: component.restarts,
         since: component.since.to_string(),
@@ -81,7 +81,7 @@ fn component_line(component: &ComponentStatus, node: &ObservedNode) -> Component
         .filter(|_| component.state == ProcessState::Ready)
     {
         return ComponentLine {
-            state: state_text(ProcessState::Unhealthy).into(),
+            state: ProcessState::Unhealthy.into(),
             since: fault.since.to_string(),
             error: Some(fault.message.clone()),
             ..line
@@ -92,21 +92,10 @@ fn component_line(component: &ComponentStatus, node: &ObservedNode) -> Component
     ComponentLine {
         version: failed.version.clone(),
         running: Some(component.version.clone()),
-        state: state_text(ProcessState::BackOff).into(),
+        state: ProcessState::BackOff.into(),
         since: failed.since.to_string(),
         error: Some(format!("{} is running instead: {}", component.version, failed.reason)),
         ..line
-    }
-}
-
-const fn state_text(state: ProcessState) -> &'static str {
-    match state {
-        ProcessState::Starting => "starting",
-        ProcessState::Ready => "ready",
-        ProcessState::Unhealthy => "unhealthy",
-        ProcessState::BackOff => "back_off",
-        ProcessState::Stopping => "stopping",
-        ProcessState::Stopped => "stopped",
     }
 }
 

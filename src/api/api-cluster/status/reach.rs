@@ -1,6 +1,6 @@
 //! Faults of connectivity: distinguishes nodes that are down from nodes that only cannot be reached.
 
-use super::{FaultLine, NodeLine, SILENT_AGE_MS, STORAGE_FAILED};
+use super::{FaultLine, NodeLine, NodeState, SILENT_AGE_MS, STORAGE_FAILED};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_base::clock::now;
 use watchkeep_membership::status::ports::blocked_port;
@@ -30,10 +30,10 @@ pub(super) fn faults(
 
 /// Only the other nodes notice a blocked port.
 fn degrade_blocked(reports: &[ObservedNode], nodes: &mut [NodeLine]) {
-    for node in nodes.iter_mut().filter(|it| it.state == "ready") {
+    for node in nodes.iter_mut().filter(|it| it.state == NodeState::Ready) {
         let mut fresh = reports.iter().filter(|it| it.age_ms < SILENT_AGE_MS);
         if fresh.any(|it| blocked_port(&it.status.faults, &node.name).is_some()) {
-            node.state = "degraded".into();
+            node.state = NodeState::Degraded.into();
         }
     }
 }
@@ -44,7 +44,7 @@ fn silent_faults(
     explained: &BTreeSet<String>,
     reports: &[ObservedNode],
 ) -> Vec<FaultLine> {
-    let silent = nodes.iter().filter(|node| matches!(&*node.state, "silent" | "gone"));
+    let silent = nodes.iter().filter(|node| !node.is_up());
     let silent = silent.filter(|node| !explained.contains(&node.id));
     let message = |node: &NodeLine| {
         let has_reason = |text: &str| {
@@ -80,8 +80,8 @@ fn own_unreachability(
 ) -> Option<(BTreeSet<String>, FaultLine)> {
     let own = &reports.iter().find(|node| node.status.id == me.id)?.status;
     let id = me.id.to_string();
-    let others = || nodes.iter().filter(|node| node.id != id && node.state != "gone");
-    if others().any(|node| node.state != "silent") {
+    let others = || nodes.iter().filter(|node| node.id != id && node.state != NodeState::Gone);
+    if others().any(|node| node.state != NodeState::Silent) {
         return None;
     }
     let up_ms = own.at.0.saturating_sub(own.started.0);
@@ -108,7 +108,10 @@ fn own_unreachability(
             .into(),
         since: last_heard.unwrap_or_else(|| own.started.to_string()),
     };
-    nodes.iter_mut().filter(|node| node.id == id).for_each(|node| node.state = "degraded".into());
+    nodes
+        .iter_mut()
+        .filter(|node| node.id == id)
+        .for_each(|node| node.state = NodeState::Degraded.into());
     Some((reached, fault))
 }
 
@@ -120,11 +123,11 @@ fn unreached_faults(reports: &[ObservedNode], nodes: &mut [NodeLine]) -> Vec<Fau
     let failures: Vec<_> =
         fresh.flat_map(|by| by.status.unreached.iter().map(|it| (by.status.id, it))).collect();
     let mut faults = Vec::new();
-    for node in nodes.iter_mut().filter(|node| matches!(&*node.state, "ready" | "degraded")) {
+    for node in nodes.iter_mut().filter(|node| node.is_up()) {
         let about: Vec<_> =
             failures.iter().filter(|(_, it)| it.node.to_string() == node.id).collect();
         let Some((_, first)) = about.iter().min_by_key(|(_, it)| it.since) else { continue };
-        node.state = "degraded".into();
+        node.state = NodeState::Degraded.into();
         let by = about.iter().map(|(by, _)| by.to_string());
         let by: Vec<String> = by.map(|id| names.get(&id).cloned().unwrap_or(id)).collect();
         faults.push(FaultLine {
@@ -190,10 +193,11 @@ mod tests {
             id: it.status.id.to_string(),
             name: format!("vm{}", it.status.id),
             address: String::new(),
-            role: "voter".into(),
+            role: crate::status::NodeRole::Voter.into(),
             version: String::new(),
             commit: None,
-            state: if it.age_ms >= SILENT_AGE_MS { "silent" } else { "ready" }.into(),
+            state: if it.age_ms >= SILENT_AGE_MS { NodeState::Silent } else { NodeState::Ready }
+                .into(),
             last_seen: None,
             index: None,
             state_hash: None,

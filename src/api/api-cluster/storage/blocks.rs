@@ -20,32 +20,34 @@ const SHORTEST_GAP_MS: i64 = 10 * 60 * 1000;
 const MAX_SPANS: usize = 20;
 
 /// Gaps and overlaps of the blocks in long-term storage.
-#[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct StorageBlocks {
+#[derive(Debug, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct StorageBlocks {
     /// Periods for which no replica has a block, between periods that have one. The latest 20, the newest first.
-    gaps: Vec<StorageSpan>,
+    pub gaps: Vec<StorageSpan>,
     /// How many there are in all.
-    gaps_total: usize,
+    pub gaps_total: usize,
     /// Periods that two blocks of one Prometheus cover; Compact halts at them. The latest 20, the newest first.
-    overlaps: Vec<StorageSpan>,
+    pub overlaps: Vec<StorageSpan>,
     /// How many there are in all.
-    overlaps_total: usize,
+    pub overlaps_total: usize,
     /// Blocks that another Watchkeep cluster has uploaded, such as the one that this was restored from. Graphs here
     /// include them.
-    foreign: usize,
+    pub foreign: usize,
 }
 
 /// A period in long-term storage.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, utoipa::ToSchema)]
-pub(crate) struct StorageSpan {
+#[derive(
+    Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, utoipa::ToSchema,
+)]
+pub struct StorageSpan {
     /// Its beginning, RFC 3339.
-    from: String,
+    pub from: String,
     /// Its end, RFC 3339.
-    to: String,
+    pub to: String,
     /// `prometheus`, or that of another shard; none = all of them.
-    program: Option<&'static str>,
+    pub program: Option<String>,
     /// The blocks that overlap.
-    blocks: Vec<String>,
+    pub blocks: Vec<String>,
 }
 
 #[derive(Deserialize)]
@@ -126,7 +128,7 @@ fn span((from, to): (i64, i64), shard: Option<&str>, blocks: Vec<String>) -> Sto
     let time = |ms: i64| UnixMs(u64::try_from(ms).unwrap_or_default()).to_string();
     let number = shard.and_then(|shard| shard.parse::<usize>().ok());
     let program = number.and_then(|number| PROMETHEUS.get(number).copied());
-    let program = program.or((shard == Some(OF_RULE)).then_some(RULE));
+    let program = program.or((shard == Some(OF_RULE)).then_some(RULE)).map(str::to_owned);
     StorageSpan { from: time(from), to: time(to), program, blocks }
 }
 
@@ -206,7 +208,7 @@ mod tests {
     }
 
     fn summary(spans: &[StorageSpan]) -> Vec<(&str, &str, Option<&str>)> {
-        spans.iter().map(|it| (&it.from[11..16], &it.to[11..16], it.program)).collect()
+        spans.iter().map(|it| (&it.from[11..16], &it.to[11..16], it.program.as_deref())).collect()
     }
 
     #[test]

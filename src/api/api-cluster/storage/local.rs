@@ -1,7 +1,7 @@
 //! The blocks that exist only on the disk of a Prometheus.
 
 use futures_util::future::join_all;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 use watchkeep_model::UnixMs;
 use watchkeep_render::{Placement, thanos};
@@ -9,22 +9,22 @@ use watchkeep_tsdb::replicas::StoredBlock;
 use watchkeep_web::deps::Deps;
 
 /// The blocks of one Prometheus that are not in long-term storage. The last two or three hours are in no block yet.
-#[derive(Serialize, utoipa::ToSchema)]
-pub(crate) struct LocalOnlyBlocks {
+#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+pub struct LocalOnlyBlocks {
     /// The node's name.
-    node: String,
+    pub node: String,
     /// `prometheus`, or that of another shard.
-    program: &'static str,
+    pub program: String,
     /// How many there are.
-    blocks: usize,
+    pub blocks: usize,
     /// Their size in bytes.
-    size: u64,
+    pub size: u64,
     /// The start of the oldest, RFC 3339.
-    from: Option<String>,
+    pub from: Option<String>,
     /// The end of the newest, RFC 3339.
-    to: Option<String>,
+    pub to: Option<String>,
     /// Why they are not known; empty if they are.
-    error: String,
+    pub error: String,
 }
 
 /// One entry for each Prometheus that has such blocks, or does not respond.
@@ -58,7 +58,7 @@ fn summary(
     let time = |ms: i64| UnixMs(u64::try_from(ms).unwrap_or_default()).to_string();
     LocalOnlyBlocks {
         node,
-        program,
+        program: program.into(),
         blocks: blocks.len(),
         size: blocks.iter().map(|block| block.bytes).sum(),
         from: blocks.iter().map(|block| block.min_time).min().map(time),

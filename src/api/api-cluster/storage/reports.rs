@@ -7,58 +7,59 @@ use watchkeep_model::{
     shard::{PROMETHEUS, SIDECARS},
 };
 use watchkeep_observe::exposition::{sample, samples};
+use watchkeep_web::open::Open;
 
 /// A sidecar looks for new blocks twice a minute, and logs its error each time.
 const RECENT_MS: u64 = 3 * 60 * 1000;
 
 /// What a Prometheus has uploaded to long-term storage.
-#[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct StorageUploads {
+#[derive(Debug, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct StorageUploads {
     /// Name of its node.
-    node: String,
+    pub node: String,
     /// `prometheus`, or that of another shard.
-    program: &'static str,
+    pub program: String,
     /// Blocks since the sidecar started.
-    blocks: u64,
+    pub blocks: u64,
     /// The last successful upload, RFC 3339; none = not since the sidecar started.
-    last: Option<String>,
+    pub last: Option<String>,
     /// Why uploads fail at the moment, for operators; empty = they do not.
-    pub(super) error: String,
+    pub error: String,
     /// Whether any upload has failed since the sidecar started.
-    pub(super) has_failed: bool,
+    pub has_failed: bool,
 }
 
 /// A Store, which serves queries from long-term storage.
-#[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct StorageReader {
+#[derive(Debug, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct StorageReader {
     /// Name of its node.
-    node: String,
+    pub node: String,
     /// The blocks that it has loaded.
-    blocks: u64,
+    pub blocks: u64,
     /// Blocks that Watchkeep did not upload, and that it ignores.
-    left_out: u64,
+    pub left_out: u64,
     /// Why it does not respond, or why its last synchronisation failed, for operators; empty = neither.
-    pub(super) error: String,
+    pub error: String,
     /// Whether any synchronisation has failed since it started.
     #[serde(skip)]
     pub(super) has_failed: bool,
 }
 
 /// Compact: merges and deletes blocks in long-term storage.
-#[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct StorageCompact {
+#[derive(Debug, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct StorageCompact {
     /// Name of its node.
-    node: String,
+    pub node: String,
     /// It has halted, and needs an operator.
-    pub(super) halted: bool,
+    pub halted: bool,
     /// Its completed iterations since it started.
-    runs: u64,
+    pub runs: u64,
     /// Its compactions since it started.
-    made: u64,
+    pub made: u64,
     /// Compactions that it has planned.
-    waiting: u64,
+    pub waiting: u64,
     /// Why it has halted, why its last iteration failed, or why it does not respond, for operators; empty = none of these.
-    pub(super) error: String,
+    pub error: String,
     #[serde(skip)]
     pub(super) is_silent: bool,
     /// Whether any iteration has failed since it started.
@@ -67,24 +68,25 @@ pub(crate) struct StorageCompact {
 }
 
 /// A node that holds part of the site's own long-term storage.
-#[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct StorageNode {
-    pub(super) node: String,
-    state: StorageNodeState,
+#[derive(Debug, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct StorageNode {
+    pub node: String,
+    #[schema(value_type = StorageNodeState)]
+    pub state: Open<StorageNodeState>,
     /// Free bytes on its disk; none = unknown.
-    free: Option<u64>,
+    pub free: Option<u64>,
     /// The data blocks of Garage that belong on it.
-    pieces: u64,
+    pub pieces: u64,
     /// The blocks that it has yet to check, and to fetch if they are missing. Each new one is checked some minutes later.
-    waiting: u64,
+    pub waiting: u64,
     /// Why it does not respond; empty = it does.
-    error: String,
+    pub error: String,
 }
 
 /// The state of such a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum StorageNodeState {
+pub enum StorageNodeState {
     /// It holds its share.
     Ready,
     /// It keeps what it has, but its disk is full.
@@ -118,7 +120,7 @@ impl StorageNode {
         };
         Self {
             node: name.to_owned(),
-            state,
+            state: state.into(),
             free,
             pieces: total(&text, "block_rc_size"),
             waiting: total(&text, "block_resync_queue_length"),
@@ -138,7 +140,7 @@ impl StorageUploads {
         let last = last.and_then(|last| u64::try_from(last.as_millis()).ok());
         Self {
             node: node.to_owned(),
-            program: PROMETHEUS[position],
+            program: PROMETHEUS[position].into(),
             blocks: total(&text, "thanos_shipper_uploads_total"),
             last: last.map(|ms| UnixMs(ms).to_string()),
             error,
@@ -274,7 +276,10 @@ not of Thanos
         let text = "thanos_shipper_uploads_total 3\nthanos_shipper_dir_sync_failures_total 0\n\
             thanos_objstore_bucket_last_successful_upload_time{bucket=\"b\"} 1.7636400005e+09\n";
         let report = StorageUploads::new("a", "thanos_sidecar_1", Ok(text.to_owned()));
-        assert_eq!((report.program, report.blocks, report.has_failed), ("prometheus_1", 3, false));
+        assert_eq!(
+            (report.program.as_str(), report.blocks, report.has_failed),
+            ("prometheus_1", 3, false)
+        );
         assert_eq!(report.last.as_deref(), Some("2025-11-20T12:00:00.500Z"));
         let none = "thanos_objstore_bucket_last_successful_upload_time{bucket=\"b\"} 0\n";
         assert_eq!(StorageUploads::new("a", "thanos_sidecar", Ok(none.to_owned())).last, None);
@@ -326,7 +331,10 @@ not of Thanos
         };
         let state = |metrics| StorageNode::new("a", NodeId(7), metrics).state;
         let ready = StorageNode::new("a", NodeId(7), Some(Ok(text(7, "81003266048"))));
-        assert_eq!((ready.state, ready.pieces, ready.waiting), (StorageNodeState::Ready, 9, 2));
+        assert_eq!(
+            (ready.state, ready.pieces, ready.waiting),
+            (StorageNodeState::Ready.into(), 9, 2)
+        );
         assert_eq!(ready.free, Some(80_000_000_000));
         assert_eq!(state(Some(Ok(text(7, "1000")))), StorageNodeState::Full);
         assert_eq!(state(Some(Ok(text(70, "8e10")))), StorageNodeState::New);

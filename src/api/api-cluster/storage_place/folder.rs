@@ -83,7 +83,10 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let folder = dir.path().join("a/blocks");
         let steps = attempt(&folder, None);
-        assert_eq!(steps.iter().map(|it| it.step).collect::<Vec<_>>(), [Write, Read, List, Delete]);
+        assert_eq!(
+            steps.iter().map(|it| it.step.clone()).collect::<Vec<_>>(),
+            [Write, Read, List, Delete]
+        );
         assert!(steps.iter().all(|it| it.verdict == Verdict::Good), "{steps:?}");
         assert_eq!(fs::read_dir(&folder).unwrap().count(), 0);
     }
@@ -94,7 +97,7 @@ mod tests {
         let file = dir.path().join("file");
         atomic_file::write(&file, b"", 0o600).unwrap();
         let steps = attempt(&file.join("blocks"), None);
-        assert_eq!((steps.len(), steps[0].verdict), (1, Verdict::Bad));
+        assert_eq!((steps.len(), steps[0].verdict.known()), (1, Some(Verdict::Bad)));
 
         fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
         let own = fs::metadata(dir.path()).unwrap();

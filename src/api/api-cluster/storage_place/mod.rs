@@ -7,23 +7,23 @@ mod site;
 #[cfg(test)]
 mod tests;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::time::{Duration, Instant};
 use watchkeep_model::{
     secret::ReadSecretError,
     spec::{S3Place, StoragePlace},
 };
 use watchkeep_s3::{Bucket, S3Error};
-use watchkeep_web::deps::Deps;
+use watchkeep_web::{deps::Deps, open::Open};
 
 /// A step that takes this long is slow, since a graph of a year reads hundreds of objects.
 const SLOW: Duration = Duration::from_secs(2);
 
 /// A step of the test.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schema(as = StorageTried)]
-pub(crate) enum Operation {
+pub enum Operation {
     /// Whether the secret key has a value.
     Secret,
     /// Writing a small object.
@@ -37,10 +37,10 @@ pub(crate) enum Operation {
 }
 
 /// The result of a step.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schema(as = StorageWent)]
-pub(crate) enum Verdict {
+pub enum Verdict {
     /// It passed.
     Good,
     /// It passed, but took so long that graphs will be slow.
@@ -50,15 +50,17 @@ pub(crate) enum Verdict {
 }
 
 /// One step.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct StorageStep {
-    step: Operation,
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct StorageStep {
+    #[schema(value_type = Operation)]
+    pub step: Open<Operation>,
     #[serde(rename = "went")]
-    verdict: Verdict,
+    #[schema(value_type = Verdict)]
+    pub verdict: Open<Verdict>,
     /// Milliseconds that it took.
-    took_ms: u64,
+    pub took_ms: u64,
     /// Why it failed or was slow; holds no secret.
-    why: String,
+    pub why: String,
 }
 
 /// The steps so far.
@@ -82,7 +84,7 @@ impl StepLog {
             Ok(()) => (Verdict::Good, String::new()),
         };
         let took_ms = u64::try_from(took.as_millis()).unwrap_or(u64::MAX);
-        self.0.push(StorageStep { step, verdict, took_ms, why });
+        self.0.push(StorageStep { step: step.into(), verdict: verdict.into(), took_ms, why });
         verdict != Verdict::Bad
     }
 }

@@ -60,7 +60,13 @@ impl Service {
         place.prefix = more["prefix"].as_str().unwrap_or_default().to_owned();
         let steps = attempt(site.state.deps().unwrap(), &StoragePlace::S3(place)).await;
         let why: Vec<&str> = steps.iter().map(|it| it.why.as_str()).collect();
-        (steps.iter().map(|it| (it.step, it.verdict)).collect(), why.concat())
+        (
+            steps
+                .iter()
+                .map(|it| (it.step.known().unwrap(), it.verdict.known().unwrap()))
+                .collect(),
+            why.concat(),
+        )
     }
 }
 

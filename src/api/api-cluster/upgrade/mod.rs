@@ -1,6 +1,6 @@
 //! `/api/v1/upgrade`: upgrades the binary or the programs of all nodes, shows the progress, and goes back.
 
-mod view;
+pub(crate) mod view;
 
 use axum::{body::Body, http::StatusCode};
 use serde::{Deserialize, Serialize};
@@ -68,25 +68,25 @@ pub(crate) struct TakeQuery {
 }
 
 /// The contents of an uploaded file.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-pub(crate) struct UpgradeFile {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct UpgradeFile {
     /// A binary for this kind of machine. It is kept for a day, and does nothing by itself.
-    binary: Option<UpgradeBuild>,
+    pub binary: Option<UpgradeBuild>,
     /// Id of the key that has signed the bundle.
-    signer: Option<String>,
+    pub signer: Option<String>,
     /// Programs of a bundle, as `NAME VERSION ARCH`.
-    programs: Option<UpgradePrograms>,
+    pub programs: Option<UpgradePrograms>,
 }
 
 /// What a bundle changes about the programs.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-pub(crate) struct UpgradePrograms {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct UpgradePrograms {
     /// New: all nodes fetch them, and exchange one replica at a time.
-    added: Vec<String>,
+    pub added: Vec<String>,
     /// Known already.
-    present: Vec<String>,
+    pub present: Vec<String>,
     /// Programs that are older than the known versions, and are left out.
-    older: Vec<String>,
+    pub older: Vec<String>,
 }
 
 /// The newest upgrade, and how far each node is.

@@ -1,6 +1,6 @@
 //! An upgrade as the API shows it.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use watchkeep_model::NodeId;
 use watchkeep_upgrade::{
@@ -8,72 +8,104 @@ use watchkeep_upgrade::{
     decide::{Step, Wait, WaitsOn},
     rows,
 };
-use watchkeep_web::{deps::Deps, error::Problem};
+use watchkeep_web::{deps::Deps, error::Problem, open::Open};
 
 /// The newest upgrade of the binary, and what the cluster can go back to.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-pub(crate) struct Upgrade {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Upgrade {
     /// The newest upgrade; none if there was none, or it was deleted.
-    plan: Option<UpgradePlan>,
+    pub plan: Option<UpgradePlan>,
     /// The previous binary, if all nodes can go back to it.
-    back: Option<UpgradeBuild>,
+    pub back: Option<UpgradeBuild>,
 }
 
 /// A binary of Watchkeep.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-pub(crate) struct UpgradeBuild {
-    version: String,
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct UpgradeBuild {
+    pub version: String,
     /// The SHA-256 of the file.
-    sha256: String,
+    pub sha256: String,
     /// Highest feature level that it can apply.
-    level: u32,
+    pub level: u32,
 }
 
 /// One upgrade of all nodes.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-pub(crate) struct UpgradePlan {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct UpgradePlan {
     /// The new binary.
-    to: UpgradeBuild,
+    pub to: UpgradeBuild,
     /// Id of the key that has signed it; none = it is unsigned.
-    signer: Option<String>,
+    pub signer: Option<String>,
     /// Nothing is replaced: the nodes only test the binary.
-    rehearsal: bool,
+    pub rehearsal: bool,
     /// Who started it; empty for confined clients.
-    by: String,
+    pub by: String,
     /// When it was started.
-    since: String,
+    pub since: String,
     /// `running`, `done` or `stopped`.
-    state: String,
+    #[schema(value_type = String)]
+    pub state: Open<UpgradeState>,
     /// Why it was stopped; empty for confined clients.
-    why: String,
+    pub why: String,
     /// What it waits for now.
-    waits: Option<UpgradeWait>,
+    pub waits: Option<UpgradeWait>,
     /// All nodes, by name.
-    nodes: Vec<UpgradeNode>,
+    pub nodes: Vec<UpgradeNode>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum UpgradeState {
+    Running,
+    Done,
+    Stopped,
 }
 
 /// What an upgrade waits for.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-pub(crate) struct UpgradeWait {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct UpgradeWait {
     /// Name of the node.
-    node: String,
+    pub node: String,
     /// What the node has to do: `answer` (respond), `quorum` (respond, since too few others would be left), `file`
     /// (fetch and test the binary), `exchange` (replace its binary) or `program` (have it ready, with its state).
-    on: String,
+    #[schema(value_type = String)]
+    pub on: Open<UpgradeObstacle>,
     /// Which program.
-    program: Option<String>,
+    pub program: Option<String>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum UpgradeObstacle {
+    Answer,
+    Quorum,
+    File,
+    Exchange,
+    Program,
 }
 
 /// The progress of a node.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-pub(crate) struct UpgradeNode {
-    id: String,
-    name: String,
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct UpgradeNode {
+    pub id: String,
+    pub name: String,
     /// `preparing`, `ready`, `exchanging`, `done`, `refused` (it cannot run the binary) or `returned` (it
     /// has tried, and runs the one before).
-    state: String,
+    #[schema(value_type = String)]
+    pub state: Open<UpgradeNodeState>,
     /// What holds it up; empty for confined clients.
-    why: String,
+    pub why: String,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum UpgradeNodeState {
+    Preparing,
+    Exchanging,
+    Ready,
+    Refused,
+    Done,
+    Returned,
 }
 
 /// The newest upgrade, confined to what the client may see.
@@ -116,15 +148,15 @@ fn describe(deps: &Deps, plan: Plan) -> Result<UpgradePlan, Problem> {
     let nodes = state.members.keys().map(|node| UpgradeNode {
         id: node.to_string(),
         name: name(*node),
-        state: node_state(*node, &plan, &reports).to_owned(),
+        state: node_state(*node, &plan, &reports).into(),
         why: confine(reports.get(node).map(|report| report.why.clone()).unwrap_or_default()),
     });
     let mut nodes: Vec<UpgradeNode> = nodes.collect();
     nodes.sort_by(|a, b| a.name.cmp(&b.name));
     let (state, why) = match &plan.end {
-        None => ("running", String::new()),
-        Some(end) if end.done => ("done", String::new()),
-        Some(end) => ("stopped", end.why.clone()),
+        None => (UpgradeState::Running, String::new()),
+        Some(end) if end.done => (UpgradeState::Done, String::new()),
+        Some(end) => (UpgradeState::Stopped, end.why.clone()),
     };
     Ok(UpgradePlan {
         to: UpgradeBuild::from(&plan.to),
@@ -132,7 +164,7 @@ fn describe(deps: &Deps, plan: Plan) -> Result<UpgradePlan, Problem> {
         rehearsal: plan.rehearsal,
         by: confine(plan.by),
         since: plan.at.to_string(),
-        state: state.to_owned(),
+        state: state.into(),
         why: confine(why),
         waits,
         nodes,
@@ -141,22 +173,24 @@ fn describe(deps: &Deps, plan: Plan) -> Result<UpgradePlan, Problem> {
 
 fn waits(node: String, on: WaitsOn) -> UpgradeWait {
     let (on, program) = match on {
-        WaitsOn::Response => ("answer", None),
-        WaitsOn::Quorum => ("quorum", None),
-        WaitsOn::File => ("file", None),
-        WaitsOn::Switch => ("exchange", None),
-        WaitsOn::Program(program) => ("program", Some(program)),
+        WaitsOn::Response => (UpgradeObstacle::Answer, None),
+        WaitsOn::Quorum => (UpgradeObstacle::Quorum, None),
+        WaitsOn::File => (UpgradeObstacle::File, None),
+        WaitsOn::Switch => (UpgradeObstacle::Exchange, None),
+        WaitsOn::Program(program) => (UpgradeObstacle::Program, Some(program)),
     };
-    UpgradeWait { node, on: on.to_owned(), program }
+    UpgradeWait { node, on: on.into(), program }
 }
 
-fn node_state(node: NodeId, plan: &Plan, reports: &BTreeMap<NodeId, Report>) -> &'static str {
+fn node_state(node: NodeId, plan: &Plan, reports: &BTreeMap<NodeId, Report>) -> UpgradeNodeState {
     match reports.get(&node).map(|report| report.state) {
-        None => "preparing",
-        Some(State::Ready) if plan.turn == Some(node) && plan.end.is_none() => "exchanging",
-        Some(State::Ready) => "ready",
-        Some(State::Refused) => "refused",
-        Some(State::Done) => "done",
-        Some(State::Returned) => "returned",
+        None => UpgradeNodeState::Preparing,
+        Some(State::Ready) if plan.turn == Some(node) && plan.end.is_none() => {
+            UpgradeNodeState::Exchanging
+        }
+        Some(State::Ready) => UpgradeNodeState::Ready,
+        Some(State::Refused) => UpgradeNodeState::Refused,
+        Some(State::Done) => UpgradeNodeState::Done,
+        Some(State::Returned) => UpgradeNodeState::Returned,
     }
 }

@@ -23,6 +23,7 @@ use watchkeep_web::{
     error::Problem,
     extract::{Path, Query, ScopedDeps, flag},
     history::visible,
+    lenient,
 };
 use watchkeep_web_alerts::apply::{self, Applied};
 
@@ -41,13 +42,13 @@ pub(crate) struct RevertQuery {
 }
 
 /// The result of a revert, or of its dry run.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct Reverted {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Reverted {
     /// The revision of the revert; none in a dry run, and if there was nothing to change.
-    revision: Option<String>,
+    pub revision: Option<String>,
     /// Its changes.
-    #[serde(flatten)]
-    applied: Applied,
+    #[serde(flatten, deserialize_with = "lenient::object")]
+    pub applied: Applied,
 }
 
 /// Undo what a revision changed, all of it or in one object, as a new change. A revert can be

@@ -1,7 +1,7 @@
 //! The part of a plan that compares the imported configuration with what Watchkeep would do.
 
 use super::plan::ImportPlan;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use watchkeep_admission::Code;
 use watchkeep_import::{
     Finding,
@@ -10,27 +10,27 @@ use watchkeep_import::{
 use watchkeep_web::{change::Author, deps::Deps, error::Problem};
 
 /// Before and after, as the bundle's promtool and amtool see them.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct ImportComparison {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ImportComparison {
     /// One sentence: "42 of 42 targets, 26 of 26 rules and all routes are the same".
-    summary: String,
+    pub summary: String,
     /// By address, parameters, labels, interval and timeout.
-    targets: ComparedCount,
+    pub targets: ComparedCount,
     /// By their text.
-    rules: ComparedCount,
+    pub rules: ComparedCount,
     /// By the channels that an alert reaches.
-    routes: ComparedCount,
+    pub routes: ComparedCount,
     /// What could not be compared, and why. It is not part of any count.
-    not_compared: Vec<String>,
+    pub not_compared: Vec<String>,
     /// What Watchkeep changes on purpose.
-    intended: Vec<String>,
+    pub intended: Vec<String>,
 }
 
 /// How many were compared, and how many of those are the same.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct ComparedCount {
-    total: usize,
-    same: usize,
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ComparedCount {
+    pub total: usize,
+    pub same: usize,
 }
 
 impl From<&Section> for ComparedCount {

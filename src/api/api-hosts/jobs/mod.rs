@@ -6,7 +6,7 @@ mod push;
 mod rate_limit;
 
 use axum::Json;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::{collections::HashMap, fmt::Write as _};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::authorize::may_touch;
@@ -28,45 +28,45 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 }
 
 /// What a job has reported. Times are RFC 3339.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-struct JobStatus {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct JobStatus {
     /// The URL that the job calls; only for clients that may change the job. Every node accepts it.
-    address: Option<String>,
+    pub address: Option<String>,
     /// A shell command that reports a success; only with `address`, and not for a sender.
-    command: Option<String>,
+    pub command: Option<String>,
     /// It pushes metrics: below `address`, to `/write` or `/metrics/job/NAME`.
-    sender: bool,
+    pub sender: bool,
     /// A sender's token; only for clients that may change it.
-    token: Option<String>,
+    pub token: Option<String>,
     /// When the next run is due, without the grace time.
-    due: String,
+    pub due: String,
     /// When it becomes late: the end of the grace time, extended by outages of the cluster.
-    deadline: String,
+    pub deadline: String,
     /// A report is overdue.
-    late: bool,
+    pub late: bool,
     /// Its monitor is paused, so runs that fall due are skipped.
-    paused: bool,
+    pub paused: bool,
     /// It has neither failed nor is it late, but an outage of the cluster may have lost its report.
-    report_may_be_lost: bool,
+    pub report_may_be_lost: bool,
     /// The start of the oldest run that has not ended.
-    running_since: Option<String>,
+    pub running_since: Option<String>,
     /// The last run that ended.
-    last: Option<JobReport>,
+    pub last: Option<JobReport>,
     /// How long that took, if it reported its start.
-    duration_ms: Option<u64>,
-    last_success: Option<String>,
+    pub duration_ms: Option<u64>,
+    pub last_success: Option<String>,
     /// The last run that failed, without its output.
-    last_failure: Option<JobReport>,
+    pub last_failure: Option<JobReport>,
     /// The last note, sent to `/log`. Of a sender: why its last refused push was refused.
-    log: Option<JobReport>,
+    pub log: Option<JobReport>,
 }
 
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-struct JobReport {
-    at: String,
-    exit_code: u8,
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct JobReport {
+    pub at: String,
+    pub exit_code: u8,
     /// The body of the report.
-    output: String,
+    pub output: String,
 }
 
 impl From<Report> for JobReport {

@@ -8,7 +8,7 @@ use watchkeep_model::dependency;
 /// A kind of thing that holds back notifications.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "lowercase")]
-pub(super) enum HeldBackBy {
+pub enum HeldBackBy {
     Maintenance,
     Silence,
     Dependency,

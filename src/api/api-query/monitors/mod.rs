@@ -9,7 +9,7 @@ mod held_back;
 mod list;
 mod order;
 mod outages;
-mod response;
+pub(crate) mod response;
 mod titles;
 
 pub(crate) use watchkeep_web_alerts::observation::observe;

@@ -6,7 +6,7 @@ use super::{
     held_back::{HeldBackBy, ParentAlerts},
     outages::{acknowledged_first, handlers},
 };
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::{collections::HashSet, time::Duration};
 use watchkeep_admission::recipients::lacks_addresses;
 use watchkeep_base::clock::now;
@@ -33,7 +33,7 @@ use watchkeep_model::{
 };
 use watchkeep_pack::SERVICE;
 use watchkeep_render::routing::{self, Matching};
-use watchkeep_web::{deps::Deps, list::Page};
+use watchkeep_web::{deps::Deps, lenient, list::Page, open::Open};
 
 /// After this time the states are sent without their history.
 const HISTORY_TIMEOUT: Duration = Duration::from_secs(5);
@@ -49,65 +49,72 @@ pub(super) struct Monitors {
 }
 
 /// One thing that is watched.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-pub(super) struct Monitor {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Monitor {
     /// Unique, and kept through every edit.
-    id: String,
+    pub id: String,
     /// Thresholds, maintenances and dependencies may select it by this; not unique.
-    name: String,
+    pub name: String,
     /// The display name; not unique, and may change.
-    title: String,
+    pub title: String,
     /// What is scraped or probed; for an exporter, the host that runs it.
-    address: String,
+    pub address: String,
     /// Empty if it belongs to none.
-    project: String,
+    pub project: String,
     /// Name of the machine that it is, or runs on.
-    machine: Option<String>,
+    pub machine: Option<String>,
     /// `machine`, `website`, `port`, `database`, `service`, `device`, `job` or `application`.
     #[serde(rename = "type")]
-    kind: &'static str,
+    pub kind: String,
     /// The pack for this kind of monitor.
-    pack: Option<String>,
+    pub pack: Option<String>,
     /// Its name among the services of that pack, if the pack declared it.
-    service: Option<String>,
-    source: MonitorSource,
+    pub service: Option<String>,
+    pub source: MonitorSource,
     /// The labels of all its series.
-    labels: Labels,
+    pub labels: Labels,
     /// Matchers that select its series.
-    matchers: Vec<String>,
+    pub matchers: Vec<String>,
     /// `up`, `degraded` (up, with an alert, silenced or not), `down`, `maintenance`, `paused` or `unknown`.
-    state: &'static str,
+    pub state: String,
     /// What its checks say, in the language of the request.
-    reason: String,
+    pub reason: String,
     /// Why the last scrape failed, in Prometheus' words.
-    error: Option<String>,
+    pub error: Option<String>,
     /// RFC 3339.
-    last_scrape: Option<String>,
+    pub last_scrape: Option<String>,
     /// The worst first.
-    alerts: Vec<MonitorAlert>,
+    pub alerts: Vec<MonitorAlert>,
     /// Names of the alerts that report it down; empty = no alert is set up.
-    down_alerts: Vec<String>,
+    // `None` from older nodes, which does not mean that there is no such alert.
+    #[schema(value_type = Vec<String>)]
+    pub down_alerts: Option<Vec<String>>,
     /// Who gets those alerts; empty = nobody.
-    notifies: Vec<MonitorReceiver>,
+    pub notifies: Vec<MonitorReceiver>,
     /// The pack whose alerts would report it down while none does, or that has `offered_alerts`; for
     /// `POST /api/v1/packs/{pack}/alerts`.
-    offered_pack: Option<String>,
+    pub offered_pack: Option<String>,
     /// Alerts of its pack that it lacks: critical ones of a newer release, or all others if it was imported with rules.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    offered_alerts: Vec<String>,
+    pub offered_alerts: Vec<String>,
     /// Share of the last day's checks that found it up, without those in maintenance; none without checks.
-    availability: Option<f64>,
+    pub availability: Option<f64>,
     /// The last day in half hours, the oldest first; empty if Prometheus does not respond.
+    #[serde(deserialize_with = "lenient::unread")]
     day: Vec<MonitorBucket>,
     /// Only of machines.
+    #[serde(deserialize_with = "lenient::unread")]
     usage: Option<MonitorUsage>,
+    #[serde(deserialize_with = "lenient::unread")]
     maintenance: Option<MonitorMaintenance>,
     /// What keeps its alerts, or some of them, from being notified now.
-    held_back: Vec<HeldBackBy>,
+    #[schema(value_type = Vec<HeldBackBy>)]
+    pub held_back: Vec<Open<HeldBackBy>>,
     /// The monitor that it depends on and that is down, while this one is not up either.
+    #[serde(deserialize_with = "lenient::unread")]
     behind: Option<MonitorParent>,
     /// How many monitors are behind it in that way.
-    n_behind: usize,
+    pub n_behind: usize,
 }
 
 impl Monitor {
@@ -127,36 +134,36 @@ struct MonitorParent {
 }
 
 /// The object that declares a monitor.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-struct MonitorSource {
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct MonitorSource {
     /// `host`, `target` or `exporter`.
-    kind: &'static str,
-    name: String,
+    pub kind: String,
+    pub name: String,
     /// How many addresses it lists.
-    addresses: usize,
+    pub addresses: usize,
 }
 
 /// An alert about a monitor.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-struct MonitorAlert {
-    fingerprint: String,
-    name: String,
-    severity: String,
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct MonitorAlert {
+    pub fingerprint: String,
+    pub name: String,
+    pub severity: String,
     /// `firing`, `pending`, `silenced` or `inhibited`.
-    state: String,
+    pub state: String,
     /// May be empty.
-    summary: String,
+    pub summary: String,
     /// RFC 3339.
-    starts_at: String,
+    pub starts_at: String,
     /// RFC 3339: its first failed check, if that was before `starts_at`.
-    failing_since: Option<String>,
+    pub failing_since: Option<String>,
 }
 
 /// A receiver of a monitor's alerts.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
-struct MonitorReceiver {
-    receiver: String,
-    title: String,
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct MonitorReceiver {
+    pub receiver: String,
+    pub title: String,
 }
 
 /// Half an hour.
@@ -233,13 +240,13 @@ pub(super) async fn monitors(
                 .map(|it| MonitorParent { id: it.id.clone(), title: it.title.clone() }),
             n_behind: behind.count(&own.id),
             notifies: matching.iter().flat_map(|it| notifies(&state, it, &down)).collect(),
-            down_alerts: down.into_iter().map(|rule| rule.alert).collect(),
+            down_alerts: Some(down.into_iter().map(|rule| rule.alert).collect()),
             offered_pack: offered
                 .or(pack.filter(|_| further.is_some()))
                 .map(|it| it.name.to_string()),
             offered_alerts: further.unwrap_or_default(),
             maintenance: maintenance(&seen, status),
-            held_back: parents.held_back(status),
+            held_back: parents.held_back(status).into_iter().map(Open::from).collect(),
             ..monitor(&state, status, past)
         }
     };
@@ -316,11 +323,11 @@ fn monitor(
         address: monitor.address.clone(),
         project: monitor.project().to_owned(),
         machine: monitor.machine.clone(),
-        kind: status.monitor_type().as_str(),
+        kind: status.monitor_type().as_str().into(),
         pack: status.pack.map(|pack| pack.name.to_string()),
         service: source.and_then(|object| object.labels.get(SERVICE).cloned()),
         source: MonitorSource {
-            kind: monitor.source.kind.singular(),
+            kind: monitor.source.kind.singular().into(),
             name: monitor.source.name.to_string(),
             addresses: source
                 .and_then(|it| it.spec.pointer(addresses_pointer(&it.spec))?.as_array())
@@ -328,12 +335,12 @@ fn monitor(
         },
         labels: labels.clone(),
         matchers: monitor.identity().filter_map(|(name, _)| matcher(name)).collect(),
-        state: status.state().as_str(),
+        state: status.state().as_str().into(),
         reason: String::new(),
         error: status.scrape.and_then(|scrape| scrape.error.clone()),
         last_scrape: status.scrape.and_then(|scrape| scrape.last_scrape.clone()),
         alerts: Vec::new(),
-        down_alerts: Vec::new(),
+        down_alerts: Some(Vec::new()),
         notifies: Vec::new(),
         offered_pack: None,
         offered_alerts: Vec::new(),

@@ -13,14 +13,14 @@ struct Filter {
 }
 
 const FILTERS: [Filter; 4] = [
-    Filter { name: "state", of: |rule| rule.state, wanted: |query| query.state.as_deref() },
+    Filter { name: "state", of: |rule| &rule.state, wanted: |query| query.state.as_deref() },
     Filter { name: "health", of: |rule| &rule.health, wanted: |query| query.health.as_deref() },
     Filter {
         name: "severity",
         of: |rule| &rule.severity,
         wanted: |query| query.severity.as_deref(),
     },
-    Filter { name: "kind", of: |rule| rule.kind, wanted: |query| query.kind.as_deref() },
+    Filter { name: "kind", of: |rule| &rule.kind, wanted: |query| query.kind.as_deref() },
 ];
 
 impl Filter {
@@ -76,7 +76,7 @@ pub(super) fn sort(items: &mut [ObservedRule], sort: Option<&str>) -> Result<(),
         "group" => |rule| (0, &rule.group),
         "project" => |rule| (0, &rule.project),
         "severity" => |rule| (alerts::rank(&rule.severity) as u64, &rule.severity),
-        "state" => |rule| (rank(rule.state), ""),
+        "state" => |rule| (rank(&rule.state), ""),
         "fired_7d" => |rule| (rule.fired_7d, ""),
         "fired_30d" => |rule| (rule.fired_30d, ""),
         "updated" => |rule| (0, &rule.updated),

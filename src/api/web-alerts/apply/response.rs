@@ -6,7 +6,7 @@ use crate::{
     unalerted,
     unrouted::{self, UnroutedLine},
 };
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use watchkeep_admission::{Affected, Code, Effect, FileChange, ObjectPlan, Outcome};
 use watchkeep_model::Kind;
 use watchkeep_notify::secret::lacks_value;
@@ -16,62 +16,65 @@ use watchkeep_web::{
     change::{self, action_text},
     deps::{Deps, off_runtime},
     error::Problem,
+    lenient,
 };
 
 /// What a batch does, or would do.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Applied {
     /// It was a dry run: nothing was written.
-    dry_run: bool,
+    pub dry_run: bool,
     /// Log index of the write; none when nothing was written.
-    index: Option<String>,
+    pub index: Option<String>,
     /// The valid objects of the batch.
-    changes: Vec<ChangeLine>,
+    pub changes: Vec<ChangeLine>,
     /// The components that the change affects. A dry run lists all nodes, with diffs; a write lists one node, with
     /// paths only.
-    affected: Vec<AffectedLine>,
+    pub affected: Vec<AffectedLine>,
     /// Alerts whose recipients change; only in a dry run.
-    notified: Vec<NotifiedLine>,
+    pub notified: Vec<NotifiedLine>,
     /// Alerts that the batch sets up and that would reach nobody.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    unrouted: Vec<UnroutedLine>,
+    pub unrouted: Vec<UnroutedLine>,
     /// Channels that could deliver nothing; each has a warning, too.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(deserialize_with = "lenient::unread")]
     blocked: Vec<BlockedChannel>,
     /// The stored secrets of the batch whose values still have to be set.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    secrets_without_value: Vec<String>,
+    pub secrets_without_value: Vec<String>,
     /// The errors of a dry run, or of the objects that `partial` left out.
-    errors: Vec<ProblemItem>,
+    pub errors: Vec<ProblemItem>,
     /// What could not be checked, and side effects such as monitors that lose their outage alert.
-    warnings: Vec<String>,
+    pub warnings: Vec<String>,
 }
 
 /// What happens to one object.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct ChangeLine {
-    kind: String,
-    name: String,
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ChangeLine {
+    pub kind: String,
+    pub name: String,
     /// `create`, `update`, `delete` or `unchanged`.
-    action: String,
+    pub action: String,
     /// Unified diff of its YAML.
-    diff: String,
+    pub diff: String,
 }
 
 /// What happens to one component of one node.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-pub(crate) struct AffectedLine {
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct AffectedLine {
     /// Id of the node.
-    node: String,
-    node_name: String,
+    pub node: String,
+    pub node_name: String,
     /// `prometheus`, `alertmanager`, …
-    component: String,
+    pub component: String,
     /// `targets` (no reload), `reload`, `restart`, `start` or `stop`.
-    effect: String,
+    pub effect: String,
     /// Files that are changed, added or removed.
+    #[serde(deserialize_with = "lenient::unread")]
     files: Vec<FileLine>,
     /// Rendered with the builds and folders of the responding node, since only the other node knows its own.
-    assumed: bool,
+    pub assumed: bool,
 }
 
 /// What happens to one file.

@@ -53,13 +53,13 @@ pub(crate) struct BlockImportRequest {
 }
 
 /// What a client needs to know before it sends blocks.
-#[derive(Serialize, utoipa::ToSchema)]
-pub(crate) struct BlockImportPlan {
+#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+pub struct BlockImportPlan {
     /// Retention, free room, and the project labels for old series.
     #[schema(value_type = Object)]
-    destination: Destination,
+    pub destination: Destination,
     /// The blocks that the cluster has already.
-    present: BTreeSet<String>,
+    pub present: BTreeSet<String>,
 }
 
 /// Prepare an import of an old Prometheus' blocks; nothing is changed. `watchkeep storage import` is the client.
