@@ -3,7 +3,7 @@
 use super::*;
 use crate::testing::site;
 use serde_json::json;
-use std::ops::RangeInclusive;
+use std::ops::Range;
 use watchkeep_base::clock::now;
 use watchkeep_health::monitor::record::Recorder;
 use watchkeep_model::{Kind, NodeId, UnixMs, cluster::FEATURE_LEVEL, observed::ProcessState};
@@ -34,8 +34,8 @@ impl Pair {
         pair.put_target("web", "shop").await;
         pair.start_prometheus(1);
         pair.respond("targets", json!({"activeTargets": []}));
-        pair.respond("query", json!({"result": [pair.series("observed:up", 60..=60, "20")]}));
-        pair.respond("query_range", json!({"result": [pair.series("observed:up", 1..=20, "0")]}));
+        pair.respond("query", json!({"result": [pair.series("observed:up", 3_595..3_600, "20")]}));
+        pair.respond("query_range", json!({"result": [pair.series("observed:up", 0..1_200, "0")]}));
         pair
     }
 
@@ -62,9 +62,10 @@ impl Pair {
         nodes.last_mut().unwrap().status.configs.push(serde_json::from_value(config).unwrap());
     }
 
-    fn series(&self, part: &str, minutes: RangeInclusive<u64>, value: &str) -> Value {
+    /// A point at the end of each step of five seconds.
+    fn series(&self, part: &str, seconds: Range<u64>, value: &str) -> Value {
         let values: Value =
-            minutes.map(|it| json!([self.hour.0 / 1_000 + it * 60, value])).collect();
+            seconds.step_by(5).map(|it| json!([self.hour.0 / 1_000 + it + 5, value])).collect();
         json!({"metric": {"watchkeep_part": part, "project": "shop", "instance": "a:1"}, "values": values})
     }
 
@@ -101,12 +102,30 @@ async fn a_returning_replica_fills_the_gap_with_its_outage_and_two_leaders_count
 
     // Only range queries are joined from both replicas.
     pair.start_prometheus(2);
-    let joined = [pair.series("observed:up", 1..=60, "0"), pair.series("down:up", 31..=40, "0")];
+    let joined =
+        [pair.series("observed:up", 0..3_600, "0"), pair.series("down:up", 1_800..2_400, "0")];
     pair.respond("query_range", json!({"result": joined}));
     assert_ne!(tokio::join!(pair.record(), pair.record()), (false, false));
     assert!(pair.record().await);
     assert_eq!(pair.report().await, json!([["shop", 3_600, 600]]));
     assert!(pair.site.store.row(Space::Availability, b"rescan").unwrap().is_none());
+}
+
+#[tokio::test]
+async fn the_minute_of_a_pause_counts_only_up_to_the_pause_in_report_and_list() {
+    let pair = Pair::new().await;
+    let until_paused =
+        [pair.series("observed:up", 0..1_210, "0"), pair.series("down:up", 605..1_210, "0")];
+    pair.respond("query_range", json!({"result": until_paused}));
+    assert!(pair.record().await);
+    assert_eq!(pair.report().await, json!([["shop", 1_210, 605]]));
+
+    pair.respond("query", json!({"result": []}));
+    let list = pair
+        .site
+        .call(&pair.site.cookie("vera").await, "GET", "/api/v1/monitors", Value::Null)
+        .await;
+    assert_eq!(list.json()["items"][0]["availability"], 0.5);
 }
 
 #[tokio::test]

@@ -95,6 +95,32 @@ async fn visitors_get_states_and_notes_as_text_and_nothing_private() {
 }
 
 #[tokio::test]
+async fn all_targets_are_listed_only_when_a_published_one_has_changed() {
+    let (site, _) = seeded().await;
+    site.put(Kind::StatusPage, "acme", page(&["old"])).await;
+    for (up, n_lists, state) in [(1, 0, "up"), (0, 1, "unknown")] {
+        let result = [("up", up), ("checked", now().0 / 1_000)].map(|(part, value)| {
+            json!({"metric": {"project": "private-shop", "instance": "private-old:1", "watchkeep_part": part}, "value": [0, value.to_string()]})
+        });
+        let signals = if up == 1 { &result[..] } else { &result[..1] };
+        site.cluster.set_response(
+            1,
+            "prometheus",
+            "/api/v1/query",
+            &json!({"data": {"result": signals}}),
+        );
+        site.cluster.requests.lock().unwrap().clear();
+        publish(&site).await;
+        assert_eq!(states(&get(&site.router, JSON).await), json!([state]));
+        let requests = site.cluster.requests.lock().unwrap();
+        assert_eq!(
+            requests.iter().filter(|(_, path)| path.starts_with("/api/v1/targets")).count(),
+            n_lists
+        );
+    }
+}
+
+#[tokio::test]
 async fn an_alert_counts_only_where_the_publisher_chooses_so() {
     for (name, degraded_by_alerts, expected) in [
         ("CertificateExpires", false, ["up", "down", "unknown"]),

@@ -10,4 +10,5 @@ mod on_call;
 mod project_notifications;
 mod recipients;
 mod routing;
+mod storm;
 mod unrouted;
