@@ -89,11 +89,8 @@ impl DeliveredPacks {
             let mut spec = (*group.spec).clone();
             self.editions.apply(pack, &mut spec);
             for rule in spec["rules"].as_array_mut().into_iter().flatten() {
-                // It may have been declared in any language. A text that is new gets the first.
-                for language in [language, Language::En, Language::Zh] {
-                    if let Some(updated) = updated_rule(pack, delivered, rule, language) {
-                        *rule = updated;
-                    }
+                if let Some(updated) = updated_rule(pack, delivered, rule, language) {
+                    *rule = updated;
                 }
             }
             if spec != *group.spec {
@@ -113,7 +110,16 @@ fn updated_rule(
     rule: &Value,
     language: Language,
 ) -> Option<Value> {
-    let old = language.localized(same_name(delivered, rule)?);
+    let old = same_name(delivered, rule)?;
+    // The rule may have been declared in another language than the cluster's.
+    let has_its_summary = |it: &Language| {
+        it.localized(&old["annotations"]["summary"]) == rule["annotations"]["summary"]
+    };
+    let language = [language, Language::En, Language::Zh]
+        .into_iter()
+        .find(has_its_summary)
+        .unwrap_or(language);
+    let old = language.localized(old);
     let new = language.localized(same_name(pack.rules(), rule)?);
     // Thresholds from the form are part of the expression.
     let mut values = FormValues::default();
