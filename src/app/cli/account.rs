@@ -1,19 +1,21 @@
 //! `watchkeep login`, `logout`, `user`.
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client, Login, LoginFile, Pin, encode_segment},
     exit::{Exit, Outcome, Stop},
-    output::{self, Format},
+    output::{self, Format, text_or},
+    table::cells,
 };
 use anyhow::{Context as _, anyhow};
 use clap::{Args, Subcommand};
 use reqwest::Method;
 use rustix::termios::{LocalModes, OptionalActions, tcgetattr, tcsetattr};
-use serde_json::{Value, json};
+use serde_json::json;
 use std::io::{BufRead as _, IsTerminal as _, Write as _};
 use watchkeep_access::password;
 use watchkeep_base::redact::Secret;
+use watchkeep_model::{Resource, spec};
 
 /// Flags of `login`.
 #[derive(Debug, Args)]
@@ -280,7 +282,7 @@ fn reset(common: &Common, client: &Client, name: &str) -> Outcome {
     let made = client::run(client.change(Method::POST, &path, &json!({})))?;
     match common.output {
         Format::Json => output::json(&made)?,
-        Format::Table => output::line(made["password"].as_str().unwrap_or_default())?,
+        Format::Table => output::line(&api::read::<api::MadePassword>(&made)?.password)?,
     }
     Ok(Exit::Done)
 }
@@ -291,21 +293,17 @@ fn list(common: &Common, client: &Client) -> Outcome {
         output::json(&users)?;
         return Ok(Exit::Done);
     }
-    let row = |item: &Value| {
-        let spec = &item["spec"];
-        let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-        let disabled = if spec["disabled"] == Value::Bool(true) { "disabled" } else { "" };
-        let [name, role, title] = [&item["name"], &spec["role"], &spec["title"]].map(text);
-        vec![name, role, scope(spec), disabled.into(), title]
-    };
-    let rows: Vec<Vec<String>> = users["items"].as_array().into_iter().flatten().map(row).collect();
+    let mut rows = Vec::new();
+    for object in api::items::<Resource>(&users)? {
+        let user: spec::User = api::spec(&object.spec)?;
+        let state = if user.disabled { "disabled" } else { "" };
+        rows.push(cells![object.name, user.role.name(), scope(&user.scope), state, user.title]);
+    }
     output::line(&output::table(&["name", "role", "scope", "state", "title"], &rows))?;
     Ok(Exit::Done)
 }
 
 /// The scope of an account or a token, as text.
-pub(super) fn scope(spec: &Value) -> String {
-    let matchers = spec["scope"].as_array().into_iter().flatten().filter_map(Value::as_str);
-    let text = matchers.collect::<Vec<_>>().join(", ");
-    if text.is_empty() { "everywhere".to_owned() } else { text }
+pub(super) fn scope(matchers: &[String]) -> String {
+    text_or(&matchers.join(", "), "everywhere").to_owned()
 }

@@ -1,10 +1,10 @@
 //! `watchkeep apply`, `diff`, `export`: configuration as code.
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
-    output::{self, Format},
+    output::{self, Format, text_or},
 };
 use anyhow::Context as _;
 use clap::Args;
@@ -75,23 +75,19 @@ pub(super) fn apply(common: &Common, args: &ApplyArgs) -> Outcome {
         query.push(("partial", "true".into()));
     }
     let response = send(common, &query, args.why.as_deref(), text)?;
-    print(common, &response, false)?;
-    let secrets = response["secrets_without_value"].as_array().into_iter().flatten();
-    for name in secrets.filter_map(Value::as_str) {
+    let exit = print(common, &response, false)?;
+    for name in api::read::<api::Applied>(&response)?.secrets_without_value {
         output::note(&format!(
             "warning: secret/{name} has no value: `watchkeep secret set {name}`"
         ));
     }
-    let has_errors = response["errors"].as_array().is_some_and(|errors| !errors.is_empty());
-    Ok(if has_errors { Exit::Problems } else { Exit::Done })
+    Ok(exit)
 }
 
 pub(super) fn diff(common: &Common, args: &DiffArgs) -> Outcome {
     let text = read_all(&args.file)?;
     let response = send(common, &[("dry_run", "true".into())], None, text)?;
-    print(common, &response, true)?;
-    let has_errors = response["errors"].as_array().is_some_and(|errors| !errors.is_empty());
-    Ok(if has_errors { Exit::Problems } else { Exit::Done })
+    print(common, &response, true)
 }
 
 pub(super) fn export(common: &Common, args: &ExportArgs) -> Outcome {
@@ -116,12 +112,9 @@ fn send(
 ) -> Result<Value, Stop> {
     let client = Client::new(common)?;
     let why = client::encode_segment(why.unwrap_or_default());
-    client::run(async {
-        let fill = |request: reqwest::RequestBuilder| {
-            let request = request.header("content-type", "application/yaml");
-            request.query(query).header("x-wk-why", &why).body(text.clone())
-        };
-        Ok(client.send(Method::POST, "/api/v1/apply", fill).await?.json().await?)
+    client.call(Method::POST, "/api/v1/apply", &|request| {
+        let request = request.header("content-type", "application/yaml");
+        request.query(query).header("x-wk-why", &why).body(text.clone())
     })
 }
 
@@ -134,93 +127,72 @@ pub(super) fn apply_one(
 ) -> Result<Value, Stop> {
     let query: &[_] = if dry_run { &[("dry_run", "true")] } else { &[] };
     let why = client::encode_segment(why);
-    client::run(async {
-        let fill = |request: reqwest::RequestBuilder| {
-            request.query(query).header("x-wk-why", &why).json(&[object])
-        };
-        Ok(client.send(Method::POST, "/api/v1/apply", fill).await?.json().await?)
+    client.call(Method::POST, "/api/v1/apply", &|request| {
+        request.query(query).header("x-wk-why", &why).json(&[object])
     })
 }
 
-/// Prints what a change does, or would do.
-pub(super) fn print(common: &Common, response: &Value, with_diffs: bool) -> Result<(), Stop> {
+/// Prints what a change does, or would do. The exit code says whether it has errors.
+pub(super) fn print(common: &Common, response: &Value, with_diffs: bool) -> Outcome {
+    let applied: api::Applied = api::read(response)?;
+    let exit = if applied.errors.is_empty() { Exit::Done } else { Exit::Problems };
     if common.output == Format::Json {
-        return Ok(output::json(response)?);
+        output::json(response)?;
+        return Ok(exit);
     }
-    let items = |field: &str| response[field].as_array().cloned().unwrap_or_default();
-    let text = |value: &Value, field: &str| value[field].as_str().unwrap_or_default().to_owned();
-    for change in items("changes") {
-        let action = text(&change, "action");
-        if with_diffs {
-            let diff = text(&change, "diff");
-            if !diff.is_empty() {
-                output::line(&diff)?;
-            }
-        } else {
-            output::line(&format!(
-                "{action:<9} {}/{}",
-                text(&change, "kind"),
-                text(&change, "name")
-            ))?;
+    for change in &applied.changes {
+        if !with_diffs {
+            output::line(&format!("{:<9} {}/{}", change.action, change.kind, change.name))?;
+        } else if !change.diff.is_empty() {
+            output::line(&change.diff)?;
         }
     }
-    for affected in items("affected") {
-        let [node, component, effect] =
-            ["node_name", "component", "effect"].map(|field| text(&affected, field));
-        output::note(&format!("{component} on {node}: {effect}"));
+    for line in &applied.affected {
+        output::note(&format!("{} on {}: {}", line.component, line.node_name, line.effect));
     }
-    for line in items("notified") {
-        output::note(&notified(&line));
+    for line in &applied.notified {
+        output::note(&notified(line));
     }
-    for warning in items("warnings") {
-        output::note(&format!("warning: {}", warning.as_str().unwrap_or_default()));
+    for warning in applied.warnings.iter().chain(applied.unrouted.iter().map(|it| &it.message)) {
+        output::note(&format!("warning: {warning}"));
     }
-    for line in items("unrouted") {
-        output::note(&format!("warning: {}", text(&line, "message")));
+    for error in &applied.errors {
+        let line = error.line.map(|line| format!("line {line}: ")).unwrap_or_default();
+        output::note(&format!("error: {line}{}: {} ({})", error.path, error.message, error.code));
     }
-    for error in items("errors") {
-        let line = error["line"].as_u64().map(|line| format!("line {line}: ")).unwrap_or_default();
-        let [path, message, code] = ["path", "message", "code"].map(|field| text(&error, field));
-        output::note(&format!("error: {line}{path}: {message} ({code})"));
-    }
-    Ok(())
+    Ok(exit)
 }
 
 /// `notified of critical in web-shop: On call → Team Retail`
-fn notified(line: &Value) -> String {
-    let texts = |value: &Value| -> Vec<String> {
-        let texts = value.as_array().into_iter().flatten();
-        texts.filter_map(|text| text.as_str().map(str::to_owned)).collect()
+fn notified(line: &api::NotifiedLine) -> String {
+    let side = |receivers: &[api::NotifiedReceiver]| match receivers {
+        [] => "nobody".to_owned(),
+        all => all.iter().map(receiver).collect::<Vec<_>>().join(", "),
     };
-    let side = |field: &str| {
-        let receivers = line[field].as_array().into_iter().flatten();
-        let words: Vec<String> = receivers
-            .map(|receiver| {
-                let title = receiver["title"].as_str().unwrap_or_default();
-                let hours = [("only within", "within"), ("not within", "except")];
-                let hours = hours.map(|(word, field)| (word, texts(&receiver[field]).join(", ")));
-                let hours = hours.iter().filter(|(_, names)| !names.is_empty());
-                let hours = hours.map(|(word, names)| format!("{word} {names}"));
-                let channels = texts(&receiver["channels"]).join(", ");
-                let more: Vec<String> =
-                    (!channels.is_empty()).then_some(channels).into_iter().chain(hours).collect();
-                if more.is_empty() {
-                    title.to_owned()
-                } else {
-                    format!("{title} ({})", more.join("; "))
-                }
-            })
-            .collect();
-        if words.is_empty() { "nobody".to_owned() } else { words.join(", ") }
-    };
-    let projects: Vec<String> = texts(&line["projects"])
-        .into_iter()
-        .map(|name| if name.is_empty() { "no project".to_owned() } else { name })
-        .collect();
-    let mut conditions = texts(&line["severities"]);
-    conditions.extend(texts(&line["matchers"]));
-    let (conditions, projects) = (conditions.join(", "), projects.join(", "));
-    format!("notified of {conditions} in {projects}: {} → {}", side("before"), side("after"))
+    let projects: Vec<&str> = line.projects.iter().map(|it| text_or(it, "no project")).collect();
+    let projects = projects.join(", ");
+    let conditions = [&line.severities[..], &line.matchers].concat().join(", ");
+    format!(
+        "notified of {conditions} in {projects}: {} → {}",
+        side(&line.before),
+        side(&line.after)
+    )
+}
+
+/// `Team (Chat; only within office)`
+fn receiver(receiver: &api::NotifiedReceiver) -> String {
+    let lists = [
+        ("", &receiver.channels),
+        ("only within ", &receiver.within),
+        ("not within ", &receiver.except),
+    ];
+    let lists = lists.iter().filter(|(_, names)| !names.is_empty());
+    let details: Vec<_> =
+        lists.map(|(words, names)| format!("{words}{}", names.join(", "))).collect();
+    match details.is_empty() {
+        true => receiver.title.clone(),
+        false => format!("{} ({})", receiver.title, details.join("; ")),
+    }
 }
 
 /// All documents of all files as one text.
@@ -290,8 +262,8 @@ mod tests {
     fn the_receivers_before_and_after_are_printed() {
         let on_call = json!({"title": "On call", "channels": [], "within": [], "except": []});
         let team = json!({"title": "Team", "channels": ["Chat"], "within": ["office"]});
-        let line = json!({"projects": ["", "till"], "severities": ["critical"],
-            "matchers": ["a=\"b\""], "before": [on_call, team], "after": []});
+        let line = api::sample(json!({"projects": ["", "till"], "severities": ["critical"],
+            "matchers": ["a=\"b\""], "before": [on_call, team], "after": []}));
         assert_eq!(
             notified(&line),
             "notified of critical, a=\"b\" in no project, till: \

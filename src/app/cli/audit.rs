@@ -1,10 +1,11 @@
 //! `watchkeep audit`: lists, exports and verifies the audit log. An exported file is verified without a cluster.
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
-    output::{self, Format},
+    output::{self, Format, text_or},
+    table::{Cell as _, cells},
 };
 use anyhow::{Context as _, anyhow};
 use clap::{Args, Subcommand};
@@ -86,7 +87,7 @@ pub(super) fn run(common: &Common, args: &AuditArgs) -> Outcome {
     match (&args.command, &args.export) {
         (Some(AuditCommand::Verify(VerifyArgs { file: Some(file), head })), _) => {
             let verdict = verify_file(file, head.as_deref())?;
-            print_verdict(common, &verdict)
+            print_verdict(common, &json!(verdict))
         }
         (Some(AuditCommand::Verify(_)), _) => {
             let client = Client::new(common)?;
@@ -98,28 +99,24 @@ pub(super) fn run(common: &Common, args: &AuditArgs) -> Outcome {
     }
 }
 
-fn print_verdict(common: &Common, verdict: &Value) -> Outcome {
-    let ok = verdict["ok"] == Value::Bool(true);
+fn print_verdict(common: &Common, json: &Value) -> Outcome {
+    let api::Verified { ok, n_records: n, first, last, head, broken, reason } = api::read(json)?;
     if common.output == Format::Json {
-        output::json(verdict)?;
+        output::json(json)?;
+    } else if ok {
+        output::line(&format!("{n} records verified, from {first}; head {last}:{head}"))?;
     } else {
-        let (n, head) = (&verdict["n_records"], verdict["head"].as_str().unwrap_or_default());
-        let (first, last) = (&verdict["first"], &verdict["last"]);
-        if ok {
-            output::line(&format!("{n} records verified, from {first}; head {last}:{head}"))?;
-        } else {
-            let reason = verdict["reason"].as_str().unwrap_or_default();
-            output::line(&format!(
-                "BROKEN at record {}: {reason}\n{n} records before it fit; the last is \
+        let reason = reason.unwrap_or_default();
+        output::line(&format!(
+            "BROKEN at record {}: {reason}\n{n} records before it fit; the last is \
                  {last}:{head}",
-                verdict["broken"]
-            ))?;
-        }
+            broken.unwrap_or_default()
+        ))?;
     }
     Ok(if ok { Exit::Done } else { Exit::Problems })
 }
 
-fn verify_file(path: &Path, head: Option<&str>) -> Result<Value, Stop> {
+fn verify_file(path: &Path, head: Option<&str>) -> Result<api::Verified, Stop> {
     let shown = path.display().to_string();
     let file = File::open(path).with_context(|| format!("cannot open {shown}"))?;
     let mut lines = BufReader::new(file).lines();
@@ -131,7 +128,8 @@ fn verify_file(path: &Path, head: Option<&str>) -> Result<Value, Stop> {
     let wanted = head.map(parse_head).transpose()?;
     let mut seen =
         wanted.filter(|(seq, hash)| (*seq, *hash) == (anchor.seq, anchor.hash)).is_some();
-    let (mut walk, mut broken) = (Walk::from(anchor), None);
+    let mut walk = Walk::from(anchor);
+    let mut broken = None;
     for line in lines {
         let line = line.with_context(|| format!("cannot read {shown}"))?;
         let stepped = match parse_line(&line) {
@@ -147,15 +145,16 @@ fn verify_file(path: &Path, head: Option<&str>) -> Result<Value, Stop> {
     if let (None, Some((seq, _)), false) = (&broken, wanted, seen) {
         broken = Some((seq, "does not have the hash that was saved".to_owned()));
     }
-    Ok(json!({
-        "ok": broken.is_none(),
-        "n_records": walk.n_records(),
-        "first": anchor.seq + 1,
-        "last": walk.end().seq,
-        "head": hex(&walk.end().hash),
-        "broken": broken.as_ref().map(|(seq, _)| seq),
-        "reason": broken.map(|(_, reason)| reason),
-    }))
+    let (broken, reason) = broken.unzip();
+    Ok(api::Verified {
+        ok: broken.is_none(),
+        n_records: walk.n_records(),
+        first: anchor.seq + 1,
+        last: walk.end().seq,
+        head: hex(&walk.end().hash),
+        broken,
+        reason,
+    })
 }
 
 fn parse_head(text: &str) -> Result<(u64, [u8; 32]), Stop> {
@@ -206,23 +205,24 @@ fn list(common: &Common, args: &AuditArgs) -> Outcome {
     if common.output == Format::Json {
         output::json(&json!({ "items": items }))?;
     } else {
-        let rows: Vec<Vec<String>> = items.iter().map(row).collect();
+        let records: Vec<api::AuditLine> = api::read(&items.into())?;
         let headings = ["seq", "time", "actor", "from", "what", "about", "outcome"];
-        output::line(&output::table(&headings, &rows))?;
+        output::line(&output::table_of(&headings, &records, &row))?;
     }
     Ok(Exit::Done)
 }
 
 async fn pages(client: &Client, given: &[(&str, &str)], limit: usize) -> Result<Vec<Value>, Stop> {
-    let (mut items, mut cursor): (Vec<Value>, Option<String>) = (Vec::new(), None);
+    let mut items = Vec::new();
+    let mut cursor: Option<String> = None;
     while items.len() < limit {
         let size = (limit - items.len()).min(1000).to_string();
         let mut query = given.to_vec();
         query.push(("limit", &size));
         query.extend(cursor.as_deref().map(|cursor| ("cursor", cursor)));
         let page = client.get("/api/v1/audit", &query).await?;
-        items.extend(page["items"].as_array().into_iter().flatten().cloned());
-        cursor = page["next"].as_str().map(str::to_owned);
+        items.extend(api::items::<Value>(&page)?);
+        cursor = api::read::<api::AuditPage>(&page)?.next;
         if cursor.is_none() {
             break;
         }
@@ -230,33 +230,27 @@ async fn pages(client: &Client, given: &[(&str, &str)], limit: usize) -> Result<
     Ok(items)
 }
 
-fn row(item: &Value) -> Vec<String> {
-    let text = |name: &str| item[name].as_str().unwrap_or_default().to_owned();
-    let count = item["count"].as_u64().unwrap_or(1);
-    let times = if count > 1 { format!(" ×{count}") } else { String::new() };
-    let actor = Some(text("actor")).filter(|actor| !actor.is_empty());
-    vec![
-        item["seq"].to_string(),
-        text("at"),
-        actor.unwrap_or_else(|| "(unknown)".to_owned()),
-        text("from"),
-        text("verb"),
-        about(item),
-        format!("{}{times} {}", text("outcome"), text("code")).trim_end().to_owned(),
+fn row(record: &api::AuditLine) -> Vec<String> {
+    let times = if record.count > 1 { format!(" ×{}", record.count) } else { String::new() };
+    let outcome = format!("{}{times} {}", record.outcome, record.code.cell());
+    let actor = text_or(&record.actor, "(unknown)");
+    cells![
+        record.seq,
+        record.at,
+        actor,
+        record.from,
+        record.verb,
+        about(record),
+        outcome.trim_end()
     ]
 }
 
-fn about(item: &Value) -> String {
-    let name = |it: &Value| {
-        format!("{}/{}", it["kind"].as_str().unwrap_or("?"), it["name"].as_str().unwrap_or("?"))
-    };
-    let objects: Vec<&Value> = item["objects"].as_array().into_iter().flatten().collect();
-    match (&objects[..], item["about"].as_str()) {
-        ([], Some(about)) => about.to_owned(),
-        ([], None) => item["route"].as_str().unwrap_or_default().to_owned(),
-        ([one], _) => name(one),
-        ([first, ..], _) => {
-            format!("{} and {} more", name(first), item["n_objects"].as_u64().unwrap_or(1) - 1)
+fn about(record: &api::AuditLine) -> String {
+    match &record.objects[..] {
+        [] => record.about.as_ref().or(record.route.as_ref()).cell(),
+        [one] => format!("{}/{}", one.kind, one.name),
+        [first, ..] => {
+            format!("{}/{} and {} more", first.kind, first.name, record.n_objects.saturating_sub(1))
         }
     }
 }

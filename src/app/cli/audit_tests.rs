@@ -17,7 +17,7 @@ fn exported(dir: &Path) -> (PathBuf, Vec<String>, String) {
 fn verdict(path: &Path, lines: &[String], head: Option<&str>) -> Value {
     std::fs::File::create(path).unwrap();
     watchkeep_base::atomic_file::write(path, lines.join("\n").as_bytes(), 0o600).unwrap();
-    verify_file(path, head).unwrap()
+    json!(verify_file(path, head).unwrap())
 }
 
 #[test]

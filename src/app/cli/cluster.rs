@@ -1,18 +1,18 @@
 //! `watchkeep members` and `logs`.
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client, encode_segment},
     exit::{Exit, Outcome, Stop},
     level::{self, LevelArgs},
     output::{self, Format},
-    table,
+    table::{self, Cell as _, cells},
 };
 use clap::{Args, Subcommand};
 use futures_util::StreamExt as _;
 use reqwest::Method;
-use serde_json::Value;
 use std::{io::Write as _, time::Duration};
+use watchkeep_model::{Resource, spec};
 
 const REMOVAL_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
@@ -80,25 +80,12 @@ pub(super) struct LogsArgs {
     follow: bool,
 }
 
-pub(super) fn text(value: &Value, field: &str) -> String {
-    match &value[field] {
-        Value::String(text) => text.clone(),
-        Value::Null => String::new(),
-        other => other.to_string(),
-    }
-}
-
-pub(super) fn rows(list: &Value, fields: &[&str]) -> Vec<Vec<String>> {
-    let row = |item: &Value| fields.iter().map(|field| text(item, field)).collect();
-    list.as_array().into_iter().flatten().map(row).collect()
-}
-
 /// Prints the head of the audit log, if there is one.
-pub(super) fn print_audit_head(response: &Value) -> Result<(), Stop> {
-    match text(response, "audit_head") {
-        head if head.is_empty() => Ok(()),
-        head => Ok(output::line(&format!("audit head {head}\n"))?),
+pub(super) fn print_audit_head(head: &str) -> Result<(), Stop> {
+    if !head.is_empty() {
+        output::line(&format!("audit head {head}\n"))?;
     }
+    Ok(())
 }
 
 /// Prints a hint if a step to a higher feature level is pending.
@@ -112,9 +99,10 @@ pub(super) fn print_level(client: &Client) -> Result<(), Stop> {
 fn confirm_clock(client: &Client, common: &Common, date: &str) -> Outcome {
     let body = serde_json::json!({ "date": date });
     let confirmed = client::run(client.change(Method::POST, "/api/v1/clock", &body))?;
+    let api::ConfirmedClock { time } = api::read(&confirmed)?;
     match common.output {
         Format::Json => output::json(&confirmed)?,
-        Format::Table => output::line(&format!("clock confirmed: {}", text(&confirmed, "time")))?,
+        Format::Table => output::line(&format!("clock confirmed: {time}"))?,
     }
     Ok(Exit::Done)
 }
@@ -129,16 +117,16 @@ pub(super) fn members(common: &Common, args: &MembersArgs) -> Outcome {
         Some(MembersCommand::ConfirmClock { date }) => return confirm_clock(&client, common, date),
         None => {}
     }
-    let members = client::run(client.get("/api/v1/members", &[]))?;
-    let items = members["items"].as_array().cloned().unwrap_or_default();
-    let diverged: Vec<_> = items.iter().filter(|member| !member["fault"].is_null()).collect();
+    let json = client::run(client.get("/api/v1/members", &[]))?;
+    let members: api::Members = api::read(&json)?;
+    let diverged: Vec<_> = members.items.iter().filter(|member| member.fault.is_some()).collect();
     let exit = if diverged.is_empty() { Exit::Done } else { Exit::Problems };
     if common.output == Format::Json {
-        output::json(&members)?;
+        output::json(&json)?;
         return Ok(exit);
     }
-    let fields: &[&str] = match table::is_wide() {
-        true => &[
+    if table::is_wide() {
+        let headings = [
             "name",
             "id",
             "address",
@@ -149,16 +137,31 @@ pub(super) fn members(common: &Common, args: &MembersArgs) -> Outcome {
             "state_hash_index",
             "state_hash",
             "text",
-        ],
-        false => &["name", "address", "role", "state", "lag", "text"],
-    };
-    output::line(&output::table(fields, &rows(&members["items"], fields)))?;
-    if table::is_wide() {
-        print_audit_head(&members)?;
+        ];
+        output::line(&output::table_of(&headings, &members.items, &|it| {
+            cells![
+                it.name,
+                it.id,
+                it.address,
+                it.role,
+                it.state,
+                it.last_contact_ms,
+                it.lag,
+                it.state_hash_index,
+                it.state_hash,
+                it.text
+            ]
+        }))?;
+        print_audit_head(&members.audit_head)?;
+    } else {
+        let headings = ["name", "address", "role", "state", "lag", "text"];
+        output::line(&output::table_of(&headings, &members.items, &|it| {
+            cells![it.name, it.address, it.role, it.state, it.lag, it.text]
+        }))?;
     }
     print_level(&client)?;
     for member in diverged {
-        output::line(&format!("{}: {}", text(member, "name"), text(member, "fault")))?;
+        output::line(&format!("{}: {}", member.name, member.fault.cell()))?;
     }
     Ok(exit)
 }
@@ -167,14 +170,11 @@ pub(super) fn members(common: &Common, args: &MembersArgs) -> Outcome {
 async fn remove(client: &Client, common: &Common, node: &str) -> Outcome {
     let path = format!("/api/v1/members/{}", encode_segment(node));
     let begun = client.send(Method::DELETE, &path, |request| request).await?;
-    let begun: Value = begun.json().await?;
-    let (id, name) = (text(&begun, "id"), text(&begun, "name"));
+    let api::Removal { id, name, .. } = api::read(&begun.json().await?)?;
     let end = tokio::time::Instant::now() + REMOVAL_TIMEOUT;
     loop {
-        let members = client.get("/api/v1/members", &[]).await?;
-        let is_member =
-            members["items"].as_array().into_iter().flatten().any(|m| text(m, "id") == id);
-        if !is_member {
+        let members: api::Members = api::read(&client.get("/api/v1/members", &[]).await?)?;
+        if members.items.iter().all(|it| it.id != id) {
             break;
         }
         if tokio::time::Instant::now() >= end {
@@ -217,21 +217,21 @@ pub(super) fn logs(common: &Common, args: &LogsArgs) -> Outcome {
 }
 
 async fn first_node(client: &Client, component: &str) -> Result<String, Stop> {
-    let status = client.get("/api/v1/status", &[]).await?;
-    let components = status["components"].as_array().cloned().unwrap_or_default();
-    let found = components.iter().find(|c| text(c, "name") == component);
-    match found {
-        Some(found) => Ok(text(found, "node")),
+    let components = client.status().await?.components;
+    match components.iter().find(|it| it.name == component) {
+        Some(found) => Ok(found.node.clone()),
         None => {
             let path = format!("/api/v1/exporters/{}", encode_segment(component));
-            if client.get(&path, &[]).await.is_ok_and(|it| it["spec"]["central"] == true) {
+            let object = client.get(&path, &[]).await.and_then(|it| api::read::<Resource>(&it));
+            let exporter = object.and_then(|it| api::spec::<spec::Exporter>(&it.spec));
+            if exporter.is_ok_and(|it| it.central) {
                 return Err(Stop::Failed(anyhow::anyhow!(
                     "the log of an exporter may hold its password, so it stays on the nodes: \
                      central/logs/exporter-{component}.log in the data directory. \
                      `watchkeep monitor list --wide` shows why a monitor is down"
                 )));
             }
-            let mut known: Vec<String> = components.iter().map(|c| text(c, "name")).collect();
+            let mut known: Vec<String> = components.iter().map(|it| it.name.clone()).collect();
             known.push("watchkeep".to_owned());
             known.sort();
             known.dedup();

@@ -1,14 +1,15 @@
 //! `watchkeep deploy`: an exporter on many hosts, wave by wave.
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client, encode_segment},
     exit::{Exit, Outcome},
-    output::{self, Format},
+    output::{self, Format, text_or},
+    table::{Cell as _, cells},
 };
 use clap::{ArgGroup, Args};
 use reqwest::Method;
-use serde_json::{Value, json};
+use serde_json::json;
 
 /// Flags of `deploy`.
 #[derive(Debug, Default, Args)]
@@ -94,11 +95,13 @@ pub(super) fn run(common: &Common, args: &DeployArgs) -> Outcome {
     }
     if args.host.is_empty() && args.matcher.is_empty() {
         let found = client::run(client.get(&exporter, &[]))?;
-        let deployment = &found["observed"][what];
+        let observed = api::read::<api::Observed<api::OnHosts>>(&found)?.observed;
         match common.output {
-            Format::Table if args.newer => output::line(&renewal(deployment))?,
-            Format::Table => output::line(&progress(deployment))?,
-            Format::Json => output::json(deployment)?,
+            Format::Table if args.newer => {
+                output::line(&renewal(observed.and_then(|it| it.renewal)))?
+            }
+            Format::Table => output::line(&progress(observed.and_then(|it| it.deployment)))?,
+            Format::Json => output::json(&found["observed"][what])?,
         }
         return Ok(Exit::Done);
     }
@@ -107,61 +110,54 @@ pub(super) fn run(common: &Common, args: &DeployArgs) -> Outcome {
         "tolerated": args.tolerate, "leave_out": args.leave_out,
     });
     let query = [("dry_run", args.dry_run)];
-    let fill = |request: reqwest::RequestBuilder| request.query(&query).json(&body);
-    let plan: Value =
-        client::run(async { Ok(client.send(Method::POST, &path, fill).await?.json().await?) })?;
-    let hosts = || plan["hosts"].as_array().into_iter().flatten();
+    let plan = client.call(Method::POST, &path, &|request| request.query(&query).json(&body))?;
+    let api::DeploymentPlan { hosts } = api::read(&plan)?;
     match common.output {
         Format::Table => {
-            let rows: Vec<Vec<String>> = hosts().map(row).collect();
-            output::line(&output::table(&["host", "system", "wave", "blocked by"], &rows))?;
+            output::line(&output::table_of(
+                &["host", "system", "wave", "blocked by"],
+                &hosts,
+                &row,
+            ))?;
         }
         Format::Json => output::json(&plan)?,
     }
     if !args.dry_run {
-        let (n_hosts, name) =
-            (hosts().filter(|host| !host["wave"].is_null()).count(), &args.exporter);
+        let n_hosts = hosts.iter().filter(|host| host.wave.is_some()).count();
+        let name = &args.exporter;
         output::note(&format!(
             "{name} is on its way to {n_hosts} hosts; `watchkeep deploy {name}` shows how far"
         ));
     }
-    let is_blocked = hosts().any(|host| host["wave"].is_null());
+    let is_blocked = hosts.iter().any(|host| host.wave.is_none());
     Ok(if args.dry_run && is_blocked { Exit::Problems } else { Exit::Done })
 }
 
-fn row(host: &Value) -> Vec<String> {
-    let text = |field: &str| host[field].as_str().unwrap_or_default().to_owned();
-    let obstacles = host["obstacles"].as_array().into_iter().flatten();
-    let obstacles: Vec<&str> = obstacles.filter_map(|it| it["message"].as_str()).collect();
-    let wave = host["wave"].as_u64().map_or_else(|| "-".to_owned(), |wave| wave.to_string());
-    let system = format!("{} {}", text("os"), text("arch"));
-    vec![text("host"), system.trim().to_owned(), wave, obstacles.join("; ")]
+fn row(host: &api::DeploymentHost) -> Vec<String> {
+    let obstacles: Vec<&str> = host.obstacles.iter().map(|it| it.message.as_str()).collect();
+    let system = format!("{} {}", host.os, host.arch);
+    cells![host.host, system.trim(), text_or(&host.wave.cell(), "-"), obstacles.join("; ")]
 }
 
 /// `stopped: 4 of 20 hosts`
-fn progress(deployment: &Value) -> String {
-    let Some(phase) = deployment["phase"].as_str() else {
-        return "it is not being deployed".to_owned();
-    };
-    format!("{phase}: {} of {} hosts", deployment["reached"], deployment["total"])
+fn progress(deployment: Option<api::ObservedDeployment>) -> String {
+    match deployment {
+        Some(it) => format!("{}: {} of {} hosts", it.phase, it.reached, it.total),
+        None => "it is not being deployed".to_owned(),
+    }
 }
 
 /// `going: 0.20.0, wave 2 of 5, runs on 4 of 20 hosts`, and where it does not work.
-fn renewal(renewal: &Value) -> String {
-    let Some(phase) = renewal["phase"].as_str() else {
+fn renewal(renewal: Option<api::ObservedRenewal>) -> String {
+    let Some(renewal) = renewal else {
         return "no newer version is on its way".to_owned();
     };
-    let version = renewal["version"].as_str().unwrap_or_default();
-    let waves = &renewal["waves"];
-    let mut text = match waves.is_null() {
-        true => format!("{phase}: {version}"),
-        false => format!(
-            "{phase}: {version}, wave {} of {}, runs on {} of {} hosts",
-            waves["wave"], waves["waves"], waves["running"], waves["total"]
-        ),
-    };
-    for (host, words) in renewal["failed"].as_object().into_iter().flatten() {
-        text += &format!("\n{host}: {}", words.as_str().unwrap_or_default());
+    let mut text = format!("{}: {}", renewal.phase, renewal.version);
+    if let Some(api::Waves { wave, waves, running, total, .. }) = renewal.waves {
+        text += &format!(", wave {wave} of {waves}, runs on {running} of {total} hosts");
+    }
+    for (host, error) in &renewal.failed {
+        text += &format!("\n{host}: {error}");
     }
     text
 }
@@ -172,23 +168,30 @@ mod tests {
 
     #[test]
     fn a_host_is_shown_with_its_obstacles() {
-        let host = json!({"host": "db-1", "os": "Debian", "arch": "x86_64", "wave": null,
-            "obstacles": [{"what": "port", "message": "port 9104 is taken"}]});
+        let host =
+            api::sample(json!({"host": "db-1", "os": "Debian", "arch": "x86_64", "wave": null,
+            "obstacles": [{"what": "port", "message": "port 9104 is taken"}]}));
         assert_eq!(row(&host), ["db-1", "Debian x86_64", "-", "port 9104 is taken"]);
-        let silent = json!({"host": "db-2", "os": "", "arch": "", "wave": 2, "obstacles": []});
+        let silent =
+            api::sample(json!({"host": "db-2", "os": "", "arch": "", "wave": 2, "obstacles": []}));
         assert_eq!(row(&silent), ["db-2", "", "2", ""]);
     }
 
     #[test]
     fn progress_is_shown_in_numbers() {
-        let deployment = json!({"phase": "going", "reached": 4, "total": 20});
-        assert_eq!(progress(&deployment), "going: 4 of 20 hosts");
-        assert_eq!(progress(&Value::Null), "it is not being deployed");
+        let deployment = api::sample(json!({"phase": "going", "reached": 4, "total": 20}));
+        assert_eq!(progress(deployment), "going: 4 of 20 hosts");
+        assert_eq!(progress(None), "it is not being deployed");
         let waves = json!({"wave": 2, "waves": 5, "running": 4, "reached": 6, "total": 20});
         let failed = json!({"db-2": "no such flag"});
-        let newer = json!({"phase": "going", "version": "2", "waves": waves, "failed": failed});
+        let newer = api::sample(
+            json!({"phase": "going", "version": "2", "waves": waves, "failed": failed}),
+        );
         let expected = "going: 2, wave 2 of 5, runs on 4 of 20 hosts\ndb-2: no such flag";
-        assert_eq!(renewal(&newer), expected);
-        assert_eq!(renewal(&json!({"phase": "taken-back", "version": "2"})), "taken-back: 2");
+        assert_eq!(renewal(newer), expected);
+        assert_eq!(
+            renewal(api::sample(json!({"phase": "taken-back", "version": "2"}))),
+            "taken-back: 2"
+        );
     }
 }

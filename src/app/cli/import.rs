@@ -5,7 +5,7 @@ mod files;
 mod progress;
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
@@ -15,8 +15,13 @@ use anyhow::anyhow;
 use clap::{ArgGroup, Args};
 use reqwest::Method;
 use serde_json::{Value, json};
-use std::path::PathBuf;
-use watchkeep_model::{level::FEATURE_LEVEL, spec::Settings};
+use std::{collections::BTreeSet, path::PathBuf};
+use watchkeep_admission::Action;
+use watchkeep_model::{
+    Kind,
+    level::FEATURE_LEVEL,
+    spec::{Settings, Target},
+};
 
 /// Flags of `import`.
 #[derive(Debug, Args)]
@@ -97,22 +102,25 @@ pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
             )
         }))
     };
-    let plan = send(None)?;
-    let exit = if items(&plan, "files").iter().any(|file| !items(file, "problems").is_empty()) {
+    let planned = send(None)?;
+    let plan: api::Imported = api::read(&planned)?;
+    let exit = if plan.files.iter().any(|file| !file.problems.is_empty()) {
         Exit::Problems
     } else {
         Exit::Done
     };
     if args.dry_run {
-        print(common, &plan)?;
+        print(common, &planned)?;
         return Ok(exit);
     }
-    let [created, changed, deleted] = ["create", "update", "delete"].map(|it| changes(&plan, it));
+    let created = changes(&plan, Action::Create);
+    let changed = changes(&plan, Action::Update);
+    let deleted = changes(&plan, Action::Delete);
     let updated = changed + deleted;
     let is_unconfirmed =
         updated > 0 && !args.yes && !(updated == 1 && changes_first_settings(&client, &plan)?);
     if is_unconfirmed {
-        print(common, &plan)?;
+        print(common, &planned)?;
         if !terminal::confirm(&format!("Change {updated} existing objects?"))? {
             return Err(Stop::Failed(anyhow!(
                 "nothing was written: {updated} existing objects would change; confirm with `--yes`"
@@ -120,16 +128,16 @@ pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
         }
     }
     if created + updated == 0 {
-        print(common, &plan)?;
+        print(common, &planned)?;
         output::note("nothing to write");
         return Ok(exit);
     }
-    let done = send(plan["plan"].as_str())?;
+    let done = send(Some(&plan.plan))?;
     if !is_unconfirmed {
         print(common, &done)?;
     } else {
-        let known = items(&plan, "warnings");
-        warn(items(&done, "warnings").iter().filter(|warning| !known.contains(warning)));
+        let done: api::Imported = api::read(&done)?;
+        warn(done.warnings.iter().filter(|warning| !plan.warnings.contains(warning)));
     }
     let deleted = if deleted > 0 { format!(", {deleted} deleted") } else { String::new() };
     output::note(&format!("{created} created, {changed} changed{deleted}"));
@@ -137,14 +145,12 @@ pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
 }
 
 /// Whether the plan changes the settings that the cluster was formed with. No user wrote those, so none has to agree.
-fn changes_first_settings(client: &Client, plan: &Value) -> Result<bool, Stop> {
-    let taken = items(plan, "files").iter().filter(|file| file["left_out"] != true);
-    let mut objects = taken.flat_map(|file| items(file, "objects"));
-    if !objects.any(|it| it["kind"] == "settings" && it["action"] == "update") {
+fn changes_first_settings(client: &Client, plan: &api::Imported) -> Result<bool, Stop> {
+    if !taken(plan, Action::Update).any(|it| it.kind == Kind::Settings.singular()) {
         return Ok(false);
     }
-    let stored = client::run(client.get("/api/v1/settings/default", &[]))?;
-    Ok(stored["spec"] == Settings::of_new_cluster(FEATURE_LEVEL))
+    let stored = client::run(client.settings())?;
+    Ok(stored.is_some_and(|it| *it.spec == Settings::of_new_cluster(FEATURE_LEVEL)))
 }
 
 fn query(args: &ImportArgs) -> Vec<(&'static str, String)> {
@@ -162,74 +168,38 @@ fn query(args: &ImportArgs) -> Vec<(&'static str, String)> {
     texts.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
 }
 
-/// The number of distinct objects with this action, in the files that are not left out.
-fn changes(plan: &Value, action: &str) -> usize {
-    let taken = items(plan, "files").iter().filter(|file| file["left_out"] != true);
-    let objects = taken.flat_map(|file| items(file, "objects"));
-    let mut names: Vec<_> = objects
-        .filter(|object| object["action"] == action)
-        .map(|object| (object["kind"].to_string(), object["name"].to_string()))
-        .collect();
-    names.sort();
-    names.dedup();
-    names.len()
+/// The number of distinct objects with this action.
+fn changes(plan: &api::Imported, action: Action) -> usize {
+    taken(plan, action).map(|it| (&it.kind, &it.name)).collect::<BTreeSet<_>>().len()
+}
+
+/// The objects with this action, in the files that are not left out.
+fn taken(plan: &api::Imported, action: Action) -> impl Iterator<Item = &api::ImportedObject> {
+    let files = plan.files.iter().filter(|file| !file.left_out);
+    files.flat_map(|file| &file.objects).filter(move |object| object.action == action)
 }
 
 fn print(common: &Common, response: &Value) -> Result<(), Stop> {
     if common.output == Format::Json {
         return Ok(output::json(response)?);
     }
-    let text = |value: &Value, field: &str| value[field].as_str().unwrap_or_default().to_owned();
-    for file in items(response, "files") {
-        let name = text(file, "file");
-        let left_out = if file["left_out"] == true { ": left out, it has problems" } else { "" };
-        output::line(&format!(
-            "{name}: {}, {}{left_out}",
-            text(file, "kind"),
-            text(file, "encoding")
-        ))?;
-        for object in items(file, "objects") {
-            let [kind, object_name, action] =
-                ["kind", "name", "action"].map(|field| text(object, field));
-            output::line(&format!("  {action:<9} {kind}/{object_name}{}", summary(object)))?;
-            if object["action"] == "update" {
-                for line in text(object, "diff").lines().skip(2) {
-                    output::line(&format!("    {line}"))?;
-                }
-            }
-        }
-        for (field, word) in [("problems", "problem"), ("notes", "note")] {
-            for finding in items(file, field) {
-                let line =
-                    finding["line"].as_u64().map(|line| format!(":{line}")).unwrap_or_default();
-                let code = if field == "notes" {
-                    String::new()
-                } else {
-                    format!(" ({})", text(finding, "code"))
-                };
-                output::line(&format!(
-                    "  {word}: {name}{line}: {}{code}",
-                    text(finding, "message")
-                ))?;
-            }
-        }
-    }
-    let has_more = |file: &Value| file["left_out"] == true && !items(file, "objects").is_empty();
-    if items(response, "files").iter().any(has_more) {
+    let imported: api::Imported = api::read(response)?;
+    imported.files.iter().try_for_each(print_file)?;
+    if imported.files.iter().any(|file| file.left_out && !file.objects.is_empty()) {
         output::note(
             "correct the files with problems, or import the rest of them with `--partial`",
         );
     }
-    warn(items(response, "warnings"));
-    let comparison = &response["comparison"];
-    for (field, word) in [("intended", "on purpose"), ("not_compared", "not compared")] {
-        for line in items(comparison, field).iter().filter_map(Value::as_str) {
-            output::line(&format!("{word}: {line}"))?;
+    warn(&imported.warnings);
+    if let Some(comparison) = &imported.comparison {
+        for line in &comparison.intended {
+            output::line(&format!("on purpose: {line}"))?;
         }
-    }
-    if let Some(summary) = comparison["summary"].as_str() {
-        output::line(summary)?;
-        if comparison["targets"]["total"] != 0 || comparison["rules"]["total"] != 0 {
+        for line in &comparison.not_compared {
+            output::line(&format!("not compared: {line}"))?;
+        }
+        output::line(&comparison.summary)?;
+        if comparison.targets.total + comparison.rules.total > 0 {
             output::line(
                 "Imported targets and rules are measured for a day. Their limits then begin above what they use.",
             )?;
@@ -242,29 +212,53 @@ fn print(common: &Common, response: &Value) -> Result<(), Stop> {
     Ok(())
 }
 
-fn warn<'w>(warnings: impl IntoIterator<Item = &'w Value>) {
+fn warn<'w>(warnings: impl IntoIterator<Item = &'w String>) {
     for warning in warnings {
-        output::note(&format!("warning: {}", warning.as_str().unwrap_or_default()));
+        output::note(&format!("warning: {warning}"));
     }
+}
+
+fn print_file(file: &api::ImportedFile) -> Result<(), Stop> {
+    let name = &file.file;
+    let left_out = if file.left_out { ": left out, it has problems" } else { "" };
+    output::line(&format!("{name}: {}, {}{left_out}", file.kind, file.encoding))?;
+    for object in &file.objects {
+        let summary = summary(object);
+        output::line(&format!("  {:<9} {}/{}{summary}", object.action, object.kind, object.name))?;
+        if object.action == Action::Update {
+            for line in object.diff.lines().skip(2) {
+                output::line(&format!("    {line}"))?;
+            }
+        }
+    }
+    let located = |finding: &api::ImportFinding| {
+        let line = finding.line.map(|line| format!(":{line}")).unwrap_or_default();
+        format!("{name}{line}: {}", finding.message)
+    };
+    for problem in &file.problems {
+        output::line(&format!("  problem: {} ({})", located(problem), problem.code))?;
+    }
+    for note in &file.notes {
+        output::line(&format!("  note: {}", located(note)))?;
+    }
+    Ok(())
 }
 
 /// The details of an imported object: a target's addresses, which its name may not show, or how many of a dashboard's
 /// panels can be drawn.
-fn summary(object: &Value) -> String {
-    let panels = items(object, "panels");
+fn summary(object: &api::ImportedObject) -> String {
+    let panels = &object.panels;
     if !panels.is_empty() {
-        let n_drawn = panels.iter().filter(|panel| panel["drawn"] == true).count();
+        let n_drawn = panels.iter().filter(|panel| panel.drawn).count();
         return format!("  {n_drawn} of {} panels can be drawn", panels.len());
     }
-    let targets: Vec<&str> =
-        items(&object["spec"], "targets").iter().filter_map(Value::as_str).collect();
+    if object.kind != Kind::Target.singular() {
+        return String::new();
+    }
+    let targets = api::spec::<Target>(&object.spec).map(|it| it.targets).unwrap_or_default();
     match targets.as_slice() {
         [] => String::new(),
         [one] => format!("  {one}"),
         [first, .., last] => format!("  {first} … {last} ({})", targets.len()),
     }
-}
-
-fn items<'v>(value: &'v Value, field: &str) -> &'v [Value] {
-    value[field].as_array().map_or(&[], Vec::as_slice)
 }

@@ -1,14 +1,14 @@
 //! `watchkeep members level`: shows and raises the feature level. Once it has risen, an upgrade cannot be rolled back.
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
 use clap::{Args, Subcommand};
 use reqwest::Method;
-use serde_json::{Value, json};
+use serde_json::json;
 use watchkeep_model::duration::parse_duration;
 
 /// Flags of `members level`.
@@ -53,9 +53,9 @@ pub(super) fn run(common: &Common, args: &LevelArgs) -> Outcome {
             return client.change(Method::PUT, "/api/v1/level", &body).await;
         }
         let shown = client.get("/api/v1/level", &[]).await?;
-        match (&args.command, &shown["next"]) {
-            (Some(LevelCommand::Confirm), Value::Object(next)) => {
-                let body = json!({ "level": next["level"] });
+        match (&args.command, api::read::<api::Level>(&shown)?.next) {
+            (Some(LevelCommand::Confirm), Some(next)) => {
+                let body = json!({ "level": next.level });
                 client.change(Method::POST, "/api/v1/level", &body).await
             }
             _ => Ok(shown),
@@ -63,7 +63,7 @@ pub(super) fn run(common: &Common, args: &LevelArgs) -> Outcome {
     })?;
     match common.output {
         Format::Json => output::json(&level)?,
-        Format::Table => output::line(&text(&level))?,
+        Format::Table => output::line(&text(&api::read(&level)?))?,
     }
     Ok(Exit::Done)
 }
@@ -79,49 +79,44 @@ fn seconds(time: &str) -> Result<Option<u64>, Stop> {
 /// A line for `status` and `members` while a step is pending. Nodes of the first release do not have this route.
 pub(super) async fn hint(client: &Client) -> Option<String> {
     let level = client.get("/api/v1/level", &[]).await.ok()?;
-    level["next"].is_object().then(|| hint_text(&level["next"]))
+    api::read::<api::Level>(&level).ok()?.next.as_ref().map(hint_text)
 }
 
-fn hint_text(step: &Value) -> String {
-    let behind = step["behind"].as_array().into_iter().flatten();
+fn hint_text(step: &api::LevelStep) -> String {
     let older: Vec<&str> =
-        behind.filter(|it| it["level"].is_u64()).filter_map(|it| it["name"].as_str()).collect();
+        step.behind.iter().filter(|it| it.level.is_some()).map(|it| it.name.as_str()).collect();
     if !older.is_empty() {
         return format!("The upgrade is not finished on {}.", older.join(", "));
     }
-    let until = step["rises"].as_str().map(|at| format!(" until {at}")).unwrap_or_default();
+    let until = step.rises.as_ref().map(|at| format!(" until {at}")).unwrap_or_default();
     format!(
         "Going back to the previous version is possible{until}.\nSome new features wait for that to end: see `watchkeep members level`."
     )
 }
 
 /// Describes the level and the pending step.
-fn text(level: &Value) -> String {
-    let mut lines = vec![format!("feature level {}", level["level"])];
-    let list = |value: &Value| {
-        let items = value.as_array().into_iter().flatten().filter_map(Value::as_str);
-        items.map(str::to_owned).collect::<Vec<_>>()
-    };
-    let Value::Object(next) = &level["next"] else {
+fn text(level: &api::Level) -> String {
+    let mut lines = vec![format!("feature level {}", level.level)];
+    let Some(next) = &level.next else {
         lines.push("no step waits: everything this version has can be used".to_owned());
         return lines.join("\n");
     };
-    lines.push(format!("a step to level {} waits", next["level"]));
-    let kinds = list(&next["kinds"]).into_iter().map(|kind| format!("objects of kind {kind}"));
-    let brings: Vec<String> = kinds.chain(list(&next["fields"])).collect();
+    lines.push(format!("a step to level {} waits", next.level));
+    let kinds = next.kinds.iter().map(|kind| format!("objects of kind {kind}"));
+    let brings: Vec<String> = kinds.chain(next.fields.iter().cloned()).collect();
     for (position, feature) in brings.iter().enumerate() {
         lines.push(format!("  {:<8}{feature}", if position == 0 { "brings" } else { "" }));
     }
-    lines.push(format!("  ends    {}", next["ends"].as_str().unwrap_or_default()));
-    let behind = next["behind"].as_array().into_iter().flatten().map(|node| {
-        let name = node["name"].as_str().unwrap_or_default();
-        match node["level"].as_u64() {
+    lines.push(format!("  ends    {}", next.ends));
+    let behind = next.behind.iter().map(|node| {
+        let name = &node.name;
+        match node.level {
             Some(level) => format!("{name} (its binary knows level {level})"),
             None => format!("{name} (not responding)"),
         }
     });
     let behind: Vec<String> = behind.collect();
-    lines.push(match (behind.is_empty(), next["rises"].as_str()) {
+    lines.push(match (behind.is_empty(), next.rises.as_ref()) {
         (false, _) => format!("  waits   for {}", behind.join(", ")),
         (true, Some(at)) => {
             format!("  comes   by itself at {at}, or now: `watchkeep members level confirm`")
@@ -136,6 +131,7 @@ fn text(level: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use serde_json::Value;
 
     #[test]
     fn a_wait_is_a_time_or_never() {
@@ -150,7 +146,7 @@ mod tests {
         let step = |behind: Value, rises: Value| {
             let next = json!({"level": 3, "kinds": ["dashboard"], "fields": ["channel: proxy"],
                 "ends": "No way back.", "behind": behind, "rises": rises});
-            text(&json!({"level": 2, "newest": 3, "next": next, "wait_s": 5}))
+            text(&api::sample(json!({"level": 2, "newest": 3, "next": next, "wait_s": 5})))
         };
         let old = step(json!([{"id": "1", "name": "mon1", "level": 2}]), Value::Null);
         assert!(old.contains("waits   for mon1 (its binary knows level 2)"), "{old}");
@@ -158,15 +154,16 @@ mod tests {
         let ready = step(json!([]), json!("2026-01-01T00:00:00Z"));
         assert!(ready.contains("by itself at 2026-01-01T00:00:00Z, or now"), "{ready}");
         assert!(step(json!([]), Value::Null).contains("when it is confirmed"));
-        let none = text(&json!({"level": 3, "newest": 3, "next": null, "wait_s": 5}));
+        let none = text(&api::sample(json!({"level": 3, "newest": 3, "next": null, "wait_s": 5})));
         assert!(none.contains("no step waits"), "{none}");
     }
 
     #[test]
     fn the_hint_names_the_nodes_to_upgrade_or_the_end_of_the_way_back() {
-        let behind = json!({"behind": [{"name": "mon1", "level": 6}, {"name": "silent"}]});
+        let behind =
+            api::sample(json!({"behind": [{"name": "mon1", "level": 6}, {"name": "silent"}]}));
         assert_eq!(hint_text(&behind), "The upgrade is not finished on mon1.");
-        let done = hint_text(&json!({"behind": [], "rises": "2026-01-01T00:00:00Z"}));
+        let done = hint_text(&api::sample(json!({"behind": [], "rises": "2026-01-01T00:00:00Z"})));
         assert!(done.contains("is possible until 2026-01-01T00:00:00Z."), "{done}");
     }
 }

@@ -6,6 +6,7 @@
 mod account;
 pub mod agent;
 mod alerts;
+mod api;
 pub mod apply;
 mod audit;
 mod bundle;

@@ -2,8 +2,8 @@
 //! browser.
 
 use super::{
-    Common,
-    client::{self, Client},
+    Common, api,
+    client::Client,
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
@@ -92,16 +92,10 @@ pub(super) fn run(common: &Common, args: &ManualArgs) -> Outcome {
 /// shown.
 fn installed_pages(common: &Common, language: Language) -> Vec<(String, String)> {
     let fill = |request: RequestBuilder| request.header("accept-language", language.as_str());
-    let read = |client: Client| {
-        client::run(async {
-            Ok(client.send(Method::GET, "/api/v1/packs", fill).await?.json().await?)
-        })
-        .ok()
-    };
-    let packs: Vec<Value> = Client::new(common).ok().and_then(read).unwrap_or_default();
-    let page =
-        |it: &Value| Some((it["name"].as_str()?.to_owned(), it["manual"].as_str()?.to_owned()));
-    packs.iter().filter_map(page).filter(|(name, _)| pack::built_in::get(name).is_none()).collect()
+    let json = Client::new(common).and_then(|it| it.call(Method::GET, "/api/v1/packs", &fill));
+    let packs: Vec<api::PackLine> = json.and_then(|it| api::read(&it)).unwrap_or_default();
+    let pages = packs.into_iter().map(|it| (it.name, it.manual));
+    pages.filter(|(name, _)| pack::built_in::get(name).is_none()).collect()
 }
 
 /// The language of the terminal's locale.

@@ -15,7 +15,7 @@ mod service;
 mod tests;
 
 use super::{
-    Common,
+    Common, api,
     client::{Client, encode_segment},
     exit::{Exit, Outcome},
     output::{self, Format},
@@ -104,7 +104,7 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     match &args.command {
         Some(MonitorCommand::List(args)) => list::run(common, args, &client),
         Some(MonitorCommand::Found(args)) => {
-            found::run(common, args, &client, &packs::fetch(&client)?)
+            found::run(common, args, &client, &api::read::<Vec<_>>(&packs::fetch(&client)?)?)
         }
         Some(MonitorCommand::Edit(args)) => change::run(common, args, &client),
         Some(MonitorCommand::Pause(args)) => pause::run(common, args, &client, "pause"),
@@ -117,11 +117,12 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
 }
 
 fn run_pack(common: &Common, args: &MonitorArgs, client: &Client) -> Outcome {
-    let packs = packs::fetch(client)?;
+    let json = packs::fetch(client)?;
+    let packs: Vec<api::PackLine> = api::read(&json)?;
     let Some(name) = &args.pack else {
         match common.output {
             Format::Table => output::line(&packs::table(&packs))?,
-            Format::Json => output::json(&packs)?,
+            Format::Json => output::json(&json)?,
         }
         return Ok(Exit::Done);
     };
@@ -137,7 +138,7 @@ fn run_pack(common: &Common, args: &MonitorArgs, client: &Client) -> Outcome {
             common,
             args,
             client,
-            &format!("{services}/{}", encode_segment(service_id(pack, service)?)),
+            &format!("{services}/{}", encode_segment(service_id(&pack.services, service)?)),
         );
     }
     if args.add_alerts {
@@ -154,7 +155,7 @@ fn run_pack(common: &Common, args: &MonitorArgs, client: &Client) -> Outcome {
         && args.name.is_none()
         && !args.nodes.central;
     if let Some(service) = &args.edit {
-        let path = format!("{services}/{}", encode_segment(service_id(pack, service)?));
+        let path = format!("{services}/{}", encode_segment(service_id(&pack.services, service)?));
         return match is_bare {
             true => edit::show(common, client, &path),
             false => edit::change(common, args, client, pack, &path),

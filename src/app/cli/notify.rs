@@ -1,8 +1,8 @@
 //! `watchkeep notify`: a script sends a message to a receiver.
 
 use super::{
-    Common,
-    client::{self, Client},
+    Common, api,
+    client::Client,
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
@@ -76,20 +76,16 @@ pub(super) fn notify(common: &Common, args: NotifyArgs) -> Outcome {
         "severity": args.severity.as_str(),
         "links": links,
     });
-    let response = client::run(async {
-        let fill = |request: reqwest::RequestBuilder| {
-            let request = request.json(&form);
-            match &args.key {
-                Some(key) => request.header("idempotency-key", key),
-                None => request,
-            }
-        };
-        let response = client.send(Method::POST, "/api/v1/messages", fill).await?;
-        Ok::<Value, Stop>(response.json().await?)
+    let response = client.call(Method::POST, "/api/v1/messages", &|request| {
+        let request = request.json(&form);
+        match &args.key {
+            Some(key) => request.header("idempotency-key", key),
+            None => request,
+        }
     })?;
     match common.output {
         Format::Json => output::json(&response)?,
-        Format::Table => output::line(response["id"].as_str().unwrap_or_default())?,
+        Format::Table => output::line(&api::read::<api::PushedMessage>(&response)?.id)?,
     }
     Ok(Exit::Done)
 }

@@ -1,10 +1,11 @@
 //! `watchkeep get`, `delete`, `history`, `revert`.
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client, encode_segment},
     exit::{Exit, Outcome},
     output::{self, Format},
+    table::cells,
 };
 use clap::Args;
 use reqwest::Method;
@@ -108,24 +109,24 @@ pub(super) fn get(common: &Common, args: &GetArgs) -> Outcome {
     let query: Vec<_> =
         given.iter().filter_map(|(name, value)| Some((*name, value.as_deref()?))).collect();
     let found = client::run(client.all(&format!("/api/v1/{plural}"), &query))?;
-    let items = found["items"].as_array().cloned().unwrap_or_default();
     if common.output == Format::Json {
+        let items: Vec<Value> = api::items(&found)?;
         output::json(&json!({ "items": items, "total": items.len() }))?;
         return Ok(Exit::Done);
     }
-    let row = |item: &Value| {
-        let text = |field: &str| item[field].as_str().unwrap_or_default().to_owned();
-        let summary = match item["labels"]["origin"] == "watchkeep" {
-            true => format!("came with Watchkeep: {}", summary(&item["spec"])),
-            false if item["observed"]["has_value"] == false => {
-                format!("no value: {}", summary(&item["spec"]))
-            }
-            false => summary(&item["spec"]),
+    let items: Vec<api::Observed<api::ObservedSecret>> = api::items(&found)?;
+    output::line(&output::table_of(&["name", "spec", "updated", "by"], &items, &|item| {
+        let object = &item.object;
+        let is_shipped = object.labels.get("origin").is_some_and(|it| it == "watchkeep");
+        let lacks_value =
+            object.kind == Kind::Secret && item.observed.as_ref().is_some_and(|it| !it.has_value);
+        let remark = match (is_shipped, lacks_value) {
+            (true, _) => "came with Watchkeep: ",
+            (false, true) => "no value: ",
+            (false, false) => "",
         };
-        vec![text("name"), summary, text("updated"), text("by")]
-    };
-    let rows: Vec<Vec<String>> = items.iter().map(row).collect();
-    output::line(&output::table(&["name", "spec", "updated", "by"], &rows))?;
+        cells![object.name, format!("{remark}{}", summary(&object.spec)), object.updated, object.by]
+    }))?;
     Ok(Exit::Done)
 }
 
@@ -168,23 +169,17 @@ pub(super) fn history(common: &Common, args: &HistoryArgs) -> Outcome {
         output::json(&response)?;
         return Ok(Exit::Done);
     }
-    let items = response["items"].as_array().cloned().unwrap_or_default();
-    let text = |item: &Value, field: &str| item[field].as_str().unwrap_or_default().to_owned();
+    let api::History { items, .. } = api::read(&response)?;
     if args.revision.is_some() {
         for item in &items {
-            output::line(&text(item, "diff"))?;
+            output::line(&item.diff)?;
         }
         return Ok(Exit::Done);
     }
-    let row = |item: &Value| {
-        let object = format!("{}/{}", text(item, "kind"), text(item, "name"));
-        let [revision, at, actor, action, why] =
-            ["revision", "at", "actor", "action", "why"].map(|field| text(item, field));
-        vec![revision, at, actor, action, object, why]
-    };
-    let rows: Vec<Vec<String>> = items.iter().map(row).collect();
     let headings = ["revision", "at", "by", "action", "object", "why"];
-    output::line(&output::table(&headings, &rows))?;
+    output::line(&output::table_of(&headings, &items, &|it| {
+        cells![it.revision, it.at, it.actor, it.action, format!("{}/{}", it.kind, it.name), it.why]
+    }))?;
     Ok(Exit::Done)
 }
 
@@ -193,7 +188,7 @@ pub(super) fn revert(common: &Common, args: &RevertArgs) -> Outcome {
     let force = if args.force { "?force=true" } else { "" };
     let path = format!("/api/v1/history/{}/revert{force}", encode_segment(&args.revision));
     let response = client::run(client.change(Method::POST, &path, &json!({})))?;
-    match response["revision"].as_str() {
+    match api::read::<api::Reverted>(&response)?.revision {
         Some(revision) => output::note(&format!("undone by revision {revision}")),
         None => output::note("nothing to undo: everything is as it was before"),
     }

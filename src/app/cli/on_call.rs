@@ -1,13 +1,13 @@
 //! `watchkeep on-call`: who is on call, and who is next.
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client},
     exit::{Exit, Outcome},
-    output::{self, Format},
+    output::{self, Format, text_or},
+    table::cells,
 };
 use clap::Args;
-use serde_json::Value;
 
 /// Flags of `on-call`.
 #[derive(Debug, Args)]
@@ -29,43 +29,36 @@ pub(super) fn on_call(common: &Common, args: &OnCallArgs) -> Outcome {
         output::json(&response)?;
         return Ok(Exit::Done);
     }
-    let rows: Vec<Vec<String>> =
-        response["items"].as_array().into_iter().flatten().map(row).collect();
-    if rows.is_empty() {
+    let rotations = api::read::<api::OnCallList>(&response)?.items;
+    if rotations.is_empty() {
         output::note("there is no rotation");
         return Ok(Exit::Done);
     }
-    output::line(&output::table(&["rotation", "on call", "until", "next"], &rows))?;
-    let rotations = response["items"].as_array().into_iter().flatten();
-    for warning in rotations.flat_map(|it| [unused_warning(it), gap_warning(it)]).flatten() {
+    output::line(&output::table_of(&["rotation", "on call", "until", "next"], &rotations, &row))?;
+    for warning in rotations.iter().flat_map(|it| [unused_warning(it), gap_warning(it)]).flatten() {
         output::note(&warning);
     }
     Ok(Exit::Done)
 }
 
-fn unused_warning(rotation: &Value) -> Option<String> {
-    let name = rotation["name"].as_str().filter(|_| rotation["unused"] == true)?;
+fn unused_warning(rotation: &api::OnCallRotation) -> Option<String> {
+    let name = rotation.unused.then_some(&rotation.name)?;
     Some(format!(
         "warning: no alerts go to {name} yet: choose it in the portal under \"Who gets this?\", or in a policy"
     ))
 }
 
-fn gap_warning(rotation: &Value) -> Option<String> {
-    let (name, gap) = (rotation["name"].as_str()?, &rotation["gaps"][0]);
-    let (from, until) = (gap["from"].as_str()?, gap["until"].as_str()?);
+fn gap_warning(rotation: &api::OnCallRotation) -> Option<String> {
+    let name = &rotation.name;
+    let api::TimeWindow { from, until } = rotation.gaps.first()?;
     Some(format!("warning: nobody is available in {name} from {from} until {until}"))
 }
 
-fn row(rotation: &Value) -> Vec<String> {
-    let who = |shift: &Value| match shift["title"].as_str() {
-        Some("") => "nobody".to_owned(),
-        title => title.unwrap_or_default().to_owned(),
-    };
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let (now, next) = (&rotation["now"], &rotation["next"]);
-    let warning = if rotation["unreachable"] == true { " (cannot be notified)" } else { "" };
-    let on_call = format!("{}{warning}", who(now));
-    vec![text(&rotation["name"]), on_call, text(&now["until"]), who(next)]
+fn row(rotation: &api::OnCallRotation) -> Vec<String> {
+    let warning = if rotation.unreachable { " (cannot be notified)" } else { "" };
+    let on_call = format!("{}{warning}", text_or(&rotation.now.title, "nobody"));
+    let next = rotation.next.as_ref().map(|it| text_or(&it.title, "nobody"));
+    cells![rotation.name, on_call, rotation.now.until, next]
 }
 
 #[cfg(test)]
@@ -77,16 +70,20 @@ mod tests {
     fn a_row_shows_the_current_and_the_next_shift() {
         let now = json!({"contact": "ann", "title": "Ann Li", "until": "2026-01-12T08:00:00.000Z"});
         let next = json!({"contact": "bo", "title": "bo", "until": null});
-        let rotation = json!({"name": "night", "now": now, "next": next, "unreachable": true});
+        let rotation =
+            api::sample(json!({"name": "night", "now": now, "next": next, "unreachable": true}));
         let cells = ["night", "Ann Li (cannot be notified)", "2026-01-12T08:00:00.000Z", "bo"];
         assert_eq!(row(&rotation), cells);
-        let alone = json!({"name": "day", "now": {"title": "cho", "until": null}, "next": null});
+        let alone = api::sample(
+            json!({"name": "day", "now": {"title": "cho", "until": null}, "next": null}),
+        );
         assert_eq!(row(&alone), ["day", "cho", "", ""]);
         assert_eq!((gap_warning(&alone), unused_warning(&alone)), (None, None));
-        let unused = unused_warning(&json!({"name": "day", "unused": true}));
+        let unused = unused_warning(&api::sample(json!({"name": "day", "unused": true})));
         assert!(unused.unwrap().contains("no alerts go to day"));
-        let gap =
-            json!({"name": "day", "now": {"title": ""}, "gaps": [{"from": "A", "until": "B"}]});
+        let gap = api::sample(
+            json!({"name": "day", "now": {"title": ""}, "gaps": [{"from": "A", "until": "B"}]}),
+        );
         assert_eq!(row(&gap)[1], "nobody");
         assert_eq!(
             gap_warning(&gap).unwrap(),

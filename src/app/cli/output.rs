@@ -1,6 +1,6 @@
 //! Printing: tables for people, JSON for programs.
 
-pub(crate) use super::table::table;
+pub(crate) use super::table::{table, table_of};
 
 use clap::ValueEnum;
 use std::io::{self, Write as _};
@@ -64,4 +64,9 @@ pub(crate) fn is_broken_pipe(error: &anyhow::Error) -> bool {
     error.chain().any(|cause| {
         cause.downcast_ref::<io::Error>().is_some_and(|e| e.kind() == io::ErrorKind::BrokenPipe)
     })
+}
+
+/// The text, unless it is empty, as a title is that nobody has set or that an older node does not send.
+pub(crate) fn text_or<'a>(text: &'a str, fallback: &'a str) -> &'a str {
+    if text.is_empty() { fallback } else { text }
 }

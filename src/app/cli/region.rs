@@ -1,15 +1,15 @@
 //! `watchkeep region`: other clusters that this one is the centre of.
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client, encode_segment},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
+    table::cells,
 };
 use anyhow::{Context as _, anyhow};
 use clap::{Args, Subcommand};
 use reqwest::Method;
-use serde::Deserialize as _;
 use serde_json::{Value, json};
 use std::{
     path::{Path, PathBuf},
@@ -17,8 +17,7 @@ use std::{
 };
 use tokio::time::{Instant, sleep};
 use watchkeep_base::{redact::Secret, text_file};
-use watchkeep_model::api_token;
-use watchkeep_region::RegionObstacle;
+use watchkeep_model::{Resource, api_token, spec};
 
 const OBSERVED: &str = "/api/v1/observed/regions";
 const APPLY: &str = "/api/v1/apply";
@@ -98,37 +97,42 @@ fn add(common: &Common, args: &AddArgs) -> Outcome {
         client.change(Method::POST, &path, &json!({ "value": token.expose() })).await?;
         wait_for_response(&client, &args.name).await
     })?;
+    let regions = [api::read(&observed)?];
     if common.output == Format::Json {
         output::json(&observed)?;
     } else {
-        output::line(&table(&json!([observed])))?;
+        output::line(&table(&regions))?;
     }
-    Ok(exit_code(&json!([observed])))
+    Ok(exit_code(&regions))
 }
 
 /// Declares a region with its secret. An existing region keeps the fields that `args` do not set.
 async fn declare(client: &Client, args: &AddArgs) -> Result<(), Stop> {
-    let existing =
+    let existing: Option<Resource> =
         match client.get(&format!("/api/v1/regions/{}", encode_segment(&args.name)), &[]).await {
-            Err(Stop::Failed(error)) if is_refused(&error, MISSING) => Value::Null,
-            existing => existing?,
+            Err(Stop::Failed(error)) if is_refused(&error, MISSING) => None,
+            existing => api::read(&existing?)?,
         };
     let secret = secret_of(&args.name);
     let mut objects = Vec::new();
-    if existing["spec"]["token_secret"] != secret.as_str() {
+    if !existing.as_ref().is_some_and(|it| uses(it, &secret)) {
         let title = format!("API token of the region {}", args.name);
         objects.push(json!({ "kind": "secret", "name": secret, "spec": { "title": title } }));
     }
-    let own = |of: &str| existing[of].as_object().cloned().unwrap_or_default();
-    let mut spec = own("spec");
+    let mut spec =
+        existing.as_ref().and_then(|it| it.spec.as_object().cloned()).unwrap_or_default();
     spec.insert("servers".to_owned(), json!(args.url));
     spec.insert("token_secret".to_owned(), secret.into());
     if !args.title.is_empty() {
         spec.insert("title".to_owned(), args.title.clone().into());
     }
-    let labels = own("labels");
+    let labels = existing.map(|it| it.labels).unwrap_or_default();
     objects.push(json!({ "kind": "region", "name": args.name, "labels": labels, "spec": spec }));
     client.change(Method::POST, APPLY, &Value::from(objects)).await.map(drop)
+}
+
+fn uses(region: &Resource, secret: &str) -> bool {
+    api::spec::<spec::Region>(&region.spec).is_ok_and(|it| it.token_secret == secret)
 }
 
 fn is_refused(error: &anyhow::Error, code: &str) -> bool {
@@ -155,7 +159,8 @@ async fn wait_for_response(client: &Client, name: &str) -> Result<Value, Stop> {
     let end = Instant::now() + FIRST_RESPONSE_TIMEOUT;
     loop {
         let observed = client.get(&format!("{OBSERVED}/{}", encode_segment(name)), &[]).await?;
-        if observed["state"] == "reachable" || Instant::now() >= end {
+        let region: api::ObservedRegion = api::read(&observed)?;
+        if region.state == api::RegionState::Reachable || Instant::now() >= end {
             return Ok(observed);
         }
         sleep(POLL_INTERVAL).await;
@@ -164,10 +169,11 @@ async fn wait_for_response(client: &Client, name: &str) -> Result<Value, Stop> {
 
 fn list(common: &Common) -> Outcome {
     let client = Client::new(common)?;
-    let regions = client::run(client.get(OBSERVED, &[]))?;
+    let json = client::run(client.get(OBSERVED, &[]))?;
+    let regions: Vec<api::ObservedRegion> = api::read(&json)?;
     match common.output {
-        Format::Json => output::json(&regions)?,
-        Format::Table if regions.as_array().is_some_and(Vec::is_empty) => {
+        Format::Json => output::json(&json)?,
+        Format::Table if regions.is_empty() => {
             output::note("there is no region yet; add one with `watchkeep region add`");
         }
         Format::Table => output::line(&table(&regions))?,
@@ -190,7 +196,7 @@ async fn forget(client: &Client, name: &str) -> Result<Option<String>, Stop> {
     let region = client.get(&format!("/api/v1/regions/{}", encode_segment(name)), &[]).await?;
     let deletion = |kind: &str, name: &str| json!({ "kind": kind, "name": name, "delete": true });
     let secret = secret_of(name);
-    let is_own = region["spec"]["token_secret"] == secret.as_str();
+    let is_own = uses(&api::read(&region)?, &secret);
     if is_own {
         let both = json!([deletion("region", name), deletion("secret", &secret)]);
         match client.change(Method::POST, APPLY, &both).await {
@@ -202,44 +208,42 @@ async fn forget(client: &Client, name: &str) -> Result<Option<String>, Stop> {
     Ok(is_own.then_some(secret))
 }
 
-fn exit_code(regions: &Value) -> Exit {
-    let mut regions = regions.as_array().into_iter().flatten();
-    if regions.any(|region| region["state"] == "lost" || !problem(region).is_empty()) {
-        Exit::Problems
-    } else {
-        Exit::Done
-    }
+fn exit_code(regions: &[api::ObservedRegion]) -> Exit {
+    let has_problems =
+        regions.iter().any(|it| it.state == api::RegionState::Lost || !problem(it).is_empty());
+    if has_problems { Exit::Problems } else { Exit::Done }
 }
 
-fn problem(region: &Value) -> &str {
-    region["lost"]["text"].as_str().or(region["handed"]["trouble"].as_str()).unwrap_or_default()
+fn problem(region: &api::ObservedRegion) -> &str {
+    let refusal = region.handed.as_ref().map_or("", |it| &it.trouble);
+    region.lost.as_ref().map_or(refusal, |it| &it.text)
 }
 
-fn remark(region: &Value) -> String {
-    match (problem(region), RegionObstacle::deserialize(&region["obstacle"])) {
-        ("", Ok(obstacle)) => format!("can only be queried alone: {}", obstacle.text()),
+fn remark(region: &api::ObservedRegion) -> String {
+    match (problem(region), region.obstacle.as_ref().and_then(api::Open::known)) {
+        ("", Some(obstacle)) => format!("can only be queried alone: {}", obstacle.text()),
         (problem, _) => problem.to_owned(),
     }
 }
 
-fn table(regions: &Value) -> String {
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let number = |value: &Value| value.as_u64().map_or_else(String::new, |n| n.to_string());
-    let row = |region: &Value| {
-        let last = &region["last"];
-        let nodes = last["nodes"].as_array().into_iter().flatten();
-        let ready = nodes.clone().filter(|node| node["state"] == "ready").count();
-        let ready = if region["state"] == "lost" { "?".to_owned() } else { ready.to_string() };
-        let n_nodes = nodes.clone().count();
-        let versions = nodes.clone().map(|node| text(&node["version"]));
-        let version = versions.filter(|version| !version.is_empty()).min().unwrap_or_default();
-        let age = last["age_seconds"].as_u64().map_or_else(String::new, |age| format!("{age}s"));
-        let nodes = if n_nodes == 0 { String::new() } else { format!("{ready}/{n_nodes}") };
-        let (name, state) = (text(&region["name"]), text(&region["state"]));
-        vec![name, state, nodes, version, number(&last["alerts"]["total"]), age, remark(region)]
+fn row(region: &api::ObservedRegion) -> Vec<String> {
+    let last = region.last.as_ref();
+    let nodes = last.map_or(&[][..], |it| &it.nodes);
+    let n_ready = nodes.iter().filter(|node| node.state == api::NodeState::Ready).count();
+    let ready = match nodes.len() {
+        0 => String::new(),
+        all if region.state == api::RegionState::Lost => format!("?/{all}"),
+        all => format!("{n_ready}/{all}"),
     };
-    let rows: Vec<Vec<String>> = regions.as_array().into_iter().flatten().map(row).collect();
-    output::table(&["region", "state", "ready", "version", "firing", "last heard", "why"], &rows)
+    let version = nodes.iter().map(|node| &node.version).filter(|it| !it.is_empty()).min();
+    let firing = last.and_then(|it| it.alerts.as_ref()).map(|it| it.total);
+    let age = last.map(|it| format!("{}s", it.age_seconds));
+    cells![region.name, region.state, ready, version, firing, age, remark(region)]
+}
+
+fn table(regions: &[api::ObservedRegion]) -> String {
+    let headings = ["region", "state", "ready", "version", "firing", "last heard", "why"];
+    output::table_of(&headings, regions, &row)
 }
 
 #[cfg(test)]
@@ -305,7 +309,9 @@ mod tests {
             {"name": "a", "state": "ready", "version": "0.2"}, {"name": "b", "state": "silent"}]});
         let lost =
             json!({"name": "eu", "state": "lost", "lost": {"text": "no connection"}, "last": last});
-        let regions = json!([lost, {"name": "us", "state": "unknown", "lost": null, "last": null}]);
+        let regions: Vec<_> = api::sample(
+            json!([lost, {"name": "us", "state": "unknown", "lost": null, "last": null}]),
+        );
         let table = table(&regions);
         let row: Vec<&str> = table.lines().nth(1).unwrap().split_whitespace().collect();
         assert_eq!(row, ["eu", "lost", "?/2", "0.2", "2", "90s", "no", "connection"]);

@@ -1,8 +1,10 @@
 //! The remote storages in `watchkeep status`: how far behind each Prometheus is in sending to them.
 
 use super::{
+    api,
     client::{self, Client},
     output,
+    table::cells,
 };
 use serde_json::Value;
 
@@ -15,22 +17,21 @@ pub(super) fn read(client: &Client) -> Value {
 }
 
 /// A row for each storage and Prometheus; none without storages.
-pub(super) fn table(storages: &Value) -> Option<String> {
-    let items = |list: &Value| list.as_array().cloned().unwrap_or_default();
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+pub(super) fn table(storages: &[api::ObservedRemoteStorage]) -> Option<String> {
     let mut rows = Vec::new();
-    for storage in items(storages) {
-        for sender in items(&storage["senders"]) {
-            let count = |field: &str| sender[field].as_u64().unwrap_or_default();
-            let behind = sender["behind_seconds"].as_u64();
-            rows.push(vec![
-                text(&storage["name"]),
-                text(&sender["node"]),
-                text(&sender["state"]),
-                behind.map_or_else(|| "nothing sent".to_owned(), |seconds| format!("{seconds}s")),
-                count("pending").to_string(),
-                (count("failed") + count("dropped")).to_string(),
-                text(&sender["error"]["said"]),
+    for storage in storages {
+        for sender in &storage.senders {
+            let behind = sender
+                .behind_seconds
+                .map_or_else(|| "nothing sent".to_owned(), |it| format!("{it}s"));
+            rows.push(cells![
+                storage.name,
+                sender.node,
+                sender.state,
+                behind,
+                sender.pending,
+                sender.failed + sender.dropped,
+                sender.error.as_ref().map(|it| &it.said)
             ]);
         }
     }
@@ -39,16 +40,17 @@ pub(super) fn table(storages: &Value) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::{Value, json};
+    use crate::api;
+    use serde_json::json;
 
     #[test]
     fn each_prometheus_has_a_row() {
         let sender = json!({"node": "mon1", "state": "behind", "behind_seconds": 180, "pending": 2000,
             "failed": 1, "dropped": 2, "error": {"said": "connection refused"}});
-        let storages = json!([{"name": "far", "senders": [sender]}]);
+        let storages: Vec<_> = api::sample(json!([{"name": "far", "senders": [sender]}]));
         let table = super::table(&storages).unwrap();
         let row: Vec<&str> = table.lines().nth(1).unwrap().split_whitespace().collect();
         assert_eq!(row, ["far", "mon1", "behind", "180s", "2000", "3", "connection", "refused"]);
-        assert_eq!(super::table(&Value::Null), None);
+        assert_eq!(super::table(&[]), None);
     }
 }

@@ -1,10 +1,11 @@
 //! `watchkeep session`: lists and revokes sessions.
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client, encode_segment},
     exit::{Exit, Outcome},
     output::{self, Format},
+    table::cells,
 };
 use clap::{Args, Subcommand};
 use reqwest::Method;
@@ -63,7 +64,8 @@ pub(super) fn run(common: &Common, args: SessionArgs) -> Outcome {
             let user = user.unwrap_or_default();
             let path = format!("/api/v1/sessions?user={}", encode_segment(&user));
             let ended = client::run(client.change(Method::DELETE, &path, &Value::Null))?;
-            output::note(&format!("ended {} sessions of {user}", ended["n_ended"]));
+            let api::Ended { n_ended } = api::read(&ended)?;
+            output::note(&format!("ended {n_ended} sessions of {user}"));
             Ok(Exit::Done)
         }
     }
@@ -80,15 +82,11 @@ fn list(common: &Common, client: &Client, user: Option<String>) -> Outcome {
         output::json(&sessions)?;
         return Ok(Exit::Done);
     }
-    let row = |item: &Value| {
-        let text = |name: &str| item[name].as_str().unwrap_or_default().to_owned();
-        let this = if item["current"] == Value::Bool(true) { " (this one)" } else { "" };
-        let id = format!("{}{this}", text("id"));
-        vec![id, text("user"), text("created"), text("last"), text("last_from"), text("agent")]
-    };
-    let items = sessions["items"].as_array().into_iter().flatten();
-    let rows: Vec<Vec<String>> = items.map(row).collect();
+    let api::Sessions { items } = api::read(&sessions)?;
     let headings = ["id", "user", "signed in", "last used", "from", "with"];
-    output::line(&output::table(&headings, &rows))?;
+    output::line(&output::table_of(&headings, &items, &|it| {
+        let this = if it.current { " (this one)" } else { "" };
+        cells![format!("{}{this}", it.id), it.user, it.created, it.last, it.last_from, it.agent]
+    }))?;
     Ok(Exit::Done)
 }

@@ -10,7 +10,7 @@ use super::{
 use clap::{Args, Subcommand};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
-use watchkeep_model::spec::Settings;
+use watchkeep_model::{Resource, spec::Settings};
 
 /// Flags of `settings`.
 #[derive(Debug, Args)]
@@ -53,10 +53,8 @@ enum SettingsCommand {
 
 pub(super) fn run(common: &Common, args: &SettingsArgs) -> Outcome {
     let client = Client::new(common)?;
-    let found = client::run(client.get("/api/v1/settings", &[]))?;
-    let stored = &found["items"][0];
-    let field = |name: &str| stored.get(name).cloned().unwrap_or_else(|| json!({}));
-    let mut spec = field("spec");
+    let stored = client::run(client.settings())?;
+    let mut spec = stored.as_ref().map_or_else(|| json!({}), |it| (*it.spec).clone());
     let dry_run = match &args.command {
         None => return show(common, &with_defaults(&spec)),
         Some(SettingsCommand::Set { pairs, dry_run }) => {
@@ -68,15 +66,16 @@ pub(super) fn run(common: &Common, args: &SettingsArgs) -> Outcome {
             *dry_run
         }
     };
-    let mut settings =
-        json!({"kind": "settings", "name": "default", "labels": field("labels"), "spec": spec});
-    if let Some(revision) = stored.get("revision") {
-        settings["if_match"] = revision.clone();
+    print(common, &apply_one(&client, &document(stored.as_ref(), &spec), "", dry_run)?, dry_run)
+}
+
+/// What replaces the stored settings, unless they have changed in the meantime.
+pub(super) fn document(stored: Option<&Resource>, spec: &Value) -> Value {
+    match stored {
+        Some(it) => json!({"kind": it.kind, "name": it.name, "labels": it.labels, "spec": spec,
+            "if_match": it.revision}),
+        None => json!({"kind": "settings", "name": "default", "spec": spec}),
     }
-    let response = apply_one(&client, &settings, "", dry_run)?;
-    print(common, &response, dry_run)?;
-    let is_invalid = response["errors"].as_array().is_some_and(|errors| !errors.is_empty());
-    Ok(if is_invalid { Exit::Problems } else { Exit::Done })
 }
 
 fn show(common: &Common, spec: &Value) -> Outcome {

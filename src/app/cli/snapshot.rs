@@ -1,18 +1,18 @@
 //! `watchkeep snapshot save`, `list` and `now`.
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
     restore::RestoreArgs,
+    table::{Cell as _, cells},
 };
 use anyhow::{Context as _, anyhow};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use clap::{Args, Subcommand};
 use futures_util::StreamExt as _;
 use reqwest::Method;
-use serde_json::Value;
 use std::{
     fs,
     io::Write as _,
@@ -128,34 +128,33 @@ fn verify(path: &Path, passphrase: &Secret<String>) -> Result<u64, Stop> {
 pub(super) fn scheduled(common: &Common, method: Method) -> Outcome {
     let client = Client::new(common)?;
     let is_new = method == Method::POST;
-    let backups: Value = client::run(async {
-        Ok(client.send(method, "/api/v1/backups", |request| request).await?.json().await?)
-    })?;
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let exit = if backups["failure"].is_null() { Exit::Done } else { Exit::Problems };
+    let json = client.call(method, "/api/v1/backups", &|request| request)?;
+    let mut backups: api::Backups = api::read(&json)?;
+    let exit = if backups.failure.is_none() { Exit::Done } else { Exit::Problems };
     if common.output == Format::Json {
-        output::json(&backups)?;
+        output::json(&json)?;
         return Ok(exit);
     }
-    if backups["place"].is_null() {
+    let Some(place) = &backups.place else {
         output::line("no backups are scheduled; `watchkeep manual backup` says how")?;
         return Ok(exit);
-    }
-    let row = |backup: &Value| {
-        let nodes: Vec<String> =
-            backup["nodes"].as_array().into_iter().flatten().map(text).collect();
-        let size = format!("{} kB", backup["bytes"].as_u64().unwrap_or(0).div_ceil(1000));
-        vec![text(&backup["name"]), text(&backup["at"]), size, nodes.join(", ")]
     };
-    let items = backups["items"].as_array().into_iter().flatten();
-    let rows: Vec<_> = items.take(if is_new { 1 } else { usize::MAX }).map(row).collect();
-    output::line(&output::table(&["file", "made", "size", "copies on"], &rows))?;
-    let place = match text(&backups["place"]).as_str() {
+    if is_new {
+        backups.items.truncate(1);
+    }
+    output::line(&output::table_of(
+        &["file", "made", "size", "copies on"],
+        &backups.items,
+        &|it| {
+            cells![it.name, it.at, format!("{} kB", it.bytes.div_ceil(1000)), it.nodes.join(", ")]
+        },
+    ))?;
+    let place = match place.as_str() {
         "nodes" => "`backups` in the data directory of each node".to_owned(),
         place => place.to_owned(),
     };
-    output::line(&format!("kept in {place}; the next one is made at {}", text(&backups["next"])))?;
-    if let Some(failure) = backups["failure"].as_str() {
+    output::line(&format!("kept in {place}; the next one is made at {}", backups.next.cell()))?;
+    if let Some(failure) = &backups.failure {
         output::line(failure)?;
     }
     Ok(exit)

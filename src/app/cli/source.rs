@@ -1,14 +1,14 @@
 //! `watchkeep source`: the external systems from which targets are discovered.
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client, encode_segment},
     exit::{Exit, Outcome},
     output::{self, Format},
+    table::{Cell as _, cells},
 };
 use clap::{Args, Subcommand};
 use reqwest::Method;
-use serde_json::Value;
 
 const HEADINGS: [&str; 6] = ["source", "state", "targets", "last check", "last change", "problem"];
 
@@ -54,18 +54,17 @@ pub(super) fn run(common: &Common, args: &SourceArgs) -> Outcome {
     let client = Client::new(common)?;
     match &args.command {
         SourceCommand::List => {
-            let sources = client::run(client.get("/api/v1/observed/sources", &[]))?;
+            let json = client::run(client.get("/api/v1/observed/sources", &[]))?;
+            let sources: Vec<api::ObservedSource> = api::read(&json)?;
             if common.output == Format::Json {
-                output::json(&sources)?;
+                output::json(&json)?;
                 return Ok(exit_code(&sources));
             }
-            let rows: Vec<Vec<String>> =
-                sources.as_array().into_iter().flatten().map(row).collect();
-            if rows.is_empty() {
+            if sources.is_empty() {
                 output::note("there is no source yet; see `watchkeep manual discovery`");
                 return Ok(Exit::Done);
             }
-            output::line(&output::table(&HEADINGS, &rows))?;
+            output::line(&output::table_of(&HEADINGS, &sources, &row))?;
             return Ok(exit_code(&sources));
         }
         SourceCommand::Pull(PullArgs { name, let_pass }) => {
@@ -81,24 +80,21 @@ pub(super) fn run(common: &Common, args: &SourceArgs) -> Outcome {
 }
 
 /// Success if every source is current, or has not been checked yet.
-fn exit_code(sources: &Value) -> Exit {
-    let mut sources = sources.as_array().into_iter().flatten();
-    let is_healthy = |source: &Value| source["state"] == "current" || source["state"] == "unknown";
-    if sources.all(is_healthy) { Exit::Done } else { Exit::Problems }
+fn exit_code(sources: &[api::ObservedSource]) -> Exit {
+    use api::SourceState::{Current, Unknown};
+    let are_healthy = sources.iter().all(|it| it.state == Current || it.state == Unknown);
+    if are_healthy { Exit::Done } else { Exit::Problems }
 }
 
-fn row(source: &Value) -> Vec<String> {
-    let text = |field: &str| source[field].as_str().unwrap_or_default().to_owned();
-    let n = |field: &str| source[field].as_u64().unwrap_or_default();
-    let changed = match source["changed_at"].as_str() {
-        Some(at) => format!("{at}: +{} ~{} -{}", n("added"), n("changed"), n("removed")),
-        None => String::new(),
-    };
-    let problem = match source["would_remove"].as_u64() {
+fn row(source: &api::ObservedSource) -> Vec<String> {
+    let api::ObservedSource { added, changed, removed, .. } = source;
+    let change =
+        source.changed_at.as_ref().map(|at| format!("{at}: +{added} ~{changed} -{removed}"));
+    let problem = match source.would_remove {
         Some(gone) => format!("{gone} targets would be removed"),
-        None => source["errors"][0].as_str().unwrap_or_default().to_owned(),
+        None => source.errors.first().cell(),
     };
-    vec![text("name"), text("state"), n("found").to_string(), text("at"), changed, problem]
+    cells![source.name, source.state, source.found, source.at, change, problem]
 }
 
 #[cfg(test)]
@@ -108,13 +104,18 @@ mod tests {
 
     #[test]
     fn a_row_shows_the_last_change_and_the_problem() {
-        let source = json!({"name": "cmdb", "state": "held", "found": 2, "at": "A", "changed_at": "B",
-            "added": 1, "changed": 0, "removed": 3, "would_remove": 8, "errors": []});
+        let source = api::sample(
+            json!({"name": "cmdb", "state": "held", "found": 2, "at": "A", "changed_at": "B",
+            "added": 1, "changed": 0, "removed": 3, "would_remove": 8, "errors": []}),
+        );
         let cells = ["cmdb", "held", "2", "A", "B: +1 ~0 -3", "8 targets would be removed"];
         assert_eq!(row(&source), cells);
-        let failed = json!({"name": "c", "state": "failed", "errors": ["no route"]});
+        let failed = api::sample(json!({"name": "c", "state": "failed", "errors": ["no route"]}));
         assert_eq!(row(&failed)[5], "no route");
-        assert_eq!(exit_code(&json!([source, failed])), Exit::Problems);
-        assert_eq!(exit_code(&json!([{"state": "current"}, {"state": "unknown"}])), Exit::Done);
+        assert_eq!(exit_code(&[source, failed]), Exit::Problems);
+        let in_state = |state: &str| api::sample(json!({"state": state}));
+        assert_eq!(exit_code(&["current", "unknown"].map(in_state)), Exit::Done);
+        assert_eq!(exit_code(&[in_state("of-a-newer-node")]), Exit::Problems);
+        assert_eq!(row(&in_state("of-a-newer-node"))[1], "of-a-newer-node");
     }
 }

@@ -1,19 +1,21 @@
 //! `watchkeep status`: one sentence, the faults, and a line for each node. `--wide` has every process.
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client, Refused},
-    cluster::{print_audit_head, print_level, rows, text},
+    cluster::{print_audit_head, print_level},
     exit::{Exit, Outcome, Stop},
     monitor::MISSING_ALERTS,
     output::{self, Format},
-    remote_storages, system, table,
+    remote_storages, system,
+    table::{self, Cell as _, cells},
 };
 use clap::Args;
 use serde_json::Value;
 use std::time::{Duration, Instant};
 use watchkeep_base::{clock::now, time::UnixMs};
 use watchkeep_bundle::build::progress_text;
+use watchkeep_model::observed::ProcessState;
 
 const START_TIMEOUT: Duration = Duration::from_secs(30);
 const REPAIRS_SHOWN_MS: u64 = 24 * 3_600_000;
@@ -30,18 +32,17 @@ Exit code 3 when there is a fault or no quorum.")]
 pub(super) struct StatusArgs {}
 
 pub(super) fn run(common: &Common) -> Outcome {
-    let (client, mut status) = read_when_started(common)?;
+    let (client, mut json) = read_when_started(common)?;
+    let status: api::Status = api::read(&json)?;
     let storages = remote_storages::read(&client);
     // An older node does not have this route.
     let missing = client::run(client.get(MISSING_ALERTS, &[])).unwrap_or_default();
-    let is_healthy = status["cluster"]["quorum"] == true
-        && status["faults"][0].is_null()
-        && status["cluster"]["starting"] != true;
+    let is_healthy = status.cluster.quorum && status.faults.is_empty() && !status.cluster.starting;
     let exit = if is_healthy { Exit::Done } else { Exit::Problems };
     if common.output == Format::Json {
-        status["remote_storages"] = storages;
-        status["missing_alerts"] = missing;
-        output::json(&status)?;
+        json["remote_storages"] = storages;
+        json["missing_alerts"] = missing;
+        output::json(&json)?;
         return Ok(exit);
     }
     if table::is_wide() {
@@ -50,11 +51,12 @@ pub(super) fn run(common: &Common) -> Outcome {
         output::line(&summary(&status, now()))?;
         print_level(&client)?;
     }
-    if let Some(count @ 1..) = missing["monitors"].as_u64() {
+    let missing: api::MissingAlerts = api::read(&missing)?;
+    if let count @ 1.. = missing.monitors {
         let monitors = if count == 1 { "monitor has" } else { "monitors have" };
-        let remedy = match missing["packs"][0].is_string() {
-            true => "an operator adds them with `watchkeep monitor --add-alerts`",
-            false => "write a rule for each",
+        let remedy = match missing.packs.is_empty() {
+            false => "an operator adds them with `watchkeep monitor --add-alerts`",
+            true => "write a rule for each",
         };
         output::line(&format!(
             "\n{count} {monitors} no outage alert. `watchkeep monitor list` shows which; {remedy}."
@@ -62,12 +64,14 @@ pub(super) fn run(common: &Common) -> Outcome {
     }
     print_repairs(&client)?;
     print_downloads(&status)?;
-    if let Some(table) = remote_storages::table(&storages) {
+    if let Some(table) = remote_storages::table(&api::read::<Vec<_>>(&storages)?) {
         output::line(&table)?;
     }
-    if table::is_wide() && !status["faults"][0].is_null() {
-        let fields = ["code", "object", "message", "since"];
-        output::line(&output::table(&fields, &rows(&status["faults"], &fields)))?;
+    if table::is_wide() && !status.faults.is_empty() {
+        let headings = ["code", "object", "message", "since"];
+        output::line(&output::table_of(&headings, &status.faults, &|it| {
+            cells![it.code, it.object, it.message, it.since]
+        }))?;
     }
     Ok(exit)
 }
@@ -80,7 +84,7 @@ fn read_when_started(common: &Common) -> Result<(Client, Value), Stop> {
             Ok((client, status))
         });
         let is_starting = match &result {
-            Ok((_, status)) => status["cluster"]["starting"] == true,
+            Ok((_, status)) => api::read::<api::Status>(status)?.cluster.starting,
             Err(Stop::Failed(error)) => is_service_starting(common, error)?,
             Err(Stop::Usage(_)) => false,
         };
@@ -105,32 +109,26 @@ fn is_service_starting(common: &Common, error: &anyhow::Error) -> Result<bool, S
         && client::run(async { Ok(system::is_service_up().await) })?)
 }
 
-fn list<'s>(status: &'s Value, field: &str) -> impl Iterator<Item = &'s Value> + use<'s> {
-    status[field].as_array().into_iter().flatten()
+pub(super) fn node_name<'s>(status: &'s api::Status, id: &str) -> Option<&'s String> {
+    status.nodes.iter().find(|node| node.id == id).map(|node| &node.name)
 }
 
-fn node_name(status: &Value, id: &str) -> Option<String> {
-    list(status, "nodes").find(|node| node["id"] == id).map(|node| text(node, "name"))
-}
-
-fn summary(status: &Value, now: UnixMs) -> String {
+fn summary(status: &api::Status, now: UnixMs) -> String {
     let faults = distinct_faults(status);
     let mut parts = vec![sentence(status, faults.len())];
     parts.extend(faults.iter().map(|fault| fault.paragraph(now)));
-    let row = |node: &Value| {
-        let mut row =
-            ["name", "address", "role", "state", "version"].map(|it| text(node, it)).to_vec();
-        if node["state"] == "silent" {
-            let seen = table::relative_time(&text(node, "last_seen"), now);
-            row[3].extend(seen.map(|it| format!(", seen {it}")));
+    let row = |node: &api::NodeLine| {
+        let mut state = node.state.to_string();
+        if node.state == api::NodeState::Silent {
+            let seen = node.last_seen.as_ref().and_then(|at| table::relative_time(at, now));
+            state.extend(seen.map(|it| format!(", seen {it}")));
         }
-        row.push(components(status, node));
-        row
+        cells![node.name, node.address, node.role, state, node.version, components(status, node)]
     };
-    let mut rows: Vec<Vec<String>> = list(status, "nodes").map(row).collect();
+    let mut rows: Vec<Vec<String>> = status.nodes.iter().map(row).collect();
     let mut headings = vec!["node", "address", "role", "state", "version", "components"];
     // A confined account gets no addresses.
-    if list(status, "nodes").all(|it| text(it, "address").is_empty()) {
+    if status.nodes.iter().all(|it| it.address.is_empty()) {
         headings.remove(1);
         for row in &mut rows {
             row.remove(1);
@@ -140,21 +138,22 @@ fn summary(status: &Value, now: UnixMs) -> String {
     parts.join("\n\n")
 }
 
-fn sentence(status: &Value, n_faults: usize) -> String {
-    let name = text(&status["cluster"], "name");
-    let count = |state: &str| list(status, "nodes").filter(|it| it["state"] == state).count();
-    let (all, ready, degraded) = (list(status, "nodes").count(), count("ready"), count("degraded"));
-    let (verb, state) =
-        (if all == 1 { "node is" } else { "nodes are" }, if degraded > 0 { "up" } else { "ready" });
+fn sentence(status: &api::Status, n_faults: usize) -> String {
+    let name = &status.cluster.name;
+    let all = status.nodes.len();
+    let ready = status.nodes.iter().filter(|it| it.state == api::NodeState::Ready).count();
+    let degraded = status.nodes.iter().filter(|it| it.state == api::NodeState::Degraded).count();
+    let verb = if all == 1 { "node is" } else { "nodes are" };
+    let state = if degraded > 0 { "up" } else { "ready" };
     let nodes = format!("{} of {all} {verb} {state}", ready + degraded);
     match n_faults {
-        _ if status["cluster"]["starting"] == true => {
+        _ if status.cluster.starting => {
             format!("This node has just started, and has not heard from all of cluster {name} yet.")
         }
-        _ if status["cluster"]["quorum"] != true => {
+        _ if !status.cluster.quorum => {
             format!("Cluster {name} has NO QUORUM and accepts no changes: {nodes}.")
         }
-        0 if list(status, "components").next().is_none() && ready == all => {
+        0 if status.components.is_empty() && ready == all => {
             format!("Cluster {name} has started no program yet, and monitors nothing: {nodes}.")
         }
         0 if ready == all => format!("Cluster {name} is healthy: {nodes}."),
@@ -167,12 +166,11 @@ fn sentence(status: &Value, n_faults: usize) -> String {
 }
 
 /// "5 ready, prometheus starting"
-fn components(status: &Value, node: &Value) -> String {
-    let (ready, others): (Vec<&Value>, Vec<&Value>) = list(status, "components")
-        .filter(|it| it["node"] == node["id"])
-        .partition(|it| it["state"] == "ready");
+fn components(status: &api::Status, node: &api::NodeLine) -> String {
+    let own = status.components.iter().filter(|it| it.node == node.id);
+    let (ready, others): (Vec<_>, Vec<_>) = own.partition(|it| it.state == ProcessState::Ready);
     let count = (!ready.is_empty()).then(|| format!("{} ready", ready.len()));
-    let others = others.iter().map(|it| format!("{} {}", text(it, "name"), text(it, "state")));
+    let others = others.iter().map(|it| format!("{} {}", it.name, it.state));
     count.into_iter().chain(others).collect::<Vec<_>>().join(", ")
 }
 
@@ -187,14 +185,12 @@ struct Fault {
     since: String,
 }
 
-fn distinct_faults(status: &Value) -> Vec<Fault> {
+fn distinct_faults(status: &api::Status) -> Vec<Fault> {
     let mut faults: Vec<Fault> = Vec::new();
-    for line in list(status, "faults") {
-        let [code, object, message, since] =
-            ["code", "object", "message", "since"].map(|it| text(line, it));
+    for api::FaultLine { node, code, object, message, since } in status.faults.clone() {
         let about = object.strip_prefix("node/").and_then(|id| node_name(status, id));
         let object = if about.is_some() { String::new() } else { object };
-        let node = about.or_else(|| line["node"].as_str().map(str::to_owned));
+        let node = about.cloned().or(node);
         match faults
             .iter_mut()
             .find(|it| (&it.code, &it.object, &it.message) == (&code, &object, &message))
@@ -231,24 +227,23 @@ impl Fault {
     }
 }
 
-fn print_details(client: &Client, status: &Value) -> Result<(), Stop> {
-    let cluster = &status["cluster"];
-    let [name, id, term, index] = ["name", "id", "term", "index"].map(|it| text(cluster, it));
-    let quorum = if cluster["quorum"] == true { "quorum" } else { "NO QUORUM" };
+fn print_details(client: &Client, status: &api::Status) -> Result<(), Stop> {
+    let api::ClusterLine { name, id, term, index, .. } = &status.cluster;
+    let quorum = if status.cluster.quorum { "quorum" } else { "NO QUORUM" };
     output::line(&format!("cluster {name} ({id}), {quorum}, term {term}, index {index}\n"))?;
-    print_audit_head(cluster)?;
+    print_audit_head(&status.cluster.audit_head)?;
     print_level(client)?;
-    let fields = ["name", "id", "address", "role", "state", "version", "commit", "last_seen"];
-    output::line(&output::table(&fields, &rows(&status["nodes"], &fields)))?;
-    let fields = ["node", "name", "version", "state", "pid", "restarts", "since", "error"];
-    let mut components = rows(&status["components"], &fields);
-    for row in &mut components {
-        if let Some(name) = node_name(status, &row[0]) {
-            row[0] = name;
-        }
-        row[7] = row[7].lines().next().unwrap_or_default().chars().take(80).collect();
-    }
-    Ok(output::line(&output::table(&fields, &components))?)
+    let headings = ["name", "id", "address", "role", "state", "version", "commit", "last_seen"];
+    output::line(&output::table_of(&headings, &status.nodes, &|it| {
+        cells![it.name, it.id, it.address, it.role, it.state, it.version, it.commit, it.last_seen]
+    }))?;
+    let headings = ["node", "name", "version", "state", "pid", "restarts", "since", "error"];
+    Ok(output::line(&output::table_of(&headings, &status.components, &|it| {
+        let node = node_name(status, &it.node).unwrap_or(&it.node);
+        let error = it.error.as_ref().and_then(|it| it.lines().next()).unwrap_or_default();
+        let error: String = error.chars().take(80).collect();
+        cells![node, it.name, it.version, it.state, it.pid, it.restarts, it.since, error]
+    }))?)
 }
 
 /// Most repairs are over before anybody could see a fault. An older node has none, and not every account may read them.
@@ -256,27 +251,22 @@ fn print_repairs(client: &Client) -> Result<(), Stop> {
     let since = UnixMs(now().0.saturating_sub(REPAIRS_SHOWN_MS)).to_string();
     let query = [("verb", "repair"), ("since", since.as_str()), ("limit", "10")];
     let audit = client::run(client.get("/api/v1/audit", &query)).unwrap_or_default();
-    for record in list(&audit, "items") {
-        let ago = table::relative_time(&text(record, "at"), now()).unwrap_or_default();
-        let sentence =
-            format!("Repair of {}, {ago}: {}", text(record, "about"), text(record, "why"));
+    for record in api::read::<api::AuditPage>(&audit)?.items {
+        let ago = table::relative_time(&record.at, now()).unwrap_or_default();
+        let sentence = format!("Repair of {}, {ago}: {}", record.about.cell(), record.why);
         output::line(&format!("\n{}", table::wrap(&sentence, table::MAX_WIDTH).join("\n")))?;
     }
     Ok(())
 }
 
 /// Programs that are being downloaded, and those that could be.
-fn print_downloads(status: &Value) -> Result<(), Stop> {
-    for download in list(status, "downloads") {
-        let node = node_name(status, &text(download, "node")).unwrap_or_default();
-        let progress = progress_text(
-            download["bytes"].as_u64().unwrap_or(0),
-            download["total_bytes"].as_u64(),
-        );
-        let [name, version] = ["name", "version"].map(|field| text(download, field));
+fn print_downloads(status: &api::Status) -> Result<(), Stop> {
+    for api::DownloadLine { node, name, version, bytes, total_bytes, .. } in &status.downloads {
+        let node = node_name(status, node).cell();
+        let progress = progress_text(*bytes, *total_bytes);
         output::line(&format!("{node} downloads {name} {version}: {progress}"))?;
     }
-    let offered: Vec<&str> = list(status, "offered").filter_map(Value::as_str).collect();
+    let offered = &status.offered;
     if !offered.is_empty() {
         output::line(&format!(
             "the cluster can also download and run {}:\n  watchkeep settings set bundles.download={}",
@@ -299,8 +289,10 @@ mod tests {
         };
         let component =
             |name: &str, state: &str| json!({"node": "101", "name": name, "state": state});
-        let status = json!({"cluster": {"name": "main", "quorum": true}, "nodes": [node(1), node(2), node(3)],
-            "components": [component("alertmanager", "ready"), component("prometheus", "starting")], "faults": faults});
+        let status = api::sample(
+            json!({"cluster": {"name": "main", "quorum": true}, "nodes": [node(1), node(2), node(3)],
+            "components": [component("alertmanager", "ready"), component("prometheus", "starting")], "faults": faults}),
+        );
         summary(&status, UnixMs::parse("2026-11-21T12:00:00Z").unwrap())
     }
 
@@ -316,15 +308,16 @@ mod tests {
 
     #[test]
     fn a_cluster_that_still_unpacks_its_programs_is_not_healthy() {
-        let status =
-            json!({"cluster": {"name": "main", "quorum": true}, "nodes": [{"state": "ready"}]});
+        let status = api::sample(
+            json!({"cluster": {"name": "main", "quorum": true}, "nodes": [{"state": "ready"}]}),
+        );
         assert!(sentence(&status, 0).contains("monitors nothing"));
     }
 
     #[test]
     fn nothing_is_claimed_about_what_a_confined_account_cannot_see() {
-        let status = json!({"cluster": {"name": "main", "quorum": true},
-            "nodes": [{"name": "mon1", "address": "", "state": "degraded"}]});
+        let status = api::sample(json!({"cluster": {"name": "main", "quorum": true},
+            "nodes": [{"name": "mon1", "address": "", "state": "degraded"}]}));
         let text = summary(&status, UnixMs(0));
         assert!(
             text.starts_with("Cluster main is running: 1 of 1 node is up, 1 degraded."),

@@ -1,14 +1,15 @@
 //! `watchkeep status-page`: list the public pages, and write notes on them.
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client, encode_segment},
     exit::{Exit, Outcome},
     output::{self, Format},
+    table::cells,
 };
 use clap::{Args, Subcommand};
 use reqwest::Method;
-use serde_json::{Value, json};
+use serde_json::json;
 
 const COLUMNS: [&str; 4] = ["name", "title", "project", "url"];
 
@@ -54,22 +55,20 @@ pub(super) fn run(common: &Common, args: &StatusPageArgs) -> Outcome {
         }
         Ok(list)
     })?;
+    let pages: api::StatusPageList = api::read(&list)?;
     match &args.command {
         StatusPageCommand::Note(note) => output::note(&format!("note added to {}", note.page)),
         StatusPageCommand::List if common.output == Format::Json => output::json(&list)?,
         StatusPageCommand::List => {
-            let rows: Vec<_> = list["items"].as_array().into_iter().flatten().map(row).collect();
-            output::line(&output::table(&COLUMNS, &rows))?;
+            output::line(&output::table_of(&COLUMNS, &pages.items, &|it| {
+                cells![it.name, it.title, it.project, it.url]
+            }))?;
         }
     }
-    if list["allowed"] == false {
+    if !pages.allowed {
         output::note(
             "public pages are off; an admin allows them with `watchkeep settings set public_status_pages=true`",
         );
     }
     Ok(Exit::Done)
-}
-
-fn row(page: &Value) -> Vec<String> {
-    COLUMNS.map(|field| page[field].as_str().unwrap_or_default().to_owned()).to_vec()
 }

@@ -3,11 +3,12 @@
 mod import;
 
 use super::{
-    Common,
+    Common, api,
     apply::{apply_one, print, read_all},
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
-    output::{self, Format},
+    output::{self, Format, text_or},
+    table::cells,
     terminal,
 };
 use clap::{Args, Subcommand};
@@ -67,16 +68,13 @@ pub(super) fn run(common: &Common, args: &StorageArgs) -> Outcome {
 
 fn remove(common: &Common, yes: bool) -> Outcome {
     let client = Client::new(common)?;
-    let found = client::run(client.get("/api/v1/settings", &[]))?;
-    let stored = &found["items"][0];
-    let mut spec = stored["spec"].clone();
+    let stored = client::run(client.settings())?;
+    let mut spec = stored.as_ref().map(|it| (*it.spec).clone()).unwrap_or_default();
     if spec.as_object_mut().and_then(|spec| spec.remove("storage")).is_none() {
         output::note("the cluster has no long-term storage");
         return Ok(Exit::Done);
     }
-    let labels = stored.get("labels").cloned().unwrap_or_else(|| json!({}));
-    let settings = json!({"kind": "settings", "name": "default", "labels": labels, "spec": spec,
-        "if_match": stored["revision"]});
+    let settings = crate::settings::document(stored.as_ref(), &spec);
     let why = "long-term storage removed";
     if !yes {
         print(common, &apply_one(&client, &settings, why, true)?, true)?;
@@ -91,85 +89,99 @@ fn remove(common: &Common, yes: bool) -> Outcome {
 
 fn state(common: &Common) -> Outcome {
     let client = Client::new(common)?;
-    let state = client::run(client.get("/api/v1/storage", &[]))?;
+    let json = client::run(client.get("/api/v1/storage", &[]))?;
+    let state: api::StorageState = api::read(&json)?;
     match common.output {
-        Format::Json => output::json(&state)?,
+        Format::Json => output::json(&json)?,
         Format::Table => output::line(&state_text(&state))?,
     }
-    let has_error = |item: &Value| item["error"].as_str().is_some_and(|error| !error.is_empty());
-    let items = [&state["uploads"], &state["stores"], &state["nodes"]]
-        .into_iter()
-        .filter_map(Value::as_array);
-    let is_idle = !state["type"].is_null() && uploads_nothing(&state);
+    let is_idle = state.kind.is_some() && state.uploads.is_empty();
     let is_bad = is_idle
-        || items.flatten().any(has_error)
-        || has_error(&state["compact"])
-        || state["compact"]["halted"] == true
-        || state["nodes"].as_array().into_iter().flatten().any(|node| node["state"] != "ready");
+        || state.uploads.iter().any(|it| !it.error.is_empty())
+        || state.stores.iter().any(|it| !it.error.is_empty())
+        || state.compact.iter().any(|it| !it.error.is_empty() || it.halted)
+        || state
+            .nodes
+            .iter()
+            .any(|it| !it.error.is_empty() || it.state != api::StorageNodeState::Ready);
     Ok(if is_bad { Exit::Problems } else { Exit::Done })
 }
 
-/// True if no node runs Thanos.
-fn uploads_nothing(state: &Value) -> bool {
-    state["uploads"].as_array().is_none_or(Vec::is_empty)
-}
-
-fn state_text(state: &Value) -> String {
-    let local = match state["local_only"].as_array() {
-        Some(items) if !items.is_empty() => {
-            let fields = ["node", "program", "blocks", "size", "from", "to", "error"];
-            format!("\nonly on the node's own disk\n{}", table(&state["local_only"], &fields))
-        }
-        _ => String::new(),
-    };
-    if state["type"].is_null() {
+fn state_text(state: &api::StorageState) -> String {
+    let headings = ["node", "program", "blocks", "size", "from", "to", "error"];
+    let local = section("only on the node's own disk", &headings, &state.local_only, &|it| {
+        let blocks = count(it.blocks as u64, &it.error);
+        let size = measured(it.size, &it.error, size);
+        cells![it.node, it.program, blocks, size, it.from, it.to, it.error]
+    });
+    if state.kind.is_none() {
         return format!("no place is declared; see `watchkeep manual storage`\n{local}");
     }
-    let part = |name: &str, note: &str, fields: &[&str]| match state[name].as_array() {
-        Some(items) if !items.is_empty() => {
-            format!("\n{name}{note}\n{}", table(&state[name], fields))
-        }
-        _ => String::new(),
-    };
-    let uploads = match uploads_nothing(state) {
-        true => "\nno node runs Thanos, so nothing is uploaded\n".to_owned(),
-        false => part(
-            "uploads",
-            " (since each sidecar started)",
-            &["node", "program", "blocks", "last", "error"],
-        ),
-    };
-    let stores = part("stores", "", &["node", "blocks", "left_out", "error"]);
-    let compact = json!([state["compact"]]);
-    let compact = match state["compact"].is_null() {
-        true => "nobody compacts at the moment\n".to_owned(),
-        false => table(&compact, &["node", "halted", "runs", "made", "waiting", "error"]),
-    };
-    let place = cell(&state["place"]);
-    let known = &state["blocks"];
-    let times = |title: &str, field: &str, fields: &[&str]| match known[field].as_array() {
-        Some(times) if !times.is_empty() => {
-            let total = cell(&known[format!("{field}_total")]);
-            format!("\n{title} ({total})\n{}", table(&known[field], fields))
-        }
-        _ => String::new(),
-    };
-    let gaps = times("times without metrics", "gaps", &["from", "to", "program"]);
-    let overlaps = ["from", "to", "program", "blocks"];
-    let overlaps = times("times in two blocks", "overlaps", &overlaps);
-    let foreign = match known["foreign"].as_u64() {
-        Some(n @ 1..) => format!("\nblocks of another cluster, which graphs show, too: {n}\n"),
-        _ => String::new(),
-    };
-    let nodes = part(
-        "nodes",
-        " (FREE is that of the disk)",
-        &["node", "state", "free", "pieces", "waiting", "error"],
-    );
-    format!(
-        "series are kept in {place}\n{uploads}{stores}\ncompact\n{compact}\
-         {gaps}{overlaps}{foreign}{nodes}{local}"
-    )
+    let headings = ["node", "state", "free", "pieces", "waiting", "error"];
+    let nodes = section("nodes (FREE is that of the disk)", &headings, &state.nodes, &|it| {
+        let count = |number| count(number, &it.error);
+        let free = it.free.map(|free| measured(free, &it.error, |it| format!("{} GiB", it >> 30)));
+        cells![it.node, it.state, free, count(it.pieces), count(it.waiting), it.error]
+    });
+    let blocks = state.blocks.as_ref().map(blocks_text).unwrap_or_default();
+    format!("series are kept in {}\n{}{blocks}{nodes}{local}", state.place, thanos_text(state))
+}
+
+fn thanos_text(state: &api::StorageState) -> String {
+    let headings = ["node", "program", "blocks", "last", "error"];
+    let uploads =
+        section("uploads (since each sidecar started)", &headings, &state.uploads, &|it| {
+            cells![it.node, it.program, count(it.blocks, &it.error), it.last, it.error]
+        });
+    let uploads = text_or(&uploads, "\nno node runs Thanos, so nothing is uploaded\n");
+    let stores =
+        section("stores", &["node", "blocks", "left out", "error"], &state.stores, &|it| {
+            cells![it.node, count(it.blocks, &it.error), count(it.left_out, &it.error), it.error]
+        });
+    let headings = ["node", "halted", "runs", "made", "waiting", "error"];
+    let compact = section("compact", &headings, state.compact.as_slice(), &|it| {
+        let count = |number| count(number, &it.error);
+        cells![it.node, it.halted, count(it.runs), count(it.made), count(it.waiting), it.error]
+    });
+    let compact = text_or(&compact, "\ncompact\nnobody compacts at the moment\n");
+    format!("{uploads}{stores}{compact}")
+}
+
+fn blocks_text(blocks: &api::StorageBlocks) -> String {
+    let title = format!("times without metrics ({})", blocks.gaps_total);
+    let mut text = section(&title, &["from", "to", "program"], &blocks.gaps, &|it| {
+        cells![it.from, it.to, it.program]
+    });
+    let title = format!("times in two blocks ({})", blocks.overlaps_total);
+    text += &section(&title, &["from", "to", "program", "blocks"], &blocks.overlaps, &|it| {
+        cells![it.from, it.to, it.program, it.blocks.join(" ")]
+    });
+    if let n @ 1.. = blocks.foreign {
+        text += &format!("\nblocks of another cluster, which graphs show, too: {n}\n");
+    }
+    text
+}
+
+/// A table under a title; nothing without items.
+fn section<T>(
+    title: &str,
+    headings: &[&str],
+    items: &[T],
+    row: &dyn Fn(&T) -> Vec<String>,
+) -> String {
+    match items {
+        [] => String::new(),
+        _ => format!("\n{title}\n{}", output::table_of(headings, items, row)),
+    }
+}
+
+/// Figures of a program that does not respond arrive as 0.
+fn measured(number: u64, error: &str, text: fn(u64) -> String) -> String {
+    if number == 0 && !error.is_empty() { "?".to_owned() } else { text(number) }
+}
+
+fn count(number: u64, error: &str) -> String {
+    measured(number, error, |it| it.to_string())
 }
 
 fn try_storage(common: &Common, file: Option<&PathBuf>) -> Outcome {
@@ -179,12 +191,15 @@ fn try_storage(common: &Common, file: Option<&PathBuf>) -> Outcome {
     };
     let client = Client::new(common)?;
     let tried = client::run(client.change(Method::POST, "/api/v1/storage/check", &body))?;
-    let steps = &tried["steps"];
+    let api::StorageChecked { steps } = api::read(&tried)?;
+    let headings = ["step", "went", "took ms", "why"];
     match common.output {
         Format::Json => output::json(&tried)?,
-        Format::Table => output::line(&table(steps, &["step", "went", "took_ms", "why"]))?,
+        Format::Table => output::line(&output::table_of(&headings, &steps, &|it| {
+            cells![it.step, it.verdict, it.took_ms, it.why]
+        }))?,
     }
-    let is_bad = steps.as_array().into_iter().flatten().any(|step| step["went"] == "bad");
+    let is_bad = steps.iter().any(|step| step.verdict == api::Verdict::Bad);
     Ok(if is_bad { Exit::Problems } else { Exit::Done })
 }
 
@@ -199,34 +214,11 @@ fn place(text: &str) -> Result<Value, Stop> {
     place.ok_or_else(|| Stop::Usage("there are no settings with `storage` in it".to_owned()))
 }
 
-fn table(list: &Value, fields: &[&str]) -> String {
-    let shown = |item: &Value, field: &str| match item[field].as_u64() {
-        // Counts of a program that does not respond arrive as 0.
-        Some(0) if item["error"].as_str().is_some_and(|it| !it.is_empty()) => "?".to_owned(),
-        Some(bytes) if field == "free" => format!("{} GiB", bytes >> 30),
-        Some(bytes) if field == "size" => size(bytes),
-        _ => cell(&item[field]),
-    };
-    let row = |item: &Value| fields.iter().map(|field| shown(item, field)).collect();
-    let rows: Vec<Vec<String>> = list.as_array().into_iter().flatten().map(row).collect();
-    let headings: Vec<String> = fields.iter().map(|field| field.replace('_', " ")).collect();
-    output::table(&headings.iter().map(String::as_str).collect::<Vec<_>>(), &rows)
-}
-
 fn size(bytes: u64) -> String {
     let units = [(30, "GiB"), (20, "MiB")];
     let (shift, unit) =
         units.into_iter().find(|(shift, _)| bytes >> shift >= 10).unwrap_or((10, "KiB"));
     format!("{} {unit}", bytes.div_ceil(1 << shift))
-}
-
-fn cell(value: &Value) -> String {
-    match value {
-        Value::String(text) => text.clone(),
-        Value::Null => String::new(),
-        Value::Array(items) => items.iter().map(cell).collect::<Vec<_>>().join(" "),
-        other => other.to_string(),
-    }
 }
 
 #[cfg(test)]
@@ -246,22 +238,22 @@ mod tests {
 
     #[test]
     fn the_state_says_who_halted() {
-        assert!(state_text(&json!({"type": null})).contains("no place is declared"));
-        let state = json!({"type": "s3", "place": "s3.example/metrics", "uploads": [
+        assert!(state_text(&api::sample(json!({"type": null}))).contains("no place is declared"));
+        let state = api::sample(json!({"type": "s3", "place": "s3.example/metrics", "uploads": [
             {"node": "a", "program": "prometheus", "blocks": 3, "last": null, "error": ""}],
             "stores": [{"node": "d", "blocks": 0, "left_out": 0, "error": "unreachable"}],
             "compact": {"node": "b", "halted": true, "error": "overlaps"},
             "blocks": {"gaps": [], "gaps_total": 0, "foreign": 4, "overlaps_total": 21, "overlaps": [
-                {"from": "06:00", "to": "08:00", "program": null, "blocks": ["01A", "01B"]}]}});
+                {"from": "06:00", "to": "08:00", "program": null, "blocks": ["01A", "01B"]}]}}));
         let text = state_text(&state);
         assert!(text.contains("a     prometheus  3") && text.contains("overlaps"), "{text}");
         assert!(!text.contains("nodes") && !text.contains("without metrics"), "{text}");
         assert!(text.contains("d     ?       ?"), "{text}");
         assert!(text.contains("two blocks (21)") && text.contains("01A 01B"), "{text}");
         assert!(text.contains("another cluster, which graphs show, too: 4"), "{text}");
-        let site = json!({"type": "site", "place": "Garage (9 GiB)", "uploads": [],
+        let site = api::sample(json!({"type": "site", "place": "Garage (9 GiB)", "uploads": [],
             "stores": [], "compact": null,
-            "nodes": [{"node": "c", "state": "ready", "free": 81_003_266_048_u64}]});
+            "nodes": [{"node": "c", "state": "ready", "free": 81_003_266_048_u64}]}));
         assert!(state_text(&site).contains("c     ready  75 GiB"), "{}", state_text(&site));
         assert!(state_text(&site).contains("no node runs Thanos"), "{}", state_text(&site));
     }

@@ -4,7 +4,7 @@
 //! fields would catch all. For the same reason every URL in the archive ends after its host.
 
 use super::{
-    Common, Programs, check,
+    Common, Programs, api, check,
     client::{self, Client, encode_segment},
     exit::{Exit, Outcome, Stop},
     output, system,
@@ -106,7 +106,7 @@ async fn collect(client: &Client, archive: &mut Archive) -> Result<(), Stop> {
         let response = client.send(Method::GET, path, |request| request.timeout(TIMEOUT)).await?;
         Ok(response.text().await?)
     };
-    let status: Value = serde_json::from_str(&get("/api/v1/status").await?)?;
+    let status: api::Status = api::read(&serde_json::from_str(&get("/api/v1/status").await?)?)?;
     for name in DOCUMENTS {
         let text = get(&format!("/api/v1/{name}")).await;
         let pretty = |text: String| {
@@ -117,18 +117,14 @@ async fn collect(client: &Client, archive: &mut Archive) -> Result<(), Stop> {
     archive.add("metrics.txt".into(), get("/metrics").await);
     let mut counts = String::new();
     for kind in Kind::ALL {
-        if let Ok(list) = client.all(&format!("/api/v1/{}", kind.plural()), &[]).await {
-            counts +=
-                &format!("{} {}\n", list["items"].as_array().map_or(0, Vec::len), kind.plural());
+        if let Ok(list) = client.objects(*kind).await {
+            counts += &format!("{} {}\n", list.len(), kind.plural());
         }
     }
     archive.add("objects.txt".into(), Ok(counts));
-    let list = |field: &str| status[field].as_array().cloned().unwrap_or_default();
-    for node in list("nodes") {
-        let [id, name] = ["id", "name"].map(|field| node[field].as_str().unwrap_or_default());
-        let components = list("components");
+    for api::NodeLine { id, name, .. } in &status.nodes {
         let components =
-            components.iter().filter(|it| it["node"] == id).filter_map(|it| it["name"].as_str());
+            status.components.iter().filter(|it| it.node == *id).map(|it| it.name.as_str());
         for log in components.chain(["watchkeep"]).collect::<BTreeSet<_>>() {
             let text = get(&format!(
                 "/api/v1/logs/{}/{}?tail={LOG_LINES}",

@@ -1,5 +1,6 @@
 //! Tables for people. They fit 100 columns and say "3 min ago", unless `--wide` is given.
 
+use crate::api;
 use std::sync::atomic::{AtomicBool, Ordering};
 use watchkeep_base::{clock::now, time::UnixMs};
 
@@ -16,6 +17,62 @@ pub(crate) fn set_wide(is_wide: bool) {
 
 pub(crate) fn is_wide() -> bool {
     IS_WIDE.load(Ordering::Relaxed)
+}
+
+/// A value as the text of a cell.
+pub(crate) trait Cell {
+    fn cell(&self) -> String;
+}
+
+macro_rules! displayed_cells {
+    ($($type:ty)*) => {$(
+        impl Cell for $type {
+            fn cell(&self) -> String {
+                self.to_string()
+            }
+        }
+    )*};
+}
+
+displayed_cells!(str String bool u32 u64 usize UnixMs watchkeep_model::Name);
+
+impl<T> Cell for api::Open<T> {
+    fn cell(&self) -> String {
+        self.to_string()
+    }
+}
+
+impl<T: Cell + ?Sized> Cell for &T {
+    fn cell(&self) -> String {
+        (**self).cell()
+    }
+}
+
+impl<T: Cell> Cell for Option<T> {
+    fn cell(&self) -> String {
+        self.as_ref().map(T::cell).unwrap_or_default()
+    }
+}
+
+/// A row of values of different types.
+macro_rules! cells {
+    ($($value:expr),* $(,)?) => {
+        Vec::from([$($crate::table::Cell::cell(&$value)),*])
+    };
+}
+pub(crate) use cells;
+
+/// A table with a row for each item.
+pub(crate) fn table_of<T>(
+    headings: &[&str],
+    items: &[T],
+    row: &dyn Fn(&T) -> Vec<String>,
+) -> String {
+    let mut rows = Vec::new();
+    for item in items {
+        rows.push(row(item));
+    }
+    table(headings, &rows)
 }
 
 /// Rows under headings. A cell that is too long goes on in the next line; nothing is cut off.

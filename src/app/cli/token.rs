@@ -3,15 +3,17 @@
 use super::{
     Common,
     account::scope,
+    api,
     client::{self, Client, encode_segment},
     exit::{Exit, Outcome, Stop},
-    output::{self, Format},
+    output::{self, Format, text_or},
+    table::{Cell as _, cells},
 };
 use clap::{Args, Subcommand};
 use reqwest::Method;
 use serde_json::{Value, json};
-use watchkeep_model::duration::parse_duration;
 use watchkeep_model::standing::{HOST_ROLE, NODE_ROLE};
+use watchkeep_model::{Resource, duration::parse_duration, spec};
 use watchkeep_peer::token::FormationToken;
 
 /// Links of screens on a wall.
@@ -129,13 +131,13 @@ fn revoke(common: &Common, name: &str) -> Outcome {
     client::run(async {
         // The creator of a screen's link may revoke it without being an admin, so links are tried first.
         let links = client.get(SCREENS, &[]).await.unwrap_or_default();
-        if links["items"].as_array().into_iter().flatten().any(|link| link["name"] == name) {
+        if api::read::<api::WallLinks>(&links)?.items.iter().any(|link| link.name == name) {
             let path = format!("{SCREENS}/{}", encode_segment(name));
             return client.send(Method::DELETE, &path, |request| request).await;
         }
         // Ids of join tokens are random, so an API token with the same name is unlikely. If there is one, it wins.
         let joins = client.get("/api/v1/join-tokens", &[]).await?;
-        let is_join = joins["items"].as_array().into_iter().flatten().any(|t| t["id"] == name);
+        let is_join = api::read::<api::JoinTokens>(&joins)?.items.iter().any(|it| it.id == name);
         let api = format!("/api/v1/tokens/{}", encode_segment(name));
         let named = match is_join {
             true => client.get(&api, &[]).await.is_ok(),
@@ -167,11 +169,7 @@ fn new_join_token(common: &Common, role: &str, args: &NewArgs) -> Outcome {
     }
     let client = Client::new(common)?;
     let created = client::run(client.change(Method::POST, "/api/v1/join-tokens", &body))?;
-    let Some(token) = created["token"].as_str() else {
-        return Err(Stop::Failed(anyhow::anyhow!("the server did not create a token")));
-    };
-    let (id, ends) = (&created["id"], &created["expires"]);
-    let [id, ends] = [id, ends].map(|text| text.as_str().unwrap_or_default());
+    let api::MadeJoinToken { id, token, expires: ends, .. } = api::read(&created)?;
     let only = match args.address.as_slice() {
         [] => String::new(),
         addresses => format!(" at {}", addresses.join(", ")),
@@ -180,10 +178,13 @@ fn new_join_token(common: &Common, role: &str, args: &NewArgs) -> Outcome {
     if role == NODE_ROLE {
         output::note(NEW_NODE_NOTE);
     }
-    show(common, token)
+    show(common, &token)
 }
 
 fn show(common: &Common, token: &str) -> Outcome {
+    if token.is_empty() {
+        return Err(Stop::Failed(anyhow::anyhow!("the server did not create a token")));
+    }
     match common.output {
         Format::Table => output::line(token)?,
         Format::Json => output::json(&json!({ "token": token }))?,
@@ -204,10 +205,7 @@ fn new(common: &Common, args: &NewArgs) -> Outcome {
     });
     let client = Client::new(common)?;
     let created = client::run(client.change(Method::POST, "/api/v1/tokens", &body))?;
-    match created["token"].as_str() {
-        Some(token) => show(common, token),
-        None => Err(Stop::Failed(anyhow::anyhow!("the server did not create a token"))),
-    }
+    show(common, &api::read::<api::MadeToken>(&created)?.token)
 }
 
 fn list_screens(common: &Common) -> Outcome {
@@ -217,65 +215,53 @@ fn list_screens(common: &Common) -> Outcome {
         output::json(&links)?;
         return Ok(Exit::Done);
     }
-    let row = |link: &Value| {
-        let text = |field: &str| link[field].as_str().unwrap_or_default().to_owned();
-        let ends = if link["live"] == true { text("expires") } else { "ended".to_owned() };
-        let [name, title, page, by, last] = ["name", "title", "page", "by", "last"].map(text);
-        vec![name, title, page, scope(link), by, ends, last]
-    };
-    let rows: Vec<Vec<String>> = links["items"].as_array().into_iter().flatten().map(row).collect();
+    let api::WallLinks { items } = api::read(&links)?;
     let head = ["name", "screen", "page", "scope", "by", "expires", "last used"];
-    output::line(&output::table(&head, &rows))?;
+    output::line(&output::table_of(&head, &items, &|link| {
+        let ends = if link.live { link.expires.as_deref() } else { Some("ended") };
+        cells![link.name, link.title, link.page, scope(&link.scope), link.by, ends, link.last]
+    }))?;
     Ok(Exit::Done)
 }
 
 fn list(common: &Common) -> Outcome {
     let client = Client::new(common)?;
-    let (tokens, joins, uses) = client::run(async {
-        let tokens = client.all("/api/v1/tokens", &[]).await?;
-        let joins = client.get("/api/v1/join-tokens", &[]).await?;
-        Ok::<_, Stop>((tokens, joins, client.get("/api/v1/token-uses", &[]).await?))
-    })?;
+    let mut tokens = client::run(client.all("/api/v1/tokens", &[]))?;
+    let joins = client::run(client.get("/api/v1/join-tokens", &[]))?;
+    let uses = client::run(client.get("/api/v1/token-uses", &[]))?;
     if common.output == Format::Json {
-        let mut tokens = tokens;
-        tokens["join_tokens"] = joins["items"].clone();
-        tokens["uses"] = uses["items"].clone();
+        tokens["join_tokens"] = Value::Array(api::items(&joins)?);
+        tokens["uses"] = Value::Array(api::items(&uses)?);
         output::json(&tokens)?;
         return Ok(Exit::Done);
     }
-    let row = |item: &Value| {
-        let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-        let spec = &item["spec"];
-        let [role, expires, title] = ["role", "expires", "title"].map(|field| text(&spec[field]));
-        let used = uses["items"].as_array().into_iter().flatten();
-        let used = used.filter(|used| used["name"] == item["name"]).map(|used| text(&used["last"]));
-        let used: String = used.collect();
-        let [name, created] = [&item["name"], &item["created"]].map(text);
-        vec![name, role, scope(spec), expires, created, used, title]
-    };
-    let rows: Vec<Vec<String>> =
-        tokens["items"].as_array().into_iter().flatten().map(row).collect();
+    let uses: api::TokenUses = api::read(&uses)?;
+    let mut rows = Vec::new();
+    for object in api::items::<Resource>(&tokens)? {
+        let token: spec::Token = api::spec(&object.spec)?;
+        let used = uses.items.iter().find(|it| it.name == object.name.as_str()).map(|it| &it.last);
+        rows.push(cells![
+            object.name,
+            token.role.name(),
+            scope(&token.scope),
+            token.expires,
+            object.created,
+            used,
+            token.title
+        ]);
+    }
     output::line(&output::table(
         &["name", "role", "scope", "expires", "created", "last used", "title"],
         &rows,
     ))?;
-    let row = |item: &Value| {
-        let text = |value: &Value| match value {
-            Value::String(text) => text.clone(),
-            Value::Null => "any".to_owned(),
-            Value::Array(items) if items.is_empty() => "any".to_owned(),
-            Value::Array(items) => {
-                items.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(", ")
-            }
-            other => other.to_string(),
-        };
-        let fields = ["id", "role", "state", "uses_left", "addresses", "expires", "by"];
-        fields.map(|field| text(&item[field])).to_vec()
-    };
-    let rows: Vec<Vec<String>> = joins["items"].as_array().into_iter().flatten().map(row).collect();
-    if !rows.is_empty() {
+    let joins: api::JoinTokens = api::read(&joins)?;
+    if !joins.items.is_empty() {
         let head = ["join token", "role", "state", "uses left", "addresses", "expires", "by"];
-        output::line(&output::table(&head, &rows))?;
+        output::line(&output::table_of(&head, &joins.items, &|it| {
+            let uses_left = text_or(&it.uses_left.cell(), "any").to_owned();
+            let addresses = text_or(&it.addresses.join(", "), "any").to_owned();
+            cells![it.id, it.role, it.state, uses_left, addresses, it.expires, it.by]
+        }))?;
     }
     Ok(Exit::Done)
 }

@@ -2,10 +2,11 @@
 //! not stop the upgrade.
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
+    table::cells,
 };
 use anyhow::{Context as _, anyhow};
 use clap::Args;
@@ -19,6 +20,7 @@ use std::{
 };
 use tokio::time::{Instant, sleep};
 use tokio_util::io::ReaderStream;
+use watchkeep_model::observed::ProcessState;
 
 const PATH: &str = "/api/v1/upgrade";
 const CHUNK_BYTES: usize = 1 << 20;
@@ -67,13 +69,16 @@ pub(super) fn run(common: &Common, args: &UpgradeArgs) -> Outcome {
     client::run(async {
         let request = match &args.file {
             Some(file) => {
-                let uploaded = send(&client, args, file).await?;
+                let json = send(&client, args, file).await?;
+                let uploaded: api::UpgradeFile = api::read(&json)?;
                 print_uploaded(&uploaded);
-                let sha256 = &uploaded["binary"]["sha256"];
-                if sha256.is_null() {
-                    return follow_programs(&client, common, args, &uploaded).await;
-                }
-                json!({ "sha256": sha256, "rehearsal": args.rehearse })
+                let Some(binary) = &uploaded.binary else {
+                    if common.output == Format::Json {
+                        output::json(&json)?;
+                    }
+                    return follow_programs(&client, args, &uploaded).await;
+                };
+                json!({ "sha256": binary.sha256, "rehearsal": args.rehearse })
             }
             None if args.back => json!({ "back": true, "rehearsal": args.rehearse }),
             None if args.stop => {
@@ -116,42 +121,49 @@ async fn send(client: &Client, args: &UpgradeArgs, path: &Path) -> Result<Value,
     Ok(response.json().await?)
 }
 
-fn print_uploaded(uploaded: &Value) {
+fn print_uploaded(uploaded: &api::UpgradeFile) {
     let signer =
-        uploaded["signer"].as_str().map_or("not signed".into(), |id| format!("signed by {id}"));
-    if let (Some(version), Some(sha256)) =
-        (uploaded["binary"]["version"].as_str(), uploaded["binary"]["sha256"].as_str())
-    {
+        uploaded.signer.as_ref().map_or("not signed".into(), |id| format!("signed by {id}"));
+    if let Some(api::UpgradeBuild { version, sha256, .. }) = &uploaded.binary {
         output::note(&format!("watchkeep {version}, sha256 {sha256}, {signer}"));
     }
-    for what in ["added", "present", "older"] {
-        for program in uploaded["programs"][what].as_array().into_iter().flatten() {
-            output::note(&format!("{what:<8} {}", program.as_str().unwrap_or_default()));
+    let Some(api::UpgradePrograms { added, present, older }) = &uploaded.programs else { return };
+    for (what, programs) in [("added", added), ("present", present), ("older", older)] {
+        for program in programs {
+            output::note(&format!("{what:<8} {program}"));
         }
     }
 }
 
 /// Prints the progress until all nodes are done.
 async fn follow(client: &Client, common: &Common, begun: &Value) -> Outcome {
-    let since = &begun["plan"]["since"];
-    let (mut last_line, mut last_response) = (String::new(), Instant::now());
+    let since = api::read::<api::Upgrade>(begun)?.plan.map(|it| it.since);
+    let mut last_line = String::new();
+    let mut last_response = Instant::now();
     loop {
         match client.get(PATH, &[]).await {
-            // A node that has just started may not know it yet.
-            Ok(state) if state["plan"]["since"] != *since => {
-                if last_response.elapsed() >= MAX_SILENCE {
-                    return Err(Stop::Failed(anyhow!("another upgrade has taken its place")));
-                }
-            }
-            Ok(state) if state["plan"]["state"] != "running" => {
-                return print_result(common, &state);
-            }
-            Ok(state) => {
-                last_response = Instant::now();
-                let now = progress(&state["plan"]);
-                if now != last_line {
-                    output::note(&now);
-                    last_line = now;
+            Ok(json) => {
+                let plan = api::read::<api::Upgrade>(&json)?.plan;
+                match plan.filter(|it| Some(&it.since) == since.as_ref()) {
+                    Some(plan) if plan.state != api::UpgradeState::Running => {
+                        if common.output == Format::Json {
+                            output::json(&json)?;
+                        }
+                        return print_result(&plan);
+                    }
+                    Some(plan) => {
+                        last_response = Instant::now();
+                        let now = progress(&plan);
+                        if now != last_line {
+                            output::note(&now);
+                            last_line = now;
+                        }
+                    }
+                    // A node that has just started may not know it yet.
+                    None if last_response.elapsed() < MAX_SILENCE => {}
+                    None => {
+                        return Err(Stop::Failed(anyhow!("another upgrade has taken its place")));
+                    }
                 }
             }
             Err(error) if last_response.elapsed() >= MAX_SILENCE => return Err(error),
@@ -162,41 +174,36 @@ async fn follow(client: &Client, common: &Common, begun: &Value) -> Outcome {
 }
 
 /// One line with the number of finished nodes, and what the upgrade waits for.
-fn progress(plan: &Value) -> String {
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let nodes = plan["nodes"].as_array().map_or(&[][..], Vec::as_slice);
-    let n_done = nodes.iter().filter(|node| node["state"] == "done").count();
-    let wait = &plan["waits"];
-    let (node, version) = (text(&wait["node"]), text(&plan["to"]["version"]));
-    let limit = match plan["rehearsal"] == true {
+fn progress(plan: &api::UpgradePlan) -> String {
+    use api::UpgradeObstacle::{Answer, Exchange, File, Program, Quorum};
+    let nodes = &plan.nodes;
+    let n_done = nodes.iter().filter(|node| node.state == api::UpgradeNodeState::Done).count();
+    let wait = plan.waits.as_ref();
+    let node = wait.map_or("", |it| &it.node);
+    let program = wait.and_then(|it| it.program.as_deref()).unwrap_or_default();
+    let version = &plan.to.version;
+    let limit = match plan.rehearsal {
         true => "the rehearsal ends in 20 seconds unless it does",
         false => "the upgrade waits for 15 minutes at most, and `watchkeep upgrade --stop` ends it",
     };
-    let now = match wait["on"].as_str() {
-        Some("file") => format!("{node} fetches {version} and tries it"),
-        Some("exchange") => format!("{node} changes to {version}"),
-        Some("answer") => format!("{node} does not respond; {limit}"),
-        Some("quorum") => {
+    let now = match wait.and_then(|it| it.on.known()) {
+        Some(File) => format!("{node} fetches {version} and tries it"),
+        Some(Exchange) => format!("{node} changes to {version}"),
+        Some(Answer) => format!("{node} does not respond; {limit}"),
+        Some(Quorum) => {
             format!("waiting until {node} responds, since the others cannot spare a node; {limit}")
         }
-        Some("program") => {
-            format!("{} on {node} has to get its state back", text(&wait["program"]))
-        }
+        Some(Program) => format!("{program} on {node} has to get its state back"),
         _ if n_done == nodes.len() => "finishing".to_owned(),
         _ => "choosing the next node".to_owned(),
     };
     format!("{n_done} of {} nodes done: {now}", nodes.len())
 }
 
-fn print_result(common: &Common, state: &Value) -> Outcome {
-    let plan = &state["plan"];
-    let (version, why) = (&plan["to"]["version"], plan["why"].as_str().unwrap_or_default());
-    let (done, rehearsal) = (plan["state"] == "done", plan["rehearsal"] == true);
-    if common.output == Format::Json {
-        output::json(state)?;
-    }
-    let version = version.as_str().unwrap_or_default();
-    match (done, rehearsal) {
+fn print_result(plan: &api::UpgradePlan) -> Outcome {
+    let version = &plan.to.version;
+    let why = &plan.why;
+    match (plan.state == api::UpgradeState::Done, plan.rehearsal) {
         (true, true) => output::note(&format!("{version} can run on every node")),
         (true, false) => output::note(&format!(
             "every node runs {version}; until `watchkeep members level confirm`, `watchkeep upgrade \
@@ -216,26 +223,21 @@ fn show(common: &Common, state: &Value) -> Outcome {
         output::json(state)?;
         return Ok(Exit::Done);
     }
-    let plan = &state["plan"];
-    if plan.is_null() {
+    let state: api::Upgrade = api::read(state)?;
+    let Some(plan) = &state.plan else {
         output::line("no upgrade yet")?;
         return Ok(Exit::Done);
-    }
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let what = if plan["rehearsal"] == true { "rehearsal" } else { "upgrade" };
-    let (version, how) = (text(&plan["to"]["version"]), text(&plan["state"]));
-    let why = match plan["why"].as_str() {
-        None | Some("") => String::new(),
-        Some(why) => format!(": {why}"),
     };
-    output::line(&format!("{what} to {version}, {how}{why}"))?;
-    if how == "running" {
+    let what = if plan.rehearsal { "rehearsal" } else { "upgrade" };
+    let why = if plan.why.is_empty() { String::new() } else { format!(": {}", plan.why) };
+    output::line(&format!("{what} to {}, {}{why}", plan.to.version, plan.state))?;
+    if plan.state == api::UpgradeState::Running {
         output::line(&progress(plan))?;
     }
-    let row = |node: &Value| vec![text(&node["name"]), text(&node["state"]), text(&node["why"])];
-    let rows: Vec<_> = plan["nodes"].as_array().into_iter().flatten().map(row).collect();
-    output::line(&output::table(&["node", "state", "why"], &rows))?;
-    if let Some(back) = state["back"]["version"].as_str() {
+    output::line(&output::table_of(&["node", "state", "why"], &plan.nodes, &|it| {
+        cells![it.name, it.state, it.why]
+    }))?;
+    if let Some(back) = state.back.map(|it| it.version) {
         output::line(&format!("`watchkeep upgrade --back` returns to {back}"))?;
     }
     Ok(Exit::Done)
@@ -244,20 +246,17 @@ fn show(common: &Common, state: &Value) -> Outcome {
 /// Prints the progress until the programs of a bundle run in their new versions, or fail.
 async fn follow_programs(
     client: &Client,
-    common: &Common,
     args: &UpgradeArgs,
-    uploaded: &Value,
+    uploaded: &api::UpgradeFile,
 ) -> Outcome {
-    if common.output == Format::Json {
-        output::json(uploaded)?;
-    }
-    let wanted: Vec<(String, String)> = named(&uploaded["programs"]["added"]);
+    let wanted = uploaded.programs.as_ref().map(|it| named(&it.added)).unwrap_or_default();
     if args.rehearse || args.no_wait || wanted.is_empty() {
         return Ok(Exit::Done);
     }
-    let (mut last_line, mut last_response) = (String::new(), Instant::now());
+    let mut last_line = String::new();
+    let mut last_response = Instant::now();
     loop {
-        match client.get("/api/v1/status", &[]).await {
+        match client.status().await {
             Ok(status) => {
                 last_response = Instant::now();
                 match programs(&status, &wanted)? {
@@ -279,30 +278,30 @@ async fn follow_programs(
 }
 
 /// Name and version of `NAME VERSION ARCH`.
-fn named(items: &Value) -> Vec<(String, String)> {
-    let items = items.as_array().into_iter().flatten().filter_map(Value::as_str);
-    let split = |item: &str| {
+fn named(items: &[String]) -> Vec<(String, String)> {
+    let split = |item: &String| {
         let mut words = item.split(' ').map(str::to_owned);
         Some((words.next()?, words.next()?))
     };
-    items.filter_map(split).collect()
+    items.iter().filter_map(split).collect()
 }
 
 /// Describes the replicas that are still pending; `None` if all are done.
-fn programs(status: &Value, wanted: &[(String, String)]) -> Result<Option<String>, Stop> {
+fn programs(status: &api::Status, wanted: &[(String, String)]) -> Result<Option<String>, Stop> {
     let mut pending = Vec::new();
-    for line in status["components"].as_array().into_iter().flatten() {
-        let of = |field: &str| line[field].as_str().unwrap_or_default();
-        let Some((name, version)) = wanted.iter().find(|(name, _)| name == of("name")) else {
+    for line in &status.components {
+        let Some((name, version)) = wanted.iter().find(|(name, _)| *name == line.name) else {
             continue;
         };
-        if !line["running"].is_null() && of("version") == version {
-            let (running, error) = (of("running"), of("error"));
+        if let Some(running) = &line.running
+            && line.version == *version
+        {
+            let error = line.error.as_deref().unwrap_or_default();
             let detail =
                 format!("{name} {version} does not stay up, {running} runs again: {error}");
             return Err(Stop::Failed(anyhow!(detail)));
         }
-        if of("version") != version || of("state") != "ready" {
+        if line.version != *version || line.state != ProcessState::Ready {
             pending.push(format!("{name} {version}"));
         }
     }
@@ -317,8 +316,8 @@ mod tests {
     #[test]
     fn progress_says_how_many_are_done_and_what_is_waited_for() {
         let plan = |wait: Value| {
-            json!({"to": {"version": "2.0.0"}, "waits": wait,
-                "nodes": [{"state": "done"}, {"state": "exchanging"}, {"state": "ready"}]})
+            api::sample(json!({"to": {"version": "2.0.0"}, "waits": wait,
+                "nodes": [{"state": "done"}, {"state": "exchanging"}, {"state": "ready"}]}))
         };
         let line = progress(&plan(json!({"node": "mon2", "on": "exchange"})));
         assert_eq!(line, "1 of 3 nodes done: mon2 changes to 2.0.0");
@@ -330,10 +329,10 @@ mod tests {
 
     #[test]
     fn programs_are_waited_for_until_each_replica_runs_the_new_version() {
-        let wanted = named(&json!(["prometheus 3.6.0 amd64", "mysqld_exporter 1 amd64"]));
+        let wanted = named(&["prometheus 3.6.0 amd64".into(), "mysqld_exporter 1 amd64".into()]);
         assert_eq!(wanted[0], ("prometheus".to_owned(), "3.6.0".to_owned()));
         let line = |version: &str, state: &str| json!({"name": "prometheus", "version": version, "state": state});
-        let of = |lines: &[Value]| programs(&json!({ "components": lines }), &wanted);
+        let of = |lines: &[Value]| programs(&api::sample(json!({ "components": lines })), &wanted);
         let pending = of(&[line("3.6.0", "ready"), line("3.5.0", "ready")]).unwrap().unwrap();
         assert_eq!(pending, "still to come: prometheus 3.6.0");
         assert!(of(&[line("3.6.0", "starting")]).unwrap().is_some());

@@ -1,7 +1,7 @@
 //! `watchkeep alert ack`, `assign`, `comment`, `release`.
 
 use super::super::{
-    Common,
+    Common, api,
     client::{self, Client, encode_segment},
     exit::{Exit, Outcome},
     output::{self, Format},
@@ -86,8 +86,8 @@ fn act(common: &Common, fingerprint: &str, action: &str, form: &Value) -> Outcom
     let response = client::run(client.change(Method::POST, &path, form))?;
     match common.output {
         Format::Json => output::json(&response)?,
-        Format::Table => match response["acknowledged"]["name"].as_str() {
-            Some(name) => output::note(&format!("{name} is handling the alert")),
+        Format::Table => match api::read::<api::AlertHolder>(&response)?.acknowledged {
+            Some(by) => output::note(&format!("{} is handling the alert", by.name)),
             None => output::note("nobody is handling the alert"),
         },
     }

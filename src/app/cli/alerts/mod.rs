@@ -9,17 +9,16 @@ mod why;
 pub(super) use receipts::{ReceiptsArgs, receipts};
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client, encode_segment},
     exit::{Exit, Outcome},
-    output::{self, Format},
-    table,
+    output::{self, Format, text_or},
+    table::{self, cells},
 };
 use clap::{Args, Subcommand};
-use serde::Deserialize as _;
-use serde_json::Value;
 use std::collections::{BTreeSet, HashMap};
-use watchkeep_region::{MissingRegion, union};
+use watchkeep_model::label::Labels;
+use watchkeep_region::union;
 
 /// `watchkeep alert …`
 #[derive(Debug, Args)]
@@ -125,12 +124,13 @@ fn list(common: &Common, args: &ListArgs) -> Outcome {
     if args.unacknowledged {
         query.push(("acknowledged", "false"));
     }
-    let alerts = client::run(client.all("/api/v1/alerts", &query))?;
+    let json = client::run(client.all("/api/v1/alerts", &query))?;
+    let alerts: api::Alerts = api::read(&json)?;
     if common.output == Format::Json {
-        output::json(&alerts)?;
+        output::json(&json)?;
         return Ok(list_exit(&alerts));
     }
-    let items = alerts["items"].as_array().into_iter().flatten();
+    let items = &alerts.page.items;
     if table::is_wide() {
         let headings = [
             "severity",
@@ -143,60 +143,73 @@ fn list(common: &Common, args: &ListArgs) -> Outcome {
             "monitor",
             "summary",
         ];
-        output::line(&output::table(&headings, &items.map(wide_row).collect::<Vec<_>>()))?;
-    } else if alerts["items"][0].is_null() {
+        output::line(&output::table_of(&headings, items, &wide_row))?;
+    } else if items.is_empty() {
         if list_exit(&alerts) == Exit::Done {
             output::note(if query.is_empty() { "no alert is firing" } else { "no alert matches" });
         }
     } else {
         let headings = ["severity", "state", "since", "fingerprint", "alert"];
-        output::line(&output::table(&headings, &distinct_rows(&items.collect::<Vec<_>>())))?;
+        output::line(&output::table(&headings, &distinct_rows(items)))?;
     }
-    for missing in Vec::<MissingRegion>::deserialize(&alerts["missing_regions"]).unwrap_or_default()
-    {
-        output::note(&format!("warning: {missing}"));
+    for region in &alerts.missing_regions {
+        let text = region
+            .known()
+            .map_or_else(|| format!("a region is missing: {region}"), |it| it.to_string());
+        output::note(&format!("warning: {text}"));
     }
-    for id in alerts["missing"].as_array().into_iter().flatten() {
-        let status = client::run(client.get("/api/v1/status", &[]))?;
-        let mut nodes = status["nodes"].as_array().into_iter().flatten();
-        let name = nodes.find(|node| node["id"] == *id).map_or(id, |node| &node["name"]);
-        output::note(&format!(
-            "warning: the alertmanager of {} does not respond",
-            name.as_str().unwrap_or_default()
-        ));
+    for id in &alerts.missing {
+        let status = client::run(client.status())?;
+        let name = crate::status::node_name(&status, id).unwrap_or(id);
+        output::note(&format!("warning: the alertmanager of {name} does not respond"));
     }
     Ok(list_exit(&alerts))
 }
 
 /// A script must not take a lost region for a quiet one.
-fn list_exit(alerts: &Value) -> Exit {
-    if alerts["missing_regions"][0].is_null() { Exit::Done } else { Exit::Problems }
+fn list_exit(alerts: &api::Alerts) -> Exit {
+    if alerts.missing_regions.is_empty() { Exit::Done } else { Exit::Problems }
 }
 
-fn first_line(value: &Value) -> String {
-    value.as_str().and_then(|it| it.lines().next()).unwrap_or_default().to_owned()
+fn first_line(text: &str) -> &str {
+    text.lines().next().unwrap_or_default()
 }
 
-fn state(alert: &Value) -> String {
-    let remarks = [("no_data", " (no data)"), ("ending", " (confirming end)")];
-    let remark = remarks.into_iter().find(|(field, _)| alert[*field] == true);
-    first_line(&alert["state"]) + remark.map_or("", |(_, text)| text)
+fn summary(alert: &api::Alert) -> &str {
+    alert.annotations.get("summary").map_or("", |it| first_line(it))
 }
 
-fn wide_row(alert: &Value) -> Vec<String> {
-    let mut row = vec![first_line(&alert["severity"]), state(alert)];
-    row.extend(["name", "project", "starts_at", "fingerprint"].map(|it| first_line(&alert[it])));
-    row.extend(["acknowledged", "monitor"].map(|it| first_line(&alert[it]["name"])));
-    row.push(first_line(&alert["annotations"]["summary"]));
-    row
+fn state(alert: &api::Alert) -> String {
+    let remark = match (alert.no_data, alert.ending) {
+        (true, _) => " (no data)",
+        (false, true) => " (confirming end)",
+        (false, false) => "",
+    };
+    format!("{}{remark}", alert.state)
 }
 
-fn description(alert: &Value) -> String {
-    let name = first_line(&alert["name"]);
-    let subject = first_line(alert["monitor"].get("title").unwrap_or(&alert["labels"]["instance"]));
-    match first_line(&alert["annotations"]["summary"]) {
-        summary if summary.is_empty() => format!("{name} {subject}"),
-        summary if alert["monitor"].is_null() || summary.contains(&subject) => {
+fn wide_row(alert: &api::Alert) -> Vec<String> {
+    cells![
+        first_line(&alert.severity),
+        state(alert),
+        first_line(&alert.name),
+        first_line(&alert.project),
+        alert.starts_at,
+        alert.fingerprint,
+        alert.acknowledged.as_ref().map(|it| first_line(&it.name)),
+        alert.monitor.as_ref().map(|it| first_line(&it.name)),
+        summary(alert)
+    ]
+}
+
+fn description(alert: &api::Alert) -> String {
+    let name = first_line(&alert.name);
+    let title = alert.monitor.as_ref().map_or("", |it| &it.title);
+    let instance = alert.labels.get("instance").map_or("", String::as_str);
+    let subject = first_line(text_or(title, instance));
+    match summary(alert) {
+        "" => format!("{name} {subject}"),
+        summary if alert.monitor.is_none() || summary.contains(subject) => {
             format!("{summary} ({name})")
         }
         summary => format!("{subject}: {summary} ({name})"),
@@ -204,42 +217,25 @@ fn description(alert: &Value) -> String {
 }
 
 /// Alerts with the same description also show the labels in which they differ.
-fn distinct_rows(alerts: &[&Value]) -> Vec<Vec<String>> {
-    let mut alike: HashMap<String, (&Value, BTreeSet<&String>)> = HashMap::new();
+fn distinct_rows(alerts: &[api::Alert]) -> Vec<Vec<String>> {
+    let mut alike: HashMap<String, (&Labels, BTreeSet<&String>)> = HashMap::new();
     for alert in alerts {
-        let labels = &alert["labels"];
+        let labels = &alert.labels;
         let (first, differing) =
             alike.entry(description(alert)).or_insert_with(|| (labels, BTreeSet::new()));
-        let names = [*first, labels]
-            .into_iter()
-            .filter_map(Value::as_object)
-            .flat_map(serde_json::Map::keys);
+        let names = first.keys().chain(labels.keys());
         differing.extend(names.filter(|name| first.get(*name) != labels.get(*name)));
     }
     alerts.iter().map(|alert| row(alert, &alike[&description(alert)].1)).collect()
 }
 
-fn row(alert: &Value, labels: &BTreeSet<&String>) -> Vec<String> {
-    let [severity, fingerprint] = ["severity", "fingerprint"].map(|it| first_line(&alert[it]));
-    let since = first_line(alert.get("failing_since").unwrap_or(&alert["starts_at"]));
+fn row(alert: &api::Alert, labels: &BTreeSet<&String>) -> Vec<String> {
+    let since = alert.failing_since.as_ref().unwrap_or(&alert.starts_at);
+    let shown = alert.labels.iter().filter(|(name, _)| labels.contains(name));
     let mut text = description(alert);
-    text.extend(
-        labels.iter().filter_map(|name| {
-            Some(format!(" {name}={}", first_line(alert["labels"].get(*name)?)))
-        }),
-    );
-    text.extend(alert["acknowledged"]["name"].as_str().map(|it| format!(", acknowledged by {it}")));
-    vec![severity, state(alert), since, fingerprint, text]
-}
-
-fn rows(list: &Value, fields: &[&str]) -> Vec<Vec<String>> {
-    let cell = |value: &Value| match value {
-        Value::String(text) => text.clone(),
-        Value::Null => String::new(),
-        other => other.to_string(),
-    };
-    let row = |item: &Value| fields.iter().map(|field| cell(&item[field])).collect();
-    list.as_array().into_iter().flatten().map(row).collect()
+    text.extend(shown.map(|(name, value)| format!(" {name}={}", first_line(value))));
+    text.extend(alert.acknowledged.as_ref().map(|it| format!(", acknowledged by {}", it.name)));
+    cells![first_line(&alert.severity), state(alert), since, alert.fingerprint, text]
 }
 
 #[cfg(test)]
@@ -250,14 +246,16 @@ mod tests {
     #[test]
     fn only_alerts_that_read_alike_show_labels() {
         let alerts = [("a", "q1"), ("a", "q2"), ("b", "q3")].map(|(instance, queue)| json!({"name": "Long", "labels": {"instance": instance, "queue": queue}}));
-        let rows = distinct_rows(&alerts.each_ref());
+        let rows = distinct_rows(&alerts.map(api::sample));
         let texts: Vec<_> = rows.iter().map(|row| row[4].as_str()).collect();
         assert_eq!(texts, ["Long a queue=q1", "Long a queue=q2", "Long b"]);
     }
 
     #[test]
     fn a_missing_region_is_a_problem() {
-        assert_eq!(list_exit(&json!({"missing_regions": []})), Exit::Done);
-        assert_eq!(list_exit(&json!({"missing_regions": [{"name": "eu"}]})), Exit::Problems);
+        let without =
+            |regions| api::sample(json!({"outside": 0, "missing": [], "missing_regions": regions}));
+        assert_eq!(list_exit(&without(json!([]))), Exit::Done);
+        assert_eq!(list_exit(&without(json!([{"name": "eu"}]))), Exit::Problems);
     }
 }

@@ -7,10 +7,10 @@ use super::{
         exit::{Exit, Outcome},
         output::{self, Format},
     },
-    query_pairs, rows,
+    query_pairs,
 };
+use crate::{api, table::cells};
 use clap::Args;
-use serde_json::Value;
 
 /// Flags of `receipts`.
 #[derive(Debug, Args)]
@@ -33,25 +33,25 @@ pub(crate) fn receipts(common: &Common, args: &ReceiptsArgs) -> Outcome {
     let limit = args.limit.to_string();
     let mut query = query_pairs(&[("receiver", &args.receiver), ("state", &args.state)]);
     query.push(("limit", &limit));
-    let mut receipts = client::run(client.get("/api/v1/receipts", &query))?;
+    let json = client::run(client.get("/api/v1/receipts", &query))?;
     if common.output == Format::Json {
-        output::json(&receipts)?;
+        output::json(&json)?;
         return Ok(Exit::Done);
     }
-    receipts["items"].as_array_mut().into_iter().flatten().for_each(explain_retry);
-    let fields = ["at", "receiver", "channel", "to", "state", "n_attempts", "reason"];
-    output::line(&output::table(&fields, &rows(&receipts["items"], &fields)))?;
+    let receipts: api::Receipts = api::read(&json)?;
+    let headings = ["at", "receiver", "channel", "to", "state", "n_attempts", "reason"];
+    output::line(&output::table_of(&headings, &receipts.items, &|it| {
+        cells![it.at, it.receiver, it.channel, it.to, it.state, it.n_attempts, reason(it)]
+    }))?;
     Ok(Exit::Done)
 }
 
 /// A delivery that is still retried has no reason of its own, so it gets the response to its last finished attempt.
-fn explain_retry(receipt: &mut Value) {
-    if receipt["reason"] != "" || receipt["state"] == "delivered" {
-        return;
+fn reason(receipt: &api::Receipt) -> &str {
+    if !receipt.reason.is_empty() || receipt.state == api::ReceiptState::Delivered {
+        return &receipt.reason;
     }
-    let attempts = receipt["attempts"].as_array().into_iter().flatten();
-    let response = attempts.map(|it| &it["answer"]).rfind(|it| **it != "").cloned();
-    receipt["reason"] = response.unwrap_or_default();
+    receipt.attempts.iter().rfind(|it| !it.answer.is_empty()).map_or("", |it| &it.answer)
 }
 
 #[cfg(test)]
@@ -67,9 +67,9 @@ mod tests {
             ("failed", "gave up", "gave up"),
             ("delivered", "", ""),
         ] {
-            let mut receipt = json!({"state": state, "reason": reason, "attempts": attempts});
-            explain_retry(&mut receipt);
-            assert_eq!(receipt["reason"], shown);
+            let receipt =
+                api::sample(json!({"state": state, "reason": reason, "attempts": attempts}));
+            assert_eq!(super::reason(&receipt), shown);
         }
     }
 }

@@ -1,13 +1,11 @@
 //! `watchkeep alert silence`: add, list and expire silences.
 
-use super::{
-    super::{
-        Common,
-        client::{self, Client, encode_segment},
-        exit::{Exit, Outcome, Stop},
-        output::{self, Format},
-    },
-    rows,
+use crate::{
+    Common, api,
+    client::{self, Client, encode_segment},
+    exit::{Exit, Outcome},
+    output::{self, Format},
+    table::cells,
 };
 use clap::{Args, Subcommand};
 use reqwest::Method;
@@ -116,12 +114,8 @@ fn add(common: &Common, args: &AddArgs) -> Outcome {
         },
     });
     let path = format!("/api/v1/silences/{}", encode_segment(&name));
-    let response = client::run(async {
-        let fill =
-            |request: reqwest::RequestBuilder| request.header("if-none-match", "*").json(&object);
-        let response = client.send(Method::PUT, &path, fill).await?;
-        Ok::<Value, Stop>(response.json().await?)
-    })?;
+    let response =
+        client.call(Method::PUT, &path, &|it| it.header("if-none-match", "*").json(&object))?;
     match common.output {
         Format::Json => output::json(&response)?,
         Format::Table => output::line(&name)?,
@@ -141,15 +135,19 @@ fn as_silence_matcher(matcher: &Matcher) -> Value {
 fn list(common: &Common, args: &ListArgs) -> Outcome {
     let client = Client::new(common)?;
     let mut silences = client::run(client.get("/api/v1/observed/silences", &[]))?;
-    if let (Some(state), Some(items)) = (&args.state, silences["items"].as_array_mut()) {
-        items.retain(|item| item["state"] == json!(state));
+    if let (Some(state), Some(items)) = (&args.state, api::sent_items(&mut silences)) {
+        items
+            .retain(|item| api::read::<api::SilenceState>(item).is_ok_and(|it| it.state == *state));
     }
     if common.output == Format::Json {
         output::json(&silences)?;
         return Ok(Exit::Done);
     }
-    let fields = ["name", "state", "hides", "ends_at", "by", "comment"];
-    output::line(&output::table(&fields, &rows(&silences["items"], &fields)))?;
+    let silences: api::Silences = api::read(&silences)?;
+    let headings = ["name", "state", "hides", "ends_at", "by", "comment"];
+    output::line(&output::table_of(&headings, &silences.items, &|it| {
+        cells![it.name, it.state, it.hides, it.ends_at, it.by, it.comment]
+    }))?;
     Ok(Exit::Done)
 }
 

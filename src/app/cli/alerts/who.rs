@@ -1,10 +1,11 @@
 //! `watchkeep alert who`: who would be notified of an alert with these labels.
 
 use super::super::{
-    Common,
+    Common, api,
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
-    output::{self, Format},
+    output::{self, Format, text_or},
+    table::cells,
 };
 use clap::Args;
 use reqwest::Method;
@@ -47,28 +48,35 @@ pub(super) fn who(common: &Common, args: &WhoArgs) -> Outcome {
         request["at"] = json!(at);
     }
     let response = client::run(client.change(Method::POST, "/api/v1/routes/explain", &request))?;
+    let explained: api::Explained = api::read(&response)?;
     match common.output {
         Format::Json => output::json(&response)?,
-        Format::Table => print(&response)?,
+        Format::Table => print(&explained)?,
     }
-    Ok(if response["nobody"] == true { Exit::Problems } else { Exit::Done })
+    Ok(if explained.nobody { Exit::Problems } else { Exit::Done })
 }
 
 fn of_rule(common: &Common, client: &Client, name: &str) -> Outcome {
     let query = [("kind", "alerting"), ("q", name)];
     let page = client::run(client.all("/api/v1/observed/rules", &query))?;
-    let rules = page["items"].as_array().into_iter().flatten();
-    let rules: Vec<&Value> = rules.filter(|rule| rule["rule"] == name).collect();
+    let mut rules = Vec::new();
+    let mut rows = Vec::new();
+    let mut has_nobody = false;
+    for json in api::items::<Value>(&page)? {
+        let rule: api::ObservedRule = api::read(&json)?;
+        if rule.rule != name {
+            continue;
+        }
+        for audience in &rule.audiences {
+            has_nobody |= audience.receivers.is_empty();
+            let receivers = audience.receivers.join(", ");
+            rows.push(cells![rule.group, projects(audience), text_or(&receivers, "nobody")]);
+        }
+        rules.push(json);
+    }
     if rules.is_empty() {
         output::note(&format!("there is no alerting rule `{name}`"));
         return Ok(Exit::Problems);
-    }
-    let (mut rows, mut has_nobody) = (Vec::new(), false);
-    for rule in &rules {
-        for audience in rule["audiences"].as_array().into_iter().flatten() {
-            has_nobody |= audience["receivers"] == json!([]);
-            rows.push(vec![text(&rule["group"]), projects(audience), receivers(audience)]);
-        }
     }
     match common.output {
         Format::Json => output::json(&json!({ "items": rules }))?,
@@ -77,76 +85,59 @@ fn of_rule(common: &Common, client: &Client, name: &str) -> Outcome {
     Ok(if has_nobody { Exit::Problems } else { Exit::Done })
 }
 
-fn projects(audience: &Value) -> String {
-    let names = audience["projects"].as_array().into_iter().flatten();
-    let name = |name: &Value| if name == "" { "(none)".to_owned() } else { text(name) };
-    let names: Vec<String> = names.map(name).collect();
-    match audience["n_projects"].as_u64().unwrap_or(0).saturating_sub(names.len() as u64) {
+fn projects(audience: &api::RuleAudience) -> String {
+    let names: Vec<&str> = audience.projects.iter().map(|it| text_or(it, "(none)")).collect();
+    match audience.n_projects.saturating_sub(names.len()) {
         _ if names.is_empty() => "(no series)".to_owned(),
         0 => names.join(", "),
         more => format!("{} and {more} more", names.join(", ")),
     }
 }
 
-fn receivers(audience: &Value) -> String {
-    let titles: Vec<String> =
-        audience["receivers"].as_array().into_iter().flatten().map(text).collect();
-    if titles.is_empty() { "nobody".to_owned() } else { titles.join(", ") }
-}
-
-fn print(response: &Value) -> Result<(), Stop> {
-    let items = |value: &Value| value.as_array().cloned().unwrap_or_default();
-    for route in items(&response["told"]) {
-        output::line(route["words"].as_str().unwrap_or_default())?;
-        for channel in items(&route["channels"]) {
-            let to: Vec<String> = items(&channel["to"]).iter().map(text).collect();
-            let line = format!(
+fn print(explained: &api::Explained) -> Result<(), Stop> {
+    for route in &explained.told {
+        output::line(&route.words)?;
+        for channel in &route.channels {
+            output::line(&format!(
                 "  {} {}: {}",
-                text(&channel["type"]),
-                text(&channel["name"]),
-                to.join(", ")
-            );
-            output::line(&line)?;
+                channel.type_,
+                channel.name,
+                channel.to.join(", ")
+            ))?;
         }
-        let people: Vec<String> = items(&route["people"]).iter().map(person).collect();
+        let people: Vec<&str> =
+            route.people.iter().map(|it| text_or(&it.title, &it.name)).collect();
         if !people.is_empty() {
             output::line(&format!("  people: {}", people.join(", ")))?;
         }
-        if let Some(who) = on_call(&route["on_call"]) {
-            output::line(&format!("  on call: {who}"))?;
+        if let Some(shift) = &route.on_call {
+            output::line(&format!("  on call: {}", on_call(shift)))?;
         }
-        for step in items(&route["steps"]) {
-            if let Some(who) = on_call(&step["on_call"]) {
-                output::line(&format!("  on call after {}: {who}", text(&step["after"])))?;
+        for step in &route.steps {
+            if let Some(shift) = &step.on_call {
+                output::line(&format!("  on call after {}: {}", step.after, on_call(shift)))?;
             }
         }
     }
-    for inhibition in items(&response["inhibitions"]) {
-        let [name, words] = ["name", "words"].map(|field| text(&inhibition[field]));
-        output::line(&format!("inhibition {name}: {words}"))?;
+    for inhibition in &explained.inhibitions {
+        output::line(&format!("inhibition {}: {}", inhibition.name, inhibition.words))?;
     }
-    for silence in items(&response["silences"]) {
-        output::line(&format!("silenced by {}", text(&silence)))?;
+    for silence in &explained.silences {
+        output::line(&format!("silenced by {silence}"))?;
     }
-    if response["nobody"] == true {
+    if explained.nobody {
         output::note("nobody would be notified");
     }
     Ok(())
 }
 
 /// `Ann Li until 2026-01-12T08:00:00.000Z`
-fn on_call(value: &Value) -> Option<String> {
-    let until = value["until"].as_str().map(|until| format!(" until {until}"));
-    value.is_object().then(|| person(value) + &until.unwrap_or_default())
-}
-
-fn text(value: &Value) -> String {
-    value.as_str().unwrap_or_default().to_owned()
-}
-
-fn person(value: &Value) -> String {
-    let title = text(&value["title"]);
-    if title.is_empty() { text(&value["name"]) } else { title }
+fn on_call(shift: &api::OnCall) -> String {
+    let person = text_or(&shift.title, &shift.name);
+    shift
+        .until
+        .as_ref()
+        .map_or_else(|| person.to_owned(), |until| format!("{person} until {until}"))
 }
 
 #[cfg(test)]
@@ -155,10 +146,11 @@ mod tests {
 
     #[test]
     fn the_person_on_call_is_shown_with_the_end_of_their_shift() {
-        let ann = json!({"name": "ann", "title": "Ann Li", "until": "2026-01-12T08:00:00Z"});
-        assert_eq!(on_call(&ann).as_deref(), Some("Ann Li until 2026-01-12T08:00:00Z"));
-        let alone = json!({"name": "bo", "title": "", "until": null});
-        assert_eq!((on_call(&alone).as_deref(), on_call(&Value::Null)), (Some("bo"), None));
+        let ann =
+            api::sample(json!({"name": "ann", "title": "Ann Li", "until": "2026-01-12T08:00:00Z"}));
+        assert_eq!(on_call(&ann), "Ann Li until 2026-01-12T08:00:00Z");
+        let alone = api::sample(json!({"name": "bo", "title": "", "until": null}));
+        assert_eq!(on_call(&alone), "bo");
     }
 
     #[test]

@@ -9,6 +9,7 @@ use super::{
     },
     who::label,
 };
+use crate::api;
 use clap::Args;
 use reqwest::Method;
 use serde_json::{Map, Value, json};
@@ -37,23 +38,24 @@ pub(super) fn why(common: &Common, args: &WhyArgs) -> Outcome {
         args.labels.iter().map(|(name, value)| (name.clone(), json!(value))).collect();
     let request = json!({ "labels": labels, "at": args.at });
     let response = client::run(client.change(Method::POST, "/api/v1/alerts/why", &request))?;
+    let why: api::WhyAnswer = api::read(&response)?;
     match common.output {
         Format::Json => output::json(&response)?,
-        Format::Table => print(&response)?,
+        Format::Table => print(&why)?,
     }
-    Ok(if response["notified"] == false { Exit::Problems } else { Exit::Done })
+    Ok(if why.notified == Some(false) { Exit::Problems } else { Exit::Done })
 }
 
-fn print(response: &Value) -> Result<(), Stop> {
-    for step in response["steps"].as_array().into_iter().flatten() {
-        let sign = match step["verdict"].as_str() {
-            Some("passed") => " ",
-            Some("stopped") => "!",
-            _ => "?",
+fn print(why: &api::WhyAnswer) -> Result<(), Stop> {
+    for step in &why.steps {
+        let sign = match step.verdict.known() {
+            Some(api::WhyVerdict::Passed) => " ",
+            Some(api::WhyVerdict::Stopped) => "!",
+            Some(api::WhyVerdict::Unknown) | None => "?",
         };
-        output::line(&format!("{sign} {}", step["words"].as_str().unwrap_or_default()))?;
+        output::line(&format!("{sign} {}", step.words))?;
     }
-    output::note(match response["notified"].as_bool() {
+    output::note(match why.notified {
         Some(true) => "somebody was notified",
         Some(false) => "nobody was notified",
         None => "whether anybody was notified is no longer known",

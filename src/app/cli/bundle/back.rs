@@ -1,15 +1,15 @@
 //! `watchkeep bundle back`.
 
 use super::super::{
-    Common,
+    Common, api,
     client::{self, Client},
     exit::{Exit, Outcome},
     output::{self, Format},
+    table::cells,
 };
-use anyhow::Context as _;
 use clap::Args;
 use reqwest::Method;
-use serde_json::{Value, json};
+use serde_json::json;
 
 const PATH: &str = "/api/v1/bundles/back";
 
@@ -38,12 +38,8 @@ pub(super) fn back(common: &Common, args: &BackArgs) -> Outcome {
     let client = Client::new(common)?;
     let Some(component) = &args.component else { return list_rollbacks(common, &client) };
     let body = json!({"component": component, "version": args.to, "undo": args.undo});
-    let result: Value = client::run(async {
-        let response = client.send(Method::POST, PATH, |request| request.json(&body)).await?;
-        Ok(response.json().await.context("the node's response cannot be read")?)
-    })?;
-    let text = |field: &str| result[field].as_str().unwrap_or_default().to_owned();
-    let (from, to) = (text("from"), text("to"));
+    let result = client::run(client.change(Method::POST, PATH, &body))?;
+    let api::WentBack { from, to, .. } = api::read(&result)?;
     match common.output {
         Format::Json => output::json(&result)?,
         Format::Table if from == to => {
@@ -62,10 +58,8 @@ fn list_rollbacks(common: &Common, client: &Client) -> Outcome {
         output::json(&rollbacks)?;
         return Ok(Exit::Done);
     }
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let row =
-        |rollback: &Value| ["component", "from", "to"].map(|field| text(&rollback[field])).to_vec();
-    let rows: Vec<_> = rollbacks["items"].as_array().into_iter().flatten().map(row).collect();
-    output::line(&output::table(&["component", "version", "back to"], &rows))?;
+    let api::WaysBack { items } = api::read(&rollbacks)?;
+    let headings = ["component", "version", "back to"];
+    output::line(&output::table_of(&headings, &items, &|it| cells![it.component, it.from, it.to]))?;
     Ok(Exit::Done)
 }

@@ -9,10 +9,12 @@ use super::{
     },
     TrustFlags,
 };
+use crate::api;
 use anyhow::Context as _;
 use clap::Args;
 use std::path::{Path, PathBuf};
 use watchkeep_bundle::{Accepted, Bundle, Library, PublicKey};
+use watchkeep_model::spec;
 
 /// Which data directory.
 #[derive(Debug, Args)]
@@ -90,9 +92,9 @@ impl DataFlags {
 /// The keys that `bundle trust` has given to the cluster; none where no node runs.
 fn cluster_keys(data_dir: &Path) -> Vec<PublicKey> {
     let Some(client) = Client::of_node(data_dir) else { return Vec::new() };
-    let Ok(found) = client::run(client.get("/api/v1/settings", &[])) else { return Vec::new() };
-    let keys = found["items"][0]["spec"]["bundles"]["trusted_keys"].as_array();
-    keys.into_iter().flatten().filter_map(|key| key.as_str()?.parse().ok()).collect()
+    let Ok(Some(stored)) = client::run(client.settings()) else { return Vec::new() };
+    let settings: spec::Settings = api::spec(&stored.spec).unwrap_or_default();
+    settings.bundles.trusted_keys.iter().filter_map(|key| key.parse().ok()).collect()
 }
 
 fn existing(dir: &Path) -> anyhow::Result<&Path> {

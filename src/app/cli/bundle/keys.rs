@@ -1,14 +1,14 @@
 //! `watchkeep bundle keygen · sign · trust`.
 
 use super::super::{
-    Common,
+    Common, api,
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
 use anyhow::Context as _;
 use clap::Args;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::{
     fs::File,
     io::{Read as _, Write as _},
@@ -17,6 +17,7 @@ use std::{
 };
 use watchkeep_base::{atomic_file, redact::Secret, text_file};
 use watchkeep_bundle::{Bundle, PublicKey, SecretKey, detached_signature};
+use watchkeep_model::spec;
 
 /// Flags of `bundle keygen`.
 #[derive(Debug, Args)]
@@ -117,23 +118,22 @@ pub(super) fn trust(common: &Common, args: &TrustArgs) -> Outcome {
 
 /// Returns whether anything changed. Fails if the settings are changed concurrently, instead of overwriting them.
 async fn add_to_settings(client: &Client, key: &PublicKey, remove: bool) -> Result<bool, Stop> {
-    let found = client.get("/api/v1/settings", &[]).await?;
-    let object = found["items"].as_array().and_then(|items| items.first());
-    let mut spec = object.map_or_else(|| json!({}), |object| object["spec"].clone());
+    let object = client.settings().await?;
+    let mut spec = object.as_ref().map_or_else(|| json!({}), |it| (*it.spec).clone());
     let text = key.to_string();
-    let known = spec["bundles"]["trusted_keys"].as_array().cloned().unwrap_or_default();
-    let mut keys: Vec<Value> = known.iter().filter(|k| **k != text).cloned().collect();
+    let known = api::spec::<spec::Settings>(&spec)?.bundles.trusted_keys;
+    let mut keys: Vec<String> = known.iter().filter(|k| **k != text).cloned().collect();
     if !remove {
-        keys.push(text.into());
+        keys.push(text);
     }
     if keys.len() == known.len() {
         return Ok(false);
     }
+    // Changed as JSON, so that the settings of a newer release stay.
     spec["bundles"]["trusted_keys"] = keys.into();
-    let labels =
-        object.and_then(|object| object.get("labels")).cloned().unwrap_or_else(|| json!({}));
+    let labels = object.as_ref().map(|it| it.labels.clone()).unwrap_or_default();
     let body = json!({"kind": "settings", "name": "default", "labels": labels, "spec": spec});
-    let precondition = match object.and_then(|object| object["revision"].as_str()) {
+    let precondition = match object.map(|it| it.revision) {
         Some(revision) => ("if-match", format!("\"{revision}\"")),
         None => ("if-none-match", "*".to_owned()),
     };

@@ -26,9 +26,8 @@ pub(crate) fn findings(
 /// The addresses of the cluster's members, if a node runs on this machine.
 fn members(common: &Common) -> Vec<String> {
     let Some(client) = Client::of_node(&client::data_dir(common)) else { return Vec::new() };
-    let status = client::run(client.get("/api/v1/status", &[])).unwrap_or_default();
-    let nodes = status["nodes"].as_array().into_iter().flatten();
-    nodes.filter_map(|node| Some(node["address"].as_str()?.to_owned())).collect()
+    let Ok(status) = client::run(client.status()) else { return Vec::new() };
+    status.nodes.into_iter().map(|node| node.address).collect()
 }
 
 pub(super) fn print(common: &Common, findings: &[Finding]) -> Outcome {

@@ -8,7 +8,7 @@ mod login_file;
 pub(super) use login_file::{Login, LoginFile};
 pub(super) use watchkeep_peer::pin::Pin;
 
-use super::{Common, exit::Stop};
+use super::{Common, api, exit::Stop};
 use anyhow::{Context as _, anyhow};
 use reqwest::{Method, RequestBuilder, Response, StatusCode};
 use serde_json::Value;
@@ -18,6 +18,7 @@ use std::{
 };
 use watchkeep_access::token;
 use watchkeep_base::{http_client, redact::Secret, text_file};
+use watchkeep_model::{Kind, Resource};
 use watchkeep_peer::ca;
 use watchkeep_protocol::problem::ProblemBody;
 
@@ -28,6 +29,9 @@ const PAGE_SIZE: &str = "1000";
 
 /// The codes of a node that is starting or was removed. It has not acted on the request, so another node can be tried.
 const NOT_IN_A_CLUSTER: [&str; 2] = ["WK-2031", "WK-2035"];
+
+/// Adds the query, headers and body of a request.
+type Fill<'a> = &'a dyn Fn(RequestBuilder) -> RequestBuilder;
 
 /// How the client authenticates.
 enum Credentials {
@@ -135,6 +139,16 @@ impl Client {
         path: &str,
         fill: impl Fn(RequestBuilder) -> RequestBuilder,
     ) -> Result<Response, Stop> {
+        self.send_to_any(method, path, &fill).await
+    }
+
+    /// Not generic, so that it is compiled once.
+    async fn send_to_any(
+        &self,
+        method: Method,
+        path: &str,
+        fill: Fill<'_>,
+    ) -> Result<Response, Stop> {
         let mut last = None;
         for base in &self.bases {
             let request = self.http.request(method.clone(), format!("{base}{path}"));
@@ -180,6 +194,26 @@ impl Client {
         }
     }
 
+    /// [`Client::send`] for a JSON response, outside of a runtime.
+    pub(super) fn call(&self, method: Method, path: &str, fill: Fill<'_>) -> Result<Value, Stop> {
+        run(async { Ok(self.send_to_any(method, path, fill).await?.json().await?) })
+    }
+
+    /// The cluster as the node sees it.
+    pub(super) async fn status(&self) -> Result<api::Status, Stop> {
+        api::read(&self.get("/api/v1/status", &[]).await?)
+    }
+
+    /// All objects of a kind.
+    pub(super) async fn objects(&self, kind: Kind) -> Result<Vec<Resource>, Stop> {
+        api::items(&self.all(&format!("/api/v1/{}", kind.plural()), &[]).await?)
+    }
+
+    /// The cluster's settings, if it has stored any.
+    pub(super) async fn settings(&self) -> Result<Option<Resource>, Stop> {
+        Ok(self.objects(Kind::Settings).await?.into_iter().next())
+    }
+
     /// `GET` of a JSON document.
     ///
     /// # Errors
@@ -194,23 +228,25 @@ impl Client {
     /// # Errors
     /// As [`Client::send`].
     pub(super) async fn all(&self, path: &str, query: &[(&str, &str)]) -> Result<Value, Stop> {
-        let (mut whole, mut cursor) = (Value::Null, None::<String>);
+        let mut whole = Value::Null;
+        let mut cursor: Option<String> = None;
         loop {
             let mut page_query = vec![("limit", PAGE_SIZE)];
             page_query.extend_from_slice(query);
             page_query.extend(cursor.as_deref().map(|cursor| ("cursor", cursor)));
-            let mut page = self.get(path, &page_query).await?;
-            let next = page.get_mut("next").map(Value::take);
-            if whole.is_null() {
-                whole = page;
-            } else if let (Some(items), Some(more)) =
-                (whole["items"].as_array_mut(), page["items"].as_array_mut())
-            {
-                items.append(more);
+            let mut json = self.get(path, &page_query).await?;
+            let page: api::Page<Value> = api::read(&json)?;
+            match api::sent_items(&mut whole) {
+                Some(items) => items.extend(page.items),
+                None => {
+                    // The whole list has no next page.
+                    json.get_mut("next").map(Value::take);
+                    whole = json;
+                }
             }
-            match next {
-                Some(Value::String(next)) => cursor = Some(next),
-                _ => return Ok(whole),
+            cursor = page.next;
+            if cursor.is_none() {
+                return Ok(whole);
             }
         }
     }
@@ -349,6 +385,8 @@ pub(super) fn run<T>(work: impl Future<Output = Result<T, Stop>>) -> Result<T, S
         .enable_all()
         .build()
         .context("starting the runtime")?;
+    // As a trait object, so that the scheduler is compiled once for each `T`, and not for each command.
+    let work: std::pin::Pin<&mut dyn Future<Output = _>> = std::pin::pin!(work);
     runtime.block_on(work)
 }
 

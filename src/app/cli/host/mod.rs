@@ -5,11 +5,12 @@ pub(crate) mod retire;
 mod state;
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
     ssh::targets::{self, Target},
+    table::cells,
 };
 use clap::{ArgGroup, Args, Subcommand};
 use futures_util::StreamExt as _;
@@ -18,6 +19,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use state::State;
 use std::{collections::BTreeMap, path::PathBuf};
+use watchkeep_model::spec;
 
 /// The lifetime of the join token for hosts that are added over SSH.
 const TOKEN_S: u64 = 3_600;
@@ -83,10 +85,10 @@ fn add(common: &Common, args: &AddArgs) -> Outcome {
     let flags = if args.containers { " --containers" } else { "" };
     if targets.is_empty() {
         let mut installer = client::run(client.get("/api/v1/host-installer", &[]))?;
-        installer["line"] =
-            json!(format!("{}{flags}", installer["line"].as_str().unwrap_or_default()));
+        let line = api::read::<api::HostInstaller>(&installer)?.line + flags;
+        installer["line"] = json!(line);
         match common.output {
-            Format::Table => output::line(installer["line"].as_str().unwrap_or_default())?,
+            Format::Table => output::line(&line)?,
             Format::Json => output::json(&installer)?,
         }
         output::note(
@@ -95,13 +97,14 @@ fn add(common: &Common, args: &AddArgs) -> Outcome {
         return Ok(Exit::Done);
     }
     client::run(async {
-        let installer = client.get("/api/v1/host-installer", &[]).await?;
+        let installer = api::read(&client.get("/api/v1/host-installer", &[]).await?)?;
         let body = json!({ "role": "host", "expires_in_s": TOKEN_S, "uses": targets.len() });
         let token = client.change(Method::POST, "/api/v1/join-tokens", &body).await?;
+        let token: api::MadeJoinToken = api::read(&token)?;
         let installation = Installation::new(&installer, &token, args.accept_new_keys, flags)?;
         let results = install_on_all(common, &installation, targets, args.parallel.into()).await;
         // Revoke the token whatever happened, so that its remaining uses let nobody in.
-        let path = format!("/api/v1/join-tokens/{}", token["id"].as_str().unwrap_or_default());
+        let path = format!("/api/v1/join-tokens/{}", token.id);
         client.send(Method::DELETE, &path, |request| request).await?;
         let results = results?;
         if common.output == Format::Json {
@@ -144,24 +147,26 @@ fn list(common: &Common) -> Outcome {
         );
         BTreeMap::new()
     });
-    for host in page["items"].as_array_mut().into_iter().flatten() {
-        let state = host["name"].as_str().and_then(|name| states.get(name)).copied();
-        add_state(host, state);
-    }
+    let hosts: Vec<api::Host> = api::items(&page)?;
+    let state = |host: &api::Host| states.get(host.object.name.as_str()).copied();
     if common.output == Format::Json {
+        for (json, host) in api::sent_items(&mut page).into_iter().flatten().zip(&hosts) {
+            add_state(json, state(host));
+        }
         output::json(&page)?;
         return Ok(Exit::Done);
     }
-    let rows: Vec<Vec<String>> = page["items"].as_array().into_iter().flatten().map(row).collect();
+    let rows = hosts.iter().map(|it| row(it, state(it))).collect::<Result<Vec<_>, _>>()?;
     if rows.is_empty() {
         output::note("there is no host yet; add one with `watchkeep host add`");
         return Ok(Exit::Done);
     }
     let headings = ["name", "address", "state", "system", "agent", "wrong", "not monitored"];
     output::line(&output::table(&headings, &rows))?;
-    let hosts = page["items"].as_array().into_iter().flatten();
-    let unread = hosts.filter(|it| it["observed"]["containers_need_permission"] == true);
-    let unread: Vec<&str> = unread.filter_map(|it| it["name"].as_str()).collect();
+    let unread = hosts
+        .iter()
+        .filter(|it| it.observed.as_ref().is_some_and(|it| it.containers_need_permission));
+    let unread: Vec<&str> = unread.map(|it| it.object.name.as_str()).collect();
     if !unread.is_empty() {
         output::note(&format!(
             "to find services in containers, run `watchkeep agent allow-containers` on {}",
@@ -173,41 +178,42 @@ fn list(common: &Common) -> Outcome {
 
 /// Adds `state`, and `down_since` where that is known.
 fn add_state(host: &mut Value, state: Option<State>) {
-    host["state"] = json!(match state {
-        Some(State::Up) => "up",
-        Some(State::Down(_)) => "down",
-        None => "unknown",
-    });
+    host["state"] = json!(state_name(state));
     if let Some(State::Down(Some(since))) = state {
         host["down_since"] = json!(since.to_string());
     }
 }
 
-fn row(host: &Value) -> Vec<String> {
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let observed = &host["observed"];
-    let problems = observed["wrong"].as_array().into_iter().flatten();
-    let problems: Vec<String> =
-        problems.map(|it| text(&it["message"]).replace('\n', " ")).collect();
-    let found = observed["found"].as_array().into_iter().flatten();
-    let found: Vec<String> = found.map(service).collect();
-    let [name, address] = [&host["name"], &host["spec"]["address"]].map(text);
-    let (system, agent) = (text(&observed["os"]), text(&observed["version"]));
-    let state = match host["down_since"].as_str() {
-        Some(since) => format!("down since {since}"),
-        None => text(&host["state"]),
+fn row(host: &api::Host, state: Option<State>) -> Result<Vec<String>, Stop> {
+    let spec: spec::Host = api::spec(&host.object.spec)?;
+    let state = match state {
+        Some(State::Down(Some(since))) => format!("down since {since}"),
+        other => state_name(other).to_owned(),
     };
-    vec![name, address, state, system, agent, problems.join("; "), found.join(", ")]
+    let mut row = cells![host.object.name, spec.address, state];
+    if let Some(observed) = &host.observed {
+        let problems: Vec<&str> = observed.wrong.iter().map(|it| it.message.as_str()).collect();
+        let found: Vec<String> = observed.found.iter().map(service).collect();
+        row.extend(cells![observed.os, observed.version, problems.join("; "), found.join(", ")]);
+    }
+    Ok(row)
+}
+
+const fn state_name(state: Option<State>) -> &'static str {
+    match state {
+        Some(State::Up) => "up",
+        Some(State::Down(_)) => "down",
+        None => "unknown",
+    }
 }
 
 /// A service detected on a host: its pack for `watchkeep monitor`, and its product: `mysqld (MariaDB 11.8.3)`.
-fn service(found: &Value) -> String {
-    let pack = found["pack"].as_str().unwrap_or_default();
-    match (found["product"].as_str(), found["version"].as_str()) {
-        (Some(product), Some(version)) => format!("{pack} ({product} {version})"),
-        _ => found["container"]
-            .as_str()
-            .map_or_else(|| pack.to_owned(), |it| format!("{pack} ({it})")),
+fn service(found: &api::FoundService) -> String {
+    let pack = &found.pack;
+    match (&found.product, &found.version, &found.container) {
+        (Some(product), Some(version), _) => format!("{pack} ({product} {version})"),
+        (_, _, Some(container)) => format!("{pack} ({container})"),
+        _ => pack.clone(),
     }
 }
 
@@ -215,19 +221,24 @@ fn service(found: &Value) -> String {
 mod tests {
     use super::*;
 
+    fn host(observed: Value) -> api::Host {
+        let object =
+            api::sample_object("host", "db-1", json!({"agent": "1", "address": "10.0.0.7"}));
+        api::Host { object, observed: api::sample(observed) }
+    }
+
     #[test]
     fn an_unmonitored_service_is_listed_with_its_version() {
         let found = json!([
             {"pack": "mysqld", "product": "MariaDB", "version": "11.8.3", "port": 3306},
             {"pack": "nginx", "port": 80},
         ]);
-        let host = json!({"name": "db-1", "spec": {"address": "10.0.0.7"}, "state": "up",
-            "observed": {"os": "Debian", "version": "1.0.0", "found": found}});
+        let observed = json!({"os": "Debian", "version": "1.0.0", "found": found});
         assert_eq!(
-            row(&host),
+            row(&host(observed), Some(State::Up)).unwrap(),
             ["db-1", "10.0.0.7", "up", "Debian", "1.0.0", "", "mysqld (MariaDB 11.8.3), nginx"]
         );
-        assert_eq!(row(&json!({"name": "db-2"})), ["db-2", "", "", "", "", "", ""]);
+        assert_eq!(row(&host(Value::Null), None).unwrap(), ["db-1", "10.0.0.7", "unknown"]);
     }
 
     #[test]
@@ -238,9 +249,7 @@ mod tests {
             (Some(State::Down(None)), "down".to_owned()),
             (None, "unknown".to_owned()),
         ] {
-            let mut host = json!({"name": "db-1"});
-            add_state(&mut host, state);
-            assert_eq!(row(&host)[2], shown);
+            assert_eq!(row(&host(Value::Null), state).unwrap()[2], shown);
         }
     }
 }

@@ -1,10 +1,10 @@
 //! Installs the agent on another machine: uploads the binary, and runs its `agent install`.
 
 use crate::{
+    api,
     exit::Stop,
     ssh::{Logins, OwnBinary, Route, quoted, targets::Target},
 };
-use anyhow::Context as _;
 use serde_json::{Value, json};
 use watchkeep_base::redact::Secret;
 use watchkeep_bundle::embed;
@@ -48,17 +48,14 @@ impl Installed {
 impl Installation {
     /// The installation of the running binary, from the cluster's responses for the installer and the token.
     pub(super) fn new(
-        installer: &Value,
-        token: &Value,
+        installer: &api::HostInstaller,
+        token: &api::MadeJoinToken,
         accept: bool,
         flags: &'static str,
     ) -> Result<Self, Stop> {
-        let servers = installer["servers"].as_array().into_iter().flatten();
-        let servers: Vec<&str> = servers.filter_map(Value::as_str).collect();
-        let token = token["token"].as_str().context("the server returned no token")?;
         Ok(Self {
-            servers: servers.join(","),
-            token: Secret::new(token.to_owned()),
+            servers: installer.servers.join(","),
+            token: Secret::new(token.token.clone()),
             binary: OwnBinary::read(embed::program_bytes)?,
             logins: Logins::new(accept),
             flags,

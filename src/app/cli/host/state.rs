@@ -1,9 +1,10 @@
 //! Whether hosts are up. An agent reports only what has changed, so Prometheus is queried, as in the portal.
 
-use crate::{client::Client, exit::Stop};
+use crate::{api, client::Client, exit::Stop};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use watchkeep_model::{UnixMs, spec::HOST_EXPORTER};
+use watchkeep_observe::prometheus::QueryResult;
 
 /// Hosts that one query names: it is a part of the URL.
 const NAMES_PER_QUERY: usize = 50;
@@ -44,9 +45,7 @@ fn last_up_query(names: &[&str]) -> String {
 async fn by_instance(client: &Client, expression: &str) -> Result<BTreeMap<String, u64>, Stop> {
     let query = format!("max by (instance) ({expression})");
     let response = client.get("/prometheus/api/v1/query", &[("query", &query)]).await?;
-    let sample = |series: &Value| {
-        let value = series["value"][1].as_str()?.parse().ok()?;
-        Some((series["metric"]["instance"].as_str()?.to_owned(), value))
-    };
-    Ok(response["data"]["result"].as_array().into_iter().flatten().filter_map(sample).collect())
+    let vector: api::Envelope<QueryResult> = api::read(&response)?;
+    let series = vector.data.result.iter();
+    Ok(series.map(|it| (it.label("instance").to_owned(), it.count() as u64)).collect())
 }

@@ -300,7 +300,7 @@ async fn print_result(common: &Common, states: &[NodeState], first: &Inspection)
             first.firewall_command
         ));
     }
-    if states[0].list("faults").any(|it| it["code"] != "WK-3021") {
+    if states[0].faults().iter().any(|it| it.code != "WK-3021") {
         output::note("warning: the cluster has faults; `watchkeep status` on a node shows them");
     }
     if common.output == Format::Json {

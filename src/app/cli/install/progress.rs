@@ -1,8 +1,8 @@
 //! How far a node that was started has come. Pure.
 
 use super::Inspection;
+use crate::api;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 use std::{
     collections::BTreeMap,
     net::{IpAddr, SocketAddr},
@@ -24,7 +24,8 @@ pub(super) enum NodeState {
     /// With what it waits for.
     Starting(String),
     Serving {
-        status: Value,
+        #[serde(deserialize_with = "watchkeep_web::lenient::object")]
+        status: Box<api::Status>,
         portal: String,
         first_password: Option<String>,
     },
@@ -40,42 +41,42 @@ pub(super) enum Progress {
 }
 
 impl NodeState {
-    /// A list of the cluster's status.
-    pub(super) fn list(&self, name: &str) -> std::slice::Iter<'_, Value> {
-        let Self::Serving { status, .. } = self else { return std::slice::Iter::default() };
-        status[name].as_array().map(|it| it.iter()).unwrap_or_default()
+    fn status(&self) -> Option<&api::Status> {
+        match self {
+            Self::Serving { status, .. } => Some(status),
+            Self::Down(_) | Self::Starting(_) => None,
+        }
+    }
+
+    pub(super) fn faults(&self) -> &[api::FaultLine] {
+        self.status().map_or(&[], |it| &it.faults)
     }
 
     /// Each program whose download has failed, with the message.
     pub(super) fn failed_downloads(&self) -> BTreeMap<String, String> {
-        let faults = self.list("faults").filter(|it| it["code"] == "WK-3021");
-        faults
-            .map(|it| (text(&it["object"]).replace("program/", ""), text(&it["message"])))
-            .collect()
+        let faults = self.faults().iter().filter(|it| it.code == "WK-3021");
+        faults.map(|it| (it.object.replace("program/", ""), it.message.clone())).collect()
     }
-}
-
-fn text(value: &Value) -> String {
-    value.as_str().unwrap_or_default().to_owned()
 }
 
 /// The addresses of the other nodes that run.
 pub(super) fn others(state: &NodeState, machine: &Inspection) -> Vec<IpAddr> {
     // A dead member is only a warning, since this machine may have come to replace it.
-    let running = state.list("nodes").filter(|it| it["state"] != "silent" && it["state"] != "gone");
-    let addresses = running.filter_map(|it| it["address"].as_str()?.parse::<IpAddr>().ok());
+    let running = state.status().into_iter().flat_map(|it| &it.nodes).filter(|it| it.is_up());
+    let addresses = running.filter_map(|it| it.address.parse::<IpAddr>().ok());
     addresses.filter(|it| Some(*it) != machine.address).collect()
 }
 
 /// Where those listen, if they have the ports of `machine`. The cluster port has proven itself by now.
 pub(super) fn sockets_of_others(state: &NodeState, machine: &Inspection) -> Vec<SocketAddr> {
-    let (ports, mut found) = (machine.ports, Vec::new());
+    let Some(status) = state.status() else { return Vec::new() };
+    let ports = machine.ports;
+    let mut found = Vec::new();
     for address in others(state, machine) {
-        let nodes = state.list("nodes").filter(|it| it["address"] == address.to_string());
-        let components = state
-            .list("components")
-            .filter(|it| nodes.clone().any(|node| node["id"] == it["node"]));
-        let of_programs = components.filter_map(|it| match it["name"].as_str()? {
+        let nodes = status.nodes.iter().filter(|it| it.address == address.to_string());
+        let components =
+            status.components.iter().filter(|it| nodes.clone().any(|node| node.id == it.node));
+        let of_programs = components.filter_map(|it| match it.name.as_str() {
             "alertmanager" => Some(ports.gossip),
             "thanos_sidecar" => Some(ports.thanos_grpc),
             _ => None,
@@ -142,70 +143,67 @@ pub(super) fn of(state: &NodeState, machine: &Inspection) -> Progress {
         NodeState::Starting(text) => return Progress::Waiting(startup_text(text)),
         NodeState::Serving { status, .. } => status,
     };
-    let list = |name: &'static str| state.list(name);
     // Its status still lacks the other nodes' programs and faults.
-    if status["cluster"]["starting"] == true {
+    if status.cluster.starting {
         return Progress::Waiting("joining the other nodes".into());
     }
-    if status["cluster"]["quorum"] != true || list("nodes").next().is_none() {
+    if !status.cluster.quorum || status.nodes.is_empty() {
         return Progress::Waiting("waiting for a majority of the nodes".into());
     }
     // A wiped machine is there twice, until its new node has replaced the old one.
     let own =
-        || list("nodes").filter(|it| address.is_none_or(|own| it["address"] == own.to_string()));
-    let is_full = list("nodes").filter(|it| it["role"] != "learner").count() >= MAX_VOTERS;
-    if own().any(|it| it["state"] == "silent" || it["role"] == "learner" && !is_full) {
+        || status.nodes.iter().filter(|it| address.is_none_or(|own| it.address == own.to_string()));
+    let is_full =
+        status.nodes.iter().filter(|it| it.role != api::NodeRole::Learner).count() >= MAX_VOTERS;
+    let is_silent = own().any(|it| it.state == api::NodeState::Silent);
+    let will_vote = !is_full && own().any(|it| it.role == api::NodeRole::Learner);
+    if is_silent || will_vote {
         return Progress::Waiting("catching up with the cluster".into());
     }
     let failed = state.failed_downloads();
     if let Some((program, message)) = failed.iter().find(|it| !OPTIONAL.contains(&it.0.as_str())) {
         return Progress::Failed(format!("the cluster runs, but {program} {message}"));
     }
-    let awaited = || list("downloads").filter(|it| !failed.contains_key(&text(&it["name"])));
-    let is_own =
-        |item: &&Value| own().any(|it| it["id"] == item["node"] || it["name"] == item["node"]);
-    let download = |it: &Value| {
-        let progress = progress_text(it["bytes"].as_u64().unwrap_or(0), it["total_bytes"].as_u64());
-        format!("{} {progress}", text(&it["name"]))
-    };
-    let downloads: Vec<String> = awaited().filter(is_own).map(download).collect();
+    let awaited = || status.downloads.iter().filter(|it| !failed.contains_key(&it.name));
+    // Faults have the name of their node, and all else its id.
+    let is_own = |node: &str| own().any(|it| it.id == node || it.name == node);
+    let download =
+        |it: &api::DownloadLine| format!("{} {}", it.name, progress_text(it.bytes, it.total_bytes));
+    let downloads: Vec<String> = awaited().filter(|it| is_own(&it.node)).map(download).collect();
     if !downloads.is_empty() {
         return Progress::Downloading(format!("downloading {}", downloads.join(", ")));
     }
+    let components: Vec<_> = status.components.iter().filter(|it| is_own(&it.node)).collect();
+    let faults: Vec<_> =
+        status.faults.iter().filter(|it| it.node.as_deref().is_some_and(is_own)).collect();
     let lacks_programs = awaited().next().is_some()
-        || list("faults").filter(is_own).any(|it| it["code"] == "WK-3014")
-        || !list("components").any(|it| is_own(&it))
-        || !machine.programs.iter().all(|name| list("components").any(|it| it["name"] == *name));
+        || faults.iter().any(|it| it.code == "WK-3014")
+        || components.is_empty()
+        || !machine.programs.iter().all(|name| status.components.iter().any(|it| it.name == *name));
     if lacks_programs {
         return Progress::Waiting("waiting for its programs".into());
     }
-    let components: Vec<&Value> = list("components").filter(is_own).collect();
-    of_programs(&components, list("faults").filter(is_own))
+    of_programs(&components, &faults)
 }
 
-fn of_programs<'a>(components: &[&Value], mut faults: impl Iterator<Item = &'a Value>) -> Progress {
-    let unready = || components.iter().copied().filter(|it| it["state"] != "ready");
-    let error = |it: &Value, verb: &str| {
-        format!(
-            "{} {verb}: {}",
-            text(&it["name"]),
-            it["error"].as_str().unwrap_or("see `watchkeep logs`")
-        )
+fn of_programs(components: &[&api::ComponentLine], faults: &[&api::FaultLine]) -> Progress {
+    use watchkeep_model::observed::ProcessState::{BackOff, Ready, Unhealthy};
+    let unready = || components.iter().copied().filter(|it| it.state != Ready);
+    let error = |it: &api::ComponentLine, verb: &str| {
+        format!("{} {verb}: {}", it.name, it.error.as_deref().unwrap_or("see `watchkeep logs`"))
     };
-    if let Some(it) = unready()
-        .find(|it| it["state"] == "back_off" && it["restarts"].as_u64() >= Some(MAX_RESTARTS))
-    {
+    if let Some(it) = unready().find(|it| it.state == BackOff && it.restarts >= MAX_RESTARTS) {
         return Progress::Failed(error(it, "keeps exiting"));
     }
-    if let Some(it) = unready().find(|it| it["state"] == "back_off" || it["state"] == "unhealthy") {
+    if let Some(it) = unready().find(|it| it.state == BackOff || it.state == Unhealthy) {
         return Progress::Waiting(error(it, "is not ready"));
     }
-    let never_started = faults.find_map(|fault| {
-        let name = fault["object"].as_str()?.strip_prefix("component/")?;
-        let is_missing = components.iter().all(|it| it["name"] != name);
-        is_missing.then(|| format!("{name} has not started: {}", text(&fault["message"])))
+    let never_started = faults.iter().find_map(|fault| {
+        let name = fault.object.strip_prefix("component/")?;
+        let is_missing = components.iter().all(|it| it.name != name);
+        is_missing.then(|| format!("{name} has not started: {}", fault.message))
     });
-    match unready().map(|it| text(&it["name"])).collect::<Vec<_>>().join(", ") {
+    match unready().map(|it| it.name.as_str()).collect::<Vec<_>>().join(", ") {
         names if names.is_empty() => never_started.map_or(Progress::Ready, Progress::Waiting),
         names => Progress::Waiting(format!("starting {names}")),
     }
@@ -214,7 +212,7 @@ fn of_programs<'a>(components: &[&Value], mut faults: impl Iterator<Item = &'a V
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use serde_json::{Value, json};
 
     fn progress(change: impl FnOnce(&mut Value)) -> Progress {
         let node = |id: &str, address: &str| json!({"id": id, "name": id, "address": address, "role": "voter", "state": "ready"});
@@ -222,6 +220,7 @@ mod tests {
             "nodes": [node("1", "10.0.0.1"), node("2", "10.0.0.2")],
             "components": [{"node": "1", "name": "prometheus", "state": "ready"}]});
         change(&mut status);
+        let status = api::sample(status);
         let state = NodeState::Serving { status, portal: String::new(), first_password: None };
         let (address, programs) = (Some([10, 0, 0, 1].into()), vec!["prometheus".into()]);
         of(&state, &Inspection { address, programs, ..Inspection::default() })

@@ -6,7 +6,7 @@ use super::{
     setup::{CONF_FILE, Setup, TOKEN_FILE},
 };
 use crate::{
-    Programs,
+    Programs, api,
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
     output,
@@ -83,7 +83,8 @@ fn run(step: Step, programs: &Programs, listeners: &mut Vec<TcpListener>) -> Res
         Step::NewToken { data_dir, uses } => client::run(async {
             let client = Client::of_node(&data_dir).context("its node is not running")?;
             let body = json!({"role": "node", "expires_in_s": TOKEN_S, "uses": uses});
-            Ok(client.change(Method::POST, "/api/v1/join-tokens", &body).await?["token"].take())
+            let made = client.change(Method::POST, "/api/v1/join-tokens", &body).await?;
+            Ok(Value::from(api::read::<api::MadeJoinToken>(&made)?.token))
         })?,
         Step::State { data_dir } => json!(client::run(state(&data_dir))?),
     })
@@ -128,11 +129,10 @@ fn inspect(setup: &Setup, programs: &Programs) -> Result<Inspection, Stop> {
         else {
             return Ok(());
         };
-        if let Ok(status) = client.get("/api/v1/status", &[]).await {
-            let nodes = || status["nodes"].as_array().into_iter().flatten();
+        if let Ok(status) = client.status().await {
             membership.members =
-                nodes().filter_map(|it| it["address"].as_str()?.parse().ok()).collect();
-            let versions = nodes().filter_map(|it| it["version"].as_str());
+                status.nodes.iter().filter_map(|it| it.address.parse().ok()).collect();
+            let versions = status.nodes.iter().map(|it| it.version.as_str());
             membership.version = versions.filter(|it| !it.is_empty()).min().map(str::to_owned);
         }
         Ok(())
@@ -219,10 +219,9 @@ async fn state(data_dir: &Path) -> Result<NodeState, Stop> {
     let Some(client) = Client::of_node(data_dir) else {
         return Ok(NodeState::Starting("starting".into()));
     };
-    let responses = async {
-        Ok((client.get("/api/v1/status", &[]).await?, client.get("/api/v1/members", &[]).await?))
-    };
-    let (status, members): (Value, Value) = match responses.await {
+    let responses =
+        async { Ok((client.status().await?, client.get("/api/v1/members", &[]).await?)) };
+    let (status, members) = match responses.await {
         Ok(responses) => responses,
         Err(Stop::Usage(text)) => return Ok(NodeState::Starting(text)),
         Err(Stop::Failed(error)) => {
@@ -235,12 +234,12 @@ async fn state(data_dir: &Path) -> Result<NodeState, Stop> {
             return Ok(NodeState::Starting(detail.unwrap_or_else(|| "starting".into())));
         }
     };
-    let urls =
-        members["items"].as_array().into_iter().flatten().filter_map(|it| it["url"].as_str());
+    let members: api::Members = api::read(&members)?;
+    let urls = members.items.iter().map(|it| it.url.as_str());
     let first_password = fs::read_to_string(data_dir.join("initial-admin-password")).ok();
     Ok(NodeState::Serving {
         portal: urls.min().unwrap_or_default().to_owned(),
         first_password: first_password.map(|it| it.trim().to_owned()),
-        status,
+        status: Box::new(status),
     })
 }

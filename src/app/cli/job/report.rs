@@ -2,7 +2,7 @@
 
 use super::RunArgs;
 use crate::{
-    Common,
+    Common, api,
     client::{self, Client, Refused},
     exit::Stop,
     output,
@@ -124,7 +124,8 @@ async fn from_name(common: &Common, name: &str) -> Result<(Client, String), Fail
     let is_temporary = common.server.is_empty() && client::data_dir(common).exists();
     let client = Client::new(common).map_err(|stop| Failure { is_temporary, ..stop.into() })?;
     let status = super::status(&client, name).await?;
-    let key = status["address"].as_str().and_then(|it| it.rsplit('/').next()).map(str::to_owned);
+    let status: api::JobStatus = api::read(&status)?;
+    let key = status.address.as_ref().and_then(|it| it.rsplit('/').next()).map(str::to_owned);
     let key = key.context("reporting takes the right to change the job");
     Ok((client, key.map_err(|error| Failure::permanent(error.into()))?))
 }

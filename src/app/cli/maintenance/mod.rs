@@ -5,15 +5,16 @@ mod repeat;
 mod tests;
 
 use super::{
-    Common,
+    Common, api,
     client::{self, Client, encode_segment},
     exit::{Exit, Outcome, Stop},
-    output::{self, Format},
+    output::{self, Format, text_or},
+    table::cells,
 };
 use anyhow::anyhow;
 use clap::{Args, Subcommand};
 use reqwest::Method;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::time::{Duration, Instant};
 use watchkeep_base::clock::now;
 use watchkeep_model::{
@@ -174,7 +175,12 @@ async fn start(client: &Client, scope: &Scope) -> Result<String, Stop> {
     let starts = wall_clock::rfc3339(now(), None).trim_end_matches('Z').to_owned();
     let name = create(client, scope, scope.spec(starts)).await?;
     let deadline = Instant::now() + EFFECT_TIMEOUT;
-    while client.get(LIST, &[("name", name.as_str())]).await?["items"][0]["in_effect"] != true {
+    loop {
+        let listed: api::MaintenanceStates =
+            api::read(&client.get(LIST, &[("name", name.as_str())]).await?)?;
+        if listed.items.first().is_some_and(|it| it.in_effect) {
+            return Ok(name);
+        }
         if Instant::now() >= deadline {
             return Err(Stop::Failed(anyhow!(
                 "maintenance {name} is saved but not in effect; `watchkeep status` shows whether \
@@ -183,33 +189,30 @@ async fn start(client: &Client, scope: &Scope) -> Result<String, Stop> {
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
-    Ok(name)
 }
 
 /// Returns its name. A script must not go on after a typing error, so unknown monitors are refused here.
 async fn create(client: &Client, scope: &Scope, mut spec: Maintenance) -> Result<String, Stop> {
     let mut preview = self::preview(client, &spec).await?;
-    if !preview["unmatched"][0].is_null() {
-        for title in preview["unmatched"].as_array().into_iter().flatten().filter_map(Value::as_str)
-        {
+    if !preview.unmatched.is_empty() {
+        for title in &preview.unmatched {
             let ids = ids_by_title(client, title, spec.project.as_deref()).await?;
             spec.monitors.retain(|it| it != title || ids.is_empty());
             spec.monitors.extend(ids);
         }
         preview = self::preview(client, &spec).await?;
     }
-    if let Some(unknown) = preview["unmatched"][0].as_str() {
+    if let Some(unknown) = preview.unmatched.first() {
         return Err(Stop::Failed(anyhow!(
             "no monitor is called `{unknown}`; `watchkeep monitor list` has the names"
         )));
     }
-    let window = &preview["windows"][0];
-    let (Some(from), Some(until)) = (window["from"].as_str(), window["until"].as_str()) else {
+    let Some(api::TimeWindow { from, until }) = preview.windows.first() else {
         return Err(Stop::Usage(
             "all of its windows are in the past; give a later start".to_owned(),
         ));
     };
-    spec.project = preview["project"].as_str().map(str::to_owned);
+    spec.project.clone_from(&preview.project);
     let name = scope.name.clone().unwrap_or_else(|| format!("cli-{}", now().0));
     let object = json!({"kind": "maintenance", "name": name, "spec": spec});
     let fill =
@@ -221,8 +224,9 @@ async fn create(client: &Client, scope: &Scope, mut spec: Maintenance) -> Result
     Ok(name)
 }
 
-async fn preview(client: &Client, spec: &Maintenance) -> Result<Value, Stop> {
-    client.change(Method::POST, "/api/v1/maintenances/preview", &json!({ "spec": spec })).await
+async fn preview(client: &Client, spec: &Maintenance) -> Result<api::MaintenancePreview, Stop> {
+    let body = json!({ "spec": spec });
+    api::read(&client.change(Method::POST, "/api/v1/maintenances/preview", &body).await?)
 }
 
 /// A maintenance stores ids, since titles can change.
@@ -233,16 +237,15 @@ async fn ids_by_title(
 ) -> Result<Vec<String>, Stop> {
     let query: Vec<_> =
         [("q", title)].into_iter().chain(project.map(|it| ("project", it))).collect();
-    let list = client.all("/api/v1/monitors", &query).await?;
-    let titled = list["items"].as_array().into_iter().flatten().filter(|it| it["title"] == title);
-    Ok(titled.filter_map(|it| it["id"].as_str()).map(str::to_owned).collect())
+    let monitors: Vec<api::Monitor> = api::items(&client.all("/api/v1/monitors", &query).await?)?;
+    Ok(monitors.into_iter().filter(|it| it.title == title).map(|it| it.id).collect())
 }
 
-fn coverage(preview: &Value) -> String {
-    let covered = &preview["covered"];
-    match preview["behind"].as_u64() {
-        None | Some(0) => format!("monitors covered: {covered}"),
-        Some(behind) => format!("monitors covered: {covered}, {behind} of them behind a parent"),
+fn coverage(preview: &api::MaintenancePreview) -> String {
+    let covered = preview.covered;
+    match preview.behind {
+        0 => format!("monitors covered: {covered}"),
+        behind => format!("monitors covered: {covered}, {behind} of them behind a parent"),
     }
 }
 
@@ -253,31 +256,24 @@ fn list(common: &Common, client: &Client, args: &ListArgs) -> Outcome {
         output::json(&response)?;
         return Ok(Exit::Done);
     }
-    let rows: Vec<_> = response["items"].as_array().into_iter().flatten().map(row).collect();
-    output::line(&output::table(&["name", "state", "from", "until", "monitors", "title"], &rows))?;
+    let api::MaintenanceStates { items } = api::read(&response)?;
+    let headings = ["name", "state", "from", "until", "monitors", "title"];
+    output::line(&output::table_of(&headings, &items, &row))?;
     Ok(Exit::Done)
 }
 
-fn row(item: &Value) -> Vec<String> {
+fn row(item: &api::MaintenanceState) -> Vec<String> {
     const SHOWN: usize = 3;
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let monitors = item["monitors"].as_array().map_or(&[][..], Vec::as_slice);
-    let mut names: Vec<String> = monitors
-        .iter()
-        .take(SHOWN)
-        .map(|it| text(it.get("title").unwrap_or(&it["name"])))
-        .collect();
-    if monitors.len() > SHOWN {
-        names.push(format!("+{}", monitors.len() - SHOWN));
+    let shown = item.monitors.iter().take(SHOWN).map(|it| text_or(&it.title, &it.name));
+    let mut names = shown.collect::<Vec<_>>().join(", ");
+    if item.monitors.len() > SHOWN {
+        names += &format!(", +{}", item.monitors.len() - SHOWN);
     }
-    let mut names = names.join(", ");
-    names.extend(item["behind"].as_u64().filter(|it| *it > 0).map(|it| format!(" ({it} behind)")));
-    let is_outside = item["outside_scope"] == true;
-    let title =
-        if is_outside { "(outside of your scope)".to_owned() } else { text(&item["title"]) };
-    let window = &item["window"];
-    let mut row =
-        [&item["name"], &item["state"], &window["from"], &window["until"]].map(text).to_vec();
-    row.extend([names, title]);
-    row
+    if item.behind > 0 {
+        names += &format!(" ({} behind)", item.behind);
+    }
+    let title = if item.outside_scope { "(outside of your scope)" } else { &item.title };
+    let from = item.window.as_ref().map(|it| &it.from);
+    let until = item.window.as_ref().map(|it| &it.until);
+    cells![item.name, item.state, from, until, names, title]
 }

@@ -38,11 +38,11 @@ async fn add_saves_the_schedule_in_the_monitors_project_and_refuses_a_typing_err
     assert_eq!(spec["repeat"], json!({"weekdays": ["tuesday"], "week": 2}));
     assert!(spec["starts"].as_str().unwrap().ends_with("T22:00"), "{spec}");
     let listed = client.get(LIST, &[]).await.unwrap();
-    assert_eq!(row(&listed["items"][0])[4], "web:80");
+    assert_eq!(row(&api::items(&listed).unwrap()[0])[4], "web:80");
 
     site.put(Kind::Target, "db", json!({"job": "app", "project": "shop", "targets": ["db:80"]}))
         .await;
     site.put(Kind::Dependency, "web", json!({"parent": "web:80", "monitors": ["db:80"]})).await;
     let listed = client.get(LIST, &[]).await.unwrap();
-    assert_eq!(row(&listed["items"][0])[4], "web:80 (1 behind)");
+    assert_eq!(row(&api::items(&listed).unwrap()[0])[4], "web:80 (1 behind)");
 }

@@ -4,15 +4,12 @@ use super::{
     MonitorArgs,
     packs::{field, fields},
 };
-use crate::{
-    client::{self, Client},
-    exit::Stop,
-    output,
-};
+use crate::{api, client::Client, exit::Stop, output};
 use anyhow::anyhow;
 use clap::Args;
 use reqwest::Method;
 use serde_json::{Map, Value};
+use watchkeep_pack::FieldKind;
 
 #[derive(Debug, Default, Args)]
 pub(super) struct CentralArgs {
@@ -24,16 +21,12 @@ pub(super) struct CentralArgs {
     no_login_test: bool,
 }
 
-fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_default()
-}
-
-pub(super) fn fill(pack: &Value, values: &mut Map<String, Value>) -> Result<(), Stop> {
-    if pack["central"].is_null() {
-        return Err(Stop::Usage(format!("{} does not take --central", text(&pack["name"]))));
+pub(super) fn fill(pack: &api::PackLine, values: &mut Map<String, Value>) -> Result<(), Stop> {
+    if pack.central.is_none() {
+        return Err(Stop::Usage(format!("{} does not take --central", pack.name)));
     }
     // The default, and usually the stored address, is loopback: each node would read itself.
-    if !field(pack, "address").is_null() && !values.contains_key("address") {
+    if field(pack, "address").is_some() && !values.contains_key("address") {
         return Err(Stop::Usage(
             "--central needs --set address=…, as the nodes reach the server".to_owned(),
         ));
@@ -42,12 +35,13 @@ pub(super) fn fill(pack: &Value, values: &mut Map<String, Value>) -> Result<(), 
     Ok(())
 }
 
-pub(super) fn require_place(pack: &Value, values: &Map<String, Value>) -> Result<(), Stop> {
-    let mut places = fields(pack, "hosts").chain(fields(pack, "list")).chain(["address"]);
-    if pack["central"].is_null() || places.any(|it| values.contains_key(it)) {
+pub(super) fn require_place(pack: &api::PackLine, values: &Map<String, Value>) -> Result<(), Stop> {
+    let mut places =
+        fields(pack, FieldKind::Hosts).chain(fields(pack, FieldKind::List)).chain(["address"]);
+    if pack.central.is_none() || places.any(|it| values.contains_key(it)) {
         return Ok(());
     }
-    let name = text(&pack["name"]);
+    let name = &pack.name;
     Err(Stop::Usage(format!(
         "{name} needs --host, or --central with --set address=…; see `watchkeep manual {name}`"
     )))
@@ -57,28 +51,25 @@ pub(super) fn require_place(pack: &Value, values: &Map<String, Value>) -> Result
 pub(super) fn try_login(
     args: &MonitorArgs,
     client: &Client,
-    pack: &Value,
+    pack: &api::PackLine,
     (method, path): (Method, &str),
     body: &Value,
 ) -> Result<(), Stop> {
     let keeps_login = !args.nodes.central
         && [&args.addresses, &args.set, &args.secret_file].iter().all(|it| it.is_empty());
-    let is_on_hosts = pack["central"].is_null() || !args.host.is_empty();
+    let is_on_hosts = pack.central.is_none() || !args.host.is_empty();
     if args.dry_run || args.nodes.no_login_test || is_on_hosts || keeps_login {
         return Ok(());
     }
     let mut body = body.clone();
     body["try_login"] = true.into();
-    let with_body =
-        |request: reqwest::RequestBuilder| request.query(&[("dry_run", true)]).json(&body);
-    let response: Value =
-        client::run(async { Ok(client.send(method, path, with_body).await?.json().await?) })?;
-    let logins = || response["logins"].as_array().into_iter().flatten();
-    logins().for_each(|login| output::note(&line(login)));
-    if logins().all(|it| it["finding"] != "failed") {
+    let response = client.call(method, path, &|it| it.query(&[("dry_run", true)]).json(&body))?;
+    let logins = api::read::<api::MonitorOutcome>(&response)?.logins.unwrap_or_default();
+    logins.iter().for_each(|login| output::note(&line(login)));
+    if logins.iter().all(|it| it.finding != api::LoginFinding::Failed) {
         return Ok(());
     }
-    if logins().any(|it| rejects_password(text(&it["detail"]))) {
+    if logins.iter().any(|it| rejects_password(&it.detail)) {
         output::note("check the user name and the password");
     } else {
         advice(pack, &body["values"]).lines().for_each(output::note);
@@ -86,12 +77,12 @@ pub(super) fn try_login(
     Err(anyhow!("nothing was saved; --no-login-test saves it anyway").into())
 }
 
-fn line(login: &Value) -> String {
-    let (node, detail) = (text(&login["node"]), text(&login["detail"]));
-    match text(&login["finding"]) {
-        "up" => format!("{node} can read the server"),
-        "partial" => format!("warning: {node} reaches the server, with an error: {detail}"),
-        "failed" => format!("{node} cannot connect or log in: {detail}"),
+fn line(api::LoginTrial { node, finding, detail }: &api::LoginTrial) -> String {
+    use api::LoginFinding::{Failed, Partial, Up};
+    match finding.known() {
+        Some(Up) => format!("{node} can read the server"),
+        Some(Partial) => format!("warning: {node} reaches the server, with an error: {detail}"),
+        Some(Failed) => format!("{node} cannot connect or log in: {detail}"),
         _ => format!("warning: {node} has not tried the login: {detail}"),
     }
 }
@@ -102,14 +93,14 @@ fn rejects_password(detail: &str) -> bool {
     ["wrongpass", "noauth", "authentication failed"].iter().any(|it| detail.contains(it))
 }
 
-fn advice(pack: &Value, values: &Value) -> String {
-    let nodes: Vec<&str> =
-        pack["central"]["addresses"].as_array().into_iter().flatten().map(text).collect();
-    let user = text(values.get("user").unwrap_or_else(|| &field(pack, "user")["default"]));
-    let account = Some(text(&pack["central"]["account"]))
-        .filter(|it| !user.is_empty() || !it.contains("${user}"));
+fn advice(pack: &api::PackLine, values: &Value) -> String {
+    let Some(central) = &pack.central else { return String::new() };
+    let default_user = field(pack, "user").map_or("", |it| &it.default);
+    let user = values["user"].as_str().unwrap_or(default_user);
+    let account =
+        Some(central.account.as_str()).filter(|it| !user.is_empty() || !it.contains("${user}"));
     let account = account.unwrap_or_default().replace("${user}", user);
-    format!("the server must accept the nodes: {}\n{account}", nodes.join(", "))
+    format!("the server must accept the nodes: {}\n{account}", central.addresses.join(", "))
 }
 
 #[cfg(test)]

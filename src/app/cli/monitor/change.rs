@@ -1,14 +1,10 @@
 //! `watchkeep monitor edit`: one monitor alone, also if it shares its object with others.
 
 use super::pause::find;
-use crate::{
-    Common, apply,
-    client::{self, Client},
-    exit::{Exit, Outcome},
-};
+use crate::{Common, apply, client::Client, exit::Outcome};
 use clap::{ArgGroup, Args};
 use reqwest::Method;
-use serde_json::{Value, json};
+use serde_json::json;
 
 /// Flags of `monitor edit`.
 #[derive(Debug, Args)]
@@ -47,9 +43,9 @@ pub(super) fn run(common: &Common, args: &ChangeArgs, client: &Client) -> Outcom
     body["monitors"] = json!([find(client, &args.monitor, None)?]);
     let fill =
         |request: reqwest::RequestBuilder| request.query(&[("dry_run", args.dry_run)]).json(&body);
-    let applied: Value = client::run(async {
-        Ok(client.send(Method::POST, "/api/v1/monitor-changes", fill).await?.json().await?)
-    })?;
-    apply::print(common, &applied, args.dry_run)?;
-    Ok(if applied["errors"][0].is_null() { Exit::Done } else { Exit::Problems })
+    apply::print(
+        common,
+        &client.call(Method::POST, "/api/v1/monitor-changes", &fill)?,
+        args.dry_run,
+    )
 }

@@ -2,43 +2,45 @@
 
 use super::{MonitorArgs, central, form::values, passwords::secrets};
 use crate::{
-    Common, apply,
+    Common, api, apply,
     client::{self, Client},
     exit::{Exit, Outcome},
     manual,
     output::{self, Format},
+    table::cells,
 };
 use reqwest::Method;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::collections::BTreeMap;
+use watchkeep_pack::InputValue;
 
 pub(super) fn show(common: &Common, client: &Client, path: &str) -> Outcome {
     let form = client::run(client.get(path, &[]))?;
     match common.output {
         Format::Json => output::json(&form)?,
-        Format::Table => output::line(&output::table(&["field", "value"], &rows(&form)))?,
+        Format::Table => {
+            output::line(&output::table(&["field", "value"], &rows(&api::read(&form)?)))?
+        }
     }
     Ok(Exit::Done)
 }
 
-fn rows(form: &Value) -> Vec<Vec<String>> {
-    let text = |value: &Value| match value.as_array() {
-        Some(list) => list.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(", "),
-        None => value.as_str().unwrap_or_default().to_owned(),
-    };
-    let values = form["values"].as_object().into_iter().flatten();
-    let sealed = form["sealed"].as_array().into_iter().flatten();
-    let rows = std::iter::once(vec!["(name)".to_owned(), text(&form["title"])])
-        .chain(values.map(|(field, value)| vec![field.clone(), text(value)]))
-        .chain(sealed.map(|field| vec![text(field), "(secret)".to_owned()]));
-    rows.filter(|row| !row[1].is_empty()).collect()
+fn rows(form: &api::ServiceForm) -> Vec<Vec<String>> {
+    let mut rows = vec![cells!["(name)", form.title]];
+    rows.extend(form.values.iter().map(|(field, value)| match value {
+        InputValue::One(text) => cells![field, text],
+        InputValue::Many(list) => cells![field, list.join(", ")],
+    }));
+    rows.extend(form.sealed.iter().map(|field| cells![field, "(secret)"]));
+    rows.retain(|row| !row[1].is_empty());
+    rows
 }
 
 pub(super) fn change(
     common: &Common,
     args: &MonitorArgs,
     client: &Client,
-    pack: &Value,
+    pack: &api::PackLine,
     path: &str,
 ) -> Outcome {
     let secrets = secrets(pack, args)?;
@@ -50,8 +52,5 @@ pub(super) fn change(
         let request = request.header("accept-language", manual::locale().as_str());
         request.query(&[("dry_run", args.dry_run)]).json(&body)
     };
-    let applied: Value =
-        client::run(async { Ok(client.send(Method::PATCH, path, fill).await?.json().await?) })?;
-    apply::print(common, &applied, args.dry_run)?;
-    Ok(if applied["errors"][0].is_null() { Exit::Done } else { Exit::Problems })
+    apply::print(common, &client.call(Method::PATCH, path, &fill)?, args.dry_run)
 }

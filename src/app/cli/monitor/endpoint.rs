@@ -2,14 +2,14 @@
 
 use super::{MonitorArgs, packs::service_id};
 use crate::{
-    Common, apply,
+    Common, api, apply,
     client::{self, Client},
-    exit::{Exit, Outcome, Stop},
+    exit::{Outcome, Stop},
     output,
 };
 use reqwest::{Method, RequestBuilder, Url};
 use serde_json::{Value, json};
-use watchkeep_model::{Name, host::CONTAINER_DOMAIN};
+use watchkeep_model::{Kind, Name, Resource, host::CONTAINER_DOMAIN, spec};
 
 const JOB: &str = "endpoint";
 const DEFAULT_PROJECT: &str = "default";
@@ -22,10 +22,11 @@ pub(super) fn add(common: &Common, args: &MonitorArgs, client: &Client) -> Outco
     }
     let mut target = target(&args.addresses, args.name.as_deref()).map_err(Stop::Usage)?;
     let name = target["name"].as_str().unwrap_or_default().to_owned();
-    if names(client, "targets")?.contains(&name) {
+    if names(client, Kind::Target)?.contains(&name) {
         return Err(Stop::Usage(format!("target/{name} exists already: choose another --name")));
     }
-    let (projects, mut documents) = (names(client, "projects")?, Vec::new());
+    let projects = names(client, Kind::Project)?;
+    let mut documents = Vec::new();
     let project = match (&args.project, projects.as_slice()) {
         (Some(project), _) | (None, [project]) => project.as_str(),
         (None, _) => DEFAULT_PROJECT,
@@ -33,7 +34,7 @@ pub(super) fn add(common: &Common, args: &MonitorArgs, client: &Client) -> Outco
     if project == DEFAULT_PROJECT && !projects.iter().any(|it| it == project) {
         documents.push(json!({"kind": "project", "name": project, "spec": {}}));
     }
-    if !names(client, "scrape-jobs")?.iter().any(|it| it == JOB) {
+    if !names(client, Kind::ScrapeJob)?.iter().any(|it| it == JOB) {
         documents.push(json!({"kind": "scrape-job", "name": JOB, "spec": {}}));
     }
     target["spec"]["project"] = json!(project);
@@ -46,18 +47,20 @@ pub(super) fn add(common: &Common, args: &MonitorArgs, client: &Client) -> Outco
 
 /// The id of the endpoint with this id or title. Endpoints are plain targets, which the pack does not list.
 pub(super) fn find(client: &Client, name: &str) -> Result<Option<String>, Stop> {
-    find_in(&client::run(client.all("/api/v1/targets", &[]))?, name)
+    find_in(&client::run(client.objects(Kind::Target))?, name)
 }
 
-fn find_in(targets: &Value, name: &str) -> Result<Option<String>, Stop> {
-    let all = targets["items"].as_array().into_iter().flatten();
-    let endpoints: Vec<Value> = all
-        .filter(|it| it["spec"]["job"] == JOB)
-        .map(|it| json!({"name": it["name"], "title": it["spec"]["title"]}))
-        .collect();
-    let pack = json!({ "services": endpoints });
-    let id = service_id(&pack, name)?;
-    Ok(endpoints.iter().any(|it| it["name"] == id).then(|| id.to_owned()))
+fn find_in(targets: &[Resource], name: &str) -> Result<Option<String>, Stop> {
+    let mut endpoints = Vec::new();
+    for target in targets {
+        let spec::Target { job, title, .. } = api::spec(&target.spec)?;
+        if job == JOB {
+            let name = target.name.to_string();
+            endpoints.push(api::PackService { name, title, objects: Vec::new() });
+        }
+    }
+    let id = service_id(&endpoints, name)?;
+    Ok(endpoints.iter().any(|it| it.name == id).then(|| id.to_owned()))
 }
 
 pub(super) fn remove(common: &Common, args: &MonitorArgs, client: &Client, id: &str) -> Outcome {
@@ -74,20 +77,16 @@ fn submit(
 ) -> Outcome {
     let fill =
         |request: RequestBuilder| request.query(&[("dry_run", args.dry_run)]).json(documents);
-    let response: Value = client::run(async {
-        Ok(client.send(Method::POST, "/api/v1/apply", fill).await?.json().await?)
-    })?;
-    apply::print(common, &response, args.dry_run)?;
+    let response = client.call(Method::POST, "/api/v1/apply", &fill)?;
+    let exit = apply::print(common, &response, args.dry_run)?;
     if !args.dry_run {
         output::note(done);
     }
-    Ok(if response["errors"][0].is_null() { Exit::Done } else { Exit::Problems })
+    Ok(exit)
 }
 
-fn names(client: &Client, plural: &str) -> Result<Vec<String>, Stop> {
-    let page = client::run(client.all(&format!("/api/v1/{plural}"), &[]))?;
-    let items = page["items"].as_array().into_iter().flatten();
-    Ok(items.filter_map(|it| it["name"].as_str().map(str::to_owned)).collect())
+fn names(client: &Client, kind: Kind) -> Result<Vec<String>, Stop> {
+    Ok(client::run(client.objects(kind))?.iter().map(|it| it.name.to_string()).collect())
 }
 
 /// The document, without its project.
@@ -143,8 +142,10 @@ mod tests {
 
     #[test]
     fn only_an_endpoint_is_found_by_its_id_or_title() {
-        let endpoint = target(&["a:80".into()], Some("My shop")).unwrap();
-        let targets = json!({"items": [endpoint, {"name": "web", "spec": {"job": "java"}}]});
+        let targets = [("endpoint-a-80", JOB), ("web", "java")].map(|(name, job)| {
+            let spec = json!({"title": "My shop", "job": job, "project": "shop", "targets": []});
+            api::sample_object("target", name, spec)
+        });
         for name in ["endpoint-a-80", "My shop"] {
             assert!(matches!(find_in(&targets, name), Ok(Some(id)) if id == "endpoint-a-80"));
         }

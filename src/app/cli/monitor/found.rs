@@ -6,18 +6,18 @@ use super::{
     passwords::{prompt, read_secret},
 };
 use crate::{
-    Common, account,
+    Common, account, api,
     client::{self, Client, encode_segment},
     exit::{Exit, Outcome, Stop},
-    manual,
     output::{self, Format},
 };
 use anyhow::anyhow;
 use clap::Args;
-use reqwest::{Method, RequestBuilder};
+use reqwest::Method;
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, io::IsTerminal as _};
 use watchkeep_base::redact::Secret;
+use watchkeep_pack::FieldKind;
 
 const PASSWORD: &str = "password";
 
@@ -34,9 +34,15 @@ pub(super) struct FoundArgs {
     secret_file: Vec<String>,
 }
 
-pub(super) fn run(common: &Common, args: &FoundArgs, client: &Client, packs: &Value) -> Outcome {
+pub(super) fn run(
+    common: &Common,
+    args: &FoundArgs,
+    client: &Client,
+    packs: &[api::PackLine],
+) -> Outcome {
     let host =
         client::run(client.get(&format!("/api/v1/hosts/{}", encode_segment(&args.host)), &[]))?;
+    let host: api::Host = api::read(&host)?;
     let files: BTreeMap<&str, &str> =
         args.secret_file.iter().map(|it| pair(it)).collect::<Result<_, _>>()?;
     let offers = offers(&host);
@@ -47,7 +53,7 @@ pub(super) fn run(common: &Common, args: &FoundArgs, client: &Client, packs: &Va
     }
     let mut added = Vec::new();
     for offer in &offers {
-        let pack = find(packs, offer["pack"].as_str().unwrap_or_default())?;
+        let pack = find(packs, &offer.pack)?;
         let password = password(pack, name(offer), files.get(name(offer)).copied());
         match password.and_then(|it| add(client, pack, &form(pack, &host, offer, it))) {
             Ok(response) => added.push(response),
@@ -66,14 +72,14 @@ pub(super) fn run(common: &Common, args: &FoundArgs, client: &Client, packs: &Va
 }
 
 /// Without applications, which are added by their labels unless a user has removed them.
-fn offers(host: &Value) -> Vec<&Value> {
-    let found = host["observed"]["found"].as_array().into_iter().flatten();
-    let mut offers: Vec<&Value> = found.filter(|it| it["pack"] != "application").collect();
-    if host["observed"]["containers_need_permission"] == true {
+fn offers(host: &api::Host) -> Vec<&api::FoundService> {
+    let found = host.observed.iter().flat_map(|it| &it.found);
+    let mut offers: Vec<_> = found.filter(|it| it.pack != "application").collect();
+    if host.observed.as_ref().is_some_and(|it| it.containers_need_permission) {
         output::note(
             "to find services in containers, run `watchkeep agent allow-containers` there",
         );
-        offers.retain(|it| it["pack"] != "containers");
+        offers.retain(|it| it.pack != "containers");
     }
     if offers.is_empty() {
         output::note("the host has reported nothing more to monitor");
@@ -81,31 +87,39 @@ fn offers(host: &Value) -> Vec<&Value> {
     offers
 }
 
-fn name(offer: &Value) -> &str {
-    offer["container"].as_str().or(offer["pack"].as_str()).unwrap_or_default()
+fn name(offer: &api::FoundService) -> &str {
+    offer.container.as_ref().unwrap_or(&offer.pack)
 }
 
-fn password(pack: &Value, name: &str, file: Option<&str>) -> Result<Option<Secret<String>>, Stop> {
-    let field = field(pack, PASSWORD);
+fn password(
+    pack: &api::PackLine,
+    name: &str,
+    file: Option<&str>,
+) -> Result<Option<Secret<String>>, Stop> {
+    let Some(field) = field(pack, PASSWORD) else { return Ok(None) };
     match file {
-        _ if field.is_null() => Ok(None),
         Some(file) => read_secret(file).map(Some),
         None if std::io::stdin().is_terminal() => {
-            let user = packs::field(pack, "user")["default"].as_str().filter(|it| !it.is_empty());
+            let user = packs::field(pack, "user").map(|it| &it.default).filter(|it| !it.is_empty());
             let login = user.map_or_else(|| name.to_owned(), |user| format!("{user}@{name}"));
             account::ask_password(&format!("{login}: {}", prompt(pack, PASSWORD))).map(Some)
         }
-        None if field["optional"] == true => Ok(None),
+        None if field.optional => Ok(None),
         None => Err(Stop::Usage(format!("needs a password: --secret-file {name}=FILE"))),
     }
 }
 
-fn form(pack: &Value, host: &Value, offer: &Value, password: Option<Secret<String>>) -> Value {
-    let mut form = json!({"values": offer["values"], "secrets": {}});
-    if let Some(hosts) = fields(pack, "hosts").next() {
-        form["values"][hosts] = json!([host["name"]]);
+fn form(
+    pack: &api::PackLine,
+    host: &api::Host,
+    offer: &api::FoundService,
+    password: Option<Secret<String>>,
+) -> Value {
+    let mut form = json!({"values": offer.values, "secrets": {}});
+    if let Some(hosts) = fields(pack, FieldKind::Hosts).next() {
+        form["values"][hosts] = json!([host.object.name]);
     } else if let Some((field, project)) =
-        fields(pack, "project").next().zip(host["labels"]["project"].as_str())
+        fields(pack, FieldKind::Project).next().zip(host.object.labels.get("project"))
     {
         form["values"][field] = json!(project);
     }
@@ -115,14 +129,10 @@ fn form(pack: &Value, host: &Value, offer: &Value, password: Option<Secret<Strin
     form
 }
 
-fn add(client: &Client, pack: &Value, form: &Value) -> Result<Value, Stop> {
-    let path = format!("{PACKS}/{}/services", pack["name"].as_str().unwrap_or_default());
-    let fill = |request: RequestBuilder| {
-        request.header("accept-language", manual::locale().as_str()).json(form)
-    };
-    let response: Value =
-        client::run(async { Ok(client.send(Method::POST, &path, fill).await?.json().await?) })?;
-    let service = response["service"].as_str().unwrap_or_default();
+fn add(client: &Client, pack: &api::PackLine, form: &Value) -> Result<Value, Stop> {
+    let path = format!("{PACKS}/{}/services", pack.name);
+    let response = client.call(Method::POST, &path, &|it| packs::localized(it).json(form))?;
+    let api::MonitorOutcome { service, .. } = api::read(&response)?;
     let address = form["values"]["address"].as_str().map(|it| format!(" at {it}"));
     output::note(&format!("now monitoring {service}{}", address.unwrap_or_default()));
     packs::warn_of_missing_program(pack);

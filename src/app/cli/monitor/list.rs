@@ -1,14 +1,13 @@
 //! `watchkeep monitor list`: everything that is watched, the worst first.
 
 use crate::{
-    Common,
+    Common, api,
     client::{self, Client},
     exit::{Exit, Outcome},
-    output::{self, Format},
-    table::is_wide,
+    output::{self, Format, text_or},
+    table::{cells, is_wide},
 };
 use clap::Args;
-use serde_json::Value;
 use std::collections::BTreeSet;
 
 /// Flags of `monitor list`.
@@ -32,17 +31,20 @@ pub(super) struct ListArgs {
 }
 
 pub(super) fn run(common: &Common, args: &ListArgs, client: &Client) -> Outcome {
-    let (words, states, types) = (args.words.join(" "), args.state.join(","), args.types.join(","));
+    let words = args.words.join(" ");
+    let states = args.state.join(",");
+    let types = args.types.join(",");
     let project = args.project.as_deref().unwrap_or_default();
     let mut query =
         vec![("q", &*words), ("state", &*states), ("type", &*types), ("project", project)];
     query.retain(|(_, value)| !value.is_empty());
     let list = client::run(client.all("/api/v1/monitors", &query))?;
+    let monitors: Vec<api::Monitor> = api::items(&list)?;
     match common.output {
         Format::Json => output::json(&list)?,
-        Format::Table if list["total"] != 0 => {
-            output::line(&table(&list))?;
-            offers(&list).iter().for_each(|line| output::note(line));
+        Format::Table if !monitors.is_empty() => {
+            output::line(&table(&monitors))?;
+            offers(&monitors).iter().for_each(|line| output::note(line));
         }
         Format::Table if query.is_empty() => {
             output::note("nothing is monitored yet; `watchkeep monitor` shows what can be");
@@ -52,44 +54,43 @@ pub(super) fn run(common: &Common, args: &ListArgs, client: &Client) -> Outcome 
     Ok(Exit::Done)
 }
 
-fn table(list: &Value) -> String {
-    let row = |monitor: &Value| {
-        let text = |field: &str| monitor[field].as_str().unwrap_or_default().to_owned();
-        let receivers = monitor["notifies"].as_array().into_iter().flatten();
-        let receivers: Vec<&str> = receivers.filter_map(|it| it["title"].as_str()).collect();
-        let notifies = match monitor["down_alerts"].as_array() {
-            Some(alerts) if alerts.is_empty() => "No alert is set up".to_owned(),
-            _ if receivers.is_empty() => "nobody".to_owned(),
-            _ => receivers.join(", "),
-        };
-        let availability = monitor["availability"].as_f64().map(percent).unwrap_or_default();
-        let name = monitor["title"].as_str().map_or_else(|| text("name"), str::to_owned);
-        let mut row = vec![
-            text("state"),
-            name,
-            text("type"),
-            text("project"),
-            availability,
-            notifies,
-            reason(monitor),
-        ];
-        row.extend(is_wide().then(|| ["address", "id"].map(text)).into_iter().flatten());
-        row
+fn row(monitor: &api::Monitor) -> Vec<String> {
+    let receivers: Vec<&str> = monitor.notifies.iter().map(|it| it.title.as_str()).collect();
+    let notifies = match &monitor.down_alerts {
+        Some(alerts) if alerts.is_empty() => "No alert is set up".to_owned(),
+        _ if receivers.is_empty() => "nobody".to_owned(),
+        _ => receivers.join(", "),
     };
-    let rows: Vec<_> = list["items"].as_array().into_iter().flatten().map(row).collect();
-    let mut headings = vec!["state", "name", "type", "project", "last day", "notifies", "reason"];
-    headings.extend(is_wide().then_some(["address", "id"]).into_iter().flatten());
-    output::table(&headings, &rows)
+    let mut row = cells![
+        monitor.state,
+        text_or(&monitor.title, &monitor.name),
+        monitor.kind,
+        monitor.project,
+        monitor.availability.map(percent),
+        notifies,
+        reason(monitor)
+    ];
+    if is_wide() {
+        row.extend(cells![monitor.address, monitor.id]);
+    }
+    row
 }
 
-fn reason(monitor: &Value) -> String {
-    let reason = monitor["reason"].as_str().unwrap_or_default();
-    let kinds = monitor["held_back"].as_array().into_iter().flatten();
-    let alerts = || monitor["alerts"].as_array().into_iter().flatten();
-    let n_suppressed =
-        alerts().filter(|it| it["state"] == "silenced" || it["state"] == "inhibited").count();
-    let n_alerts = alerts().count();
-    match kinds.filter_map(Value::as_str).collect::<Vec<_>>().join(", ") {
+fn table(monitors: &[api::Monitor]) -> String {
+    let mut headings = vec!["state", "name", "type", "project", "last day", "notifies", "reason"];
+    headings.extend(is_wide().then_some(["address", "id"]).into_iter().flatten());
+    output::table_of(&headings, monitors, &row)
+}
+
+fn reason(monitor: &api::Monitor) -> String {
+    let reason = &monitor.reason;
+    let n_suppressed = monitor
+        .alerts
+        .iter()
+        .filter(|it| it.state == "silenced" || it.state == "inhibited")
+        .count();
+    let n_alerts = monitor.alerts.len();
+    match monitor.held_back.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ") {
         kinds if kinds.is_empty() => reason.to_owned(),
         kinds if (1..n_alerts).contains(&n_suppressed) => {
             format!("{reason} ({n_suppressed} of {n_alerts} alerts suppressed by: {kinds})")
@@ -99,9 +100,9 @@ fn reason(monitor: &Value) -> String {
 }
 
 /// The commands that set up the missing alerts.
-fn offers(list: &Value) -> Vec<String> {
-    let monitors = list["items"].as_array().into_iter().flatten();
-    let packs: BTreeSet<&str> = monitors.filter_map(|it| it["offered_pack"].as_str()).collect();
+fn offers(monitors: &[api::Monitor]) -> Vec<String> {
+    let packs: BTreeSet<&str> =
+        monitors.iter().filter_map(|it| it.offered_pack.as_deref()).collect();
     let line = |pack| format!("`watchkeep monitor {pack} --add-alerts` sets up missing alerts");
     packs.into_iter().map(line).collect()
 }
@@ -114,6 +115,14 @@ fn percent(share: f64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn a_monitor_of_an_older_node_has_its_name_and_is_not_said_to_lack_alerts() {
+        let older = row(&api::sample(json!({"name": "web", "notifies": [{"title": "Ops"}]})));
+        assert_eq!([&older[1], &older[5]], ["web", "Ops"]);
+        assert_eq!(row(&api::sample(json!({"down_alerts": []})))[5], "No alert is set up");
+    }
 
     #[test]
     fn a_short_outage_is_not_rounded_away() {
@@ -123,10 +132,10 @@ mod tests {
     #[test]
     fn one_silenced_alert_does_not_make_the_others_look_silenced() {
         let with = |state: &str| {
-            let alerts = serde_json::json!([{"state": state}, {"state": "silenced"}]);
-            reason(
-                &serde_json::json!({"reason": "slow", "held_back": ["silence"], "alerts": alerts}),
-            )
+            let alerts = json!([{"state": state}, {"state": "silenced"}]);
+            reason(&api::sample(
+                json!({"reason": "slow", "held_back": ["silence"], "alerts": alerts}),
+            ))
         };
         assert_eq!(with("firing"), "slow (1 of 2 alerts suppressed by: silence)");
         assert_eq!(with("silenced"), "slow (suppressed by: silence)");

@@ -5,15 +5,15 @@ use super::{
     form::pair,
     packs::{field, fields},
 };
-use crate::{account, exit::Stop};
+use crate::{account, api, exit::Stop};
 use anyhow::Context as _;
-use serde_json::Value;
 use std::{collections::BTreeMap, path::Path};
 use watchkeep_base::{redact::Secret, text_file};
+use watchkeep_pack::FieldKind;
 
 /// Passwords, each with its field. A dry run keeps none, so it needs none.
 pub(super) fn secrets<'p>(
-    pack: &'p Value,
+    pack: &'p api::PackLine,
     args: &MonitorArgs,
 ) -> Result<Vec<(&'p str, Secret<String>)>, Stop> {
     let mut files = BTreeMap::new();
@@ -21,7 +21,7 @@ pub(super) fn secrets<'p>(
         files.extend([pair(text)?]);
     }
     let mut secrets = Vec::new();
-    for field in fields(pack, "secret") {
+    for field in fields(pack, FieldKind::Secret) {
         let secret = match files.remove(field) {
             None if args.edit.is_some() || !is_prompted_for(pack, field, args) => continue,
             _ if args.dry_run => Secret::new("any".to_owned()),
@@ -44,18 +44,18 @@ pub(super) fn read_secret(file: &str) -> Result<Secret<String>, Stop> {
 }
 
 /// Of the advanced fields only passwords are asked for, once a user is set. An SNMP user replaces the community.
-fn is_prompted_for(pack: &Value, name: &str, args: &MonitorArgs) -> bool {
+fn is_prompted_for(pack: &api::PackLine, name: &str, args: &MonitorArgs) -> bool {
     let has_user = args.set.iter().any(|text| text.starts_with("user="));
-    match field(pack, name)["advanced"] == true {
+    match field(pack, name).is_some_and(|it| it.advanced) {
         true => has_user && name.ends_with("password"),
         false => !(has_user && name == "community"),
     }
 }
 
-pub(super) fn prompt(pack: &Value, name: &str) -> String {
+pub(super) fn prompt(pack: &api::PackLine, name: &str) -> String {
     let field = field(pack, name);
-    let title = field["title"].as_str().unwrap_or(name);
-    if field["optional"] == true {
+    let title = field.map_or(name, |it| &it.title);
+    if field.is_some_and(|it| it.optional) {
         format!("{title} (may be empty): ")
     } else {
         format!("{title}: ")

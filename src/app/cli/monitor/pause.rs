@@ -1,15 +1,15 @@
 //! `watchkeep monitor pause` and `resume`.
 
 use crate::{
-    Common,
+    Common, api,
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
-    output::{self, Format},
+    output::{self, Format, text_or},
 };
 use anyhow::anyhow;
 use clap::Args;
 use reqwest::Method;
-use serde_json::{Value, json};
+use serde_json::json;
 
 /// Flags of `monitor pause` and `monitor resume`.
 #[derive(Debug, Args)]
@@ -34,7 +34,7 @@ pub(super) fn run(common: &Common, args: &PauseArgs, client: &Client, action: &s
     let applied = client::run(client.change(Method::POST, "/api/v1/monitor-changes", &body))?;
     match common.output {
         Format::Json => output::json(&applied)?,
-        Format::Table if applied["changes"][0].is_null() => {
+        Format::Table if api::read::<api::Applied>(&applied)?.changes.is_empty() => {
             output::note(&format!("nothing to {action}"))
         }
         Format::Table => output::note(&format!("{action}d {}", args.monitors.join(", "))),
@@ -46,14 +46,16 @@ pub(super) fn run(common: &Common, args: &PauseArgs, client: &Client, action: &s
 pub(super) fn find(client: &Client, name: &str, project: Option<&str>) -> Result<String, Stop> {
     let mut query = vec![("q", name)];
     query.extend(project.map(|it| ("project", it)));
-    id_of(&client::run(client.all("/api/v1/monitors", &query))?, name)
+    id_of(&api::items(&client::run(client.all("/api/v1/monitors", &query))?)?, name)
 }
 
 /// A name comes before an address, since the exporters of a host have its name as their address.
-fn id_of(list: &Value, name: &str) -> Result<String, Stop> {
-    for field in ["id", "title", "name", "address"] {
-        let named = list["items"].as_array().into_iter().flatten().filter(|it| it[field] == name);
-        let ids: Vec<&str> = named.filter_map(|it| it["id"].as_str()).collect();
+fn id_of(monitors: &[api::Monitor], name: &str) -> Result<String, Stop> {
+    let fields: [fn(&api::Monitor) -> &str; 4] =
+        [|it| &it.id, |it| text_or(&it.title, &it.name), |it| &it.name, |it| &it.address];
+    for field in fields {
+        let named = monitors.iter().filter(|it| field(it) == name);
+        let ids: Vec<&str> = named.map(|it| it.id.as_str()).collect();
         match ids[..] {
             [] => {}
             [id] => return Ok(id.to_owned()),

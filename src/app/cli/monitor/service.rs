@@ -7,31 +7,34 @@ use super::{
     passwords::secrets,
 };
 use crate::{
-    Common, apply,
+    Common, api, apply,
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
 use reqwest::Method;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::collections::BTreeMap;
-use watchkeep_model::Name;
+use watchkeep_model::{Name, Resource};
 
 pub(super) fn add_service(
     common: &Common,
     args: &MonitorArgs,
     client: &Client,
-    pack: &Value,
+    pack: &api::PackLine,
     services: &str,
 ) -> Outcome {
-    let name = pack["name"].as_str().unwrap_or_default();
-    if pack["needs_name"] == true && args.name.is_none() {
+    let name = &pack.name;
+    if pack.needs_name && args.name.is_none() {
         return Err(Stop::Usage(format!("give the {name} a name with --name")));
     }
     let mut values = values(pack, args)?;
     if name == "job" {
         // The server decides about a host that is unknown, or hidden from this account.
-        inherit_project(&mut values, |path| client::run(client.get(path, &[])).unwrap_or_default());
+        inherit_project(&mut values, |path| {
+            let host = client::run(client.get(path, &[])).ok()?;
+            Some(api::read::<Resource>(&host).ok()?.labels)
+        });
     }
     require(pack, &values)?;
     central::require_place(pack, &values)?;
@@ -47,27 +50,26 @@ pub(super) fn add_service(
     let fill = |request: reqwest::RequestBuilder| {
         localized(request).query(&[("dry_run", args.dry_run)]).json(&body)
     };
-    let response: Value =
-        client::run(async { Ok(client.send(Method::POST, services, fill).await?.json().await?) })?;
-    apply::print(common, &response, args.dry_run)?;
+    let response = client.call(Method::POST, services, &fill)?;
+    let exit = apply::print(common, &response, args.dry_run)?;
     warn_of_missing_program(pack);
     if args.dry_run {
-        let has_errors = response["errors"].as_array().is_some_and(|errors| !errors.is_empty());
-        return Ok(if has_errors { Exit::Problems } else { Exit::Done });
+        return Ok(exit);
     }
-    let service = response["service"].as_str().unwrap_or_default();
+    let api::MonitorOutcome { service, .. } = api::read(&response)?;
     default_address(pack, &values).iter().for_each(|line| output::note(line));
     output::note(&match name == "endpoint" {
         true => "only the alerts were added: a monitor needs an address, such as app:8080".into(),
-        false => format!("now monitoring {}", args.name.as_deref().unwrap_or(service)),
+        false => format!("now monitoring {}", args.name.as_deref().unwrap_or(&service)),
     });
     if name == "job" {
         output::note(&format!("`watchkeep job {service}` shows the address that it has to call"));
     } else if name == "push" {
         output::note(&format!("`watchkeep job {service}` shows its addresses and its token"));
-        let status: Value = client::run(client.get(&format!("/api/v1/jobs/{service}/status"), &[]))
+        let status = client::run(client.get(&format!("/api/v1/jobs/{service}/status"), &[]))
             .unwrap_or_default();
-        if let Some(deadline) = status["deadline"].as_str() {
+        let api::JobStatus { deadline, .. } = api::read(&status)?;
+        if !deadline.is_empty() {
             output::note(&format!(
                 "it alerts unless it has sent by {deadline}; `--set schedule=1d` is for a daily script"
             ));
@@ -84,25 +86,23 @@ pub(super) fn add_alerts(
 ) -> Outcome {
     let fill =
         |request: reqwest::RequestBuilder| localized(request).query(&[("dry_run", args.dry_run)]);
-    let applied: Value =
-        client::run(async { Ok(client.send(Method::POST, path, fill).await?.json().await?) })?;
-    apply::print(common, &applied, args.dry_run)?;
-    if applied["changes"].as_array().is_some_and(Vec::is_empty) && applied["errors"][0].is_null() {
+    let applied = client.call(Method::POST, path, &fill)?;
+    let exit = apply::print(common, &applied, args.dry_run)?;
+    if exit == Exit::Done && api::read::<api::Applied>(&applied)?.changes.is_empty() {
         output::note(if args.pack.is_some() {
             "no alert of this pack is missing"
         } else {
             "no pack has an outage alert to add"
         });
     }
-    let has_errors = applied["errors"].as_array().is_some_and(|errors| !errors.is_empty());
-    Ok(if has_errors { Exit::Problems } else { Exit::Done })
+    Ok(exit)
 }
 
 pub(super) fn windows_line(common: &Common, client: &Client) -> Outcome {
     let installer = client::run(client.get("/api/v1/host-installer", &[]))?;
-    let line = &installer["windows_line"];
+    let line = api::read::<api::HostInstaller>(&installer)?.windows_line;
     match common.output {
-        Format::Table => output::line(line.as_str().unwrap_or_default())?,
+        Format::Table => output::line(&line)?,
         Format::Json => output::json(&json!({ "line": line }))?,
     }
     output::note(

@@ -4,17 +4,17 @@ use super::{
     packs::{find, table},
     passwords::secrets,
 };
-use crate::exit::Stop;
+use crate::{api, exit::Stop};
 use serde_json::{Value, json};
 
-fn packs() -> Value {
+fn packs() -> Vec<api::PackLine> {
     let field = |name: &str, of_type: &str| json!({"name": name, "type": of_type, "title": name});
-    json!([
+    api::sample(json!([
         {"name": "mysqld", "title": "MySQL", "services": [{"name": "a"}, {"name": "b"}],
             "fields": [field("hosts", "hosts"), field("user", "text"), field("password", "secret")]},
         {"name": "http", "title": "Websites", "services": [],
             "fields": [field("targets", "list"), field("project", "project")]},
-    ])
+    ]))
 }
 
 fn refused<T>(outcome: Result<T, Stop>) -> String {
@@ -27,7 +27,7 @@ fn refused<T>(outcome: Result<T, Stop>) -> String {
 #[test]
 fn a_website_is_asked_for_a_password_only_with_a_user() {
     let secret = |name: &str| json!({"name": name, "type": "secret", "advanced": true});
-    let pack = json!({"fields": [secret("password"), secret("token")]});
+    let pack = api::sample(json!({"fields": [secret("password"), secret("token")]}));
     for (set, expected) in [("contains=OK", vec![]), ("user=ann", vec!["password"])] {
         let args = MonitorArgs { set: vec![set.into()], dry_run: true, ..MonitorArgs::default() };
         let Ok(prompted) = secrets(&pack, &args) else { panic!("it is refused") };
@@ -39,7 +39,8 @@ fn a_website_is_asked_for_a_password_only_with_a_user() {
 fn a_device_is_asked_for_its_community_or_for_the_passwords_of_its_user() {
     let secret =
         |name: &str| json!({"name": name, "type": "secret", "advanced": name != "community"});
-    let pack = json!({"fields": (["community", "password", "priv_password"].map(secret))});
+    let pack =
+        api::sample(json!({"fields": (["community", "password", "priv_password"].map(secret))}));
     for (set, expected) in [("project=a", "community"), ("user=ann", "password priv_password")] {
         let args = MonitorArgs { set: vec![set.into()], dry_run: true, ..MonitorArgs::default() };
         let Ok(prompted) = secrets(&pack, &args) else { panic!("it is refused") };
@@ -76,7 +77,9 @@ fn a_job_defaults_to_the_project_of_its_host() {
         (json!({"host": "hidden"}), None),
         (json!({}), None),
     ] {
-        inherit_project(form.as_object_mut().unwrap(), |path| hosts[path].clone());
+        inherit_project(form.as_object_mut().unwrap(), |path| {
+            api::sample(hosts[path]["labels"].clone())
+        });
         assert_eq!(form["project"].as_str(), expected);
     }
 }
@@ -92,8 +95,9 @@ fn a_missing_value_is_named_by_its_flag() {
 
 #[test]
 fn an_address_that_was_not_given_is_shown_with_its_help() {
-    let pack =
-        json!({"fields": [{"name": "address", "default": "a:1", "help": "Needs stub_status."}]});
+    let pack = api::sample(
+        json!({"fields": [{"name": "address", "default": "a:1", "help": "Needs stub_status."}]}),
+    );
     let line = |values: Value| default_address(&pack, values.as_object().unwrap());
     assert!(line(json!({})).is_some_and(|it| it.contains("a:1") && it.contains("stub_status")));
     assert_eq!(line(json!({"address": "b:2"})), None);
@@ -123,7 +127,8 @@ fn a_password_comes_from_a_file_and_never_from_an_argument() {
 
 #[test]
 fn an_address_as_an_argument_is_pointed_to_its_field() {
-    let pack = json!({"name": "mysqld", "fields": [{"name": "address", "type": "text"}]});
+    let pack =
+        api::sample(json!({"name": "mysqld", "fields": [{"name": "address", "type": "text"}]}));
     let args = MonitorArgs { addresses: vec!["db".into()], ..MonitorArgs::default() };
     assert!(refused(values(&pack, &args)).ends_with("use --set address=…"));
 }

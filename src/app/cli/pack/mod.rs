@@ -6,11 +6,12 @@ mod new;
 pub(crate) use check::sources;
 
 use super::{
-    Common, apply,
-    client::{self, Client, encode_segment},
+    Common, api, apply,
+    client::{Client, encode_segment},
     exit::{Exit, Outcome},
     manual,
     output::{self, Format},
+    table::cells,
 };
 use clap::{Args, Subcommand};
 use reqwest::{Method, RequestBuilder};
@@ -86,10 +87,8 @@ fn change(common: &Common, path: &str, body: Option<&Value>, dry_run: bool, done
         let request = request.query(&[("dry_run", dry_run)]);
         body.into_iter().fold(request, |request, body| request.json(body))
     };
-    let plan: Value =
-        client::run(async { Ok(client.send(Method::POST, path, fill).await?.json().await?) })?;
-    apply::print(common, &plan, dry_run)?;
-    if plan["errors"].as_array().is_some_and(|errors| !errors.is_empty()) {
+    let plan = client.call(Method::POST, path, &fill)?;
+    if apply::print(common, &plan, dry_run)? == Exit::Problems {
         return Ok(Exit::Problems);
     }
     output::note(if dry_run { "nothing was changed: this was a dry run" } else { done });
@@ -100,25 +99,16 @@ fn list(common: &Common) -> Outcome {
     let client = Client::new(common)?;
     let get =
         |request: RequestBuilder| request.header("accept-language", manual::locale().as_str());
-    let packs: Vec<Value> = client::run(async {
-        Ok(client.send(Method::GET, "/api/v1/packs", get).await?.json().await?)
-    })?;
+    let json = client.call(Method::GET, "/api/v1/packs", &get)?;
     if common.output == Format::Json {
-        output::json(&json!(packs))?;
+        output::json(&json)?;
         return Ok(Exit::Done);
     }
-    let row = |pack: &Value| {
-        let text = |field: &str, missing: &str| pack[field].as_str().unwrap_or(missing).to_owned();
-        let services = pack["services"].as_array().map_or(0, Vec::len).to_string();
-        vec![
-            text("name", ""),
-            text("version", "built in"),
-            text("update", ""),
-            services,
-            text("title", ""),
-        ]
-    };
-    let rows: Vec<Vec<String>> = packs.iter().map(row).collect();
-    output::line(&output::table(&["name", "version", "update", "services", "title"], &rows))?;
+    let packs: Vec<api::PackLine> = api::read(&json)?;
+    let headings = ["name", "version", "update", "services", "title"];
+    output::line(&output::table_of(&headings, &packs, &|pack| {
+        let version = pack.version.as_deref().unwrap_or("built in");
+        cells![pack.name, version, pack.update, pack.services.len(), pack.title]
+    }))?;
     Ok(Exit::Done)
 }

@@ -3,7 +3,7 @@
 mod report;
 
 use crate::{
-    Common,
+    Common, api,
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
@@ -13,10 +13,9 @@ use anyhow::{Context as _, anyhow};
 use clap::Args;
 use report::Report;
 use reqwest::{Body, Method, RequestBuilder};
-use serde::Deserialize;
 use serde_json::json;
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    collections::BTreeMap,
     fs::{self, File},
     io::Seek as _,
     path::{Path, PathBuf},
@@ -26,7 +25,7 @@ use watchkeep_tsdb::{
     block::{self, Block, INDEX},
     index::{self, RewrittenIndex},
     owners::Owners,
-    plan::{self, Action, Destination, Step},
+    plan::{self, Action, Step},
 };
 
 const PATH: &str = "/api/v1/storage/import";
@@ -57,12 +56,6 @@ pub(super) struct ImportArgs {
     yes: bool,
 }
 
-#[derive(Deserialize)]
-struct PlanResponse {
-    destination: Destination,
-    present: BTreeSet<String>,
-}
-
 pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
     let mut report = Report { has_wal: args.dir.join("wal").is_dir(), ..Report::default() };
     let blocks = read_blocks(&args.dir, &mut report)?;
@@ -71,8 +64,8 @@ pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
         let sources: BTreeMap<_, _> =
             blocks.iter().map(|it| (&it.meta.ulid, &it.meta.compaction.sources)).collect();
         let request = json!({"blocks": sources, "project": args.project});
-        let PlanResponse { destination, present } =
-            serde_json::from_value(client.change(Method::POST, PATH, &request).await?)?;
+        let api::BlockImportPlan { destination, present } =
+            api::read(&client.change(Method::POST, PATH, &request).await?)?;
         report.steps = plan::plan(blocks, &present, &destination);
         report.destination = destination;
         check_indices(&mut report);

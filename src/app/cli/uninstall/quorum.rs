@@ -1,7 +1,6 @@
 //! What the loss of this node means to its cluster.
 
-use crate::{client::Client, cluster::text};
-use serde_json::Value;
+use crate::{api, client::Client};
 use std::{
     path::Path,
     time::{Duration, Instant},
@@ -64,10 +63,12 @@ async fn observe(data_dir: &Path) -> Option<Impact> {
     if node.cluster_id().ok()?.is_none() || node.removed().ok()?.is_some() {
         return Some(Impact::NoMember);
     }
-    let (client, since, started) = (Client::of_node(data_dir)?, now(), Instant::now());
+    let client = Client::of_node(data_dir)?;
+    let since = now();
+    let started = Instant::now();
     loop {
-        let status = client.get("/api/v1/status", &[]).await.ok()?;
-        let impact = judge(status["nodes"].as_array()?, &node.node_id().to_string(), since);
+        let status = client.status().await.ok()?;
+        let impact = judge(&status.nodes, &node.node_id().to_string(), since);
         if !impact.needs_force() || started.elapsed() >= REPORT_TIMEOUT {
             return Some(impact);
         }
@@ -76,13 +77,14 @@ async fn observe(data_dir: &Path) -> Option<Impact> {
 }
 
 /// Only reports after `since` count: a node that was uninstalled a moment ago is still shown as ready.
-fn judge(nodes: &[Value], own_id: &str, since: UnixMs) -> Impact {
-    let Some(own) = nodes.iter().find(|it| it["id"] == own_id) else { return Impact::NoMember };
-    let name = text(own, "name");
-    let voters = || nodes.iter().filter(|it| it["role"] != "learner");
-    let has_reported =
-        |node: &&Value| UnixMs::parse(&text(node, "last_seen")).into_iter().any(|at| at > since);
-    let n_left = voters().filter(|it| it["id"] != own_id).filter(has_reported).count();
+fn judge(nodes: &[api::NodeLine], own_id: &str, since: UnixMs) -> Impact {
+    let Some(own) = nodes.iter().find(|it| it.id == own_id) else { return Impact::NoMember };
+    let name = own.name.clone();
+    let voters = || nodes.iter().filter(|it| it.role != api::NodeRole::Learner);
+    let has_reported = |node: &&api::NodeLine| {
+        node.last_seen.as_ref().and_then(|at| UnixMs::parse(at).ok()) > Some(since)
+    };
+    let n_left = voters().filter(|it| it.id != own_id).filter(has_reported).count();
     match voters().count() {
         _ if nodes.len() == 1 => Impact::OnlyNode,
         n_voters if 2 * n_left > n_voters => Impact::KeepsQuorum { name },
@@ -99,8 +101,13 @@ mod tests {
     fn only_voters_that_still_report_keep_the_quorum() {
         let needs_force = |others: &[(&str, u64)]| {
             let node = |(id, (role, seen)): (usize, &(&str, u64))| json!({"id": id.to_string(), "role": role, "state": "ready", "last_seen": UnixMs(*seen).to_string()});
-            let nodes: Vec<Value> =
-                [("leader", 9_000)].iter().chain(others).enumerate().map(node).collect();
+            let nodes: Vec<_> = [("leader", 9_000)]
+                .iter()
+                .chain(others)
+                .enumerate()
+                .map(node)
+                .map(api::sample)
+                .collect();
             judge(&nodes, "0", UnixMs(8_000)).needs_force()
         };
         assert!(!needs_force(&[]));

@@ -1,8 +1,7 @@
 //! Waits until the cluster's programs run what is declared, so that the verdict is not about an earlier configuration.
 
 use super::Difference;
-use crate::{client::Client, exit::Stop, import::items, output};
-use serde_json::Value;
+use crate::{api, client::Client, exit::Stop, output};
 use std::time::{Duration, Instant};
 use watchkeep_model::{Kind, UnixMs};
 
@@ -13,26 +12,23 @@ const TARGET_DELAY: Duration = Duration::from_secs(11);
 
 /// Returns a difference if the last change does not become live.
 pub(super) async fn wait(client: &Client) -> Result<Option<Difference>, Stop> {
-    let last = client.get("/api/v1/history", &[("limit", "1")]).await?;
-    let revision = last["items"][0]["revision"].as_str().and_then(|it| it.parse::<u64>().ok());
-    let (start, mut status) = (Instant::now(), client.get("/api/v1/status", &[]).await?);
+    let revision = last_change(client, None).await?.and_then(|it| it.revision.parse().ok());
+    let start = Instant::now();
+    let mut status = client.status().await?;
     // The cluster's clock, which this machine's may differ from.
-    let now = items(&status, "nodes").iter().map(|it| unix_ms(&it["last_seen"])).max();
+    let now = status.nodes.iter().filter_map(|it| it.last_seen.as_deref()).map(unix_ms).max();
     while let Some(config) = lagging(&status, revision) {
-        let refusal = config["refused"].as_str().map(str::to_owned);
-        if refusal.is_some() || start.elapsed() >= TIMEOUT {
-            let subject = config["component"].as_str().unwrap_or_default();
+        if config.refused.is_some() || start.elapsed() >= TIMEOUT {
             let what = "has not loaded the last change: see `watchkeep status`, then compare again";
-            return Ok(Some(Difference::new(subject, what, refusal)));
+            return Ok(Some(Difference::new(&config.component, what, config.refused.clone())));
         }
         tokio::time::sleep(POLL_INTERVAL).await;
-        status = client.get("/api/v1/status", &[]).await?;
+        status = client.status().await?;
     }
     let mut changed = 0;
     for kind in [Kind::Target, Kind::ScrapeJob, Kind::Project, Kind::Settings] {
-        let last =
-            client.get("/api/v1/history", &[("kind", kind.singular()), ("limit", "1")]).await?;
-        changed = unix_ms(&last["items"][0]["at"]).max(changed);
+        let last = last_change(client, Some(kind)).await?;
+        changed = last.map_or(0, |it| unix_ms(&it.at)).max(changed);
     }
     let age = Duration::from_millis(now.unwrap_or_default().saturating_sub(changed));
     if let Some(rest) = TARGET_DELAY.checked_sub(age) {
@@ -42,18 +38,27 @@ pub(super) async fn wait(client: &Client) -> Result<Option<Difference>, Stop> {
     Ok(None)
 }
 
-fn unix_ms(time: &Value) -> u64 {
-    UnixMs::parse(time.as_str().unwrap_or_default()).unwrap_or_default().0
+fn unix_ms(time: &str) -> u64 {
+    UnixMs::parse(time).unwrap_or_default().0
+}
+
+async fn last_change(
+    client: &Client,
+    kind: Option<Kind>,
+) -> Result<Option<api::HistoryLine>, Stop> {
+    let mut query = vec![("limit", "1")];
+    query.extend(kind.map(|it| ("kind", it.singular())));
+    let history: api::History = api::read(&client.get("/api/v1/history", &query).await?)?;
+    Ok(history.items.into_iter().next())
 }
 
 /// The configuration of a program that scrapes, evaluates or routes, if it is older than `revision`.
-fn lagging(status: &Value, revision: Option<u64>) -> Option<&Value> {
-    items(status, "configs").iter().find(|config| {
-        let name = config["component"].as_str().unwrap_or_default();
-        let node = items(status, "nodes").iter().find(|it| it["id"] == config["node"]);
-        ["prometheus", "rule", "alertmanager"].iter().any(|it| name.contains(*it))
-            && node.is_some_and(|it| it["state"] == "ready" || it["state"] == "degraded")
-            && config["live_index"].as_u64() < revision
+fn lagging(status: &api::Status, revision: Option<u64>) -> Option<&api::ConfigLine> {
+    status.configs.iter().find(|config| {
+        let is_compared =
+            ["prometheus", "rule", "alertmanager"].iter().any(|it| config.component.contains(it));
+        let is_up = status.nodes.iter().any(|it| it.id == config.node && it.is_up());
+        is_compared && is_up && Some(config.live_index) < revision
     })
 }
 
@@ -64,11 +69,13 @@ mod tests {
 
     #[test]
     fn neither_a_silent_node_nor_grafana_is_waited_for() {
-        let status = json!({"nodes": [{"id": "1", "state": "ready"}, {"id": "2", "state": "silent"}],
+        let status = api::sample(
+            json!({"nodes": [{"id": "1", "state": "ready"}, {"id": "2", "state": "silent"}],
             "configs": [{"node": "2", "component": "prometheus", "live_index": 1},
                 {"node": "1", "component": "grafana", "live_index": 1},
-                {"node": "1", "component": "prometheus", "live_index": 7}]});
+                {"node": "1", "component": "prometheus", "live_index": 7}]}),
+        );
         assert_eq!(lagging(&status, Some(7)), None);
-        assert_eq!(lagging(&status, Some(8)), Some(&status["configs"][2]));
+        assert_eq!(lagging(&status, Some(8)), Some(&status.configs[2]));
     }
 }

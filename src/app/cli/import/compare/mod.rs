@@ -20,7 +20,7 @@ mod targets;
 pub(super) use args::CompareArgs;
 
 use crate::{
-    Common,
+    Common, api,
     check::empty_state,
     client::Client,
     exit::{Exit, Outcome, Stop},
@@ -29,7 +29,7 @@ use crate::{
 use anyhow::anyhow;
 use old_machine::OldMachine;
 use old_system::{Old, Reliance};
-use placement::{PROJECT, Placement};
+use placement::Placement;
 use report::{Difference, MISSING, NOT_SCRAPED, Report, TOO_EARLY};
 use rules::PossibleAlerts;
 use server::{Rule, Server};
@@ -38,7 +38,7 @@ use std::{
     time::{Duration, Instant},
 };
 use targets::Scraped;
-use watchkeep_model::{Kind, cluster::DeclaredState, duration::duration_ms, label::Labels};
+use watchkeep_model::{Kind, cluster::DeclaredState, duration::duration_ms, label::Labels, spec};
 
 /// Of a larger result, only the number of series is compared.
 const MAX_SERIES: f64 = 10_000.0;
@@ -70,9 +70,11 @@ struct Round {
 
 pub(super) async fn run(common: &Common, args: &CompareArgs) -> Outcome {
     let (url, server) = args.prometheus()?;
-    let (client, mut state) = (Client::new(common)?, empty_state());
+    let client = Client::new(common)?;
+    let mut state = empty_state();
     let old = Old::read(&server, &url).await?;
-    let is_confined = client.get("/api/v1/session", &[]).await?["everywhere"].is_null();
+    let session: api::Session = api::read(&client.get("/api/v1/session", &[]).await?)?;
+    let is_confined = session.everywhere.is_none();
     let not_live = live::wait(&client).await?;
     let mut kinds = vec![Kind::Project, Kind::ScrapeJob, Kind::RuleGroup, Kind::Threshold];
     kinds.extend((!is_confined).then_some(Kind::Source));
@@ -130,7 +132,7 @@ async fn scraped(server: &Server) -> Result<Vec<Scraped>, Stop> {
     Ok(targets
         .into_iter()
         .zip(pairs)
-        .map(|(target, at)| (target, at.map(|at| counts[at].value())))
+        .map(|(target, at)| (target, at.map(|at| counts[at].number().unwrap_or(f64::NAN))))
         .collect())
 }
 
@@ -202,9 +204,8 @@ impl Sides<'_> {
 
     /// The project of a rule of the cluster.
     fn project(&self, rule: &Rule) -> Option<&str> {
-        self.state.get(Kind::RuleGroup, &rule.group)?.spec[PROJECT]
-            .as_str()
-            .filter(|it| !it.is_empty())
+        let group: &spec::RuleGroup = self.state.spec(&rule.group)?;
+        Some(group.project.as_str()).filter(|it| !it.is_empty())
     }
 
     async fn compare_rule(

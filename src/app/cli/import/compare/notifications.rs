@@ -10,10 +10,10 @@ use super::{
     suppression::{OldSilence, Unmatched},
 };
 use crate::{
+    api,
     check::empty_state,
     client::{Client, encode_segment},
     exit::Stop,
-    import::items,
 };
 use anyhow::{Context as _, anyhow};
 use reqwest::Method;
@@ -62,10 +62,9 @@ pub(super) async fn compare(
     let alertmanager = old_alertmanager(args, old, report).await?;
     client.get("/alertmanager/api/v2/status", &[]).await?;
     server::load(client, &KINDS, state).await?;
-    let status = client.get("/api/v1/status", &[]).await?;
-    state.meta.name = status["cluster"]["name"].as_str().unwrap_or_default().to_owned();
-
-    let (placement, mut unmatched) = (&round.placement, Unmatched::default());
+    state.meta.name = client.status().await?.cluster.name;
+    let placement = &round.placement;
+    let mut unmatched = Unmatched::default();
     if let Some((routing, silences)) = &alertmanager {
         // An alert's own label wins over an external one.
         let mut external = old.external_labels.clone();
@@ -95,8 +94,9 @@ pub(super) async fn compare(
         let spec = state.get(Kind::Channel, &channel).map(|it| &*it.spec);
         let outcome = format!("see `watchkeep receipts --receiver {receiver}`, then compare again");
         let test = format!("test it with `watchkeep notify {receiver} {TEST}`, {outcome}");
-        let (receipts, subject) = (items(&receipts, "items"), format!("channel {channel}"));
-        match last_delivery(receipts, spec.unwrap_or(&Value::Null)) {
+        let receipts = api::read::<api::Receipts>(&receipts)?.items;
+        let subject = format!("channel {channel}");
+        match last_delivery(&receipts, spec.unwrap_or(&Value::Null)) {
             Some(Err(cause)) => {
                 let what = format!("fails to deliver: correct it, {test}");
                 report.differences.push(Difference::new(subject, what, Some(cause)));
@@ -145,7 +145,8 @@ fn alert_relabelling(config: &Value) -> Option<Difference> {
         rule["action"] == "labeldrop"
             && rule["regex"].as_str().is_some_and(|it| it.contains("replica"))
     };
-    let is_same = items(&config["alerting"], "alert_relabel_configs").iter().all(drops_replica);
+    let rules = config["alerting"]["alert_relabel_configs"].as_array();
+    let is_same = rules.into_iter().flatten().all(drops_replica);
     let what = "apply only in the old Prometheus: replace them on both sides with labels of rules, or with routes";
     (!is_same).then(|| Difference::new("alert_relabel_configs", what, None))
 }
@@ -258,30 +259,32 @@ fn report_changes(changes: Changes<'_>, report: &mut Report) {
 }
 
 /// Other messages may be pending at any time on a busy channel. One that is being retried is judged by its failure.
-fn is_pending_test(receipt: &Value) -> bool {
-    receipt["state"] == "pending"
-        && (receipt["test"] == true || receipt["alerts"][0]["name"] == TEST)
-        && !items(receipt, "attempts").iter().any(is_failure)
+fn is_pending_test(receipt: &api::Receipt) -> bool {
+    let is_test = receipt.test || receipt.alerts.first().is_some_and(|it| it.name == TEST);
+    is_test
+        && receipt.state == api::ReceiptState::Pending
+        && !receipt.attempts.iter().any(is_failure)
 }
 
-fn is_failure(attempt: &Value) -> bool {
-    matches!(attempt["outcome"].as_str(), Some("retry" | "rejected" | "unknown"))
+fn is_failure(attempt: &api::ReceiptAttempt) -> bool {
+    use api::AttemptOutcome::{Rejected, Retry, Unknown};
+    matches!(attempt.outcome.known(), Some(Retry | Rejected | Unknown))
 }
 
 /// Whether the last attempt for each of a channel's recipients has succeeded; `None` if there was none.
-fn last_delivery(newest_first: &[Value], channel: &Value) -> Option<Result<(), String>> {
-    let (mut reached, recipients) = (BTreeSet::new(), channel["to"].to_string());
+fn last_delivery(newest_first: &[api::Receipt], channel: &Value) -> Option<Result<(), String>> {
+    use api::ReceiptState::{Accepted, Delivered, Failed, Pending};
+    let mut reached = BTreeSet::new();
+    let recipients = channel["to"].to_string();
     for receipt in newest_first {
-        let to = receipt["to"].as_str().unwrap_or_default();
-        let failure = items(receipt, "attempts").iter().rfind(|it| is_failure(it));
+        let to = receipt.to.as_str();
+        let failure = receipt.attempts.iter().rfind(|it| is_failure(it));
+        let has_failed = receipt.state == Failed || receipt.state == Pending && failure.is_some();
         let is_outdated = reached.contains(to) || !reached.is_empty() && !recipients.contains(to);
-        if matches!(receipt["state"].as_str(), Some("delivered" | "accepted")) {
+        if receipt.state == Delivered || receipt.state == Accepted {
             reached.insert(to);
-        } else if !is_outdated
-            && (receipt["state"] == "failed" || receipt["state"] == "pending" && failure.is_some())
-        {
-            let cause = failure.map_or(&receipt["reason"], |it| &it["answer"]);
-            return Some(Err(cause.as_str().unwrap_or_default().to_owned()));
+        } else if has_failed && !is_outdated {
+            return Some(Err(failure.map_or(&receipt.reason, |it| &it.answer).clone()));
         }
     }
     (!reached.is_empty()).then_some(Ok(()))
@@ -302,7 +305,7 @@ mod tests {
     #[test]
     fn only_a_test_is_a_difference_while_it_is_pending() {
         let is_pending = |state: &str, name: &str| {
-            is_pending_test(&json!({"state": state, "alerts": [{"name": name}]}))
+            is_pending_test(&api::sample(json!({"state": state, "alerts": [{"name": name}]})))
         };
         assert!(is_pending("pending", TEST));
         assert!(!is_pending("pending", "DiskFull") && !is_pending("delivered", TEST));

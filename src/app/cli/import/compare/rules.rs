@@ -7,7 +7,7 @@ use promql_parser::{
 };
 use std::collections::{BTreeSet, HashMap};
 use watchkeep_import::{differing_labels, is_same_expression};
-use watchkeep_model::{Kind, cluster::DeclaredState, label::Labels, promql};
+use watchkeep_model::{Kind, cluster::DeclaredState, label::Labels, promql, spec};
 
 /// Aggregations whose series depend on the values of the moment, and on the order of equal ones.
 const BY_VALUE: [&str; 3] = ["topk", "bottomk", "count_values"];
@@ -125,8 +125,9 @@ pub(super) fn of_definition(
     let mut found = Vec::new();
     if !is_same_expression(&old.query, &new.query, projects) {
         let thresholds = state.of(Kind::Threshold).filter(|it| {
-            it.spec["alert"] == new.name.as_str()
-                && it.spec["project"].as_str().is_none_or(|it| projects.contains(it))
+            it.spec::<spec::Threshold>().is_some_and(|it| {
+                it.alert == new.name && it.project.as_ref().is_none_or(|it| projects.contains(it))
+            })
         });
         let names: Vec<String> = thresholds.map(|it| it.key().to_string()).collect();
         found.push(match names.is_empty() {

@@ -1,13 +1,14 @@
 //! Reads one side of the comparison through the HTTP APIs.
 
-use crate::{client::Client, exit::Stop, import::items};
+use crate::{api, client::Client, exit::Stop};
 use anyhow::{Context as _, anyhow};
 use reqwest::{Method, RequestBuilder, Response, StatusCode, Url, header};
 use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::Value;
 use std::{path::Path, time::Duration};
 use watchkeep_base::{basic_auth, http_client, redact::Secret, text_file};
-use watchkeep_model::{Kind, cluster::DeclaredState, label::Labels, resource::Declared};
+use watchkeep_model::{Kind, Resource, cluster::DeclaredState, label::Labels, resource::Declared};
+use watchkeep_observe::prometheus::{Health, QueryResult, Series};
 
 /// Each server is told to give up a query after this time.
 const QUERY_TIMEOUT: &str = "20s";
@@ -27,8 +28,7 @@ pub(super) struct Target {
     pub(super) labels: Labels,
     pub(super) scrape_url: String,
     pub(super) scrape_interval: String,
-    /// `up`, `down` or `unknown`
-    pub(super) health: String,
+    pub(super) health: Health,
     pub(super) last_error: String,
 }
 
@@ -70,23 +70,6 @@ pub(super) struct Alert {
     pub(super) labels: Labels,
     /// `pending` or `firing`
     pub(super) state: String,
-}
-
-#[derive(Debug, Clone, Deserialize)]
-pub(super) struct Sample {
-    pub(super) metric: Labels,
-    value: (f64, String),
-}
-
-impl Sample {
-    pub(super) fn value(&self) -> f64 {
-        self.value.1.parse().unwrap_or(f64::NAN)
-    }
-}
-
-#[derive(Deserialize)]
-struct Envelope<T> {
-    data: T,
 }
 
 impl Server {
@@ -150,20 +133,21 @@ impl Server {
         Ok(all.groups.into_iter().flat_map(of_group).collect())
     }
 
-    pub(super) async fn query(&self, query: &str) -> Result<Vec<Sample>, Stop> {
-        #[derive(Deserialize)]
-        struct Vector {
-            result: Vec<Sample>,
-        }
+    pub(super) async fn query(&self, query: &str) -> Result<Vec<Series>, Stop> {
         let form = [("query", query), ("timeout", QUERY_TIMEOUT)];
-        let vector: Vector = self.read(Method::POST, "query", |it| it.form(&form)).await?;
+        let vector: QueryResult = self.read(Method::POST, "query", |it| it.form(&form)).await?;
         Ok(vector.result)
     }
 
     /// The number of series that a query returns.
     pub(super) async fn count(&self, query: &str) -> Result<f64, Stop> {
         // The line break ends a comment.
-        Ok(self.query(&format!("count({query}\n)")).await?.first().map_or(0.0, Sample::value))
+        Ok(self
+            .query(&format!("count({query}\n)"))
+            .await?
+            .first()
+            .and_then(Series::number)
+            .unwrap_or(0.0))
     }
 
     pub(super) async fn get(&self, path: &str) -> Result<Value, Stop> {
@@ -182,7 +166,7 @@ impl Server {
         fill: impl Fn(RequestBuilder) -> RequestBuilder,
     ) -> Result<T, Stop> {
         let program = ("a Prometheus", "--compare");
-        let envelope: Envelope<T> =
+        let envelope: api::Envelope<T> =
             self.request(method, &format!("v1/{path}"), program, fill).await?;
         Ok(envelope.data)
     }
@@ -194,6 +178,17 @@ impl Server {
         (program, flag): (&str, &str),
         fill: impl Fn(RequestBuilder) -> RequestBuilder,
     ) -> Result<T, Stop> {
+        self.fetch(method, path, flag, &fill).await?.decode(program)
+    }
+
+    /// Not generic, so that it is compiled once.
+    async fn fetch(
+        &self,
+        method: Method,
+        path: &str,
+        flag: &str,
+        fill: &dyn Fn(RequestBuilder) -> RequestBuilder,
+    ) -> Result<Received<'_>, Stop> {
         let (name, response) = match self {
             Self::Cluster(client) => (
                 "the cluster",
@@ -219,6 +214,20 @@ impl Server {
         let body = bounded(response)
             .await
             .with_context(|| format!("the response of {name} cannot be read"))?;
+        Ok(Received { name, status, body })
+    }
+}
+
+struct Received<'a> {
+    /// Of the server.
+    name: &'a str,
+    status: StatusCode,
+    body: Vec<u8>,
+}
+
+impl Received<'_> {
+    fn decode<T: DeserializeOwned>(self, program: &str) -> Result<T, Stop> {
+        let Self { name, status, body } = self;
         if let Ok(data) = serde_json::from_slice(&body) {
             return Ok(data);
         }
@@ -238,9 +247,8 @@ pub(super) async fn load(
     state: &mut DeclaredState,
 ) -> Result<(), Stop> {
     for kind in kinds {
-        let list = client.all(&format!("/api/v1/{}", kind.plural()), &[]).await?;
-        for object in items(&list, "items") {
-            state.suppose(&Declared::deserialize(object)?);
+        for Resource { kind, name, labels, spec, .. } in client.objects(*kind).await? {
+            state.suppose(&Declared { kind, name, labels, spec: (*spec).clone() });
         }
     }
     Ok(())

@@ -7,6 +7,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
 };
 use watchkeep_model::{duration::duration_ms, label::Labels};
+use watchkeep_observe::prometheus::Health;
 
 /// Two scrapes of a busy exporter differ by less than this share of their samples.
 const SAMPLES_TOLERANCE: f64 = 0.1;
@@ -109,16 +110,18 @@ fn of_same(
     if duration_ms(before).zip(duration_ms(now)).is_some_and(|(before, now)| now > before) {
         return Some((format!("is scraped every {now} instead of {before}"), None));
     }
-    match (old.health.as_str(), new.health.as_str()) {
-        ("unknown", _) | (_, "unknown") => {
+    match (old.health, new.health) {
+        (Health::Unknown, _) | (_, Health::Unknown) => {
             Some(("has not been scraped yet".into(), Some(super::TOO_EARLY.into())))
         }
-        ("up", "down") => Some(("is down, and was up".into(), Some(new.last_error.clone()))),
-        ("down", "up") => Some((
+        (Health::Up, Health::Down) => {
+            Some(("is down, and was up".into(), Some(new.last_error.clone())))
+        }
+        (Health::Down, Health::Up) => Some((
             "is up, and was down".into(),
             Some(format!("the old server says: {}", old.last_error)),
         )),
-        ("up", "up") => {
+        (Health::Up, Health::Up) => {
             let (before, now) = old_samples.zip(*new_samples)?;
             let cause = "the nodes get another response, other relabelling applies, or a probe fails, which counts as 0";
             (before - now > before * SAMPLES_TOLERANCE
@@ -160,14 +163,14 @@ fn why_missing(old: &Target, new: &[Scraped]) -> Option<String> {
 mod tests {
     use super::{series::tests::labels, *};
 
-    fn target(instance: &str, more: &str, health: &str, samples: f64) -> Scraped {
+    fn target(instance: &str, more: &str, health: Health, samples: f64) -> Scraped {
         let labels = labels(&format!("job=a instance={instance} {more}"));
         let scrape_url = format!("http://{instance}/metrics");
         (
             Target {
                 labels,
                 scrape_url,
-                health: health.into(),
+                health,
                 last_error: "refused".into(),
                 ..Target::default()
             },
@@ -178,19 +181,19 @@ mod tests {
     #[test]
     fn health_samples_and_labels_are_compared() {
         let old = [
-            target("same", "", "up", 100.0),
-            target("off", "", "down", 0.0),
-            target("cut", "", "up", 100.0),
-            target("thin", "", "up", 100.0),
-            target("renamed", "project=own", "up", 100.0),
+            target("same", "", Health::Up, 100.0),
+            target("off", "", Health::Down, 0.0),
+            target("cut", "", Health::Up, 100.0),
+            target("thin", "", Health::Up, 100.0),
+            target("renamed", "project=own", Health::Up, 100.0),
         ];
         let new = [
-            target("same", "project=site", "up", 105.0),
-            target("off", "project=site", "down", 0.0),
-            target("cut", "project=site", "down", 0.0),
-            target("thin", "project=site", "up", 80.0),
-            target("renamed", "project=site", "up", 100.0),
-            target("other", "job=b", "up", 1.0),
+            target("same", "project=site", Health::Up, 105.0),
+            target("off", "project=site", Health::Down, 0.0),
+            target("cut", "project=site", Health::Down, 0.0),
+            target("thin", "project=site", Health::Up, 80.0),
+            target("renamed", "project=site", Health::Up, 100.0),
+            target("other", "job=b", Health::Up, 1.0),
         ];
         let found: Vec<String> = differences(&old, &new).iter().map(ToString::to_string).collect();
         assert_eq!(found.len(), 4, "{found:#?}");
@@ -202,7 +205,9 @@ mod tests {
 
     #[test]
     fn only_a_longer_interval_is_a_difference() {
-        let every = |it: &str| (Target { scrape_interval: it.into(), ..Target::default() }, None);
+        let every = |it: &str| {
+            (Target { scrape_interval: it.into(), health: Health::Up, ..Target::default() }, None)
+        };
         assert_eq!(
             of_same(&every("15s"), &every("1h")).unwrap().0,
             "is scraped every 1h instead of 15s"
@@ -214,7 +219,7 @@ mod tests {
 
     #[test]
     fn a_target_that_two_teams_have_is_paired_within_the_right_project() {
-        let up = |instance, more| target(instance, more, "up", 1.0);
+        let up = |instance, more| target(instance, more, Health::Up, 1.0);
         let old = [up("common", ""), up("own", "")];
         let mut new = [
             up("common", "project=a"),
@@ -228,7 +233,7 @@ mod tests {
 
     #[test]
     fn the_old_system_is_a_difference_where_its_own_project_still_scrapes_it() {
-        let up = |instance, more| target(instance, more, "up", 1.0);
+        let up = |instance, more| target(instance, more, Health::Up, 1.0);
         let mut new = vec![up("old", "project=a"), up("old", "project=b"), up("db", "project=b")];
         let found = of_old_system(&[up("old", "").0], &mut new, &["b".to_owned()].into());
         assert_eq!((found.len(), new.len()), (1, 2));
