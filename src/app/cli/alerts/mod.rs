@@ -253,13 +253,9 @@ mod tests {
 
     #[test]
     fn a_missing_region_is_a_problem() {
-        assert_eq!(
-            list_exit(&api::sample(json!({"outside": 0, "missing_regions": []}))),
-            Exit::Done
-        );
-        assert_eq!(
-            list_exit(&api::sample(json!({"outside": 0, "missing_regions": [{"name": "eu"}]}))),
-            Exit::Problems
-        );
+        let without =
+            |regions| api::sample(json!({"outside": 0, "missing": [], "missing_regions": regions}));
+        assert_eq!(list_exit(&without(json!([]))), Exit::Done);
+        assert_eq!(list_exit(&without(json!([{"name": "eu"}]))), Exit::Problems);
     }
 }

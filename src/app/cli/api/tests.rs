@@ -1,4 +1,4 @@
-//! Responses of other releases, made up from the API document of the last one.
+//! Responses of other releases, made up from the API document. `scripts/compat` sees to it that fields keep their types.
 
 use super::*;
 use serde_json::json;
@@ -56,7 +56,7 @@ impl<'a> Release<'a> {
                 .flat_map(|it| self.response(it).as_object().unwrap().clone())
                 .collect();
         }
-        match schema["type"].as_str().or(schema["type"][0].as_str()).unwrap() {
+        match schema["type"].as_str().or(schema["type"][0].as_str()).unwrap_or("object") {
             // It is a kind, and a value of no other enum.
             "string" => json!("settings"),
             "integer" | "number" => json!(1),
@@ -79,12 +79,11 @@ impl<'a> Release<'a> {
 
 #[test]
 fn each_response_is_read_without_any_of_its_fields_and_with_newer_ones() {
-    let mut releases = fs::read_dir(repository_path("tests/data/released")).unwrap();
-    let file = releases.find_map(|it| fs::File::open(it.ok()?.path().join("openapi.json.gz")).ok());
-    let text = std::io::read_to_string(flate2::read::GzDecoder::new(file.unwrap())).unwrap();
+    let text = fs::read_to_string(repository_path("assets/api/openapi.json")).unwrap();
     let document: Value = serde_json::from_str(&text).unwrap();
     for (name, read) in READERS {
         let schema = &document["components"]["schemas"][name];
+        assert!(schema.is_object(), "{name} is not in the document");
         let mut release = Release { document: &document, lacks: None, fields: BTreeSet::new() };
         read(&release.response(schema)).expect(name);
         for field in release.fields.clone() {
@@ -107,7 +106,8 @@ fn a_value_of_another_type_is_an_error_and_no_blank() {
 
 #[test]
 fn a_spec_of_a_newer_node_is_read_as_far_as_it_is_known() {
-    let user = json!({"role": "admin", "newer": 1, "also": [{"role": "viewer", "newer": 1}]});
+    let grant = json!({"role": "viewer", "scope": [], "newer": 1});
+    let user = json!({"role": "admin", "newer": 1, "also": [grant]});
     assert_eq!(spec::<User>(&user).unwrap().also.len(), 1);
     let settings = json!({"bundles": {"trusted_keys": ["a"], "newer": 1},
         "storage": {"place": {"type": "newer"}}});

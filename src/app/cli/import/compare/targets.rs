@@ -205,7 +205,9 @@ mod tests {
 
     #[test]
     fn only_a_longer_interval_is_a_difference() {
-        let every = |it: &str| (Target { scrape_interval: it.into(), ..Target::default() }, None);
+        let every = |it: &str| {
+            (Target { scrape_interval: it.into(), health: Health::Up, ..Target::default() }, None)
+        };
         assert_eq!(
             of_same(&every("15s"), &every("1h")).unwrap().0,
             "is scraped every 1h instead of 15s"
