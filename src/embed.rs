@@ -139,7 +139,8 @@ impl Node {
         watchkeep_base::commit::set(env!("WATCHKEEP_COMMIT"));
         let (sender, ready) = mpsc::channel();
         options.embedded = Some(sender);
-        let (data_dir, stop_signal) = (options.data_dir.clone(), StopSignal::default());
+        let data_dir = options.data_dir.clone();
+        let stop_signal = StopSignal::default();
         let signal = stop_signal.clone();
         let running = thread::Builder::new()
             .name("watchkeep".into())

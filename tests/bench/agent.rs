@@ -72,7 +72,8 @@ pub async fn agent() {
 
 async fn measure(pid: u32, what: &str) {
     tokio::time::sleep(SETTLE).await;
-    let (began, spent) = (Instant::now(), processor(pid));
+    let began = Instant::now();
+    let spent = processor(pid);
     tokio::time::sleep(IDLE).await;
     let spent = processor(pid) - spent;
     print(json!({
@@ -106,7 +107,8 @@ impl Agent {
         let token = dir.join("host.token");
         fs::write(&token, output.stdout).unwrap();
         fs::set_permissions(&token, fs::Permissions::from_mode(0o600)).unwrap();
-        let (data_dir, log_file) = (dir.join("agent"), dir.join("agent.log"));
+        let data_dir = dir.join("agent");
+        let log_file = dir.join("agent.log");
         let log = fs::File::create(&log_file).unwrap();
         let child = Command::new("unshare")
             .args(["--mount", "sh", "-c", WITH_CHECKS])

@@ -145,7 +145,8 @@ impl Site {
 
     async fn cost(&self, step: impl AsyncFn(u32)) -> f64 {
         let pid = u32::try_from(self.node.pid().as_raw_nonzero().get()).unwrap();
-        let (before, began) = (processor(pid), Instant::now());
+        let before = processor(pid);
+        let began = Instant::now();
         for run in 0..RUNS {
             step(run).await;
             sleep_until(began + PERIOD * (run + 1)).await;

@@ -104,7 +104,9 @@ impl Site {
     async fn send_list(&self, port: u16) -> usize {
         let target = |n: usize| {
             let port = if n + 1 == self.n_targets { port } else { 9 };
-            let (a, b, c) = (n / 62_500 + 1, n / 250 % 250, n % 250 + 1);
+            let a = n / 62_500 + 1;
+            let b = n / 250 % 250;
+            let c = n % 250 + 1;
             let address = format!("127.{a}.{b}.{c}:{port}");
             json!({"name": format!("bench-{n}"), "spec": {
                 "job": "bench", "project": "bench", "targets": [address],
@@ -114,7 +116,8 @@ impl Site {
         let url = format!("{}/api/v1/targets?source=cmdb&prune=true", self.node.config.url());
         let request = self.http.put(url).bearer_auth(&self.token).json(&list);
         let response = request.send().await.unwrap();
-        let (status, text) = (response.status(), response.text().await.unwrap());
+        let status = response.status();
+        let text = response.text().await.unwrap();
         assert!(status.is_success(), "{status} {}", text.chars().take(500).collect::<String>());
         let response: Value = serde_json::from_str(&text).unwrap();
         response["changes"].as_array().unwrap().len()

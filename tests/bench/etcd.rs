@@ -27,7 +27,8 @@ pub async fn beside() {
         );
         return;
     };
-    let (mut ours, mut theirs) = (BTreeMap::new(), BTreeMap::new());
+    let mut ours = BTreeMap::new();
+    let mut theirs = BTreeMap::new();
     let mut fsync = (0.0, 0.0);
     for round in 0..ROUNDS {
         let nodes = Nodes::start(3);
@@ -40,7 +41,8 @@ pub async fn beside() {
         all("etcd", round, &etcd, fsync, &mut theirs).await;
     }
     for clients in CLIENTS {
-        let (ours, theirs) = (median(&mut ours, clients), median(&mut theirs, clients));
+        let ours = median(&mut ours, clients);
+        let theirs = median(&mut theirs, clients);
         print(json!({
             "figure": "durable_writes_beside_etcd", "clients": clients, "rounds": ROUNDS,
             "watchkeep": ours.round(), "etcd": theirs.round(),

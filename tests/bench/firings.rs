@@ -117,9 +117,11 @@ async fn measure(node: &Node, what: &str, step: impl Future<Output = ()>) {
     let spent = || -> [Duration; 2] {
         [processor(pid), pids(&node.config.home, "prometheus").into_iter().map(processor).sum()]
     };
-    let (before, began) = (spent(), Instant::now());
+    let before = spent();
+    let began = Instant::now();
     step.await;
-    let (after, seconds) = (spent(), began.elapsed().as_secs_f64());
+    let after = spent();
+    let seconds = began.elapsed().as_secs_f64();
     let percent = |n: usize| after[n].saturating_sub(before[n]).as_secs_f64() * 100.0 / seconds;
     print(json!({
         "figure": "firings", "alerts": ALERTS, "what": what, "seconds": seconds,

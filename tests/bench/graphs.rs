@@ -58,7 +58,9 @@ fn in_a_browser(demo: &Demo) -> bool {
 /// Measures the size of a picture, and how much it delays its message.
 async fn in_messages(demo: &Demo) {
     let mut arrived = channel(demo).await;
-    let (mut with, mut without, mut sizes) = (Vec::new(), Vec::new(), Vec::new());
+    let mut with = Vec::new();
+    let mut without = Vec::new();
+    let mut sizes = Vec::new();
     let mut n_late = 0;
     for number in 0..MESSAGES {
         // Each has another expression, because recent pictures are cached.
@@ -66,7 +68,8 @@ async fn in_messages(demo: &Demo) {
         let link = reqwest::Url::parse_with_params("http://rules.example/", [("g0.expr", expr)]);
         for (word, link) in [("Drawn", link.unwrap().to_string()), ("Plain", String::new())] {
             tokio::time::sleep(MESSAGE_INTERVAL).await;
-            let (name, began) = (format!("{word}{number}"), Instant::now());
+            let name = format!("{word}{number}");
+            let began = Instant::now();
             post_alert(demo, &name, &link).await;
             let picture = message_of(&mut arrived, &name).await;
             match (word, picture) {

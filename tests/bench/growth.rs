@@ -32,7 +32,8 @@ pub async fn growth() {
     tokio::spawn(async move { while arrived.recv().await.is_some() {} });
     let wanted = a_minute.max(AT_LEAST_A_MINUTE) * f64::from(A_WEEK);
     let span = Duration::from_secs(60) * minutes;
-    let (began, first) = (Instant::now(), last_log_index(&nodes, &token).await);
+    let began = Instant::now();
+    let first = last_log_index(&nodes, &token).await;
     let mut largest = BTreeMap::new();
     let mut number = 0_usize;
     while began.elapsed() < span {
@@ -61,7 +62,8 @@ async fn demo_rate() -> f64 {
         let (_, text) = demo.call(0, "GET", "/metrics", None).await.unwrap();
         read(text.as_str().unwrap())
     };
-    let (began, first) = (Instant::now(), index().await);
+    let began = Instant::now();
+    let first = index().await;
     tokio::time::sleep(WATCHED).await;
     (index().await - first) / began.elapsed().as_secs_f64() * 60.0
 }

@@ -49,10 +49,12 @@ pub async fn hosts() {
     site.line("before", Duration::ZERO, Duration::ZERO);
 
     // As in real life, hosts that have enrolled already keep their long polls open.
-    let (began, spent) = (Instant::now(), site.processor());
+    let began = Instant::now();
+    let spent = site.processor();
     let until = tokio::time::Instant::now() + ENROL_TIMEOUT;
     let (changes, mut changed) = mpsc::channel(n_hosts);
-    let (mut hosts, mut agents) = (Vec::new(), JoinSet::new());
+    let mut hosts = Vec::new();
+    let mut agents = JoinSet::new();
     let tokens = site.tokens().await;
     let mut enrolments = std::pin::pin!(
         stream::iter(0..n_hosts)
@@ -78,7 +80,8 @@ pub async fn hosts() {
 
     // Discard plan changes that had other causes.
     while changed.try_recv().is_ok() {}
-    let (began, spent) = (Instant::now(), site.processor());
+    let began = Instant::now();
+    let spent = site.processor();
     let until = tokio::time::Instant::now() + TIMEOUT;
     site.declare_for_all().await;
     let mut reached = BTreeSet::new();
@@ -116,7 +119,8 @@ impl Site {
         let url = format!("{}{path}", self.nodes.url(0));
         let request = self.nodes.http.request(method, url).bearer_auth(&self.token).json(body);
         let response = request.send().await.unwrap();
-        let (status, text) = (response.status(), response.text().await.unwrap());
+        let status = response.status();
+        let text = response.text().await.unwrap();
         assert!(status.is_success(), "{path}: {status} {text}");
         serde_json::from_str(&text).unwrap_or_default()
     }
@@ -134,7 +138,8 @@ impl Site {
 
     /// Measures the steady state: open long polls, and periodic reports.
     async fn idle(&self, hosts: &[Arc<HostClient>]) {
-        let (began, spent) = (Instant::now(), self.processor());
+        let began = Instant::now();
+        let spent = self.processor();
         let every = REPORT_INTERVAL / u32::try_from(self.n_hosts).unwrap();
         let mut ticks = tokio::time::interval(every);
         for (n, host) in hosts.iter().enumerate().cycle() {

@@ -173,7 +173,8 @@ pub fn files(data: &Path) -> impl Iterator<Item = (String, u64)> {
     let mut folders = vec![data.to_owned()];
     while let Some(folder) = folders.pop() {
         for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
-            let (path, name) = (entry.path(), entry.file_name().into_string().unwrap());
+            let path = entry.path();
+            let name = entry.file_name().into_string().unwrap();
             if path.is_dir() && !name.starts_with("components") {
                 folders.push(path);
             } else if path.to_string_lossy().contains("snapshot") {

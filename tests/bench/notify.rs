@@ -127,7 +127,8 @@ impl AlertPath {
         let span = Duration::from_secs(8);
         let started = Instant::now();
         let one = async |client: usize| {
-            let (mut connection, mut times) = (self.open(client).await, Vec::new());
+            let mut connection = self.open(client).await;
+            let mut times = Vec::new();
             while started.elapsed() < span {
                 let name = format!("Load{}", NUMBER.fetch_add(1, Ordering::Relaxed));
                 let begun = Instant::now();

@@ -35,7 +35,8 @@ pub async fn outbound() {
     config.add_unpacked_programs();
     let node = config.start();
     let admin = admin_token(&[&node]).await;
-    let (mut agents, (changes, _plans)) = (JoinSet::new(), mpsc::channel(HOSTS * 8));
+    let mut agents = JoinSet::new();
+    let (changes, _plans) = mpsc::channel(HOSTS * 8);
     for first in (0..HOSTS).step_by(USES) {
         let request = json!({"role": HOST_ROLE, "expires_in_s": 3_600, "uses": USES});
         let (_, created) = node.call(&admin, "POST", "/api/v1/join-tokens", request).await.unwrap();

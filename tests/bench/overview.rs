@@ -44,7 +44,8 @@ pub async fn overview() {
         let mut times = Vec::new();
         for number in 0..CHANGES {
             sleep(PAUSE).await;
-            let (project, spec) = (format!("bench-{number}"), json!({"system": name}));
+            let project = format!("bench-{number}");
+            let spec = json!({"system": name});
             let (status, response) =
                 demo.put(0, "projects", &project, "project", spec).await.unwrap();
             assert!(status < 300, "{status} {response}");

@@ -79,8 +79,8 @@ fn spent(nodes: &[Node]) -> [Duration; 2] {
 async fn send(requests: &[reqwest::RequestBuilder], seconds: u32) -> Duration {
     // The time is the last field of a batch's series, and is replaced in place.
     let mut batches: Vec<(Vec<u8>, Vec<usize>)> = (0..BATCHES).map(batch).collect();
-    let (began, mut ticks) =
-        (tokio::time::Instant::now(), tokio::time::interval(Duration::from_secs(1) / BATCHES));
+    let began = tokio::time::Instant::now();
+    let mut ticks = tokio::time::interval(Duration::from_secs(1) / BATCHES);
     for _ in 0..seconds {
         for (message, ends) in &mut batches {
             ticks.tick().await;
@@ -99,10 +99,11 @@ async fn send(requests: &[reqwest::RequestBuilder], seconds: u32) -> Duration {
 
 /// With the labels of a container's series; and where each series ends.
 fn batch(number: u32) -> (Vec<u8>, Vec<usize>) {
-    let (mut message, mut ends) = (Vec::new(), Vec::new());
+    let mut message = Vec::new();
+    let mut ends = Vec::new();
     for n in 0..BATCH {
-        let (name, pod) =
-            (format!("container_metric_{}_total", n % 50), format!("shop-{number}-{}", n / 50));
+        let name = format!("container_metric_{}_total", n % 50);
+        let pod = format!("shop-{number}-{}", n / 50);
         let labels = [
             ("__name__", &*name),
             ("container", "app"),

@@ -22,7 +22,8 @@ pub async fn sizes() {
     for n_outages in [0, 4, 80] {
         let dir = home();
         let store = single(dir.path()).await;
-        let (before, mut row_bytes) = (measure(&store, dir.path()).await, 0);
+        let before = measure(&store, dir.path()).await;
+        let mut row_bytes = 0;
         for (number, page) in (0..).zip(Page::all(Window { start: UnixMs(end.0 - KEPT_MS), end })) {
             let mut rows: Vec<_> =
                 (0..MONITORS).map(|it| (key(number, it), row(page, end, it, n_outages))).collect();
@@ -65,7 +66,8 @@ fn key(page: u8, monitor: u64) -> Vec<u8> {
 /// Outages differ in time and length, since equal rows would compress to nothing.
 fn row(page: Page, watermark: UnixMs, monitor: u64, n_outages: u64) -> Vec<u8> {
     let mean_up_s = (32 * DAY_MS / 1_000).checked_div(n_outages).unwrap_or(KEPT_MS / 1_000);
-    let (mut rest, mut spans) = (page.until(watermark), Vec::new());
+    let mut rest = page.until(watermark);
+    let mut spans = Vec::new();
     while rest.start < rest.end {
         let is_down = spans.len() % 2 == 1;
         let mean_s = if is_down { 300 } else { mean_up_s };

@@ -109,10 +109,12 @@ async fn validate(demo: &Demo, n_targets: usize) {
 }
 
 async fn rule_changes(demo: &Demo, n_targets: usize) {
-    let (mut accepted, mut live) = (Vec::new(), Vec::new());
+    let mut accepted = Vec::new();
+    let mut live = Vec::new();
     let urls = replicas(demo).await;
     for number in 0..CHANGES {
-        let (at, threshold) = (number % GROUPS, 1_000 + number);
+        let at = number % GROUPS;
+        let threshold = 1_000 + number;
         let begun = Instant::now();
         let document = group(at, threshold);
         let name = format!("bench-{at}");

@@ -55,7 +55,8 @@ pub async fn shards() {
         return print(json!({"figure": "shards", "left_out": "no bundle with Thanos"}));
     };
     open_files::allow_many();
-    let (dir, began) = (tempfile::tempdir().unwrap(), Instant::now());
+    let dir = tempfile::tempdir().unwrap();
+    let began = Instant::now();
     fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
     let nodes = NodeConfig::three(dir.path()).map(|mut config| {
         config.add_programs();
@@ -223,7 +224,8 @@ impl Site {
 
     async fn applies(&self, objects: &[Value]) {
         eventually("objects to be taken", TIMEOUT, || async {
-            let (path, objects) = ("/api/v1/apply", json!(objects));
+            let path = "/api/v1/apply";
+            let objects = json!(objects);
             match self.nodes[0].call(&self.admin, "POST", path, objects).await? {
                 (200..=299, _) => Ok(()),
                 (status, response) => Err(format!("{status} {response}")),
@@ -276,7 +278,8 @@ impl Site {
         let router = Router::new().route("/metrics", get(metrics)).with_state(self.bodies.clone());
         let addresses: Vec<String> = numbers.clone().map(address).collect();
         for address in &addresses {
-            let (listener, router) = (TcpListener::bind(address).await.unwrap(), router.clone());
+            let listener = TcpListener::bind(address).await.unwrap();
+            let router = router.clone();
             tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });
         }
         let target = |(n, addresses): (usize, &[String])| {

@@ -35,7 +35,8 @@ pub async fn sign_in() {
         }
     }
     let url = format!("{}/api/v1/session", node.config.url());
-    let (mut known, mut unknown) = (Vec::new(), Vec::new());
+    let mut known = Vec::new();
+    let mut unknown = Vec::new();
     for n in 0..NAMES {
         let names = [("known", 100 + n, &mut known), ("nobody", 200 + n, &mut unknown)];
         // Attempts are limited by address, too.
@@ -54,7 +55,8 @@ pub async fn sign_in() {
             }
         }
     }
-    let (known, unknown) = (percentile(&mut known, 50), percentile(&mut unknown, 50));
+    let known = percentile(&mut known, 50);
+    let unknown = percentile(&mut unknown, 50);
     let percent = 100.0 * (known.as_secs_f64() / unknown.as_secs_f64() - 1.0);
     print(json!({
         "figure": "refused_sign_in_ms", "runs": usize::from(NAMES) * TRIES, "known_p50": ms(known),

@@ -63,8 +63,8 @@ async fn under_load() {
     }
     // Before any alert, whose message may query for a graph.
     for per_second in [0, 1_000] {
-        let (before, visitors) =
-            (queries(&http, &site).await, Visitors::start(address, per_second));
+        let before = queries(&http, &site).await;
+        let visitors = Visitors::start(address, per_second);
         sleep(QUERY_PERIOD).await;
         let n_queries = queries(&http, &site).await - before;
         print(
@@ -74,7 +74,8 @@ async fn under_load() {
     let headers = format!("Authorization: Bearer {}\r\n", site.token);
     let mut intake = Connection::open(address, "/api/v1/notify/bench", &headers).await;
     for per_second in [0, 1_000] {
-        let (visitors, mut times) = (Visitors::start(address, per_second), Vec::new());
+        let visitors = Visitors::start(address, per_second);
+        let mut times = Vec::new();
         for number in 0..ALERTS {
             times.push(
                 deliver(&mut intake, &mut arrived, &format!("At{per_second}No{number}")).await,
@@ -96,7 +97,8 @@ struct Visitors {
 
 impl Visitors {
     fn start(address: SocketAddr, per_second: u64) -> Self {
-        let (mut connections, n_served) = (JoinSet::<()>::new(), Arc::new(AtomicU32::new(0)));
+        let mut connections = JoinSet::<()>::new();
+        let n_served = Arc::new(AtomicU32::new(0));
         for number in 0..per_second / 50 {
             let n_served = Arc::clone(&n_served);
             connections.spawn(async move {
@@ -126,7 +128,8 @@ async fn deliver(
     arrived: &mut UnboundedReceiver<String>,
     name: &str,
 ) -> Duration {
-    let (body, started) = (webhook("bench", name, "firing", "").to_string(), Instant::now());
+    let body = webhook("bench", name, "firing", "").to_string();
+    let started = Instant::now();
     intake.post(&body).await;
     while timeout(TIMEOUT, arrived.recv()).await.unwrap().unwrap() != name {}
     started.elapsed()
@@ -158,7 +161,8 @@ async fn get(http: &reqwest::Client, url: &str) -> Result<usize, String> {
 
 async fn visit(address: SocketAddr, path: &str) -> Vec<Duration> {
     let mut connection = Connection::open(address, path, GZIP).await;
-    let (start, mut times) = (Instant::now(), Vec::new());
+    let start = Instant::now();
+    let mut times = Vec::new();
     while start.elapsed() < LOAD {
         let sent = Instant::now();
         connection.get().await;

@@ -31,7 +31,8 @@ pub struct Rate {
 impl Rate {
     pub fn into(mut self, figure: &mut Value) {
         figure["value"] = json!(self.per_second.round());
-        let (p50, p99) = (percentile(&mut self.times, 50), percentile(&mut self.times, 99));
+        let p50 = percentile(&mut self.times, 50);
+        let p99 = percentile(&mut self.times, 99);
         figure["latency_ms"] = json!({"p50": ms(p50), "p99": ms(p99)});
     }
 }

@@ -65,8 +65,11 @@ impl Client {
     ) -> Self {
         let http = reqwest::Client::builder().no_proxy().connect_timeout(Duration::from_secs(1));
         let http = http.timeout(Duration::from_secs(9)).build().unwrap();
-        let (known, acknowledged) = (HashMap::new(), VecDeque::new());
-        let (history, unexpected, n_writes) = (Vec::new(), Vec::new(), 0);
+        let known = HashMap::new();
+        let acknowledged = VecDeque::new();
+        let history = Vec::new();
+        let unexpected = Vec::new();
+        let n_writes = 0;
         Self {
             cluster,
             http,
@@ -281,7 +284,8 @@ impl Client {
             Err(_) => return Reply::Nothing,
             Ok(response) => response,
         };
-        let (status, headers) = (response.status().as_u16(), response.headers().clone());
+        let status = response.status().as_u16();
+        let headers = response.headers().clone();
         match response.json().await {
             Ok(body) => Reply::Status(status, headers, body),
             Err(_) => Reply::Nothing,

@@ -93,8 +93,10 @@ impl Load {
         let load =
             Self { stop: Arc::default(), accepted: Arc::default(), n_refused: Arc::default() };
         for writer in 0..WRITERS {
-            let (cluster, stop) = (cluster.clone(), load.stop.clone());
-            let (accepted, refused) = (load.accepted.clone(), load.n_refused.clone());
+            let cluster = cluster.clone();
+            let stop = load.stop.clone();
+            let accepted = load.accepted.clone();
+            let refused = load.n_refused.clone();
             tokio::spawn(async move {
                 let mut number = 0_u64;
                 while !stop.load(Ordering::SeqCst) {

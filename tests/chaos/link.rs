@@ -102,7 +102,8 @@ mod tests {
 
     /// Arrivals of so many packets of 1250 bytes, one each `gap`, as delays.
     fn delays(mut link: Link, n: u32, gap: Duration) -> Vec<Vec<Duration>> {
-        let (start, mut rng) = (Instant::now(), Rng::new(7));
+        let start = Instant::now();
+        let mut rng = Rng::new(7);
         (0..n)
             .map(|n| {
                 let now = start + gap * n;

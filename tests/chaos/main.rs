@@ -88,8 +88,8 @@ async fn run(options: &Options) -> ExitCode {
         // It would not even fit on the small disk.
         kinds.retain(|kind| *kind != Kind::DiskFull);
     }
-    let (disk, interconnect) =
-        (kinds.contains(&Kind::DiskFull), Interconnect::Router(options.seed));
+    let disk = kinds.contains(&Kind::DiskFull);
+    let interconnect = Interconnect::Router(options.seed);
     let bundle = options.thanos.as_deref();
     let cluster = match Cluster::new(&options.profile, disk, interconnect, bundle) {
         Ok(cluster) => cluster,

@@ -42,7 +42,8 @@ impl Net {
     /// Creates the network. An error says what this machine lacks.
     pub fn new(interconnect: Interconnect) -> Result<Self, String> {
         remove_leftovers();
-        let (pid, serial) = (std::process::id(), N_NETS.fetch_add(1, Ordering::Relaxed) % 26);
+        let pid = std::process::id();
+        let serial = N_NETS.fetch_add(1, Ordering::Relaxed) % 26;
         let tag = format!("{pid}{}", char::from(b'a' + serial));
         // Start the search far from that of another network that is being created at the same time.
         let first = (pid + 41 * u32::from(serial)) % 120;
@@ -78,7 +79,8 @@ impl Net {
         ip(&format!("link add {bridge} type bridge"))?;
         ip(&format!("link set {bridge} up"))?;
         for n in 0..N_NODES {
-            let (cable, inside) = (self.cable(side, n), format!("eth{side}"));
+            let cable = self.cable(side, n);
+            let inside = format!("eth{side}");
             let namespace = self.namespace(n);
             ip(&format!("link add {cable} type veth peer name {inside} netns {namespace}"))?;
             ip(&format!("link set {cable} master {bridge} up"))?;
@@ -98,7 +100,8 @@ impl Net {
     }
 
     fn set_up(&self, side: char, n: usize, device: &str) -> Result<(), String> {
-        let (namespace, address) = (self.namespace(n), self.address(side, n));
+        let namespace = self.namespace(n);
+        let address = self.address(side, n);
         ip(&format!("-n {namespace} addr add {address}/24 dev {device}"))?;
         ip(&format!("-n {namespace} link set {device} up"))
     }

@@ -62,7 +62,8 @@ pub async fn round(
         spans: Vec::new(),
     };
     let dropping = drop_one(cluster, options.drop_one, number);
-    let (end, run_end) = (Instant::now() + ROUND.min(left), Instant::now() + left);
+    let end = Instant::now() + ROUND.min(left);
+    let run_end = Instant::now() + left;
     let (spans, ()) = tokio::join!(nemesis.run(end, run_end), dropping);
 
     let mut verdict = Verdict::default();
@@ -187,7 +188,8 @@ impl Watchers {
         let goal = Arc::new(AtomicU64::new(u64::MAX));
         let status = cluster.get(0, "/api/v1/status").await.unwrap_or_default();
         let since = status["cluster"]["index"].as_u64().unwrap_or(0);
-        let (mut tasks, mut positions) = (Vec::new(), Vec::new());
+        let mut tasks = Vec::new();
+        let mut positions = Vec::new();
         for watcher in 0..n_watchers {
             let position = Arc::new(AtomicU64::new(since));
             let watched =

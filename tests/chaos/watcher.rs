@@ -55,7 +55,8 @@ impl Watcher {
         if !response.status().is_success() {
             return;
         }
-        let (mut text, mut resynced) = (String::new(), false);
+        let mut text = String::new();
+        let mut resynced = false;
         while self.position.load(Ordering::SeqCst) < self.goal.load(Ordering::SeqCst) {
             let Ok(Ok(Some(chunk))) = tokio::time::timeout(IDLE_TIMEOUT, response.chunk()).await
             else {
@@ -63,7 +64,8 @@ impl Watcher {
             };
             text.push_str(&String::from_utf8_lossy(&chunk));
             while let Some((event, rest)) = text.split_once("\n\n") {
-                let (event, rest) = (event.to_owned(), rest.to_owned());
+                let event = event.to_owned();
+                let rest = rest.to_owned();
                 self.handle_event(node, &event, &mut resynced);
                 text = rest;
             }

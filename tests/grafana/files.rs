@@ -34,7 +34,8 @@ pub fn dashboards(providers: &[Provider]) -> Vec<Dashboard> {
 
 fn gather(dir: &Path, folder: &str, goes_deeper: bool, found: &mut Vec<Dashboard>) {
     for entry in fs::read_dir(dir).into_iter().flatten().flatten() {
-        let (path, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
+        let path = entry.path();
+        let name = entry.file_name().to_string_lossy().into_owned();
         if path.is_dir() && goes_deeper {
             gather(&path, &name, false, found);
         } else if name.ends_with(".json")

@@ -9,7 +9,8 @@ impl Settings {
     pub fn read(path: &Path) -> Result<Self, String> {
         let text =
             fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()))?;
-        let (mut section, mut all) = (String::new(), BTreeMap::new());
+        let mut section = String::new();
+        let mut all = BTreeMap::new();
         for line in text.lines().map(str::trim) {
             if line.is_empty() || line.starts_with(['#', ';']) {
                 continue;

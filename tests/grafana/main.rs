@@ -38,7 +38,8 @@ async fn run() -> Result<(), String> {
     if arguments.next().as_deref() != Some("server") {
         return Err("only `grafana server` is known here".into());
     }
-    let (mut home, mut config) = (None, None);
+    let mut home = None;
+    let mut config = None;
     for argument in arguments {
         match argument.trim_start_matches('-').split_once('=') {
             Some(("homepath", path)) => home = Some(path.to_owned()),

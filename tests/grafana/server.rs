@@ -101,7 +101,8 @@ fn text<'h>(headers: &'h HeaderMap, name: &str) -> &'h str {
 }
 
 async fn user(State(grafana): State<Arc<Grafana>>, headers: HeaderMap) -> Json<Value> {
-    let (login, role) = (text(&headers, &grafana.header), text(&headers, &grafana.role));
+    let login = text(&headers, &grafana.header);
+    let role = text(&headers, &grafana.role);
     Json(json!({"login": login, "orgRole": role}))
 }
 
@@ -269,7 +270,8 @@ async fn proxied(
 impl Grafana {
     /// As in Grafana, a role changes only if the organisation has an admin afterwards.
     fn syncs_role(&self, headers: &HeaderMap) -> bool {
-        let (login, role) = (text(headers, &self.header), text(headers, &self.role));
+        let login = text(headers, &self.header);
+        let role = text(headers, &self.role);
         let mut roles = self.roles.lock().unwrap();
         let has_admin =
             role == "Admin" || roles.iter().any(|(other, role)| other != login && role == "Admin");

@@ -140,8 +140,9 @@ async fn eventually_observed(site: &Site, what: &str, holds: impl Fn(&[Value]) -
 
 /// Records the states of both rules, from inactive through firing back to inactive.
 async fn transitions(site: &Site) -> Transitions {
-    let (with_for, without_for, listed) =
-        (std::cell::RefCell::default(), std::cell::RefCell::default(), std::cell::Cell::new(false));
+    let with_for = std::cell::RefCell::default();
+    let without_for = std::cell::RefCell::default();
+    let listed = std::cell::Cell::new(false);
     let record = |seen: &std::cell::RefCell<Vec<String>>, rule: &Value| {
         let state = rule["state"].as_str().unwrap_or_default().to_owned();
         // A replica reports `unknown` while it reloads, which is irrelevant here.

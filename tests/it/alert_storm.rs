@@ -155,7 +155,8 @@ fn repeated(messages: &[BTreeSet<String>]) -> (usize, usize) {
 
 /// Counts a channel's delivery attempts whose outcome is unknown.
 async fn uncertain(machines: &Machines, channel: &str) -> usize {
-    let (mut outcomes, mut before) = (BTreeMap::<String, usize>::new(), String::new());
+    let mut outcomes = BTreeMap::<String, usize>::new();
+    let mut before = String::new();
     loop {
         let path = format!("/api/v1/receipts?channel={channel}&limit=500{before}");
         let page = machines.call(0, "GET", &path, Value::Null).await.unwrap();

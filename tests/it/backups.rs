@@ -30,7 +30,8 @@ async fn poll_command<T>(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn all_nodes_are_lost_and_the_last_scheduled_backup_brings_the_cluster_and_its_host_back() {
-    let (wire, dir) = (Wire::lay(), home());
+    let wire = Wire::lay();
+    let dir = home();
     let programs = &programs(dir.path());
     let [one, two, three, new, host] =
         [1, 2, 3, 4, 9].map(|n| wire.machine(dir.path(), &format!("m{n}"), &format!("10.0.0.{n}")));

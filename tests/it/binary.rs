@@ -60,7 +60,8 @@ async fn an_upgrade_is_rehearsed_brings_programs_too_and_goes_back_after_a_kill(
 /// Gives each node its own replaceable binary, and runs it in the site's folder, where the test can put scripts.
 async fn start(builder: Builder) -> Site {
     let with_own_binary = |_: usize, config: &mut NodeConfig| {
-        let (binary, dir) = (installed(config), config.home.parent().unwrap().to_owned());
+        let binary = installed(config);
+        let dir = config.home.parent().unwrap().to_owned();
         copy_program(&binary);
         let cd_script = "cd \"$0\" && exec \"$@\"";
         config.command =
@@ -171,7 +172,8 @@ async fn a_rehearsal_of_a_rollback_changes_nothing(site: &Site) {
 }
 
 async fn all_nodes_upgrade_in_place(site: &Site) {
-    let (programs, newer) = (program_pids(site), newer_binary(site));
+    let programs = program_pids(site);
+    let newer = newer_binary(site);
     let processes = node_pids(site);
     let writer = Writer::start(&site.token);
     let client = FailoverClient::start(&site.token);
@@ -294,7 +296,8 @@ impl Downtime {
 async fn longest(url: String, stop: Arc<AtomicBool>) -> Duration {
     let http = crate::harness::http().timeout(Duration::from_secs(2)).build();
     let http = http.unwrap();
-    let (mut last_success, mut longest) = (Instant::now(), Duration::ZERO);
+    let mut last_success = Instant::now();
+    let mut longest = Duration::ZERO;
     while !stop.load(Ordering::Relaxed) {
         if http.get(&url).send().await.is_ok_and(|response| response.status().is_success()) {
             last_success = Instant::now();

@@ -33,7 +33,8 @@ fn debian() -> DebianOptions {
 }
 
 fn request(origin: Origin, out: PathBuf) -> Request {
-    let (network, catalogue) = (Default::default(), None);
+    let network = Default::default();
+    let catalogue = None;
     Request {
         origin,
         only: Vec::new(),

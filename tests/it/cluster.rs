@@ -194,7 +194,8 @@ impl Promises {
     /// A message that was resent with the same id counts once: its sender may have lost leadership before it recorded
     /// the delivery.
     async fn notifications(&self, alertname: &str) -> Vec<Value> {
-        let (mut all, mut known) = (self.demo.inbox().await, BTreeSet::new());
+        let mut all = self.demo.inbox().await;
+        let mut known = BTreeSet::new();
         all.retain(|message| message["body"].to_string().contains(alertname));
         all.retain(|message| known.insert(message["headers"]["webhook-id"].to_string()));
         all

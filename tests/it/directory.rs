@@ -96,7 +96,8 @@ impl Directory {
         needs::installed("ldapadd");
         let ca = certificate(dir);
         fs::create_dir_all(dir.join("db")).unwrap();
-        let (folder, daemons) = (dir.display(), needs::daemons().display().to_string());
+        let folder = dir.display();
+        let daemons = needs::daemons().display().to_string();
         let conf = format!(
             "include {daemons}/etc/ldap/schema/core.schema\ninclude {daemons}/etc/ldap/schema/cosine.schema\n\
              include {daemons}/etc/ldap/schema/inetorgperson.schema\n\
@@ -254,7 +255,8 @@ async fn people_of_a_directory_sign_in_with_the_roles_of_their_groups() {
         assert_eq!((status, cookie), (wanted, None), "{why}: {response}");
     }
     // Those attempts count towards the rate limit, which this address soon reaches.
-    let (shared, mut n_guesses) = (&site, 0);
+    let shared = &site;
+    let mut n_guesses = 0;
     eventually("the tries of a minute to be used up", TIMEOUT, || {
         n_guesses += 1;
         let name = format!("guess-{n_guesses}");

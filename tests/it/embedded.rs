@@ -86,7 +86,8 @@ async fn waiting_for_a_node_ends_with_the_limit_a_stop_or_its_failure() {
     let error = error_of(start(Duration::from_secs(1)));
     assert!(error.contains("NotReady(1s)"), "{error}");
 
-    let (mut child, public) = (start(TIMEOUT), format!("{FIRST_NODE}:8420"));
+    let mut child = start(TIMEOUT);
+    let public = format!("{FIRST_NODE}:8420");
     eventually("the node to listen", TIMEOUT, || async {
         TcpStream::connect(&public).map(drop).map_err(|error| error.to_string())
     })

@@ -38,7 +38,9 @@ async fn a_full_disk_stops_one_node_with_a_clear_message_and_it_catches_up_once_
         needs::skip("permission to mount a tmpfs in a namespace");
     };
     three.command = disk.command(program());
-    let (one, two, three) = (one.start(), two.start(), three.start());
+    let one = one.start();
+    let two = two.start();
+    let three = three.start();
     let token = admin_token(&[&one, &two, &three]).await;
     let mut written = BTreeSet::new();
     write(&one, &token, &mut written, 5).await;
@@ -106,7 +108,8 @@ async fn post_alerts_until_gone(url: &str, token: &str) -> Vec<String> {
 /// Waits until each of these alerts has a receipt (which reports that there is no receiver `ops`).
 async fn wait_for_receipts(node: &Node, token: &str, alerts: &[String]) {
     eventually("the receipts of all alerts", TIMEOUT, || async {
-        let (mut receipts, mut next) = (String::new(), Some(String::new()));
+        let mut receipts = String::new();
+        let mut next = Some(String::new());
         while let Some(before) = next {
             let before = if before.is_empty() { before } else { format!("&before={before}") };
             let path = format!("/api/v1/receipts?receiver=ops&limit=1000{before}");
@@ -173,7 +176,9 @@ async fn with_a_wrong_token_on_one_machine_no_smaller_cluster_forms_and_every_no
     let right = three.conf.clone();
     let wrong = formation_token(dir.path(), "wrong");
     three.conf = right.replace(dir.path().join("token").to_str().unwrap(), wrong.to_str().unwrap());
-    let (one, two, three) = (one.start(), two.start(), three.start());
+    let one = one.start();
+    let two = two.start();
+    let three = three.start();
     for node in [&one, &two] {
         let text = eventually("the wrong token to be named", TIMEOUT, || async {
             let text = not_ready_reason(node).await?;
@@ -213,7 +218,9 @@ async fn a_data_directory_of_another_cluster_is_named_and_never_mixed_in() {
     eventually("the other cluster", TIMEOUT, || is_ready(&alone)).await;
     alone.stop();
 
-    let (one, two, three) = (one.start(), two.start(), three.start());
+    let one = one.start();
+    let two = two.start();
+    let three = three.start();
     for node in [&one, &two] {
         let text = eventually("the other cluster to be named", TIMEOUT, || async {
             let text = not_ready_reason(node).await?;

@@ -95,9 +95,11 @@ impl Proxy {
         let http = http.build().unwrap();
         let listener = TcpListener::bind((SERVER, 0)).await.unwrap();
         let address = listener.local_addr().unwrap();
-        let (upstream, client) = (node.config.url(), http.clone());
+        let upstream = node.config.url();
+        let client = http.clone();
         let router = Router::new().fallback(move |request: Request| {
-            let (upstream, client) = (upstream.clone(), client.clone());
+            let upstream = upstream.clone();
+            let client = client.clone();
             async move { forward(&upstream, &client, request).await }
         });
         tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });
@@ -124,7 +126,8 @@ impl Proxy {
     async fn get(&self, path: &str, cookie: &str) -> (u16, Value) {
         let request = self.http.get(format!("http://{}{path}", self.address));
         let response = request.header("cookie", cookie).send().await.unwrap();
-        let (status, text) = (response.status().as_u16(), response.text().await.unwrap());
+        let status = response.status().as_u16();
+        let text = response.text().await.unwrap();
         (status, serde_json::from_str(&text).unwrap_or(Value::String(text)))
     }
 
@@ -168,7 +171,8 @@ async fn forward(upstream: &str, http: &reqwest::Client, request: Request) -> Re
     let Ok(response) = forwarded.headers(parts.headers).body(body).send().await else {
         return StatusCode::BAD_GATEWAY.into_response();
     };
-    let (status, mut headers) = (response.status(), HeaderMap::clone(response.headers()));
+    let status = response.status();
+    let mut headers = HeaderMap::clone(response.headers());
     // The body comes in one piece.
     headers.remove(header::TRANSFER_ENCODING);
     (status, headers, Body::from(response.bytes().await.unwrap())).into_response()

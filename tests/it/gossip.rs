@@ -153,7 +153,8 @@ async fn alertmanagers_take_up_a_renewed_certificate_without_a_restart() {
     let mut lifetimes = LIFETIMES.into_iter();
     let expired_at = loop {
         let life = lifetimes.next().expect("they find each other");
-        let (old, end) = (expiring_after(&authority, life), tokio::time::Instant::now() + life);
+        let old = expiring_after(&authority, life);
+        let end = tokio::time::Instant::now() + life;
         for (alertmanager, peer) in [&mut first, &mut second].into_iter().zip(peers) {
             alertmanager.certify(&old);
             alertmanager.start(&program, peer);

@@ -239,7 +239,8 @@ async fn saves_a_dashboard(site: &Site) {
 /// Creates a user who stars a dashboard. Returns their session cookie.
 async fn stars_a_dashboard(site: &Site) -> String {
     site.put("users/ann", json!({"role": "viewer"})).await;
-    let (path, set) = ("/api/v1/users/ann/password", json!({"password": PASSWORD}));
+    let path = "/api/v1/users/ann/password";
+    let set = json!({"password": PASSWORD});
     let (status, response) = site.call("POST", path, set).await.unwrap();
     assert!(status < 300, "{response}");
     let url = format!("{}/api/v1/session", site.nodes[0].config.url());
@@ -285,7 +286,8 @@ async fn browser_request(
     let request = request.header("accept", "text/html").header("cookie", cookie);
     let response = request.header("origin", origin).send().await;
     let response = response.map_err(|error| error.to_string())?;
-    let (status, text) = (response.status(), response.text().await.unwrap_or_default());
+    let status = response.status();
+    let text = response.text().await.unwrap_or_default();
     if status.is_success() { Ok(text) } else { Err(format!("{path}: {status} {text}")) }
 }
 

@@ -50,7 +50,8 @@ async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
         .await;
     }
     let replicas = scraping_replicas(&site).await;
-    let (start, end) = (seconds_ago(7 * DAY_S), seconds_ago(DAY_S));
+    let start = seconds_ago(7 * DAY_S);
+    let end = seconds_ago(DAY_S);
     let old = site.dir().join("old");
     backfill(&old, (start..end).step_by(usize::try_from(STEP_S).unwrap()));
     backfill(&old, [seconds_ago(90 * DAY_S)].into_iter());

@@ -104,7 +104,8 @@ async fn a_project_cannot_declare_what_leads_inside(site: &Site, tokens: [&str; 
     let probe = json!({"__metrics_path__": "/probe", "__param_module": "http_2xx",
                        "__param_target": guess});
     let target = |address: &str, labels: &Value| json!({"job": "node", "project": "shop", "targets": [address], "labels": labels});
-    let (none, exporter) = (json!({}), format!("{FIRST_NODE}:9115"));
+    let none = json!({});
+    let exporter = format!("{FIRST_NODE}:9115");
     for token in tokens {
         for (spec, code, at) in [
             (target(&exporter, &probe), "WK-1028", "labels/__metrics_path__"),

@@ -96,7 +96,8 @@ async fn a_job_that_fails_or_never_reports_alerts_and_a_restart_hides_neither() 
     let mut run = Command::new(program());
     run.args(["run", "--address-file"]).arg(&file).args(["--", "sh", "-c", background]);
     let mut run = run.stdout(Stdio::piped()).spawn().unwrap();
-    let (mut stdout, mut late) = (run.stdout.take().unwrap(), String::new());
+    let mut stdout = run.stdout.take().unwrap();
+    let mut late = String::new();
     assert!(run.wait().await.unwrap().success());
     stdout.read_to_string(&mut late).await.unwrap();
     assert_eq!(late, "late\n");

@@ -31,12 +31,14 @@ async fn tokens_hosts_and_secrets_outlast_a_replacement_of_the_keys() {
         .start_on_machines()
         .await;
     let [on, off] = [8, 9].map(|n| site.host(&format!("m{n}"), &format!("10.0.0.{n}")));
-    let (one, two) = (&site.node, &site.others[0]);
+    let one = &site.node;
+    let two = &site.others[0];
     one.succeeds(&site.programs, "umask 077; echo 'correct horse battery' > backup.pass");
     one.succeeds(&site.programs, lines_with("backups.passphrase_secret"));
     query_returns(&site, "sum(up{component=~\"thanos_.+\"})", "5").await;
     for host in [&on, &off] {
-        let (home, tokens) = (host.home.display(), "watchkeep token new --role");
+        let home = host.home.display();
+        let tokens = "watchkeep token new --role";
         let name = format!("client-{}", host.pid());
         one.succeeds(
             &site.programs,
@@ -47,7 +49,8 @@ async fn tokens_hosts_and_secrets_outlast_a_replacement_of_the_keys() {
             &format!("umask 077; {tokens} viewer --name {name} > {home}/api.token"),
         );
     }
-    let (_on, agent) = (on.start(&site.programs, AGENT), off.start(&site.programs, AGENT));
+    let _on = on.start(&site.programs, AGENT);
+    let agent = off.start(&site.programs, AGENT);
     query_returns(&site, "sum(up{instance=~\"m8|m9\"})", "2").await;
     drop(agent);
     let before = one.json(&site.programs, "keys").unwrap();

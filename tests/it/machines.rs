@@ -82,7 +82,8 @@ impl Machines {
     }
 
     fn run(&self, n: usize) -> Child {
-        let (home, installed) = (self.home(n), self.installed(n));
+        let home = self.home(n);
+        let installed = self.installed(n);
         let log = fs::File::options().create(true).append(true).open(home.join("log")).unwrap();
         service("nsenter")
             .arg(format!("--net={}", self.net.namespace_file(n).display()))
@@ -236,7 +237,8 @@ impl Machines {
     /// place.
     pub async fn replace(&mut self, n: usize) {
         println!("{} machine {n} is replaced", clock());
-        let (peer, data) = (self.net.peer_address(n), self.home(n).join("data"));
+        let peer = self.net.peer_address(n);
+        let data = self.home(n).join("data");
         let old = self.member(n, &peer).await.unwrap()["id"].clone();
         self.children[n].kill().unwrap();
         self.children[n].wait().unwrap();

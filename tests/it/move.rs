@@ -68,11 +68,13 @@ async fn a_cluster_moves_to_other_machines_with_silences_receipts_and_history() 
     })
     .await;
 
-    let (pass, wrong) = (site.dir().join("pass"), site.dir().join("wrong"));
+    let pass = site.dir().join("pass");
+    let wrong = site.dir().join("wrong");
     write_private(&pass, "correct horse battery\n");
     write_private(&wrong, "correct horse batteri\n");
     let file = site.dir().join("all.wkbackup");
-    let (file_text, pass_text) = (file.to_str().unwrap(), pass.to_str().unwrap());
+    let file_text = file.to_str().unwrap();
+    let pass_text = pass.to_str().unwrap();
     let save = ["snapshot", "save", file_text, "--passphrase-file", pass_text];
     one.config.cli(&save).unwrap();
     assert_eq!(fs::metadata(&file).unwrap().permissions().mode() & 0o777, 0o600);
@@ -80,7 +82,8 @@ async fn a_cluster_moves_to_other_machines_with_silences_receipts_and_history() 
     drop((one, others));
 
     let home = site.dir().join("new1");
-    let (data, key) = (home.join("data"), home.join("secret.key"));
+    let data = home.join("data");
+    let key = home.join("secret.key");
     let restore = |pass: &Path| {
         Command::new(program())
             .args(["snapshot", "restore", file_text, "--passphrase-file"])

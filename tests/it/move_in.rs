@@ -29,7 +29,8 @@ scrape_configs:
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_imported_job_is_compared_and_scrapes_with_its_client_certificate() {
     let dir = home();
-    let (old, exporter) = (dir.path().join("prometheus"), dir.path().join("exporter"));
+    let old = dir.path().join("prometheus");
+    let exporter = dir.path().join("exporter");
     write_files(&old, &exporter);
     let _exporter =
         Command::new(&unpacked::component(&bundle(), "node_exporter").programs["node_exporter"])

@@ -25,7 +25,8 @@ fn package(dir: &Path, name: &str) -> std::path::PathBuf {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn dpkg_unpacks_the_package_and_its_program_does_its_work() {
     needs::installed("dpkg-deb");
-    let (dir, root) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let dir = tempfile::tempdir().unwrap();
+    let root = tempfile::tempdir().unwrap();
     let deb = package(dir.path(), "watchkeep.deb");
     let field = |name: &str| run(Command::new("dpkg-deb").arg("-f").arg(&deb).arg(name));
     assert_eq!(field("Package").trim(), "watchkeep");
@@ -113,7 +114,8 @@ fn rpm_finds_all_sums_of_the_package_right() {
 
 #[test]
 fn the_archive_and_the_machine_get_the_same_files() {
-    let (dir, root) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let dir = tempfile::tempdir().unwrap();
+    let root = tempfile::tempdir().unwrap();
     let archive = package(dir.path(), "watchkeep.tar.gz");
     run(Command::new("tar").arg("-xzf").arg(archive).arg("-C").arg(root.path()));
     let folder = fs::read_dir(root.path()).unwrap().next().unwrap().unwrap().path();

@@ -228,7 +228,8 @@ impl Past {
 
     /// A graph of the whole span, for which one sample an hour is enough.
     async fn draws(&self, n: usize) {
-        let (begin, end) = (self.begin, self.begin + SPAN_S - STEP_S);
+        let begin = self.begin;
+        let end = self.begin + SPAN_S - STEP_S;
         let step = DAY_S / 2;
         // The first point may fall into an hour that is not complete.
         let n_points = 2 * 15 - 1;

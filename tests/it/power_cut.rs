@@ -92,7 +92,8 @@ async fn one_replica_resolves_all_alerts(site: &Site, expected: &[String]) {
     let ends: Value = known.as_array().unwrap().iter().filter(is_standing).map(end).collect();
     assert_ne!(ends, json!([]), "{known}");
     // Only a node's own programs may post alerts.
-    let (client, url) = (http().build().unwrap(), format!("http://{NET}.1:9093/api/v2/alerts"));
+    let client = http().build().unwrap();
+    let url = format!("http://{NET}.1:9093/api/v2/alerts");
     let mut request =
         program_get(&client, &site.nodes[0].config.data(), &url).json(&ends).build().unwrap();
     *request.method_mut() = reqwest::Method::POST;

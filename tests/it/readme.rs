@@ -149,8 +149,10 @@ async fn thanos_and_grafana_respond(machine: &Machine, programs: &Path) {
 #[tokio::test(flavor = "multi_thread")]
 async fn with_internet_one_line_runs_all_programs_and_each_is_downloaded_once() {
     needs::installed("curl");
-    let (wire, dir) = (Wire::lay(), home());
-    let (programs, mirror) = (programs(dir.path()), Mirror::start(&wire, dir.path()));
+    let wire = Wire::lay();
+    let dir = home();
+    let programs = programs(dir.path());
+    let mirror = Mirror::start(&wire, dir.path());
     let machines = three_machines(&wire, dir.path(), &programs);
     let first = &machines[0];
     a_closed_port_is_named(&machines, &programs);
@@ -232,8 +234,10 @@ fn a_closed_port_is_named(machines: &[Machine], programs: &Path) {
 #[tokio::test(flavor = "multi_thread")]
 async fn without_internet_one_file_makes_a_cluster_that_monitors() {
     needs::installed("curl");
-    let (wire, dir) = (Wire::lay(), home());
-    let (programs, mirror) = (programs(dir.path()), Mirror::start(&wire, dir.path()));
+    let wire = Wire::lay();
+    let dir = home();
+    let programs = programs(dir.path());
+    let mirror = Mirror::start(&wire, dir.path());
     let office = wire.machine(dir.path(), "office", "10.0.0.50");
     office.succeeds(
         &programs,

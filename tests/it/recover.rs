@@ -73,7 +73,9 @@ async fn the_last_node_recovers_as_a_new_cluster_with_every_acknowledged_write()
         }
     });
     let [one, two, three] = configs;
-    let (_lost, two, three) = (one.await, two.await, three.await);
+    let _lost = one.await;
+    let two = two.await;
+    let three = three.await;
 
     let alone = three.start();
     eventually("it to serve what it has", TIMEOUT, || names(&alone, &admin)).await;
@@ -103,7 +105,8 @@ async fn the_last_node_recovers_as_a_new_cluster_with_every_acknowledged_write()
     // One of the lost nodes starts again. It belongs to another cluster now.
     let woken = two.start();
     eventually("it to serve what it has", TIMEOUT, || names(&woken, &admin)).await;
-    let (path, never) = ("/api/v1/departments/never", json!({"spec": {"title": "never"}}));
+    let path = "/api/v1/departments/never";
+    let never = json!({"spec": {"title": "never"}});
     let written = woken.client(&admin).call_once("PUT", path, &never).await;
     assert!(!written.as_ref().is_ok_and(|(status, _)| *status < 300), "{written:?}");
     assert_eq!(voters(&again, &admin).await, Ok(1));

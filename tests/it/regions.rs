@@ -38,11 +38,13 @@ async fn a_centre_sees_its_regions_and_reports_when_one_is_lost() {
         }
         config.start()
     };
-    let (eu, us) = (start("eu", EU), start("us", US));
+    let eu = start("eu", EU);
+    let us = start("us", US);
     let site = Site::builder().programs(ALL_PROGRAMS).real_timers().start().await;
     shorten_intervals_and_allow_regions(&site).await;
     let _inbox = Inbox::start(INBOX.parse().unwrap()).await.unwrap();
-    let (eu_token, us_token) = (region(&eu).await, region(&us).await);
+    let eu_token = region(&eu).await;
+    let us_token = region(&us).await;
 
     enrols_over_the_command_line(&site, &eu_token);
     names_a_wrong_token(&site, &eu_token).await;
@@ -58,7 +60,8 @@ async fn a_centre_sees_its_regions_and_reports_when_one_is_lost() {
     hands_rules_down_with_an_operator_token(&site, &us).await;
     keeps_the_series_and_sends_the_other_rules_when_a_region_gets_shards(&site, &us).await;
 
-    let (config, began) = (eu.stop(), Instant::now());
+    let config = eu.stop();
+    let began = Instant::now();
     let lost = sees(&site, "its loss", "eu", |it| it["lost"]["meaning"] == "silent").await;
     assert!(began.elapsed() < DETECT_WITHIN, "its loss was seen after {:?}", began.elapsed());
     assert_eq!(lost["state"], "lost");
@@ -71,7 +74,8 @@ async fn a_centre_sees_its_regions_and_reports_when_one_is_lost() {
     })
     .await;
 
-    let (_eu, began) = (config.start(), Instant::now());
+    let _eu = config.start();
+    let began = Instant::now();
     sees(&site, "its return", "eu", |it| it["state"] == "reachable").await;
     assert!(began.elapsed() < DETECT_WITHIN, "its return was seen after {:?}", began.elapsed());
 
@@ -138,7 +142,8 @@ async fn shorten_intervals_and_allow_regions(site: &Site) {
 }
 
 fn enrols_over_the_command_line(site: &Site, token: &Path) {
-    let (url, file) = (format!("https://{EU}:8420"), token.to_str().unwrap());
+    let url = format!("https://{EU}:8420");
+    let file = token.to_str().unwrap();
     let args = ["region", "add", "eu", &url, "--token-file", file];
     let output = site.nodes[0].config.run(&args);
     let shown = String::from_utf8_lossy(&output.stdout);

@@ -36,12 +36,14 @@ async fn has_fault(node: &Node, token: &str, text: &str) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_member_without_its_disk_forms_no_cluster_and_its_prometheus_moves_until_it_is_back() {
     let mut site = Site::builder().nodes(3).timers("replica_moves=18").start().await;
-    let (mut nodes, token) = (Vec::from(site.take_nodes::<3>()), site.token.clone());
+    let mut nodes = Vec::from(site.take_nodes::<3>());
+    let token = site.token.clone();
     let at_home = eventually("a pair", TIMEOUT, || with_prometheus(&nodes[0], &token)).await;
     let lost = nodes.iter().position(|node| node.config.address == at_home[0]).unwrap();
     // As the service starts it: without the list and the token.
     let config = NodeConfig { conf: String::new(), ..nodes.remove(lost).stop() };
-    let (data, unmounted) = (config.data(), config.home.join("unmounted"));
+    let data = config.data();
+    let unmounted = config.home.join("unmounted");
     fs::rename(&data, &unmounted).unwrap();
     let mut refusing = config.start();
     assert!(!refusing.ended().await.success());

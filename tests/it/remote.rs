@@ -42,7 +42,8 @@ async fn nothing_is_missing_in_a_storage_that_was_down_for_a_while() {
     tries_the_storage(&site).await;
     sends_there(&site).await;
     let first = arrived(&site).await;
-    let (cluster, long_ago) = (cluster_label(&site).await, seconds_ago(AGE_S));
+    let cluster = cluster_label(&site).await;
+    let long_ago = seconds_ago(AGE_S);
     storage.stop();
     storage.add_old_sample(site.dir(), &cluster, long_ago);
     reports_the_backlog(&site).await;

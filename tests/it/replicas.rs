@@ -104,7 +104,8 @@ async fn changed_flags_take_down_one_replica_at_a_time(site: &Site) {
 async fn query_through_the_others(site: &Site, gone: usize) {
     let others = site.nodes.iter().enumerate().filter(|(n, _)| *n != gone);
     let clients = others.map(|(n, node)| async move {
-        let (end, mut errors) = (Instant::now() + Duration::from_secs(15), Vec::new());
+        let end = Instant::now() + Duration::from_secs(15);
+        let mut errors = Vec::new();
         let mut n_queries = 0;
         while Instant::now() < end || n_queries <= 10 {
             n_queries += 1;
@@ -145,7 +146,8 @@ async fn watch_ready(url: String, data: PathBuf, stop: Arc<AtomicBool>) -> Vec<(
     // A slow replica does not count as down.
     let client = crate::harness::http().timeout(TIMEOUT);
     let client = client.build().unwrap();
-    let (mut gaps, mut down) = (Vec::new(), None);
+    let mut gaps = Vec::new();
+    let mut down = None;
     while !stop.load(Ordering::SeqCst) {
         let began = Instant::now();
         let response = program_get(&client, &data, &url).send().await;

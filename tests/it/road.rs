@@ -107,7 +107,8 @@ impl Road {
             let changed = settings["revision"].as_str().and_then(|it| it.parse::<u64>().ok());
             let status = self.site.get("/api/v1/status").await?;
             let of = |part: &str| status[part].as_array().cloned().unwrap_or_default();
-            let (mut programs, mut configs) = (of("components"), of("configs"));
+            let mut programs = of("components");
+            let mut configs = of("configs");
             programs.retain(|it| it["state"] != "ready");
             configs.retain(|it| it["live_index"].as_u64() < changed);
             match programs.is_empty() && configs.is_empty() {
@@ -163,8 +164,8 @@ impl Road {
         let token =
             eventually("a token of the other site", TIMEOUT, || async { region.config.cli(&new) })
                 .await;
-        let (file, url) =
-            (write_private(&self.site.dir().join("eu.token"), &token), region.config.url());
+        let file = write_private(&self.site.dir().join("eu.token"), &token);
+        let url = region.config.url();
         self.change_settings(|settings| {
             let allowed = settings["outgoing"]["allow"].as_array_mut().unwrap();
             let address = json!(url.trim_start_matches("http://"));

@@ -71,7 +71,8 @@ async fn an_alert_fires(site: &Site) {
 }
 
 fn was_notified_again_at_the_interval(site: &Site) {
-    let (mut seen, mut times) = (BTreeSet::new(), Vec::new());
+    let mut seen = BTreeSet::new();
+    let mut times = Vec::new();
     for message in site.inbox.messages(0) {
         let alerts = message.body["data"]["alerts"].as_array().unwrap();
         let about_it = alerts.iter().filter(|alert| alert["labels"]["alertname"] == ALERT);

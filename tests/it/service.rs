@@ -112,7 +112,8 @@ async fn a_restart_keeps_the_programs_and_a_stop_ends_them() {
     let before = running(&home);
     assert!(before.iter().all(|pids| pids.len() == 1), "{before:?}");
 
-    let (stop_flag, data) = (Arc::new(AtomicBool::new(false)), node.config.data());
+    let stop_flag = Arc::new(AtomicBool::new(false));
+    let data = node.config.data();
     let watching = tokio::spawn(unready(data, Arc::clone(&stop_flag)));
     let node = restart(node).await.start();
     all_ready(&node, &token).await;

@@ -46,7 +46,8 @@ async fn has_no_gap_while_one_replica_is_up(site: &mut Site, pairs: &Pairs) {
     sees_all_without_one_of_each(site, pairs).await;
     restart_after_a_gap(site, partner).await;
     scrapes_again(site, partner).await;
-    let (site, until) = (&*site, seconds());
+    let site = &*site;
+    let until = seconds();
     eventually("both to tell of their time", TIMEOUT, || check_for_gaps(site, one, since, until))
         .await;
 }

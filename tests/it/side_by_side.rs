@@ -95,7 +95,8 @@ struct Pair {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn after_moving_in_the_same_alerts_fire() {
-    let (wire, dir) = (Wire::lay(), home());
+    let wire = Wire::lay();
+    let dir = home();
     let pair = Pair::new(&wire, dir.path());
     let mut running = pair.start_servers();
     running.push(pair.start_node().await);
@@ -138,11 +139,13 @@ const MORE: [(&str, &str); 6] = [
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn discovered_targets_and_rewritten_rules_do_the_same() {
-    let (wire, dir) = (Wire::lay(), home());
+    let wire = Wire::lay();
+    let dir = home();
     let pair = Pair::new(&wire, dir.path());
     let mut running = pair.start_servers();
     running.push(pair.start_node().await);
-    let (dir, more) = (dir.path().display(), pair.folder("more").display().to_string());
+    let dir = dir.path().display();
+    let more = pair.folder("more").display().to_string();
     pair.run(&format!("sort -u {more}/*/www/metrics > {dir}/www/metrics"));
     for (machine, port) in [(&pair.node, 80), (&pair.node, 8060), (&pair.old, 80)] {
         running.push(
@@ -205,8 +208,8 @@ impl Pair {
             write(&self.dir.join("gateway").join(name), text);
         }
         write(&self.dir.join("server.py"), SERVER);
-        let (dir, setups) =
-            (self.dir.display(), self.folder("01").parent().unwrap().display().to_string());
+        let dir = self.dir.display();
+        let setups = self.folder("01").parent().unwrap().display().to_string();
         self.run(&format!(
             "mkdir {dir}/www; cp {setups}/*/www/* {dir}/gateway/www/* {dir}/www
              echo modules: > {dir}/blackbox.yml; grep -hv ^modules: {setups}/*/in/blackbox.yml >> {dir}/blackbox.yml"

@@ -23,7 +23,8 @@ fn run(command: &mut Command) -> Output {
 
 /// A signed copy of the bundle, and the public key's text.
 fn signed(dir: &Path) -> (PathBuf, String) {
-    let (key, out) = (dir.join("release.key"), dir.join("signed.wkb"));
+    let key = dir.join("release.key");
+    let out = dir.join("signed.wkb");
     let public = run(Command::new(program()).args(["bundle", "keygen", "--out"]).arg(&key)).stdout;
     let sign = ["bundle", "sign"];
     run(Command::new(program())
@@ -44,7 +45,8 @@ async fn all_components_run(node: &Node, token: &str) {
 /// The library is this machine's with an older version in its banner, so that shells go on working.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_and_a_host_with_an_older_c_library_name_it_before_anything_starts() {
-    let (wire, dir) = (Wire::lay(), home());
+    let wire = Wire::lay();
+    let dir = home();
     let programs = programs(dir.path());
     unpacked::provide(&bundle(), &initial_data_dir(dir.path(), "mon1"));
     let [node, host] = [("mon1", "10.0.0.1"), ("db1", "10.0.0.9")].map(|(name, address)| {

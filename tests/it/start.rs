@@ -131,7 +131,8 @@ fn the_version_names_the_commit() {
     let output = Command::new(env!("CARGO_BIN_EXE_watchkeep")).arg("--version").output().unwrap();
     let head = Command::new("git").args(["rev-parse", "HEAD"]).output().unwrap().stdout;
     let Some(commit) = head.get(..7) else { watchkeep_base::testing::skip("a git checkout") };
-    let (version, commit) = (env!("CARGO_PKG_VERSION"), String::from_utf8_lossy(commit));
+    let version = env!("CARGO_PKG_VERSION");
+    let commit = String::from_utf8_lossy(commit);
     let expected = format!("watchkeep {version} ({commit})\n");
     assert_eq!(String::from_utf8_lossy(&output.stdout), expected);
 }

@@ -54,9 +54,11 @@ async fn old_blocks_are_served_from_a_bucket() {
     let program = needs::s3_server();
     let site = start().await;
     let root = site.dir().join("s3");
-    let (host, blocks) = (SERVER, root.join(BLOCKS));
+    let host = SERVER;
+    let blocks = root.join(BLOCKS);
     let service = Service::start(&program, &root, host);
-    let (path, value) = ("/api/v1/secrets/store-key", json!({"value": SECRET}));
+    let path = "/api/v1/secrets/store-key";
+    let value = json!({"value": SECRET});
     site.request("PUT", path, json!({"spec": {}})).await.unwrap();
     site.request("POST", &format!("{path}/value"), value).await.unwrap();
     let mut settings = service.settings();
@@ -231,7 +233,8 @@ pub fn make_block(dir: &Path, at: u64) -> PathBuf {
 /// Makes blocks, with promtool, from samples in the OpenMetrics text format.
 pub fn make_blocks(dir: &Path, samples: &str) -> Vec<PathBuf> {
     let promtool = &unpacked::component(&bundle(), "prometheus").programs["promtool"];
-    let (text, blocks) = (dir.join("long-ago.txt"), dir.join("made"));
+    let text = dir.join("long-ago.txt");
+    let blocks = dir.join("made");
     fs::write(&text, samples).unwrap();
     let output = Command::new(promtool)
         .args(["tsdb", "create-blocks-from", "openmetrics"])
@@ -342,7 +345,8 @@ async fn rates(
         Some(token) => http.get(&url).bearer_auth(token),
         None => program_get(&http, &site.nodes[0].config.data(), &url),
     };
-    let (start, end) = ((at - 20).to_string(), at.to_string());
+    let start = (at - 20).to_string();
+    let end = at.to_string();
     let params = [("query", RATES), ("start", &start), ("end", &end), ("step", "2")];
     let response = request.query(&params).send().await.map_err(|error| error.to_string())?;
     let text = response.text().await.map_err(|error| error.to_string())?;

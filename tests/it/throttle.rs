@@ -52,7 +52,8 @@ async fn ten_thousand_guesses_over_three_nodes_are_throttled_as_one() {
     let all = futures_util::future::join_all(all).await;
     let sum = |status| all.iter().filter_map(|counts| counts.get(&status)).sum::<usize>();
     // A busy node may have no leader for a moment. A guess that gets 503 was not checked either.
-    let (checked, refused) = (sum(401), sum(429) + sum(503));
+    let checked = sum(401);
+    let refused = sum(429) + sum(503);
     println!(
         "one account: 10000 guesses in {:?}: {checked} looked at, {refused} refused",
         began.elapsed()

@@ -55,7 +55,8 @@ async fn the_virtual_address_follows_the_leader() {
     let _agent = machines.adds_a_host(first).await;
 
     running[first].kill();
-    let (mut both_since, mut longest) = (None, Duration::ZERO);
+    let mut both_since = None;
+    let mut longest = Duration::ZERO;
     eventually("the portal there again", TIMEOUT, || {
         let poll_start = Instant::now();
         let holders = machines.holders();
@@ -125,7 +126,8 @@ impl Machines {
         );
         let file = machine.home.join("watchkeep.toml");
         fs::write(&file, conf).unwrap();
-        let (conf, bundle) = (file.display(), self.grafana.display());
+        let conf = file.display();
+        let bundle = self.grafana.display();
         let line = format!("watchkeep up --allow-unsigned --conf {conf} --bundle {bundle}");
         machine.start(&self.programs, &line)
     }
@@ -146,7 +148,8 @@ impl Machines {
 
     /// The one node that holds the address, which must be the leader.
     fn holder_that_leads(&self) -> Result<usize, String> {
-        let (holder, leader) = (self.holder()?, self.leader());
+        let holder = self.holder()?;
+        let leader = self.leader();
         if Some(holder) == leader { Ok(holder) } else { Err(format!("{leader:?} leads")) }
     }
 

@@ -11,7 +11,8 @@ const UNREADABLE: &str = "WatchkeepTargetUnreadable";
 
 impl Watch<'_> {
     pub async fn slow_is_not_down(&self, slow: &Slow) {
-        let (name, down) = (&self.pack.name, self.pack.monitor.alert.as_str());
+        let name = &self.pack.name;
+        let down = self.pack.monitor.alert.as_str();
         let on_node = |script: &str| self.site.on_node(script);
         self.script(&slow.busy);
         let [up, duration, unreadable] =
@@ -51,7 +52,8 @@ impl Watch<'_> {
 
     /// For devices, which a host polls.
     pub async fn a_dead_host_is_no_downtime(&self) {
-        let (name, down) = (self.pack.name.as_str(), self.pack.monitor.alert.as_str());
+        let name = self.pack.name.as_str();
+        let down = self.pack.monitor.alert.as_str();
         let views = Views::once_up(self.site, self.pack).await;
         // The device and its exporter are scraped at different times, which the rule's `for` bridges.
         for mut group in self.objects("rule-group") {
@@ -62,7 +64,8 @@ impl Watch<'_> {
                 &json!({"kind": "rule-group", "name": name, "labels": labels, "spec": spec}),
             );
         }
-        let (from, messages) = (now(), self.messages(down));
+        let from = now();
+        let messages = self.messages(down);
         self.site.plug(name, false);
         let query = format!(r#"max_over_time(up{{project="{name}",via!=""}}[30s]) == 0"#);
         eventually("half a minute of failed polls", TIMEOUT, || async {

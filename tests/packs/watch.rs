@@ -90,8 +90,10 @@ impl<'s> Watch<'s> {
             _ => status.to_string(),
         };
         let said = |file| fs::read_to_string(self.machine.home.join(file)).unwrap_or_default();
-        let (log, out) = (said("script.log"), said("out"));
-        let (log, out) = (log_tail(&log), log_tail(&out));
+        let log = said("script.log");
+        let out = said("out");
+        let log = log_tail(&log);
+        let out = log_tail(&out);
         panic!("{}: {why}: {script}\n--- it said\n{log}\n--- its server\n{out}", self.pack.name);
     }
 

@@ -46,7 +46,8 @@ fn code_spans(page_text: &PageText) -> BTreeSet<&'static str> {
 fn every_page_says_the_same_in_both_languages() {
     let is_chinese = |text: &str| text.chars().any(|c| ('\u{4e00}'..='\u{9fff}').contains(&c));
     for page in pages() {
-        let (en, zh) = (page.of(Language::En), page.of(Language::Zh));
+        let en = page.of(Language::En);
+        let zh = page.of(Language::Zh);
         for text in [en.title, en.meaning, en.advice] {
             assert!(!text.is_empty() && !is_chinese(text), "{}: not English: {text:?}", page.code);
         }

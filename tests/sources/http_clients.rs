@@ -10,7 +10,8 @@ fn product(path: &Path) -> String {
 
 fn search(folder: &Path, found: &mut Vec<String>) {
     for entry in fs::read_dir(folder).unwrap().flatten() {
-        let (path, name) = (entry.path(), entry.file_name().into_string().unwrap());
+        let path = entry.path();
+        let name = entry.file_name().into_string().unwrap();
         if path.is_dir() {
             if name != "tests" {
                 search(&path, found);

@@ -41,7 +41,8 @@ fn first_segments(rest: &str) -> Vec<String> {
     if !rest.starts_with('{') {
         return vec![word(rest)];
     }
-    let (mut depth, mut segments) = (0, Vec::new());
+    let mut depth = 0;
+    let mut segments = Vec::new();
     for (at, c) in rest.char_indices() {
         depth += i32::from(c == '{') - i32::from(c == '}');
         match (depth, c) {
@@ -55,7 +56,8 @@ fn first_segments(rest: &str) -> Vec<String> {
 
 #[test]
 fn no_stage_of_the_notifier_imports_an_earlier_one() {
-    let (mut n_imports, mut wrong) = (0, Vec::new());
+    let mut n_imports = 0;
+    let mut wrong = Vec::new();
     for (position, stage) in STAGES.iter().enumerate() {
         let folder = watchkeep_base::testing::repository_path("src/alerting/notify").join(stage);
         let imports = [imports(&folder), imports(&folder.with_extension("rs"))].concat();

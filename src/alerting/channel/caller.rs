@@ -97,7 +97,9 @@ pub(super) struct Caller {
 impl Caller {
     pub(super) fn new(deps: ChannelDeps<'_>, timeout_seconds: u32) -> Self {
         let ChannelDeps { guard, lookup, secrets } = deps;
-        let (guard, lookup, secrets) = (guard.clone(), lookup.clone(), secrets.clone());
+        let guard = guard.clone();
+        let lookup = lookup.clone();
+        let secrets = secrets.clone();
         let service = Mutex::default();
         Self { guard, lookup, secrets, timeout_seconds, product: None, service }
     }
@@ -201,7 +203,8 @@ impl OpenSecrets {
         }
         let sensitive = Secret::new(sensitive);
         let secrets: Vec<&str> = sensitive.expose().iter().map(String::as_str).collect();
-        let (reason, detail) = (scrub(&result.reason, &secrets), scrub(&result.detail, &secrets));
+        let reason = scrub(&result.reason, &secrets);
+        let detail = scrub(&result.detail, &secrets);
         Outcome { reason, detail, ..result }
     }
 }

@@ -68,7 +68,8 @@ mod tests {
 
     #[test]
     fn encryption_matches_what_the_bark_app_decrypts() {
-        let (key, iv) = (b"0123456789abcdef0123456789abcdef", b"1111111111111111");
+        let key = b"0123456789abcdef0123456789abcdef";
+        let iv = b"1111111111111111";
         let text = br#"{"body":"disk 95%","sound":"alarm"}"#;
         let ciphertext = encrypt(key, iv, text).unwrap();
         let expected = "xN0Lhp07q/2XUOxUPxstKXPByJqhA2EWuBLFxZ+OZs5zfOYUMOkUF39ehOAcMJE4";
@@ -82,7 +83,8 @@ mod tests {
 
     #[test]
     fn invalid_input_does_not_decrypt() {
-        let (key, iv) = (&[7; 32], &[0; BLOCK]);
+        let key = &[7; 32];
+        let iv = &[0; BLOCK];
         let ciphertext = encrypt(key, iv, &[40; 20]).unwrap();
         for bad in [&ciphertext[..16], &ciphertext[..31], b""] {
             assert_eq!(decrypt(key, iv, bad, BLOCK), None);

@@ -225,7 +225,8 @@ mod tests {
 
     #[test]
     fn an_update_mentions_nobody() {
-        let (everybody, options) = (["all".to_owned()], SendOptions::default());
+        let everybody = ["all".to_owned()];
+        let options = SendOptions::default();
         let mut message = message(vec![pushed("Ann is handling DiskFull", "")]);
         assert_eq!(options.mentions(&everybody, &message).len(), 1);
         message.data.alerts[0].labels.remove("sender");

@@ -53,7 +53,8 @@ impl<'a> Draft<'a> {
             true => words::test_headline(language, &data.receiver),
             false => Headline::of(data, language, !short).line(),
         };
-        let (mut entries, mut lines) = (Vec::<Entry<'a>>::new(), Vec::new());
+        let mut entries = Vec::<Entry<'a>>::new();
+        let mut lines = Vec::new();
         for group in groups(&sorted(&data.alerts)) {
             entries.extend(
                 group.members.iter().map(|it| Entry::of(&group, it, data.about, language, short)),

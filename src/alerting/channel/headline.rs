@@ -85,7 +85,8 @@ pub(super) fn with_state(alert: &AlertView, language: Language) -> Option<String
 }
 
 fn one(alert: &AlertView, language: Language, with_summary: bool) -> String {
-    let (host, name) = (host(alert), shorten(name(alert, language), MAX_NAME));
+    let host = host(alert);
+    let name = shorten(name(alert, language), MAX_NAME);
     if let Some(sentence) = sentence(alert).filter(|_| with_summary) {
         let sentence = shorten(sentence, MAX_SUMMARY);
         let host = host.filter(|host| !mentions_host(&sentence, host));

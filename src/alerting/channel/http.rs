@@ -85,7 +85,8 @@ impl Service {
         let blocked = guard.check_literal_address(url).err();
         let proxy = guard.proxy_settings.proxy(url);
         let connects_to = proxy.and_then(Url::port_or_known_default).unwrap_or(port);
-        let (lookup, own) = (lookup.clone(), guard.clone());
+        let lookup = lookup.clone();
+        let own = guard.clone();
         let resolver =
             GuardedResolver { lookup: lookup.clone(), guard: own.clone(), port: connects_to };
         let resolver = Arc::new(resolver);
@@ -136,7 +137,8 @@ impl Service {
             return Err(forbidden(&blocked));
         }
         let mut reply = request.send().await.map_err(classify_error)?;
-        let (status, headers) = (reply.status(), reply.headers().clone());
+        let status = reply.status();
+        let headers = reply.headers().clone();
         match read(&mut reply).await {
             Ok(body) => Ok(Reply { status, headers, body }),
             // The body broke off. An error status still counts, but a success is uncertain.

@@ -51,7 +51,8 @@ impl JsonChannel {
         let options = SendOptions { product, picture, ..SendOptions::default() };
         let mut sending = ReducedMessage::new(message, options);
         loop {
-            let (message, options) = (&*sending.message, &sending.options);
+            let message = &*sending.message;
+            let options = &sending.options;
             let call = match &message.data.changes {
                 Some(message_id) => self.dialect.change(message_id, message, options, secrets),
                 None => self.dialect.call(message, options, secrets),

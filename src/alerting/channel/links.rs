@@ -78,7 +78,8 @@ pub(super) fn of(alert: &AlertView, language: Language) -> Vec<Link> {
         };
         return crate::message::pushed_links(&alert.annotations).filter_map(named).collect();
     }
-    let (page, monitor) = (alert.extras.page_url.as_deref(), monitor_url(alert));
+    let page = alert.extras.page_url.as_deref();
+    let monitor = monitor_url(alert);
     let details = monitor.as_deref().or(page);
     // The alert's page draws only its own series, while Prometheus' link has all of the rule's.
     let graph = page.filter(|_| alert.extras.is_own).or(Some(alert.generator_url.as_str()));

@@ -121,8 +121,10 @@ mod tests {
             attempts in prop::collection::vec((0_u64..4_000, prop::option::of(0_usize..7)), 1..600),
         ) {
             let rate_limit = RateLimit { per_minute, ..RATE_LIMIT };
-            let (mut leader, mut alone) = (SendWindow::default(), vec![SendWindow::default(); n_nodes]);
-            let (mut now, mut all) = (UnixMs(1), Vec::new());
+            let mut leader = SendWindow::default();
+            let mut alone = vec![SendWindow::default(); n_nodes];
+            let mut now = UnixMs(1);
+            let mut all = Vec::new();
             for (wait, sender) in attempts {
                 now = UnixMs(now.0 + wait);
                 let (sent, side) = match sender {
@@ -145,7 +147,9 @@ mod tests {
 
         #[test]
         fn no_minute_exceeds_the_limit(waits in prop::collection::vec(0_u64..9_000, 1..200)) {
-            let (mut sent, mut now, mut all) = (SendWindow::default(), UnixMs(1), Vec::new());
+            let mut sent = SendWindow::default();
+            let mut now = UnixMs(1);
+            let mut all = Vec::new();
             for wait in waits {
                 now = UnixMs(now.0 + wait);
                 now = sent.free_at(RATE_LIMIT, now).unwrap_or(now);

@@ -79,7 +79,9 @@ impl TextFormat {
 
     fn fit(self, text: &str, room: usize, line: Option<usize>) -> String {
         let ellipsis = (self.size)('…');
-        let (mut out, mut used, mut keep) = (String::new(), 0, 0);
+        let mut out = String::new();
+        let mut used = 0;
+        let mut keep = 0;
         let shown = |c: char| match c {
             '\n' if line.is_some() => c,
             c if c.is_control() => ' ',

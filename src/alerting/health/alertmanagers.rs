@@ -85,7 +85,8 @@ async fn fetch_all(
     let mut requests: FuturesUnordered<_> =
         nodes.iter().map(|node| fetch_alerts(replicas, *node, path(*node))).collect();
     let mut deadline = started + FIRST_RESPONSE_TIMEOUT;
-    let (mut missing, mut responses) = (nodes.clone(), Vec::new());
+    let mut missing = nodes.clone();
+    let mut responses = Vec::new();
     while let Ok(Some((node, response))) = timeout_at(deadline, requests.next()).await {
         let Some(response) = response else { continue };
         missing.retain(|other| *other != node);

@@ -159,7 +159,8 @@ fn silences(state: &DeclaredState, projects: &mut [Project]) {
             continue;
         }
         let Some(matchers) = prepare(&matchers) else { continue };
-        let (name, spec) = (object.name.as_str(), &object.spec);
+        let name = object.name.as_str();
+        let spec = &object.spec;
         for project in projects.iter_mut().filter(|project| all_hold(&matchers, &project.labels)) {
             let alone = Projects::only([&*project.name]);
             let own = lies_within(Kind::Silence, name, spec, state, &alone);

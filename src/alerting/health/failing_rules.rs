@@ -151,7 +151,8 @@ impl Task for RuleHealthCheck {
             return Ok(());
         }
         let began = Instant::now();
-        let (prometheus, external) = (&*self.prometheus, ExternalLabels::default());
+        let prometheus = &*self.prometheus;
+        let external = ExternalLabels::default();
         let rules = observed::rules(prometheus, "?exclude_alerts=true", &external, TIMEOUT).await;
         if rules.responders.is_empty() {
             return Ok(());

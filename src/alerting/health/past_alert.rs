@@ -23,8 +23,8 @@ pub fn states(log: &AlertLog, fingerprint: Fingerprint) -> Result<Vec<Transition
 /// The alert in its last known state. `states` is oldest first.
 pub fn alert(episodes: &[Episode], states: &[Transition]) -> Option<KnownAlert> {
     let Some(episode) = episodes.first() else { return states.last().map(of_transition) };
-    let (notified, last_update) =
-        (of_episode(episode), episode.span.ends_at.unwrap_or(episode.span.starts_at));
+    let notified = of_episode(episode);
+    let last_update = episode.span.ends_at.unwrap_or(episode.span.starts_at);
     Some(match states.last().filter(|last| last.at >= last_update) {
         None => notified,
         Some(last) => KnownAlert {

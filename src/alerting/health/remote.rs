@@ -164,7 +164,8 @@ impl Queue<'_> {
                 .filter(|it| self.matches(it) && it.metric.contains_key("reason") != by_storage);
             own.filter_map(Series::number).sum::<f64>()
         };
-        let (failed, dropped) = (lost(true), lost(false));
+        let failed = lost(true);
+        let dropped = lost(false);
         let (state, behind, pending) = match (gauge(PENDING), gauge(SENT)) {
             (Some((_, pending)), Some((now, sent))) => {
                 // With an empty queue there is no delay, however old the last sample is.

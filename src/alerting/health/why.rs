@@ -164,7 +164,8 @@ pub fn explain(evidence: &Evidence<'_>) -> Result<Explanation, MatcherError> {
 
 /// The visible and shared groups that can raise the alert: first the one that did, then its project's, then shared ones.
 fn rule_groups<'a>(evidence: &Evidence<'a>) -> Vec<(&'a str, &'a RuleGroup)> {
-    let (own, project) = (Fingerprint::of(evidence.labels), evidence.labels.get("project"));
+    let own = Fingerprint::of(evidence.labels);
+    let project = evidence.labels.get("project");
     let raised_by =
         evidence.history.iter().find(|it| it.fingerprint == own).map(|it| it.group.as_str());
     let is_shared = |group: &&Resource| group.spec["project"].as_str().is_none_or(str::is_empty);

@@ -107,7 +107,8 @@ fn a_notified_alert_is_explained_with_every_stage() {
 #[test]
 fn the_reason_of_an_end_is_named_during_the_firing_and_after_it() {
     use EndReason::{Changed, Gone, Recovered, Removed, Replaced, Unmatched};
-    let (state, firing) = (site(), [change(&disk_full(), State::Firing, 10)]);
+    let state = site();
+    let firing = [change(&disk_full(), State::Firing, 10)];
     for reason in [Recovered, Gone, Unmatched, Removed, Changed, Replaced] {
         let during = explain_with(&state, &firing, &[], |it| {
             (it.ended, it.end_reason) = (Some(AT), Some(reason));
@@ -122,7 +123,8 @@ fn the_reason_of_an_end_is_named_during_the_firing_and_after_it() {
 
 #[test]
 fn no_data_is_named_only_for_the_firing_that_is_open() {
-    let (state, firing) = (site(), [change(&disk_full(), State::Firing, 10)]);
+    let state = site();
+    let firing = [change(&disk_full(), State::Firing, 10)];
     for (ended, what) in [(None, "open_no_data"), (Some(AT), "route")] {
         let why = explain_with(&state, &firing, &[receipt("delivered", 9)], |it| {
             (it.ended, it.no_data) = (ended, true);
@@ -173,7 +175,8 @@ fn silences_and_inhibitions_are_named() {
 
 #[test]
 fn only_receipts_of_the_firing_in_question_count() {
-    let (state, firing) = (site(), [change(&disk_full(), State::Firing, 60)]);
+    let state = site();
+    let firing = [change(&disk_full(), State::Firing, 60)];
     let notified = |receipt_at| {
         let receipts = [receipt("delivered", receipt_at)];
         explain_with(&state, &firing, &receipts, |it| {
@@ -213,8 +216,8 @@ fn a_confined_user_learns_of_shared_rules_and_of_inhibitions_without_names() {
     let inhibition = json!({"source_matchers": ["project=\"bank\""], "target_matchers": ["severity=\"critical\""]});
     put(&mut state, Kind::Inhibition, "bank", inhibition);
     let source = labels(&[("alertname", "VaultOpen"), ("project", "bank")]);
-    let (history, visible) =
-        ([&disk_full(), &source].map(|it| change(it, State::Firing, 10)), fixture::cluster(1));
+    let history = [&disk_full(), &source].map(|it| change(it, State::Firing, 10));
+    let visible = fixture::cluster(1);
     let why = explain_with(&state, &history, &[], |it| it.visible = &visible);
     assert_eq!(steps(&why)[..3], ["rule", "fired", "inhibited"]);
     assert_eq!(why.steps[2].text(), "inhibited by ?, because of ?");
@@ -270,7 +273,8 @@ fn an_alert_that_did_not_fire_differs_from_one_beyond_retention() {
         assert_eq!((steps(&why)[1], why.notified), (what, Some(false)));
     }
     assert_eq!(steps(&explain_now(&site(), &[], &[]))[1], "quiet");
-    let (state, labels) = (site(), disk_full());
+    let state = site();
+    let labels = disk_full();
     let long_ago = explain(&Evidence {
         labels: &labels,
         at: AT,
@@ -310,7 +314,8 @@ fn a_failure_is_reported_unless_the_same_channel_also_delivered() {
 
 #[test]
 fn a_merge_does_not_hide_a_failing_channel() {
-    let (state, firing) = (site(), [change(&disk_full(), State::Firing, 10)]);
+    let state = site();
+    let firing = [change(&disk_full(), State::Firing, 10)];
     let tried = |outcome: &str, before: u64| {
         let attempts = json!([{"n": 1, "at": AT, "node": NodeId(1), "term": 1,
             "outcome": {"class": Class::Retry, "reason": "HTTP 503"}}]);
@@ -443,7 +448,8 @@ proptest! {
 
 #[test]
 fn the_wait_for_an_end_is_named() {
-    let (state, firing) = (site(), [change(&disk_full(), State::Firing, 10)]);
+    let state = site();
+    let firing = [change(&disk_full(), State::Firing, 10)];
     let why = explain_with(&state, &firing, &[], |it| it.is_ending = true);
     assert!(why.steps[2].text().contains("five minutes"), "{why:?}");
 }

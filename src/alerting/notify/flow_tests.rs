@@ -323,7 +323,8 @@ async fn claim_whose_response_arrives_after_the_next_leader_has_sent_sends_nothi
     let inbox = inbox().await;
     inbox.set_mode(Mode { status: 503, delay_ms: 0 });
     let shared = Shared::new(declared(&[("hook", hook(&inbox))]));
-    let (first, second) = (Node::start(&shared, 1).await, Node::start(&shared, 2).await);
+    let first = Node::start(&shared, 1).await;
+    let second = Node::start(&shared, 2).await;
     let (respond, signal) = tokio::sync::oneshot::channel();
     *shared.late_response.lock().unwrap() = Some(("begin a delivery", signal));
     assert_eq!(first.post(&[("X", "firing", 1_000)], "").await, 200);

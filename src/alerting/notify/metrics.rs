@@ -111,7 +111,8 @@ impl Metrics {
 
     /// The sender starts. Until it has read the queue, the queue counts as due.
     pub(super) fn begins_sending(&self) {
-        let (nothing, now) = (0, now_unix_ms());
+        let nothing = 0;
+        let now = now_unix_ms();
         let order = Ordering::Relaxed;
         // If it is already set, an earlier start never got as far as reading the queue.
         let _ = self.next_due_ms.compare_exchange(nothing, now, order, order);

@@ -159,9 +159,11 @@ impl Common {
 
     /// Starts the intake of webhooks, and the worker that decides who is notified.
     fn start_intake(&self, heartbeat: Heartbeat, leading: Arc<LeadingSender>) -> Intake {
-        let (cluster, runner) = (&self.cluster, &self.runner);
-        let (firings, metrics, deadline) =
-            (&self.firings, &self.metrics, self.tuning.write_deadline);
+        let cluster = &self.cluster;
+        let runner = &self.runner;
+        let firings = &self.firings;
+        let metrics = &self.metrics;
+        let deadline = self.tuning.write_deadline;
         let worker = Worker {
             cluster: cluster.clone(),
             firings: firings.clone(),
@@ -198,9 +200,11 @@ impl Common {
 
     /// Starts the senders of the cluster's queue and of this node's spool.
     fn send(&self, leading: Arc<LeadingSender>, signer: &Signer, intake: Intake) {
-        let (cluster, runner) = (&self.cluster, &self.runner);
-        let (spool, lookup, secrets) =
-            (self.spool.clone(), self.lookup.clone(), self.secrets.clone());
+        let cluster = &self.cluster;
+        let runner = &self.runner;
+        let spool = self.spool.clone();
+        let lookup = self.lookup.clone();
+        let secrets = self.secrets.clone();
         let local = Local::new(spool, cluster.clone(), lookup, secrets, self.tuning.hold);
         let senders = [
             ("sender", cluster.clone(), leading),

@@ -197,7 +197,8 @@ impl Three {
     }
 
     async fn start_with(hold: Duration) -> Self {
-        let (dir, network) = (tempfile::tempdir().unwrap(), MemoryNetwork::default());
+        let dir = tempfile::tempdir().unwrap();
+        let network = MemoryNetwork::default();
         let inbox = Inbox::start("127.0.0.1:0".parse().unwrap()).await.unwrap();
         let mut stores = Vec::new();
         for id in IDS {

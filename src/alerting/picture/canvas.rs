@@ -62,7 +62,8 @@ impl Canvas {
         // Swap the axes and the ends so that the line runs forward along the first axis.
         let transposed =
             |point: Point| if is_steep { (point.y, point.x) } else { (point.x, point.y) };
-        let (mut from, mut to) = (transposed(from), transposed(to));
+        let mut from = transposed(from);
+        let mut to = transposed(to);
         if from.0 > to.0 {
             (from, to) = (to, from);
         }
@@ -138,7 +139,8 @@ fn fraction(offset: f64, length: f64) -> f64 {
 
 /// The distance from a point to a line segment.
 fn distance(point: (f64, f64), from: (f64, f64), to: (f64, f64)) -> f64 {
-    let (dx, dy) = (to.0 - from.0, to.1 - from.1);
+    let dx = to.0 - from.0;
+    let dy = to.1 - from.1;
     let offset = (point.0 - from.0) * dx + (point.1 - from.1) * dy;
     let nearest = fraction(offset, dx * dx + dy * dy);
     (point.0 - from.0 - nearest * dx).hypot(point.1 - from.1 - nearest * dy)

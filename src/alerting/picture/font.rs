@@ -147,7 +147,8 @@ pub(super) fn width(text: &str) -> f64 {
 
 /// Draws `text` from `left` on, with its baseline at `base`.
 pub(super) fn write(canvas: &mut Canvas, text: &str, left: f64, base: f64, ink: Ink) {
-    let (mut left, top) = (left.round() + 0.5, base.round() - HEIGHT + 0.5);
+    let mut left = left.round() + 0.5;
+    let top = base.round() - HEIGHT + 0.5;
     for c in text.chars() {
         for stroke in strokes(c).split(' ') {
             let pen = if stroke.len() == 2 { DOT } else { PEN };
@@ -179,7 +180,8 @@ pub(super) fn fitted(text: &str, room: f64) -> String {
         }
     }
     let mut shorter = (0..=MAX_KEPT.min(letters.len() / 2)).rev().map(|n| {
-        let (first, last) = (&letters[..n], &letters[letters.len() - n..]);
+        let first = &letters[..n];
+        let last = &letters[letters.len() - n..];
         first.iter().chain(&['…']).chain(last).collect::<String>()
     });
     shorter.find(|text| width(text) <= room).unwrap_or_default()

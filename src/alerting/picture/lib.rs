@@ -127,7 +127,8 @@ impl Area {
     fn beside(scale: &Scale, threshold: Option<f64>, zone: Zone, n_names: usize) -> Self {
         let written = scale.ticks().chain(threshold).map(|value| scale.write(value));
         let widths = written.chain([zone.name()]).map(|text| font::width(&text));
-        let (width, height) = (length(WIDTH), length(HEIGHT));
+        let width = length(WIDTH);
+        let height = length(HEIGHT);
         let below = PADDING + font::HEIGHT + length(n_names.div_ceil(2)) * LEGEND_ROW;
         Self {
             left: MARGIN + widths.fold(0.0, f64::max).min(width / 3.0) + PADDING,
@@ -151,7 +152,8 @@ impl Area {
         threshold: Option<f64>,
         zone: Zone,
     ) {
-        let (from, to) = (chart.from_s, chart.to_s);
+        let from = chart.from_s;
+        let to = chart.to_s;
         let height = |value: f64| self.point(chart, scale, from, value).y.round();
         let limit = threshold.map(height);
         for tick in scale.ticks() {
@@ -197,7 +199,8 @@ impl Area {
     }
 
     fn dashes(&self, canvas: &mut Canvas, y: f64) {
-        let (y, [dash, gap]) = (y + 0.5, DASH);
+        let y = y + 0.5;
+        let [dash, gap] = DASH;
         let mut x = self.left;
         while x + dash < self.right {
             canvas.line(Point { x, y }, Point { x: x + dash, y }, MEDIUM, Ink::ALARM);

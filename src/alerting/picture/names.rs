@@ -35,8 +35,10 @@ mod tests {
 
     #[test]
     fn names_use_the_fewest_labels_that_differ() {
-        let (a, b) = (("instance", "db-1"), ("instance", "db-2"));
-        let (root, data) = (("device", "sda"), ("device", "sdb"));
+        let a = ("instance", "db-1");
+        let b = ("instance", "db-2");
+        let root = ("device", "sda");
+        let data = ("device", "sdb");
         assert_eq!(named(&[&[a, root], &[b, data]]), ["db-1", "db-2"]);
         assert_eq!(named(&[&[a, root], &[a, data]]), ["sda", "sdb"]);
         assert_eq!(

@@ -125,7 +125,8 @@ impl Scale {
         }
         let (size, suffix) = unit.divisor_and_suffix(low.abs().max(high.abs()));
         let step = round_up((high - low) / size / INTERVALS) * size;
-        let (low, high) = ((low / step).floor() * step, (high / step).ceil() * step);
+        let low = (low / step).floor() * step;
+        let high = (high / step).ceil() * step;
         Self { low, high, step, size, suffix }
     }
 

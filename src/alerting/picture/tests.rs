@@ -115,7 +115,8 @@ proptest! {
         ]),
         more in any::<usize>(),
     ) {
-        let (threshold, fired_s) = (Some(threshold), Some(fired));
+        let threshold = Some(threshold);
+        let fired_s = Some(fired);
         let chart = Chart { series, more, from_s, to_s, max_gap_s, unit, threshold, fired_s };
         let began = Instant::now();
         let png = draw(&chart, UTC).unwrap();

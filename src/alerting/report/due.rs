@@ -31,7 +31,8 @@ pub(crate) struct Due {
 
 /// The summary that is due at `now`, whether or not it was sent. `None` if the last one is too long ago.
 pub(crate) fn due(spec: &DailySummary, now: UnixMs) -> Option<Due> {
-    let (time, zone) = (spec.clock().ok()?, spec.zone().ok()?);
+    let time = spec.clock().ok()?;
+    let zone = spec.zone().ok()?;
     let time_on = |day: Date| {
         let local = day.to_datetime(time).to_zoned(zone.clone()).ok()?;
         u64::try_from(local.timestamp().as_millisecond()).ok().map(UnixMs)

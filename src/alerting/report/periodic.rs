@@ -104,7 +104,8 @@ pub async fn message(
 ) -> Result<Push, ReportError> {
     let state = store.state();
     let settings = state.settings();
-    let (of, projects) = (store.clone(), spec.projects.clone());
+    let of = store.clone();
+    let projects = spec.projects.clone();
     let incidents = move || critical_incidents(&of, period, &projects, now());
     let incidents = tokio::task::spawn_blocking(incidents).await?;
     let zone = zone(spec, settings)?;
@@ -146,7 +147,9 @@ async fn measure(
 ) -> Result<Report, ReportError> {
     let of = Arc::clone(state);
     let declared = tokio::task::spawn_blocking(move || DeclaredProjects::of(&of)).await?;
-    let (now, of, changes) = (observation.clone(), Arc::clone(state), store.clone());
+    let now = observation.clone();
+    let of = Arc::clone(state);
+    let changes = store.clone();
     let past =
         tokio::task::spawn_blocking(move || now.of_removed(&changes, &of, period.start)).await;
     let past = past??;

@@ -100,7 +100,8 @@ impl ScheduledMessages {
                 Ok(()) => sent.extend(same.into_iter().map(|it| it.key)),
                 // The round does not fail: the runner would repeat a report's heavy queries within seconds.
                 Err(error) => {
-                    let (error, key) = (ErrorChain(&*error).to_string(), same[0].key.as_str());
+                    let error = ErrorChain(&*error).to_string();
+                    let key = same[0].key.as_str();
                     tracing::warn!(
                         error,
                         key,
@@ -160,7 +161,8 @@ impl ScheduledMessages {
         settings: &Settings,
         now: UnixMs,
     ) -> Result<Option<Push>, Failure> {
-        let (store, day) = (self.store.clone(), Window { start: due.since, end: due.at });
+        let store = self.store.clone();
+        let day = Window { start: due.since, end: due.at };
         let read = move || critical_incidents(&store, day, &projects, now);
         let incidents = tokio::task::spawn_blocking(read).await??;
         let zone = Some(spec.location.as_str()).filter(|it| !it.is_empty()).unwrap_or("UTC");
@@ -183,7 +185,8 @@ fn scheduled(state: &DeclaredState, now: UnixMs) -> Vec<Scheduled> {
     let settings = state.settings();
     let summary = summary_spec(settings).and_then(|spec| {
         let due = due(&spec, now)?;
-        let (key, receiver) = (format!("daily-summary/{}", due.day), spec.receiver.clone());
+        let key = format!("daily-summary/{}", due.day);
+        let receiver = spec.receiver.clone();
         Some(Scheduled { key, receiver, job: Job::Summary(spec, due, Vec::new()) })
     });
     let reports = settings.reports.iter().filter_map(|spec| {

@@ -44,7 +44,8 @@ pub fn of_windows(
     let mut silences = Vec::new();
     for set in matcher_sets(maintenance.silenced(graph)) {
         let values: Labels = set.iter().map(|it| (it.name.clone(), it.value.clone())).collect();
-        let (name, hash) = (&maintenance.object.name, Fingerprint::of(&values));
+        let name = &maintenance.object.name;
+        let hash = Fingerprint::of(&values);
         silences.extend(windows.iter().map(|window| DeclaredSilence {
             name: format!("maintenance/{name}/{}/{hash}", window.start.0),
             by: maintenance.object.by.clone(),

@@ -70,7 +70,8 @@ fn an_edit_replaces_the_old_copy_and_a_leftover_is_ended() {
 #[test]
 fn of_two_good_copies_the_smaller_id_stays_and_is_ended_nowhere() {
     let silence = wanted("work");
-    let (a, b) = (held("a", &silence, NOW), held("b", &silence, NOW));
+    let a = held("a", &silence, NOW);
+    let b = held("b", &silence, NOW);
     let both = [instance(1, &[b.clone(), a.clone()]), instance(2, &[a.clone(), b.clone()])];
     assert_eq!(
         planned(std::slice::from_ref(&silence), &both),

@@ -64,7 +64,8 @@ mod tests {
         let store = watchkeep_store::testing::single(dir.path()).await;
         let put = async |name: &str, written: &str, starts: &str, repeat: Value| {
             let spec = json!({"monitors": ["a"], "starts": format!("{starts}T10:00"), "duration": "1h", "repeat": repeat});
-            let (kind, name) = (Kind::Maintenance, name.parse().unwrap());
+            let kind = Kind::Maintenance;
+            let name = name.parse().unwrap();
             let change = Change::Put { kind, name, labels: Labels::new(), spec };
             let command = Command::new("olga", "", Vec::new(), vec![change]).unwrap();
             store.write(Command { at: day(written), ..command }, DEADLINE).await.unwrap();

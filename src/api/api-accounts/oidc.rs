@@ -106,7 +106,8 @@ async fn finish_oidc(
             return Ok(refused(&state, &error));
         }
     };
-    let (actor, proof) = (person.actor(), person.audit_text());
+    let actor = person.actor();
+    let proof = person.audit_text();
     crate::own_contact::record_sign_in(&deps, &person, &origin).await;
     let (id, open) = session::open_external(Arc::new(person), &origin);
     let note = Note { why: proof.clone(), ..signed_in(&origin, &actor, &id) };

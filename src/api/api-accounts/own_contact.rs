@@ -175,7 +175,9 @@ fn external_account(person: &Person) -> ExternalAccount {
 
 /// Updates an external user's contact. A failure does not prevent the sign-in.
 pub(crate) async fn record_sign_in(deps: &Deps, person: &Person, origin: &Origin) {
-    let (state, actor, new) = (deps.unconfined_state(), person.actor(), external_account(person));
+    let state = deps.unconfined_state();
+    let actor = person.actor();
+    let new = external_account(person);
     let is_outdated = |old: &ExternalAccount| {
         old.subject == new.subject
             && (old.groups != new.groups || new.expires.since(old.expires) >= MIN_EXTENSION_MS)
@@ -231,7 +233,8 @@ fn edited(
 fn unused_name(state: &DeclaredState, actor: &str) -> String {
     let base = actor.to_lowercase().replace(['/', '@', '+'], "-");
     let base = base.trim_end_matches(['-', '.', '_']);
-    let (mut name, mut number) = (base.to_owned(), 1);
+    let mut name = base.to_owned();
+    let mut number = 1;
     while state.get(Kind::Contact, &name).is_some()
         || (name != actor && state.get(Kind::User, &name).is_some())
     {

@@ -50,9 +50,10 @@ pub(crate) enum UnreachableReason {
 #[utoipa::path(get, path = "/api/v1/people", tag = "users",
     responses((status = 200, description = "The people", body = PeopleList)))]
 async fn list_people(ScopedDeps(deps): ScopedDeps, identity: Identity) -> axum::Json<PeopleList> {
-    let (state, visibility) = (deps.unconfined_state(), deps.visibility(&identity));
-    let (visible, sees_accounts) =
-        (visibility.state_for(Kind::Contact), visibility.sees_all(Kind::User));
+    let state = deps.unconfined_state();
+    let visibility = deps.visibility(&identity);
+    let visible = visibility.state_for(Kind::Contact);
+    let sees_accounts = visibility.sees_all(Kind::User);
     let contacts = visible.of(Kind::Contact).map(|it| PersonLine {
         title: title(it),
         contact: Some(it.name.to_string()),

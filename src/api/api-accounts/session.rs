@@ -203,7 +203,8 @@ pub(super) fn remember_browser(
     user: &str,
     cookies: &mut HeaderMap,
 ) -> Result<(), Problem> {
-    let (name, max_age) = (state.settings().device_cookie_name(), device::LIFETIME_MS / 1000);
+    let name = state.settings().device_cookie_name();
+    let max_age = device::LIFETIME_MS / 1000;
     let sealed = device::issue(&deps.store, &deps.data_key, user)?;
     add_cookies(cookies, &set_named_cookie(state, name, &sealed, max_age));
     Ok(())
@@ -229,7 +230,8 @@ pub(crate) fn source(extensions: &axum::http::Extensions) -> IpAddr {
 }
 
 pub fn set_cookie(state: &AppState, value: &str, max_age: u64) -> HeaderMap {
-    let (name, base_path) = (state.settings().cookie_name(), &state.settings().base_path);
+    let name = state.settings().cookie_name();
+    let base_path = &state.settings().base_path;
     // Grafana's port needs the cookie too, and is not below the portal's base path.
     let mut cookies = cookie_below(state, "/", name, value, max_age);
     if base_path != "/" {

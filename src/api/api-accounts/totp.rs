@@ -118,7 +118,8 @@ async fn begin_second_factor(
     let site = Some(declared.settings().site.clone()).filter(|site| !site.is_empty());
     let uri =
         totp_secret.uri(&site.unwrap_or_else(|| state.settings().brand.name.to_string()), user);
-    let (secret, uri) = (totp_secret.to_base32().expose().clone(), uri.expose().clone());
+    let secret = totp_secret.to_base32().expose().clone();
+    let uri = uri.expose().clone();
     Ok((StatusCode::CREATED, axum::Json(NewFactor { secret, uri })))
 }
 

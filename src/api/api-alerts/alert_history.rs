@@ -168,8 +168,8 @@ type EndedFirings = BTreeMap<(Fingerprint, UnixMs), (Firing, bool)>;
 fn ended_firings(log: &AlertLog, entries: &[Entry]) -> Result<EndedFirings, StoreError> {
     let ends = entries.iter().map(|entry| &entry.transition).filter(|it| it.to == State::Resolved);
     let Some(first) = ends.clone().map(|it| it.at).min() else { return Ok(BTreeMap::new()) };
-    let (since, alerts) =
-        (UnixMs(first.0.saturating_sub(1)), ends.map(|it| &it.labels).collect::<BTreeSet<_>>());
+    let since = UnixMs(first.0.saturating_sub(1));
+    let alerts = ends.map(|it| &it.labels).collect::<BTreeSet<_>>();
     let firings = log.firings(since, |labels| alerts.contains(labels))?.into_iter();
     let ended = firings.filter_map(|it| {
         let has_start = it.from != since;
@@ -228,7 +228,8 @@ fn parse_optional<T, E>(
 
 impl From<Entry> for AlertChange {
     fn from(entry: Entry) -> Self {
-        let (id, it) = (entry.id.to_string(), entry.transition);
+        let id = entry.id.to_string();
+        let it = entry.transition;
         let label = |name: &str| it.labels.get(name).cloned().unwrap_or_default();
         Self {
             id,

@@ -393,8 +393,9 @@ pub async fn all_alerts(
     deps: &Deps,
     strong: bool,
 ) -> Result<Arc<AllAlerts>, Problem> {
-    let (replicas, declared, store) =
-        (deps.replicas(), deps.unconfined_state(), deps.store.clone());
+    let replicas = deps.replicas();
+    let declared = deps.unconfined_state();
+    let store = deps.store.clone();
     let staleness =
         if strong { Staleness::None } else { Staleness::bounded(Duration::ZERO, &declared) };
     let query = async move {
@@ -448,7 +449,8 @@ pub(super) fn sort<A: Borrow<KnownAlert>>(
         ));
     }
     items.sort_by(|a, b| {
-        let (a, b) = (a.borrow(), b.borrow());
+        let a = a.borrow();
+        let b = b.borrow();
         let order = match field {
             "need" => (need(a), rank(&a.severity)).cmp(&(need(b), rank(&b.severity))),
             "severity" => rank(&a.severity).cmp(&rank(&b.severity)),

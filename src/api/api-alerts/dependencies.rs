@@ -60,8 +60,10 @@ async fn observed_dependencies(
     Query(query): Query<DependencyQuery>,
 ) -> Result<axum::Json<DependencyStates>, Problem> {
     let list = move || {
-        let (whole, confined) = (deps.unconfined_state(), deps.state());
-        let (all, wanted) = (monitor::all(&whole), query.monitor.as_deref());
+        let whole = deps.unconfined_state();
+        let confined = deps.state();
+        let all = monitor::all(&whole);
+        let wanted = query.monitor.as_deref();
         let item = |object: &Resource| match confined.get(Kind::Dependency, object.name.as_str()) {
             Some(_) => describe(object, &all, wanted),
             None => redacted(object, &all, wanted, &deps),
@@ -76,7 +78,8 @@ async fn observed_dependencies(
 /// `None` unless it concerns the monitor `wanted`.
 fn describe(object: &Resource, all: &Monitors, wanted: Option<&str>) -> Option<DependencyState> {
     let spec: &Dependency = object.spec()?;
-    let (project, parent) = (spec.project.as_deref(), dependency::parent(all, spec));
+    let project = spec.project.as_deref();
+    let parent = dependency::parent(all, spec);
     let concerns = |id: &str| {
         all.covered(project, &spec.monitors).into_iter().chain(parent).any(|it| it.id == id)
     };

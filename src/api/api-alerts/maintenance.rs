@@ -144,7 +144,9 @@ async fn observed_maintenances(
     let has_any = deps.unconfined_state().of(Kind::Maintenance).next().is_some();
     let remote = if has_any { silences::fetch_all(&deps).await } else { SilencesByNode::new() };
     let list = move || {
-        let (whole, confined, now) = (deps.unconfined_state(), deps.state(), now());
+        let whole = deps.unconfined_state();
+        let confined = deps.state();
+        let now = now();
         let graph = Graph::of(&whole);
         let is_visible = |it: &DeclaredMaintenance<'_>| {
             confined.get(Kind::Maintenance, it.object.name.as_str()).is_some()
@@ -217,8 +219,10 @@ fn describe(
     remote: &SilencesByNode,
     now: UnixMs,
 ) -> MaintenanceState {
-    let (spec, all) = (&maintenance.spec, graph.monitors());
-    let (project, names) = (spec.project.as_deref(), &spec.monitors);
+    let spec = &maintenance.spec;
+    let all = graph.monitors();
+    let project = spec.project.as_deref();
+    let names = &spec.monitors;
     let open = maintenance.schedule.windows(now, UnixMs(now.0 + 1)).last();
     let is_posted = |window: Window| {
         let wanted = watchkeep_silence::maintenance::of_windows(maintenance, graph, &[window]);
@@ -289,7 +293,8 @@ async fn preview_maintenance(
         };
         Problem::invalid(errors.into_iter().map(item).collect())
     })?;
-    let (all, names) = (visible_monitors(&deps), &spec.monitors);
+    let all = visible_monitors(&deps);
+    let names = &spec.monitors;
     let may_cross =
         policy::writable(&identity.access, Kind::Maintenance, Ownership::Shared).is_all();
     // An operator's maintenance of a machine also covers other projects' probes of it.
@@ -325,7 +330,9 @@ async fn end_maintenance(
 ) -> Result<StatusCode, Problem> {
     let (parts, _) = request.into_parts();
     let author = Author::of(identity, &parts)?;
-    let (name, state, now) = (parse_name(Kind::Maintenance, &name)?, deps.state(), now());
+    let name = parse_name(Kind::Maintenance, &name)?;
+    let state = deps.state();
+    let now = now();
     let found = state.get(Kind::Maintenance, name.as_str()).and_then(DeclaredMaintenance::of);
     let found = found.ok_or_else(|| Problem::missing(format!("maintenance {name}")))?;
     let open_window =

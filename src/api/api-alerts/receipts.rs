@@ -314,7 +314,8 @@ async fn receipts(
     let (mut filter, before) = query.read()?;
     filter.projects = deps.visible.names();
     let page = notifier::of(&deps).receipts(&filter, before, limit)?;
-    let (monitors, next) = (Monitors::current(&deps, &headers).await?, page.next);
+    let monitors = Monitors::current(&deps, &headers).await?;
+    let next = page.next;
     let items = move || {
         let masked = page.receipts.into_iter().map(|it| it.masked(&deps.visible));
         masked.map(|it| with_titles(&it, &deps, &monitors)).collect::<Vec<_>>()

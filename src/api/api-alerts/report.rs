@@ -49,7 +49,8 @@ async fn test_report(
     wall_clock::zone(&report.location).map_err(|it| {
         Problem::invalid(vec![ProblemItem::new("report/location", "WK-1005", it.to_string())])
     })?;
-    let (end, days) = (now(), if report.schedule == ReportSchedule::Weekly { 7 } else { 30 });
+    let end = now();
+    let days = if report.schedule == ReportSchedule::Weekly { 7 } else { 30 };
     let period = Window { start: UnixMs(end.0.saturating_sub(days * DAY_MS)), end };
     let replicas = deps.replicas();
     let push = watchkeep_report::message(

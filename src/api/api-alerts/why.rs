@@ -130,7 +130,8 @@ fn explain(
     now: UnixMs,
 ) -> Result<WhyAnswer, Problem> {
     // All routes decide who is notified, including those that the client may not see.
-    let (state, visible) = (deps.unconfined_state(), deps.state());
+    let state = deps.unconfined_state();
+    let visible = deps.state();
     if !deps.visible.is_all() {
         // Another project's dimensions would reveal who is notified there.
         requested.retain(|name, _| name == "project" || !DIMENSIONS.contains(&name.as_str()));
@@ -240,7 +241,8 @@ fn next_end(log: &AlertLog, alert: Fingerprint, at: UnixMs) -> Result<Option<Tra
 
 /// The latest episode of the last notified alert with these labels. It finds alerts from outside, which the history lacks.
 fn last_notified(deps: &Deps, labels: &Labels) -> Result<Option<Episode>, Problem> {
-    let (labels, projects) = (labels.clone(), deps.visible.names());
+    let labels = labels.clone();
+    let projects = deps.visible.names();
     let filter = receipt::Filter { labels, projects, ..receipt::Filter::default() };
     let receipts = notifier::of(deps).receipts(&filter, None, 1)?.receipts;
     let mut alerts = receipts.iter().flat_map(|receipt| &receipt.alerts);

@@ -89,6 +89,7 @@ async fn back_up_now(
 /// For the status, while the last attempt has failed.
 pub(crate) fn fault(deps: &Deps) -> Option<Fault> {
     let failure = Schedule::read(&deps.store).ok()??.record.failure?;
-    let (code, object) = (FAILED.to_owned(), "backups".to_owned());
+    let code = FAILED.to_owned();
+    let object = "backups".to_owned();
     Some(Fault { code, object, message: failure.reason, since: failure.since })
 }

@@ -125,7 +125,8 @@ async fn make(
     }
     let id = BASE32_NOPAD.encode(&unguessable::bytes::<5>()).to_lowercase();
     let secret = unguessable::text::<24>();
-    let (created, expires) = (now(), UnixMs(now().0 + new.expires_in_s * 1000));
+    let created = now();
+    let expires = UnixMs(now().0 + new.expires_in_s * 1000);
     let role = new.role.clone();
     let has_project = deps.store.state().meta.feature_level >= HOST_PROJECT_LEVEL;
     let token = JoinToken {

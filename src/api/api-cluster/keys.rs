@@ -72,7 +72,8 @@ fn stored(deps: &Deps) -> Result<Keys, Problem> {
 
 fn status(deps: &Deps) -> Result<KeysStatus, Problem> {
     // In this order: the write that begins a replacement removes the request.
-    let (is_requested, replacement) = (keys::is_requested(&deps.store)?, stored(deps)?.replacement);
+    let is_requested = keys::is_requested(&deps.store)?;
+    let replacement = stored(deps)?.replacement;
     let stage = match replacement.stage {
         Stage::Done | Stage::Trust if is_requested => KeysStage::Requested,
         Stage::Trust => KeysStage::Trust,

@@ -174,7 +174,8 @@ fn conflict(detail: String) -> Problem {
 }
 
 fn current_level(deps: &Deps) -> Result<axum::Json<Level>, Problem> {
-    let (state, (_, pace)) = (deps.state(), level::rollback_window(&deps.store)?);
+    let state = deps.state();
+    let (_, pace) = level::rollback_window(&deps.store)?;
     let next = level::next(&state, &binaries(deps), &pace);
     Ok(axum::Json(Level {
         level: state.meta.feature_level,

@@ -84,7 +84,8 @@ pub struct Members {
     responses((status = 200, description = "All members", body = Members)))]
 async fn members(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Members>, Problem> {
     let raft = deps.store.raft().borrow().clone();
-    let (reports, standings) = (deps.cluster.nodes(), rows::standings(&deps.store)?);
+    let reports = deps.cluster.nodes();
+    let standings = rows::standings(&deps.store)?;
     let line = |member: &Member| {
         let report = reports.iter().find(|node| node.status.id == member.id);
         let line = line(deps.node, member, &raft, report, standings.get(&member.id));
@@ -295,7 +296,8 @@ mod tests {
     fn a_member_shows_its_state_hash_and_a_divergence() {
         let state = fixture::cluster(3);
         let member = state.members.values().next().unwrap();
-        let (id, other) = (member.id, NodeId(member.id.0 + 1));
+        let id = member.id;
+        let other = NodeId(member.id.0 + 1);
         let raft = RaftStatus::default();
         let of = |hash: &str| {
             let reports = [report(id, "aa"), report(other, hash)];

@@ -137,7 +137,8 @@ pub(crate) struct RegionDetail {
 #[utoipa::path(get, path = "/api/v1/observed/regions", tag = "observed",
     responses((status = 200, description = "By name", body = Vec<ObservedRegion>)))]
 async fn observed_regions(ScopedDeps(deps): ScopedDeps) -> axum::Json<Vec<ObservedRegion>> {
-    let (state, seen) = (deps.unconfined_state(), deps.regions.observations());
+    let state = deps.unconfined_state();
+    let seen = deps.regions.observations();
     let names = state.of(Kind::Region).map(|region| region.name.as_str());
     let regions = names.filter_map(|name| observed(&deps, &state, name, seen.get(name)));
     axum::Json(regions.collect())

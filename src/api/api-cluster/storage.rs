@@ -120,14 +120,16 @@ struct Program<'a> {
 }
 
 async fn add_thanos_reports(deps: &Deps, state: &mut StorageState, reads_logs: bool) {
-    let (nodes, declared) = (deps.cluster.nodes(), deps.unconfined_state());
+    let nodes = deps.cluster.nodes();
+    let declared = deps.unconfined_state();
     let programs = |is_wanted: fn(&str) -> bool| {
         let mut programs = Vec::new();
         for node in &nodes {
             let id = node.status.id;
             let Some(member) = declared.members.get(&id) else { continue };
             for it in node.status.components.iter().filter(|it| is_wanted(&it.name)) {
-                let (node_name, name) = (member.name.clone(), it.name.clone());
+                let node_name = member.name.clone();
+                let name = it.name.clone();
                 programs.push(Program { deps, node: id, node_name, name, reads_logs });
             }
         }
@@ -165,13 +167,15 @@ async fn blocks_by(stores: &[Program<'_>]) -> Option<StorageBlocks> {
 
 /// The state of each member's Garage, by node name.
 async fn garage_nodes(deps: &Deps) -> Vec<StorageNode> {
-    let (nodes, declared) = (deps.cluster.nodes(), deps.unconfined_state());
+    let nodes = deps.cluster.nodes();
+    let declared = deps.unconfined_state();
     let runs = |id: NodeId| {
         let seen = nodes.iter().find(|node| node.status.id == id);
         seen.is_some_and(|node| node.status.components.iter().any(|it| it.name == garage::NAME))
     };
     let queries = declared.members.values().map(|member| async move {
-        let (node_name, name) = (member.name.clone(), garage::NAME.to_owned());
+        let node_name = member.name.clone();
+        let name = garage::NAME.to_owned();
         let program = Program { deps, node: member.id, node_name, name, reads_logs: false };
         let metrics = if runs(member.id) { Some(program.metrics().await) } else { None };
         StorageNode::new(&program.node_name, member.id, metrics)

@@ -86,7 +86,8 @@ async fn topology(ScopedDeps(deps): ScopedDeps) -> axum::Json<TopologyState> {
 }
 
 fn describe(deps: &Deps) -> TopologyState {
-    let (state, nodes) = (deps.unconfined_state(), deps.cluster.nodes());
+    let state = deps.unconfined_state();
+    let nodes = deps.cluster.nodes();
     let settings = state.get(Kind::Settings, "default");
     let stages = stages(&state, runs(&nodes, thanos::QUERY)).into_iter().map(|stage| {
         let change = |spec| TopologyChange {
@@ -116,7 +117,8 @@ fn runs(nodes: &[ObservedNode], component: &str) -> bool {
 }
 
 fn flows(state: &DeclaredState, runs: impl Fn(&str) -> bool) -> Vec<TopologyFlow> {
-    let (prometheus, alertmanager) = (PROMETHEUS.name(), ALERTMANAGER.name());
+    let prometheus = PROMETHEUS.name();
+    let alertmanager = ALERTMANAGER.name();
     let entries = [thanos::QUERY, entry::NAME];
     let entry = entries.into_iter().find(|name| runs(name)).unwrap_or(prometheus);
     let has_storage = thanos::has_storage(state);

@@ -49,10 +49,12 @@ async fn export(
             .collect::<Result<_, _>>()
             .map_err(|error| Problem::bad_query(error.to_string()))?,
     };
-    let (store, visible) = (deps.store.clone(), deps.visible.clone());
+    let store = deps.store.clone();
+    let visible = deps.visible.clone();
     let read = move || sync_export::stored(&store, |it| visible.is_all() || it.is_within(&visible));
     let records = off_runtime(read).await??;
-    let (state, visibility) = (deps.unconfined_state(), deps.visibility(&identity));
+    let state = deps.unconfined_state();
+    let visibility = deps.visibility(&identity);
     let readable = |kind: &&Kind| **kind != Kind::Token && visibility.sees_some(**kind);
     // The client may be allowed to read each kind in different projects.
     let parts = kinds.iter().filter(readable).map(|kind| (*kind, visibility.state_for(*kind)));

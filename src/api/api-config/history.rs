@@ -208,7 +208,8 @@ async fn one_revision(
 /// and revision of its newest change.
 fn between(deps: &Deps, one: &str, other: &str) -> Result<Vec<HistoryEntry>, Problem> {
     let number = |text: &str| text.parse::<Revision>().map_err(|_| no_revision(text));
-    let (one, other) = (number(one)?, number(other)?);
+    let one = number(one)?;
+    let other = number(other)?;
     let mut net: BTreeMap<Key, HistoryEntry> = BTreeMap::new();
     // Newest first: an object's first entry has the author and the final state, its last one the initial state.
     for entry in deps.store.history_since(one.min(other))? {
@@ -274,7 +275,8 @@ fn line(entry: &HistoryEntry, deps: &Deps, identity: &Identity) -> HistoryLine {
 #[must_use]
 pub(crate) fn diff(before: Option<&Resource>, after: Option<&Resource>) -> String {
     let text = |object: Option<&Resource>| object.map(yaml).unwrap_or_default();
-    let (before, after) = (text(before), text(after));
+    let before = text(before);
+    let after = text(after);
     watchkeep_base::diff::unified((&before, &after), None, None)
 }
 

@@ -271,7 +271,8 @@ fn hidden(deps: &Deps) -> BTreeSet<Key> {
     if deps.visible.is_all() {
         return BTreeSet::new();
     }
-    let (all, visible) = (deps.unconfined_state(), deps.state());
+    let all = deps.unconfined_state();
+    let visible = deps.state();
     let kinds = [Kind::Target, Kind::RuleGroup, Kind::Dashboard];
     let objects = kinds.iter().flat_map(|kind| all.of(*kind));
     let unseen = objects.filter(|it| visible.get(it.kind, it.name.as_str()).is_none());
@@ -351,7 +352,8 @@ impl ImportPlan {
     }
 
     fn object(&self, put: &Put, state: &DeclaredState) -> ImportedObject {
-        let (kind, name) = (put.declared.kind, put.declared.name.to_string());
+        let kind = put.declared.kind;
+        let name = put.declared.name.to_string();
         let line = put.places.at("").map(|place| place.0);
         let (mut action, spec, mut diff) =
             self.outcome.get(&put.key()).cloned().unwrap_or_else(|| {

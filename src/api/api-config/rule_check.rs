@@ -59,8 +59,8 @@ async fn check_rule(
     Json(draft): Json<RuleDraft>,
 ) -> Result<axum::Json<RuleChecked>, Problem> {
     let scope_errors = confinement_errors(&identity, &draft);
-    let (deps_for_check, expr) =
-        (deps.clone(), draft.rule["expr"].as_str().unwrap_or_default().to_owned());
+    let deps_for_check = deps.clone();
+    let expr = draft.rule["expr"].as_str().unwrap_or_default().to_owned();
     let checked = tokio::task::spawn_blocking(move || {
         // The metadata covers all projects, so a confined client does not get it.
         let facts = if deps.visible.is_all() { deps.admission.facts() } else { &NoFacts };

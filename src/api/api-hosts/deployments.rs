@@ -118,7 +118,8 @@ async fn deploy(
     let mut hosts = check_hosts(&deps, (&name, &spec), &selected).await?;
     let eligible = selected.iter().zip(&hosts).filter(|(_, it)| it.obstacles.is_empty());
     let eligible: Vec<Name> = eligible.map(|(host, _)| host.name.clone()).collect();
-    let (first, wave) = (share(eligible.len(), form.canary), share(eligible.len(), form.wave));
+    let first = share(eligible.len(), form.canary);
+    let wave = share(eligible.len(), form.wave);
     let ready = hosts.iter_mut().filter(|it| it.obstacles.is_empty());
     for (position, host) in ready.enumerate() {
         host.wave = Some(position.checked_sub(first).map_or(1, |after| 2 + after / wave));
@@ -189,7 +190,8 @@ fn select_hosts(
     }
     let wanted =
         Exporter { hosts: form.hosts.clone(), matchers: form.matchers.clone(), ..spec.clone() };
-    let (wanted, current) = (Choice::of(&wanted), Choice::of(spec));
+    let wanted = Choice::of(&wanted);
+    let current = Choice::of(spec);
     let hosts = state.of(Kind::Host).filter(|host| wanted.takes(host) && !current.takes(host));
     Ok(hosts.cloned().collect())
 }
@@ -236,7 +238,8 @@ pub(super) fn all(deps: &Deps) -> Result<BTreeMap<String, ObservedDeployment>, S
     let rows = deps.store.rows(Space::Deployment, b"", MAX_ROWS)?.into_iter();
     let deployment = |key: &[u8], row: &[u8]| {
         let it: Deployment = serde_json::from_slice(row).ok()?;
-        let (total, since) = (it.hosts.len(), it.since.to_string());
+        let total = it.hosts.len();
+        let since = it.since.to_string();
         let Deployment { phase, reached, by, .. } = it;
         Some((
             str::from_utf8(key).ok()?.to_owned(),
@@ -303,7 +306,8 @@ async fn steer(
 fn undo_request(author: &Author, exporter: &Resource, deployment: &Deployment) -> Request {
     let mut request = author.request("deployment undone");
     let Resource { kind, name, labels, spec, revision, .. } = exporter.clone();
-    let (key, expect) = (exporter.key(), Expect::Revision(revision));
+    let key = exporter.key();
+    let expect = Expect::Revision(revision);
     request.rows.push(Change::DeleteRow(Space::Deployment, name.to_string().into()));
     match without_hosts(&spec, &deployment.hosts) {
         Some(spec) => {

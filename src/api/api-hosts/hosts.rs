@@ -153,7 +153,8 @@ impl HostView {
     }
 
     fn host(&self, object: &Resource, stored: &StoredHost) -> ObservedHost {
-        let (name, report) = (object.name.as_str(), stored.report.clone());
+        let name = object.name.as_str();
+        let report = stored.report.clone();
         let duplicates = self.reports.machines.get(&report.machine).into_iter().flatten();
         let duplicates: Vec<&str> =
             duplicates.map(String::as_str).filter(|other| *other != name).collect();

@@ -72,7 +72,8 @@ async fn host_installer(
         Some(me) => (state, me),
         None => wait_for_membership(&deps).await?,
     };
-    let (servers, pin) = (servers(&state), deps.installer.pin());
+    let servers = servers(&state);
+    let pin = deps.installer.pin();
     // An embedded node serves no script, and its other fields are still needed.
     let checksum = deps.installer.program().await.map(|it| checksum(&it)).unwrap_or_default();
     let line = line(&me.url, &checksum, pin.as_deref(), &servers);
@@ -103,7 +104,8 @@ fn servers(state: &DeclaredState) -> Vec<String> {
 
 /// For any login shell. Further flags of `agent install` can be appended.
 fn line(url: &str, checksum: &str, pin: Option<&str>, servers: &[String]) -> String {
-    let (url, servers) = (url.trim_end_matches('/'), servers.join(","));
+    let url = url.trim_end_matches('/');
+    let servers = servers.join(",");
     // Without TLS, curl would ignore the pin and succeed.
     let pin = pin.filter(|_| url.starts_with("https://"));
     let or_pinned = pin.map(|it| format!(" || get --pinnedpubkey {it}")).unwrap_or_default();

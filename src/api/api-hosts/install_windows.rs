@@ -31,7 +31,9 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 pub(super) fn line(url: &str, pin: Option<&str>, state: &DeclaredState) -> String {
     let members = state.members.values().filter(|member| !member.gone);
     let nodes: Vec<String> = members.map(|member| format!("'{}'", member.address)).collect();
-    let (url, pin, nodes) = (url.trim_end_matches('/'), pin.unwrap_or_default(), nodes.join(","));
+    let url = url.trim_end_matches('/');
+    let pin = pin.unwrap_or_default();
+    let nodes = nodes.join(",");
     format!(
         "& {{$ErrorActionPreference='Stop';$u='{url}';$p='{pin}';Add-Type '{PIN_CLASS}';\
          [Net.ServicePointManager]::SecurityProtocol='Tls12';$r=[Net.WebRequest]::Create(\"$u/install/windows\");\

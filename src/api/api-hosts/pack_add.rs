@@ -102,7 +102,8 @@ async fn monitor(
     let new_project = default_project::fill(&deps, pack, &mut form.values, language);
     pack.complete_address(&mut form.values);
     pack.fill_place(&mut form.values, &deps.state());
-    let (recipients, try_login) = (form.recipients.take(), form.try_login);
+    let recipients = form.recipients.take();
+    let try_login = form.try_login;
     let (service, mut declaration) = declared(&deps.unconfined_state(), pack, form, language)?;
     authorize_exporter(&declaration.own, identity)?;
     pack_jobs::use_plain_jobs(&deps.unconfined_state(), &mut declaration);

@@ -98,7 +98,8 @@ async fn service_form(
     ScopedDeps(deps): ScopedDeps,
     Path((pack, service)): Path<(String, String)>,
 ) -> Result<Json<ServiceForm>, Problem> {
-    let (offered, visible) = (OfferedPacks::read(&deps.store)?, deps.state());
+    let offered = OfferedPacks::read(&deps.store)?;
+    let visible = deps.state();
     let pack = find(&offered, &pack)?;
     visible_service(&visible, pack, &service)?;
     let form = pack.stored_form(&service, &objects_of(&visible, pack, &service));
@@ -131,7 +132,8 @@ async fn edit_service(
     let SecretJson(ServiceChange { title, values, secrets, recipients, try_login }) =
         SecretJson::from_request(request, &state).await?;
     deps.store.barrier(WRITE_DEADLINE).await?;
-    let (offered, declared) = (OfferedPacks::read(&deps.store)?, deps.state());
+    let offered = OfferedPacks::read(&deps.store)?;
+    let declared = deps.state();
     let pack = find(&offered, &pack)?;
     let service = visible_service(&declared, pack, &service)?;
     let secrets = secrets.into_iter().map(|(field, value)| (field, Secret::new(value))).collect();
@@ -170,8 +172,8 @@ async fn edit_service(
         .collect();
     batch.deletes =
         edit.deletes.into_iter().map(|key| Delete { expect: expect(&key), key }).collect();
-    let (written, stored) =
-        (batch.puts.iter().map(Put::key), current.iter().copied().map(Resource::key));
+    let written = batch.puts.iter().map(Put::key);
+    let stored = current.iter().copied().map(Resource::key);
     batch.choices = choices(written.chain(stored), recipients);
     if !unknown.is_empty() {
         // Authorization comes first: only who may change the exporter learns which hosts exist.

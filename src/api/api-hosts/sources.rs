@@ -181,8 +181,8 @@ async fn sync(
     Query(query): Query<SyncQuery>,
     request: axum::extract::Request,
 ) -> Result<axum::Json<Synced>, Problem> {
-    let (dry_run, prune) =
-        (flag("dry_run", query.dry_run.as_deref())?, flag("prune", query.prune.as_deref())?);
+    let dry_run = flag("dry_run", query.dry_run.as_deref())?;
+    let prune = flag("prune", query.prune.as_deref())?;
     let adopt = flag("adopt", query.adopt.as_deref())?;
     let source: Name = query.source.parse().map_err(|_| {
         Problem::bad_query("`source` must be a name like cmdb: a-z, 0-9, '.', '_' and '-'")
@@ -195,7 +195,8 @@ async fn sync(
     deps.store.barrier(WRITE_DEADLINE).await?;
     let writable = policy::writable(&author.identity.access, kind, Ownership::Projects);
     let compare = {
-        let (deps, source) = (deps.clone(), source.clone());
+        let deps = deps.clone();
+        let source = source.clone();
         move || Comparison::new(&deps, (&source, kind), &writable, list, prune, adopt)
     };
     let Comparison { scope_suffix, total, changes, mut rows, jobs, not_owned } =
@@ -339,7 +340,8 @@ fn confine(
 
 /// Indexes the list by name. Host fields that only agents set are refused: they would look like a user's change.
 fn read(kind: Kind, list: Vec<SaidObject>) -> Result<BTreeMap<Name, SourceObject>, Problem> {
-    let (mut read, mut errors) = (BTreeMap::new(), Vec::new());
+    let mut read = BTreeMap::new();
+    let mut errors = Vec::new();
     for (at, SaidObject { name, labels, spec }) in list.into_iter().enumerate() {
         let mut refuse = |field: &str, code: &str, message: String| {
             errors.push(ProblemItem::new(format!("items/{at}/{field}"), code, message));

@@ -119,7 +119,8 @@ fn observed(
     let Next { version, way: Deployment { hosts, reached, phase, since, .. } } = next;
     let exporters = state.of(Kind::Exporter).filter(|it| it.spec["program"] == program);
     let exporters: Vec<&str> = exporters.map(|it| it.name.as_str()).collect();
-    let (mut running, mut failed) = (0, BTreeMap::new());
+    let mut running = 0;
+    let mut failed = BTreeMap::new();
     for name in hosts.iter().take(reached) {
         let stored = state.get(Kind::Host, name.as_str()).and_then(|host| reports.of(host));
         let report_of = |exporter: &&str| stored?.report.exporters.get(*exporter);

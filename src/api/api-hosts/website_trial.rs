@@ -132,8 +132,9 @@ async fn check_response(
 ) -> reqwest::Result<WebsiteTrialResult> {
     let header =
         |name| response.headers().get(name).and_then(|it| it.to_str().ok()).map(str::to_owned);
-    let (status, location, content_type) =
-        (response.status(), header(LOCATION), header(CONTENT_TYPE));
+    let status = response.status();
+    let location = header(LOCATION);
+    let content_type = header(CONTENT_TYPE);
     let is_accepted = match &trial.status[..] {
         [] => status.is_success(),
         codes => {

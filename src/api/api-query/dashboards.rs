@@ -94,7 +94,8 @@ impl DashboardLine {
     }
 
     fn declared(object: &Resource) -> Self {
-        let (updated, by) = (Some(object.updated.to_string()), object.by.clone());
+        let updated = Some(object.updated.to_string());
+        let by = object.by.clone();
         Self { updated, by, ..Self::new(object.name.as_str(), &object.spec) }
     }
 

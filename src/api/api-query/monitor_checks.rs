@@ -117,7 +117,8 @@ async fn monitor_checks(
 ) -> Result<axum::Json<Vec<MonitorCheck>>, Problem> {
     let state = deps.unconfined_state();
     let found = blocking({
-        let (state, id) = (state.clone(), id.clone());
+        let state = state.clone();
+        let id = id.clone();
         move || monitor::all(&state).iter().find(|monitor| monitor.id == id).cloned()
     });
     let Some(monitor) = found.await?.filter(|it| deps.visible.holds(it.project())) else {
@@ -166,7 +167,8 @@ fn checks(
     metrics: &BTreeSet<String>,
     (visible, language): (&Projects, Language),
 ) -> Vec<MonitorCheck> {
-    let (thresholds, packs) = (Thresholds::cached(state), Packs::of(state));
+    let thresholds = Thresholds::cached(state);
+    let packs = Packs::of(state);
     let source = state.get(monitor.source.kind, monitor.source.name.as_str());
     let pack = source.and_then(|it| it.labels.get(PACK)).map(String::as_str);
     let pack = pack.or(monitor.is_machine().then_some(MACHINE_PACK));
@@ -205,7 +207,8 @@ pub(crate) fn rule_title(
     index: usize,
     language: Language,
 ) -> Option<String> {
-    let (object, packs) = (state.get(Kind::RuleGroup, group)?, Packs::of(state));
+    let object = state.get(Kind::RuleGroup, group)?;
+    let packs = Packs::of(state);
     let pack = packs.get(object.labels.get(PACK)?)?;
     let rule = object.spec::<RuleGroup>()?.rules.get(index)?;
     let parsed = AlertRule::of_expression(&rule.expr)?;
@@ -240,7 +243,8 @@ impl CheckWording {
 
     fn new(text: &CheckText, language: Language) -> Self {
         let (offset, scale) = text.offset_and_scale();
-        let (suffix, part) = (text.suffix(language), text.part.clone());
+        let suffix = text.suffix(language);
+        let part = text.part.clone();
         Self { text: text.text.of(language).to_owned(), offset, scale, suffix, part }
     }
 }

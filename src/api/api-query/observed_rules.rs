@@ -178,7 +178,8 @@ async fn observed_rules(
     let window = query.window()?;
     let staleness = Staleness::bounded(FRESH, &deps.unconfined_state());
     let observation = observe(&state, &deps, staleness).await?;
-    let (whole, cache) = (deps.unconfined_state(), state.cache::<AudienceCache>());
+    let whole = deps.unconfined_state();
+    let cache = state.cache::<AudienceCache>();
     let mut all = join(&deps.state(), &observation, &query, &deps.visible);
     all.extend(shared(&deps, &cache, &observation, &query).await);
     let facets = order::facets(&all, &query);

@@ -57,7 +57,8 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
             operation("alertmanager_get_silence", "A silence as an Alertmanager has it.");
         operation.parameter(id()).build()
     };
-    let (many, one) = ("/alertmanager/api/v2/silences", "/alertmanager/api/v2/silence/{id}");
+    let many = "/alertmanager/api/v2/silences";
+    let one = "/alertmanager/api/v2/silence/{id}";
     let reader = Policy::Read(Kind::Silence);
     // The proxy's wildcard does not match a path that has a route of its own.
     router

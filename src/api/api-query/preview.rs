@@ -195,7 +195,8 @@ async fn preview_rule(
 
 /// The expression as Prometheus runs it, with the thresholds that the client may see.
 fn with_exceptions(deps: &Deps, request: &PreviewRequest) -> Option<String> {
-    let (alert, state) = (request.alert.as_ref()?, deps.state());
+    let alert = request.alert.as_ref()?;
+    let state = deps.state();
     check_promql(&request.expr).ok()?;
     let labels: Labels =
         request.severity.iter().map(|it| ("severity".to_owned(), it.clone())).collect();
@@ -209,7 +210,9 @@ fn with_threshold(deps: &Deps, expr: &str, threshold: PreviewOverride) -> Result
     let PreviewOverride { monitors, matchers, value } = threshold;
     let all = monitor::all(&deps.unconfined_state())
         .filtered(|monitor| deps.visible.holds(monitor.project()));
-    let (title, alert, never) = (String::new(), String::new(), value.is_none());
+    let title = String::new();
+    let alert = String::new();
+    let never = value.is_none();
     let spec = Threshold { title, project: None, alert, monitors, matchers, value, never };
     let parsed = Override::new("", spec, &all).zip(AlertRule::of_expression(expr));
     parsed.and_then(|(threshold, rule)| threshold.preview(&rule)).ok_or_else(|| {

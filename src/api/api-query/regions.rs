@@ -112,7 +112,8 @@ async fn store_api(
     } else {
         let call = Call::decode(&method, &request)
             .ok_or_else(|| Problem::malformed("this is not a request of the Store API"))?;
-        let (regions, cluster) = (Arc::clone(&deps.regions), Arc::clone(&deps.cluster));
+        let regions = Arc::clone(&deps.regions);
+        let cluster = Arc::clone(&deps.cluster);
         Union { regions, cluster, me: deps.node }.respond_to_centre(call)
     };
     // Otherwise nginx holds the stream back.

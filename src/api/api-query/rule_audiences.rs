@@ -127,8 +127,9 @@ async fn rule_audiences(
     let expr = promql::confine(&expr, &readable).unwrap_or_default();
     let rule = AlertingRule { expr, labels, project, read_all_projects };
     // A draft changes with every keystroke, so it gets a cache of its own.
-    let (cache, state, replicas) =
-        (AudienceCache::default(), deps.unconfined_state(), deps.replicas());
+    let cache = AudienceCache::default();
+    let state = deps.unconfined_state();
+    let replicas = deps.replicas();
     let found = cache.get(&replicas, &state, vec![rule]).await;
     let items = found.values().flat_map(|all| RuleAudience::list(&state, all, &deps.visible));
     Ok(axum::Json(RuleAudiences { items: items.collect() }))

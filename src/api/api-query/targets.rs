@@ -86,7 +86,8 @@ async fn observed_targets(
 ) -> Result<axum::Json<ObservedTargets>, Problem> {
     let window = query.window()?;
     let observation = monitors::observe(&state, &deps).await?;
-    let (as_of, replica) = (observation.scrapes.as_of, observation.scrapes.replica);
+    let as_of = observation.scrapes.as_of;
+    let replica = observation.scrapes.replica;
     let page = off_runtime(move || page(&deps, &observation, &query, window)).await??;
     Ok(axum::Json(ObservedTargets {
         page,
@@ -134,7 +135,8 @@ fn join(deps: &Deps, observation: &Observation, query: &TargetQuery) -> Vec<Obse
 }
 
 fn item(state: &DeclaredState, status: &Status<'_>) -> Option<ObservedTarget> {
-    let (monitor, scrape) = (&status.entry.monitor, status.scrape);
+    let monitor = &status.entry.monitor;
+    let scrape = status.scrape;
     let object = state.get(Kind::Target, monitor.source.name.as_str())?;
     let error = scrape.and_then(|scrape| scrape.error.clone());
     let is_down = error.is_some() || status.reason.state() == MonitorState::Down;

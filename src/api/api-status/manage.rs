@@ -59,8 +59,10 @@ async fn observed_status_pages(
     ScopedDeps(deps): ScopedDeps,
 ) -> Result<axum::Json<StatusPageList>, Problem> {
     let list = off_runtime(move || {
-        let (whole, visible) = (deps.unconfined_state(), deps.state());
-        let (settings, all) = (whole.settings(), monitor::all(&whole));
+        let whole = deps.unconfined_state();
+        let visible = deps.state();
+        let settings = whole.settings();
+        let all = monitor::all(&whole);
         let own = whole.members.get(&deps.node).map(|it| it.url.as_str());
         let base = settings.public_url.as_deref().or(own).unwrap_or(&state.settings().base_path);
         let items = visible.of(Kind::StatusPage).filter_map(|object| {
@@ -104,13 +106,15 @@ async fn add_status_note(
     Json(note): Json<NewStatusNote>,
 ) -> Result<StatusCode, Problem> {
     let author = Author::of(identity, &parts)?;
-    let (name, state) = (parse_name(Kind::StatusPage, &name)?, deps.state());
+    let name = parse_name(Kind::StatusPage, &name)?;
+    let state = deps.state();
     let found =
         state.get(Kind::StatusPage, name.as_str()).zip(state.spec::<StatusPage>(name.as_str()));
     let (object, page) = found.ok_or_else(|| Problem::missing(format!("status-page {name}")))?;
     let mut notes = page.notes.clone();
     notes.sort_by_key(|it| Reverse(it.at));
-    let (status, text) = (note.status.unwrap_or_default(), note.text.trim().to_owned());
+    let status = note.status.unwrap_or_default();
+    let text = note.text.trim().to_owned();
     // It must supersede a note from a clock that is a little ahead, too.
     let written = now();
     let latest = notes.iter().find(|it| !is_future_note(it, written));

@@ -81,7 +81,8 @@ impl Publisher {
     }
 
     fn is_all_valid(&self) -> bool {
-        let (declared, published) = (self.deps.store.state(), self.state.cache::<Published>());
+        let declared = self.deps.store.state();
+        let published = self.state.cache::<Published>();
         let pages = published.0.borrow();
         public_pages(&declared).iter().all(|(object, _)| {
             pages.get(object.name.as_str()).is_some_and(|it| it.is_valid(&declared))

@@ -62,7 +62,8 @@ pub(crate) struct Inputs<'a> {
 impl<'a> Inputs<'a> {
     pub(crate) fn new(declared: &'a DeclaredState, reading: &'a Reading, now: UnixMs) -> Self {
         let (zone, dates) = calendar(declared, now);
-        let (graph, horizon) = (Graph::of(declared), UnixMs(now.0 + PLANNED_WITHIN_MS));
+        let graph = Graph::of(declared);
+        let horizon = UnixMs(now.0 + PLANNED_WITHIN_MS);
         let mut windows: BTreeMap<Window, HashSet<String>> = BTreeMap::new();
         for maintenance in DeclaredMaintenance::all(declared) {
             let Some(window) = maintenance.schedule.windows(now, horizon).next() else { continue };

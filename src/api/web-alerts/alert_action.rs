@@ -78,7 +78,8 @@ fn draft(
     actions: &[PendingAction<'_>],
     note: &Note,
 ) -> Result<(Vec<Option<Holder>>, watchkeep_notify::cluster::Writes), Problem> {
-    let (mut overlay, mut holders) = (Overlay::new(&deps.store), Vec::new());
+    let mut overlay = Overlay::new(&deps.store);
+    let mut holders = Vec::new();
     for PendingAction { fingerprint, starts_at, act } in actions {
         let read = handling::read(&overlay, *fingerprint)?;
         let firing = handling::firing(&overlay, *fingerprint, *starts_at)?;

@@ -31,7 +31,8 @@ pub async fn comment_on_alerts(deps: &Deps, author: &Author, outcome: &Outcome) 
     let created = outcome.plan.objects.iter().filter(|plan| {
         plan.key.kind == Kind::Silence && plan.action == Action::Create && outcome.written.is_some()
     });
-    let (state, now) = (deps.unconfined_state(), now());
+    let state = deps.unconfined_state();
+    let now = now();
     let silences = created
         .filter_map(|plan| DeclaredSilence::of(state.get(Kind::Silence, plan.key.name.as_str())?));
     let active: Vec<(DeclaredSilence, CompiledMatchers)> = silences
@@ -59,8 +60,8 @@ pub async fn comment_on_alerts(deps: &Deps, author: &Author, outcome: &Outcome) 
     let pairs =
         comments.iter().flat_map(|(act, matched)| matched.iter().map(move |alert| (act, *alert)));
     let actions = pairs.filter_map(|(act, alert)| {
-        let (fingerprint, starts_at) =
-            (alert.fingerprint.parse().ok()?, crate::alert_action::started(alert));
+        let fingerprint = alert.fingerprint.parse().ok()?;
+        let starts_at = crate::alert_action::started(alert);
         Some(PendingAction { fingerprint, starts_at, act })
     });
     let actions: Vec<PendingAction<'_>> = actions.collect();

@@ -117,7 +117,8 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         content_type = "application/manifest+json")))]
 async fn manifest(State(state): State<AppState>) -> Response {
     let settings = state.settings();
-    let (brand, base_path) = (&settings.brand, &settings.base_path);
+    let brand = &settings.brand;
+    let base_path = &settings.base_path;
     let (icon, mime) = brand.icon();
     let manifest = json!({
         "name": brand.name,

@@ -76,7 +76,8 @@ fn check_single_host(request: &Request) -> Result<(), Problem> {
 }
 
 fn log(problem: &Problem, method: &axum::http::Method, path: &str, request_id: &str) {
-    let (code, status) = (problem.code, problem.status.as_u16());
+    let code = problem.code;
+    let status = problem.status.as_u16();
     if problem.status == StatusCode::INTERNAL_SERVER_ERROR {
         let cause = problem.log.as_deref().unwrap_or_default();
         tracing::error!(code, %method, path, request_id, cause, "request failed");

@@ -33,7 +33,8 @@ pub(crate) async fn guard(
     let (mut parts, body) = request.into_parts();
     let origin = Arc::new(crate::origin::of(&parts));
     let route = declared_route(&parts);
-    let (mut actor, mut authenticated) = (None, false);
+    let mut actor = None;
+    let mut authenticated = false;
     let mut response = match admit(&state, policy, &parts, &mut actor).await {
         Ok(identity) => {
             parts.extensions.insert(Arc::clone(&origin));

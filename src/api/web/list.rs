@@ -333,7 +333,8 @@ mod tests {
     #[test]
     fn pages_cover_everything_once() {
         let all: Vec<u32> = (0..125).collect();
-        let (mut seen, mut offset) = (Vec::new(), 0);
+        let mut seen = Vec::new();
+        let mut offset = 0;
         loop {
             let page = Page::cut(all.clone(), (offset, 50));
             assert_eq!(page.total, 125);

@@ -127,7 +127,9 @@ pub fn serve(
                 }
                 continue;
             };
-            let (tls, router, shutdown) = (tls.clone(), router.clone(), shutdown.clone());
+            let tls = tls.clone();
+            let router = router.clone();
+            let shutdown = shutdown.clone();
             tasks.spawn(async move {
                 if let Err(error) =
                     connection(stream, from, tls, router, config.timeouts, shutdown).await
@@ -205,7 +207,8 @@ pub(crate) async fn serve_stream<S, M>(
     M: Fn(&mut Extensions) + Send + 'static,
 {
     let open_requests = OpenRequests::new();
-    let (requests, idle) = (open_requests.clone(), open_requests.idle(timeouts));
+    let requests = open_requests.clone();
+    let idle = open_requests.idle(timeouts);
     let service = hyper::service::service_fn(move |request: Request<hyper::body::Incoming>| {
         let guard = requests.begin();
         let mut request = request.map(|body| with_chunk_timeout(Body::new(body), timeouts.body));

@@ -46,7 +46,8 @@ pub struct ApiRouter {
 impl GuardedRouter {
     #[must_use]
     pub fn new(state: &AppState) -> Self {
-        let (declared, descriptions) = (Vec::new(), Vec::new());
+        let declared = Vec::new();
+        let descriptions = Vec::new();
         Self { state: state.clone(), router: Router::new(), declared, descriptions }
     }
 

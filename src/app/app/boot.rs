@@ -213,7 +213,8 @@ impl Task for FirstPassword {
     }
 
     async fn round(&mut self, is_invalid: &mut Option<bool>) -> RoundResult {
-        let (Self { store, admin, .. }, path) = (&*self, self.data_dir.join(PASSWORD_FILE));
+        let Self { store, admin, .. } = &*self;
+        let path = self.data_dir.join(PASSWORD_FILE);
         if is_invalid.is_none() {
             *is_invalid = Some(was_never_valid(store, admin, &path).await);
         }

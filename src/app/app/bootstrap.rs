@@ -55,7 +55,8 @@ impl Bootstrap<'_> {
         peer: &PeerServer,
         startup_status: &watch::Sender<String>,
     ) -> anyhow::Result<OpenNode> {
-        let (data_dir, bundle) = (self.data.path.clone(), self.options.bundle.clone());
+        let data_dir = self.data.path.clone();
+        let bundle = self.options.bundle.clone();
         let notes = Notes::default();
         let unpack_notes = notes.clone();
         let unpacking = tokio::task::spawn_blocking(move || {
@@ -160,7 +161,8 @@ impl Bootstrap<'_> {
             true => ", since an earlier start: --cluster and --token-file are ignored",
             false => "",
         };
-        let (name, id) = (&formed.record.cluster_name, &formed.record.cluster_id);
+        let name = &formed.record.cluster_name;
+        let id = &formed.record.cluster_id;
         tracing::info!("member of cluster {name} ({id}){note}");
         Ok((me, formed, formation))
     }

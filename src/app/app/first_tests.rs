@@ -118,7 +118,8 @@ async fn a_node_that_lost_the_race_to_form_the_cluster_declares_nothing_after_a_
         let rows = vec![formed_by_row(mark), rows::put_member(&member).unwrap()];
         let write = membership::command("test".into(), String::new(), Vec::new(), rows).unwrap();
         store.write(write, testing::PATIENCE).await.unwrap();
-        let (facts, shutdown) = (facts_receiver.clone(), Shutdown::new());
+        let facts = facts_receiver.clone();
+        let shutdown = Shutdown::new();
         let declared =
             declare(with_conf(conf.as_ref()), dir.path(), &store, &admission, facts, &shutdown);
         declared.await.unwrap();
@@ -145,7 +146,8 @@ async fn an_object_that_needs_a_program_waits_until_it_is_unpacked() {
     let write = membership::command("test".into(), String::new(), Vec::new(), member).unwrap();
     store.write(write, testing::PATIENCE).await.unwrap();
 
-    let (facts, called) = (watch::Sender::new(None), watch::Sender::new(false));
+    let facts = watch::Sender::new(None);
+    let called = watch::Sender::new(false);
     let mut was_called = called.subscribe();
     let checker = FakeChecker { called, facts: facts.subscribe() };
     let admission = Admission::new(store.clone(), Arc::new(checker));
@@ -153,7 +155,8 @@ async fn an_object_that_needs_a_program_waits_until_it_is_unpacked() {
         was_called.wait_for(|called| *called).await.unwrap();
         facts.send_replace(Some(Arc::new(fixture::with_thanos())));
     };
-    let (shutdown, facts_receiver) = (Shutdown::new(), facts.subscribe());
+    let shutdown = Shutdown::new();
+    let facts_receiver = facts.subscribe();
     let declared = declare(
         with_conf(conf.as_ref()),
         dir.path(),

@@ -73,7 +73,8 @@ impl AgentSettings {
         let proxy = args.proxy.map(|url| proxy(&url, proxy_login_file.as_deref())).transpose()?;
         let outbound = args.outbound || proxy.is_some();
         let host_settings = HostSettings { name, listen, port: args.port, outbound, proxy };
-        let (token_file, data_dir) = (args.token_file, data_dir_of(data_dir)?);
+        let token_file = args.token_file;
+        let data_dir = data_dir_of(data_dir)?;
         Ok(Self { token_file, proxy_login_file, data_dir, nodes, host_settings })
     }
 
@@ -81,7 +82,8 @@ impl AgentSettings {
         let Self { token_file, data_dir, nodes, host_settings, .. } = self;
         let data = DataDir::take(&data_dir)?;
         let token = token_file.as_deref().map(NodeToken::read_for_host).transpose()?;
-        let (listen, run_as) = (host_settings.listen, machine::component_user(&data.path));
+        let listen = host_settings.listen;
+        let run_as = machine::component_user(&data.path);
         machine::ping::permit(run_as);
         let options = agent::Options {
             run_as,

@@ -15,7 +15,8 @@ use watchkeep_upgrade::files::OWN;
 
 /// `cluster` are the entries of `--cluster`. Those of the conf file may be outdated.
 pub(super) async fn of(options: &NodeOptions, cluster: &[String]) -> anyhow::Result<Inspection> {
-    let (data_dir, bundle) = (&options.data_dir, &options.bundle);
+    let data_dir = &options.data_dir;
+    let bundle = &options.bundle;
     let formation_token = match options.token_file.as_deref().map(Token::read) {
         Some(Ok(Token::Formation(token))) => Some(token.reveal().expose().clone()),
         _ => None,

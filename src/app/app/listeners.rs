@@ -65,8 +65,8 @@ pub fn component_certificate(
     ensure_certificate(&pair, &role, authority, run_as)?;
     let mut trusted: Vec<&str> = authority.trusted().collect();
     trusted.sort_unstable();
-    let (is_first, pem) =
-        (trusted.len() == 1 && authority.former().next().is_none(), trusted.concat());
+    let is_first = trusted.len() == 1 && authority.former().next().is_none();
+    let pem = trusted.concat();
     let write = |name: String| {
         let path = dir.join(name);
         let written = atomic_file::write_if_changed(&path, pem.as_bytes(), 0o644);

@@ -169,7 +169,8 @@ fn full_disks(source: &StatusSource) -> Family {
 }
 
 fn blocked_ports(source: &StatusSource) -> Family {
-    let (state, faults) = (source.store.state(), source.notes.all());
+    let state = source.store.state();
+    let faults = source.notes.all();
     let sample = |name: &str| {
         (vec![("member", name.to_owned())], f64::from(blocked_port(&faults, name).unwrap_or(0)))
     };

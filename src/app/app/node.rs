@@ -215,7 +215,8 @@ fn open_public_side(
     let mut socket = Some(
         web::socket::bind(&path, own_uid).context("cannot make the socket for the command line")?,
     );
-    let (tls, routes) = (public.tls.clone(), router.clone());
+    let tls = public.tls.clone();
+    let routes = router.clone();
     crate::listeners::serve(&runner, "public-port", listener, move |listener, stop| {
         let limits =
             web::listener::ListenerLimits { proxies: proxies.clone(), ..Default::default() };
@@ -223,8 +224,8 @@ fn open_public_side(
     });
     let routes = router.clone();
     runner.serve(TaskSpec::every_node("socket"), move |stop| {
-        let (socket, routes) =
-            (socket.take().map_or_else(|| web::socket::bind(&path, own_uid), Ok), routes.clone());
+        let socket = socket.take().map_or_else(|| web::socket::bind(&path, own_uid), Ok);
+        let routes = routes.clone();
         async move {
             match socket {
                 Ok(socket) => web::socket::serve(socket, routes, stop).await,

@@ -45,8 +45,9 @@ pub async fn bind(options: &NodeOptions) -> Result<Listeners, BindError> {
     let configured = options.ports;
     let loopback = machine::loopback(options);
     let outward = |port| SocketAddr::new(options.listen, port);
-    let (public, peer, scrape) =
-        (outward(configured.public), outward(configured.peer), outward(configured.scrape));
+    let public = outward(configured.public);
+    let peer = outward(configured.peer);
+    let scrape = outward(configured.scrape);
     let local = SocketAddr::new(loopback, configured.local);
     let mut inherited = InheritedListeners::at(&[public, peer, scrape, local]);
     let public = open(&mut inherited, public, "public").await?;
@@ -70,7 +71,8 @@ pub async fn bind(options: &NodeOptions) -> Result<Listeners, BindError> {
 
 /// The ports of the programs that every node runs, which another process holds. Call it only while none of ours runs.
 pub async fn taken_by_others(options: &NodeOptions) -> Vec<BindError> {
-    let (mut ports, mut errors) = (options.ports, Vec::new());
+    let mut ports = options.ports;
+    let mut errors = Vec::new();
     let usual = ["prometheus", "alertmanager", "node_exporter", "blackbox_exporter"];
     let is_used = |name: &str| usual.contains(&name) && !options.components.off.contains(name);
     for port in known::ALL

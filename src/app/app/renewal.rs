@@ -58,7 +58,8 @@ impl Task for Renewal {
 
 impl Renewal {
     async fn renew_all(&self, current: Arc<Current>) -> anyhow::Result<()> {
-        let (own, step) = (self.clone(), current.record.replacement.step);
+        let own = self.clone();
+        let step = current.record.replacement.step;
         let component_tls = tokio::task::spawn_blocking(move || own.renew(&current)).await??;
         self.facts.subscribe().wait_for(Option::is_some).await?;
         self.facts.send_if_modified(|facts| {

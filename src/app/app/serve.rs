@@ -131,8 +131,8 @@ impl Node {
     ) -> anyhow::Result<(Self, Unpacking)> {
         let OpenNode { me, formed, formation, client, store, notes, unpacking } = started;
         let shutdown = signals.work.clone();
-        let (trust, binaries) =
-            (components::trust(&options.bundle)?, Files::new(&data.path, me.id));
+        let trust = components::trust(&options.bundle)?;
+        let binaries = Files::new(&data.path, me.id);
         let transport: Arc<dyn Transport> = Arc::new(client.clone());
         let tasks = public_side.runner.health().clone();
         let supervisor = Arc::new(leftovers::adopt(&data, me.id, tasks.clone()).await?);
@@ -140,15 +140,16 @@ impl Node {
             tracing::info!(protection, "protection of supervised programs");
         }
         let over_store = OverStore::new(store.clone(), Arc::clone(&transport), me.id);
-        let (outside, seal) =
-            (notifier::outside(&options.notify, &options.brand), notifier::seal(&formed));
+        let outside = notifier::outside(&options.notify, &options.brand);
+        let seal = notifier::seal(&formed);
         let base = Runner::new(tasks, shutdown.clone());
         let [runner, reconciler_runner] =
             [(); 2].map(|()| base.group(over_store.leadership(), |it| it.is_leader));
         let tuning = Tuning::default();
         let notify = Notify::start(over_store, outside, seal, &data.path, tuning, &runner).await?;
         let caught_up = CaughtUp::default();
-        let (measured, programs) = (caught_up.clone(), supervisor.statuses());
+        let measured = caught_up.clone();
+        let programs = supervisor.statuses();
         notify.follow(supervisor.statuses(), move || measured.of_replicas(&programs.borrow()));
         if options.components.off.contains(ALERTMANAGER.build) {
             notify.use_external_alertmanager();

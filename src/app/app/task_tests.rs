@@ -61,7 +61,8 @@ async fn tasks_that_fail_hang_or_panic_are_in_the_status_and_the_metrics() {
     let options = NodeOptions::merge(UpArgs::default(), ConfFile::parse(&conf).unwrap()).unwrap();
     let socket = watchkeep_protocol::socket::path_for(&data, rustix::process::geteuid().as_raw());
     let client = http_client::local_builder().unix_socket(socket).build().unwrap();
-    let (health, stop) = (TaskHealth::default(), StopSignal::default());
+    let health = TaskHealth::default();
+    let stop = StopSignal::default();
     let node = Box::pin(node::run_with(options, stop.clone(), health.clone()));
 
     let operator = async {

@@ -203,7 +203,8 @@ pub(super) fn logs(common: &Common, args: &LogsArgs) -> Outcome {
         };
         let path =
             format!("/api/v1/logs/{}/{}", encode_segment(&node), encode_segment(&args.component));
-        let (tail, follow) = (args.tail.to_string(), args.follow.to_string());
+        let tail = args.tail.to_string();
+        let follow = args.follow.to_string();
         let query = [("tail", tail.as_str()), ("follow", follow.as_str())];
         let response = client.send(Method::GET, &path, |request| request.query(&query)).await?;
         let mut stream = response.bytes_stream();

@@ -6,7 +6,8 @@ use clap::{Parser as _, error::ErrorKind};
 
 /// Its fenced blocks, each with its language, and all that is not in one.
 fn parts(page: &'static str) -> (Vec<(&'static str, &'static str)>, String) {
-    let (mut blocks, mut prose) = (Vec::new(), String::new());
+    let mut blocks = Vec::new();
+    let mut prose = String::new();
     for (n, part) in page.split("\n```").enumerate() {
         match part.split_once('\n') {
             Some(block) if n % 2 == 1 => blocks.push(block),
@@ -30,8 +31,11 @@ fn texts() -> impl Iterator<Item = (&'static str, &'static str)> {
 
 /// The words of each command in lines of a shell, up to where its output goes.
 fn commands(script: &str) -> Vec<Vec<String>> {
-    let (mut all, mut words, mut word) = (Vec::new(), Vec::new(), None::<String>);
-    let (mut quote, mut in_comment) = (None, false);
+    let mut all = Vec::new();
+    let mut words = Vec::new();
+    let mut word = None::<String>;
+    let mut quote = None;
+    let mut in_comment = false;
     for c in script.chars().chain(['\n']) {
         match quote {
             Some(end) if c == end => quote = None,

@@ -264,7 +264,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_region_that_is_added_again_keeps_its_other_fields() {
-        let (site, dir) = (site().await, tempfile::tempdir().unwrap());
+        let site = site().await;
+        let dir = tempfile::tempdir().unwrap();
         let client = client(&site, dir.path());
         site.put(Kind::Secret, "region-eu", json!({"title": "Europe's"})).await;
         let spec = json!({"title": "Europe", "servers": ["https://old.example:8420"],
@@ -272,7 +273,9 @@ mod tests {
         site.put(Kind::Region, "eu", spec).await;
         let url = "https://new.example:8420".to_owned();
         for name in ["eu", "us"] {
-            let (name, url, title) = (name.to_owned(), vec![url.clone()], String::new());
+            let name = name.to_owned();
+            let url = vec![url.clone()];
+            let title = String::new();
             let args = AddArgs { name, url, token_file: PathBuf::new(), title };
             declare(&client, &args).await.unwrap();
         }
@@ -285,7 +288,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_region_goes_without_its_secret_where_something_else_uses_that() {
-        let (site, dir) = (site().await, tempfile::tempdir().unwrap());
+        let site = site().await;
+        let dir = tempfile::tempdir().unwrap();
         let client = client(&site, dir.path());
         site.put(Kind::Secret, "region-eu", json!({})).await;
         let spec = json!({"servers": ["https://eu.example:8420"], "token_secret": "region-eu"});

@@ -140,7 +140,8 @@ async fn collect(client: &Client, archive: &mut Archive) -> Result<(), Stop> {
 
 fn local_logs(folder: &Path, archive: &mut Archive) {
     let end_of = |path: PathBuf| -> io::Result<String> {
-        let (mut file, mut bytes) = (File::open(path)?, Vec::new());
+        let mut file = File::open(path)?;
+        let mut bytes = Vec::new();
         file.seek(io::SeekFrom::Start(file.metadata()?.len().saturating_sub(LOCAL_LOG_BYTES)))?;
         file.read_to_end(&mut bytes)?;
         Ok(String::from_utf8_lossy(&bytes).into_owned())

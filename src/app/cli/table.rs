@@ -145,7 +145,9 @@ pub(crate) fn wrap(text: &str, max: usize) -> Vec<String> {
     if width(text) <= max {
         return vec![text.to_owned()];
     }
-    let (mut lines, mut line, mut used) = (Vec::new(), String::new(), 0);
+    let mut lines = Vec::new();
+    let mut line = String::new();
+    let mut used = 0;
     for word in text.split(' ').filter(|it| !it.is_empty()) {
         if used > 0 && used + 1 + width(word) > max {
             lines.push(std::mem::take(&mut line));
@@ -223,8 +225,9 @@ mod tests {
 
     #[test]
     fn long_cells_wrap_without_loss_and_ids_stay_whole() {
-        let (id, english, chinese) =
-            ("2f1c9a60e5b7d384", "many words ".repeat(30), "磁盘已满".repeat(30));
+        let id = "2f1c9a60e5b7d384";
+        let english = "many words ".repeat(30);
+        let chinese = "磁盘已满".repeat(30);
         let url = format!("https://example.org/{}", "~".repeat(150));
         let text = narrow(&["id", "a", "b", "c"], &[&[id, &english, &chinese, &url]]);
         assert!(text.lines().all(|line| width(line) <= MAX_WIDTH), "{text}");

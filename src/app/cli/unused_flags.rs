@@ -18,7 +18,9 @@ const LOCAL: [&str; 9] = [
 
 /// The error is for the user.
 pub(super) fn check(root: &Command, matches: &ArgMatches) -> Result<(), String> {
-    let (mut command, mut matches, mut words) = (root, matches, Vec::new());
+    let mut command = root;
+    let mut matches = matches;
+    let mut words = Vec::new();
     while let Some((name, inner)) = matches.subcommand() {
         // `args_conflicts_with_subcommands` would also refuse the global flags.
         let mut own = command.get_arguments().filter(|arg| !arg.is_global_set());

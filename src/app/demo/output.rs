@@ -29,7 +29,8 @@ impl Programs {
         let text = |component: &Value, field: &str| {
             component.get(field).and_then(Value::as_str).unwrap_or_default().to_owned()
         };
-        let (mut running, mut missing) = (Vec::new(), Vec::new());
+        let mut running = Vec::new();
+        let mut missing = Vec::new();
         for entry in catalog::entries()? {
             // One build may run as several components, such as `thanos_query`.
             let mut all = components.into_iter().flatten();

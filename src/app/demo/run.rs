@@ -85,7 +85,8 @@ async fn start_and_wait(
     let address = plan::shop(options.network);
     let shop = if options.is_minimal { None } else { Some(shop::start(address).await) };
     let _shop = shop.transpose().map_err(|source| DemoError::Listen { address, source })?;
-    let (bundle, library) = (options.bundle.clone(), options.dir.join("library"));
+    let bundle = options.bundle.clone();
+    let library = options.dir.join("library");
     let is_minimal = options.is_minimal;
     let unpacked = tokio::task::spawn_blocking(move || unpack(&bundle, &library, is_minimal)).await;
     let unpacked =

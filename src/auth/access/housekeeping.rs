@@ -51,12 +51,14 @@ async fn sweep_space(
     space: Space,
     ended: impl Fn(&Bytes, &Bytes) -> Result<bool, StoreError>,
 ) -> Result<usize, StoreError> {
-    let (mut start, mut n_removed) = (Vec::new(), 0);
+    let mut start = Vec::new();
+    let mut n_removed = 0;
     loop {
         let rows = store.rows(space, &start, BATCH_SIZE)?;
         let Some((last, ..)) = rows.last() else { return Ok(n_removed) };
         start = [last, [0].as_slice()].concat();
-        let (mut conditions, mut changes) = (Vec::new(), Vec::new());
+        let mut conditions = Vec::new();
+        let mut changes = Vec::new();
         for (key, revision, row) in rows {
             if ended(&key, &row)? {
                 // If a row changes meanwhile, the whole batch is left for the next sweep.

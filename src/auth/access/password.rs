@@ -70,7 +70,8 @@ pub fn check_strength(user: &str, password: &Secret<String>) -> Result<(), TooWe
 fn is_mostly_name(name: &str, lower: &str) -> bool {
     let is_short = |rest: &str| rest.chars().count() < MIN_CHARS / 2;
     let letters = |text: &str| text.chars().filter(|c| c.is_alphabetic()).collect::<String>();
-    let (bare, password) = (letters(name), Secret::new(letters(lower)));
+    let bare = letters(name);
+    let password = Secret::new(letters(lower));
     let password = password.expose();
     // A name of one or two letters would match almost anything.
     let contains_name = bare.chars().count() > 2 && password.contains(&bare);
@@ -175,8 +176,8 @@ mod tests {
     #[test]
     fn the_decoy_costs_as_much_as_a_real_hash() {
         let real = hash(&secret("correct horse battery")).unwrap();
-        let (real, decoy) =
-            (PasswordHash::new(&real).unwrap(), PasswordHash::new(DECOY_HASH).unwrap());
+        let real = PasswordHash::new(&real).unwrap();
+        let decoy = PasswordHash::new(DECOY_HASH).unwrap();
         assert_eq!(real.params, decoy.params);
         assert_eq!(real.algorithm, decoy.algorithm);
         assert_eq!(real.hash.unwrap().len(), decoy.hash.unwrap().len());

@@ -207,7 +207,8 @@ mod tests {
     async fn a_node_whose_clock_is_behind_does_not_reset_the_count() {
         let dir = tempfile::tempdir().unwrap();
         let store = &testing::single(dir.path()).await;
-        let (account, from) = (key('u', "ann"), now());
+        let account = key('u', "ann");
+        let from = now();
         let full = put(&account, Count { n: LIMIT, from });
         write(store, "system", "sign-in tried", Vec::new(), vec![full]).await.unwrap();
         let behind = |ms| next(store, &account, UnixMs(from.0 - ms));

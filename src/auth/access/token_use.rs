@@ -46,7 +46,8 @@ pub fn record(store: &Store, actor: &str, origin: &Origin) {
     let before = row.as_ref().map(|(revision, _)| *revision);
     let known = row.and_then(|(_, row)| serde_json::from_slice::<Use>(&row).ok());
     let known = known.unwrap_or_default();
-    let (at, is_new_address) = (now(), !known.from.contains(&from));
+    let at = now();
+    let is_new_address = !known.from.contains(&from);
     if at.since(known.last) <= if is_new_address { NEW_ADDRESS_INTERVAL_MS } else { INTERVAL_MS } {
         return;
     }

@@ -40,7 +40,9 @@ impl TotpSecret {
     /// The URI for a QR code.
     pub fn uri(&self, issuer: &str, account: &str) -> Secret<String> {
         let text = |text: &str| utf8_percent_encode(text, NON_ALPHANUMERIC).to_string();
-        let (issuer, account, secret) = (text(issuer), text(account), self.to_base32());
+        let issuer = text(issuer);
+        let account = text(account);
+        let secret = self.to_base32();
         let secret = secret.expose();
         Secret::new(format!("otpauth://totp/{issuer}:{account}?secret={secret}&issuer={issuer}"))
     }
@@ -97,7 +99,8 @@ mod tests {
 
     #[test]
     fn a_code_is_valid_in_adjacent_steps_and_only_once() {
-        let (secret, step) = (secret(), 41_152_263);
+        let secret = secret();
+        let step = 41_152_263;
         let code = secret.code(step);
         let at = |step: u64| UnixMs(step * STEP_MS + 7);
         for (now, found) in [

@@ -35,7 +35,8 @@ impl Visibility {
 
     /// Whether a present or past version of an object may be seen in full.
     pub fn sees(&self, object: &Resource) -> bool {
-        let (kind, name) = (object.kind, object.name.as_str());
+        let kind = object.kind;
+        let name = object.name.as_str();
         let is_public_or_owned = owner::is_for_everybody(kind)
             || Owner::of(kind, name, &object.spec, &self.state) != Owner::Shared;
         self.sees_all(kind)
@@ -60,7 +61,8 @@ impl Visibility {
     /// The declared state, filtered to the visible objects of `kind`. Other kinds are filtered by the same projects, so
     /// use it only for `kind`.
     pub fn state_for(&self, kind: Kind) -> Arc<DeclaredState> {
-        let (own, shared) = (self.projects(kind), self.shared(kind));
+        let own = self.projects(kind);
+        let shared = self.shared(kind);
         let filtered = self.cache.of(&self.state, &own);
         if own == shared {
             return filtered;

@@ -58,7 +58,8 @@ impl Directory {
     ) -> Result<LoginResult, LdapError> {
         let identity = self.look_up(user, password, Mode::Verify).await?;
         let Some(identity) = identity else { return Ok(LoginResult::Rejected) };
-        let (name, groups) = (identity.name.clone(), identity.groups.join(", "));
+        let name = identity.name.clone();
+        let groups = identity.groups.join(", ");
         Ok(match Person::of(settings(&self.state), identity) {
             Some(person) => LoginResult::Accepted(Box::new(person)),
             None => {
@@ -97,7 +98,8 @@ impl Directory {
         let bind = bind.transpose().map_err(LdapError::Secret)?;
         let to = self.address(&settings).await?;
         let url = settings.url.clone();
-        let (user, password) = (user.to_owned(), password.clone());
+        let user = user.to_owned();
+        let password = password.clone();
         let exchange = async move {
             let session = LdapSession { settings, bind };
             session.person(to, &user, (mode == Mode::Verify).then_some(&password)).await

@@ -119,7 +119,8 @@ impl ProviderMetadata {
         // It becomes a link in the portal, so drop it unless it is a valid URL.
         document.end_session =
             document.end_session.filter(|text| http.url("end_session_endpoint", text).is_ok());
-        let (issuer, ca) = (settings.issuer.clone(), settings.ca.clone());
+        let issuer = settings.issuer.clone();
+        let ca = settings.ca.clone();
         Ok(Self { issuer, ca, read: Instant::now(), document, keys: Mutex::default() })
     }
 

@@ -106,7 +106,8 @@ mod tests {
 
     #[test]
     fn only_the_clusters_key_opens_the_cookie() {
-        let (key, other) = (DataKey::mint().unwrap(), DataKey::mint().unwrap());
+        let key = DataKey::mint().unwrap();
+        let other = DataKey::mint().unwrap();
         let sealed = pending().seal(&key).unwrap();
         assert_eq!(Pending::open(&key, &sealed).unwrap().next, "/targets");
         assert!(Pending::open(&other, &sealed).is_none());

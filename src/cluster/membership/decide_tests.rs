@@ -47,7 +47,8 @@ impl Scenario {
     }
 
     fn joins(mut self, node: u64, replaces: Option<u64>) -> Self {
-        let (since, token) = (UnixMs(1), "t".to_owned());
+        let since = UnixMs(1);
+        let token = "t".to_owned();
         let replaces = replaces.map(NodeId);
         self.members.insert(NodeId(node), member(NodeId(node)));
         self.standings.insert(NodeId(node), Standing::Joining { since, token, replaces });

@@ -185,7 +185,8 @@ impl Gatekeeper for Gate {
                 Credential::Token { id, secret } => (id, token_hash(secret.expose())),
                 Credential::Formation { hash } => (FORMATION_TOKEN_ID.to_owned(), hash),
             };
-            let (node, from) = (request.member.id, connection.from);
+            let node = request.member.id;
+            let from = connection.from;
             match self.decide(&request, (&id, &hash), connection).await {
                 Ok(Verdict::AlreadyAdmitted | Verdict::Admit { .. }) => {
                     tracing::info!(%node, %from, token = id, "a machine joins the cluster");

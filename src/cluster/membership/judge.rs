@@ -111,7 +111,8 @@ fn check_address(facts: &Facts<'_>, token: &JoinToken) -> Verdict {
             Verdict::Wait(format!("{conflict}, which is being removed"))
         }
         None => {
-            let (silent, dead) = ((facts.silent)(old.id), facts.timeouts.dead);
+            let silent = (facts.silent)(old.id);
+            let dead = facts.timeouts.dead;
             if silent < dead {
                 return Verdict::Wait(format!(
                     "{conflict}, silent for {} s: it is replaced once it counts as dead, after {} s",

@@ -151,7 +151,8 @@ impl LevelRaiser {
     }
 
     async fn check(&mut self) -> anyhow::Result<()> {
-        let (state, reported) = (self.store.state(), (self.levels)());
+        let state = self.store.state();
+        let reported = (self.levels)();
         let (window_unchanged, mut window) = rollback_window(&self.store)?;
         let step = next(&state, &reported, &window);
         let all_reported = state.members.keys().all(|node| reported.contains_key(node));
@@ -270,7 +271,8 @@ mod tests {
     #[test]
     fn rollback_stays_possible_for_a_day_after_the_last_binary_change() {
         let state = cluster(FIRST_RELEASE);
-        let (old, new) = (reported(&state, &[3, 3, 2]), reported(&state, &[3, 3, 3]));
+        let old = reported(&state, &[3, 3, 2]);
+        let new = reported(&state, &[3, 3, 3]);
         let mut window = RollbackWindow::default();
         let rises =
             |window: &RollbackWindow| next(&state, &new, window).unwrap().rises.map(|at| at.0);

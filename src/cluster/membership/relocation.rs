@@ -51,7 +51,8 @@ pub fn moves_in(state: &DeclaredState, node: NodeId, silence: Silence<'_>) -> Op
     if state.meta.feature_level < LEVEL || silence(node) < SILENT {
         return None;
     }
-    let (placement, unmonitored) = (Placement::of(state), unmonitored(state, silence));
+    let placement = Placement::of(state);
+    let unmonitored = unmonitored(state, silence);
     let responding = || state.members.keys().filter(|other| silence(**other) < SILENT);
     let shards = placement.on(node).map(|(shard, _)| shard);
     let movable = shards.filter(|shard| responding().any(|other| !placement.has(*other, *shard)));
@@ -102,7 +103,8 @@ impl Task for Relocation {
 }
 
 async fn relocate(store: &Store, cluster: &dyn Cluster, uptime: Duration) -> anyhow::Result<()> {
-    let (state, nodes) = (store.state(), cluster.nodes());
+    let state = store.state();
+    let nodes = cluster.nodes();
     let member = next(&state, &|id| {
         let observed = nodes.iter().find(|node| node.status.id == id);
         observed.map_or(uptime, |node| Duration::from_millis(node.age_ms))

@@ -141,7 +141,8 @@ impl MembershipSync {
         if rows::standing(&self.store, node)?.as_ref() != expected {
             return Ok(());
         }
-        let (actor, why) = (format!("node/{}", self.me), "membership".to_owned());
+        let actor = format!("node/{}", self.me);
+        let why = "membership".to_owned();
         self.store.write(command(actor, why, vec![unchanged], changes)?, DEADLINE).await?;
         Ok(())
     }

@@ -234,7 +234,8 @@ mod tests {
 
     #[test]
     fn an_announced_address_overrides_the_row_until_the_member_leaves() {
-        let (book, node) = (book(), NodeId(1));
+        let book = book();
+        let node = NodeId(1);
         let start = Instant::now();
         let announce = |node, address, second| {
             book.announce(node, at(address), start + Duration::from_secs(second))
@@ -251,11 +252,13 @@ mod tests {
 
     #[test]
     fn a_second_address_is_a_copy_if_the_first_calls_again() {
-        let (book, start) = (book(), Instant::now());
+        let book = book();
+        let start = Instant::now();
         let announce = |address, second| {
             book.announce(NodeId(1), at(address), start + Duration::from_secs(second))
         };
-        let (original, copy) = ("10.0.0.1:8421", "10.0.0.9:8421");
+        let original = "10.0.0.1:8421";
+        let copy = "10.0.0.9:8421";
         assert_eq!(announce(copy, 0), AddressVerdict::Undecided, "this node has only just started");
         announce(original, 1);
         assert_eq!(announce(copy, 2), AddressVerdict::Undecided, "that call may have been late");
@@ -267,7 +270,9 @@ mod tests {
 
     #[test]
     fn a_moved_member_is_searched_for_at_every_listed_address() {
-        let (book, node, row) = (book(), NodeId(1), at("10.0.0.1:8421"));
+        let book = book();
+        let node = NodeId(1);
+        let row = at("10.0.0.1:8421");
         book.set_fallbacks(vec![at("10.1.0.1:8421"), row, at("10.1.0.2:8421")]);
         let sequence =
             |book: &Addresses| [0, 1, 2, 3].map(|n| book.address_to_try(row, TIME_PER_ADDRESS * n));
@@ -283,7 +288,8 @@ mod tests {
     #[test]
     fn a_member_that_was_down_is_not_called_at_the_address_of_another() {
         let rows = ["10.0.0.1:8421", "10.0.0.2:8421", "10.0.0.3:8421"].map(at);
-        let (book, node) = (AddressBook::default(), NodeId(1));
+        let book = AddressBook::default();
+        let node = NodeId(1);
         book.set(&(1..).zip(rows).map(|(id, row)| (NodeId(id), member(id, row))).collect());
         book.set_fallbacks(rows.into());
         let after = |n_addresses| {

@@ -107,7 +107,8 @@ pub async fn fetch_blob(
     *request.uri_mut() = path(sha256).parse().map_err(|_| BlobError::Name(sha256.to_owned()))?;
     let response = client.request(from, request).await?;
     if response.status() != StatusCode::OK {
-        let (sha256, status) = (sha256.to_owned(), response.status());
+        let sha256 = sha256.to_owned();
+        let status = response.status();
         return Err(BlobError::Refused { from, sha256, status });
     }
     let partial = Partial::beside(destination).map_err(failed)?;
@@ -119,7 +120,8 @@ pub async fn fetch_blob(
     if hash != sha256 {
         return Err(BlobError::Damaged { from, sha256: sha256.to_owned() });
     }
-    let (temporary, target) = (partial.0.clone(), destination.to_owned());
+    let temporary = partial.0.clone();
+    let target = destination.to_owned();
     tokio::task::spawn_blocking(move || {
         std::fs::rename(temporary, &target)?;
         atomic_file::sync_dir(target.parent().unwrap_or(Path::new(".")))
@@ -136,8 +138,9 @@ pub async fn receive(body: Body, path: &Path, max_bytes: u64) -> io::Result<(Str
     let mut reader = StreamReader::new(stream).take(max_bytes.saturating_add(1));
     let mut options = fs::OpenOptions::new();
     let mut file = options.create_new(true).write(true).mode(0o600).open(path).await?;
-    let (mut hash, mut length, mut part) =
-        (Context::new(&SHA256), 0u64, Vec::with_capacity(CHUNK_BYTES));
+    let mut hash = Context::new(&SHA256);
+    let mut length = 0u64;
+    let mut part = Vec::with_capacity(CHUNK_BYTES);
     loop {
         let n = timeout(STALL_TIMEOUT, reader.read_buf(&mut part))
             .await

@@ -150,7 +150,8 @@ impl Authority {
         if parsed.public_key().raw != pair.subject_public_key_info() {
             return Err(CaError::Damaged("key and certificate do not match"));
         }
-        let (cluster_id, pem) = (cluster_id.to_owned(), pem.to_owned());
+        let cluster_id = cluster_id.to_owned();
+        let pem = pem.to_owned();
         Ok(Self { cluster_id, pem, der, key_pem, other: None, former: Vec::new() })
     }
 

@@ -119,7 +119,9 @@ impl Check {
     ) -> Result<(), (StatusCode, String)> {
         let header = |name| headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or("");
         let conflict = |reason: String| Err((StatusCode::CONFLICT, reason));
-        let (cluster, to, from) = (header(CLUSTER_HEADER), header(TO_HEADER), header(FROM_HEADER));
+        let cluster = header(CLUSTER_HEADER);
+        let to = header(TO_HEADER);
+        let from = header(FROM_HEADER);
         if cluster != self.cluster_id {
             return conflict(format!("this is cluster {}, not {cluster}", self.cluster_id));
         }

@@ -51,7 +51,8 @@ pub(super) async fn accept_loop(
             debug!(%from, "too many handshakes at once, connection dropped");
             continue;
         };
-        let (listeners, shutdown) = (Arc::clone(&listeners), shutdown.clone());
+        let listeners = Arc::clone(&listeners);
+        let shutdown = shutdown.clone();
         tokio::spawn(async move {
             if let Err(error) = connection(tcp, from, &listeners, &shutdown, permit).await {
                 debug!(%from, %error, "connection to the cluster port ended");

@@ -185,8 +185,8 @@ impl DataKey {
     }
 
     pub(super) fn activate(&self, sealing: &Self, also_accepted: Option<&Self>) {
-        let (sealing, also_accepted) =
-            (sealing.read().sealing.clone(), also_accepted.map(|it| it.read().sealing.clone()));
+        let sealing = sealing.read().sealing.clone();
+        let also_accepted = also_accepted.map(|it| it.read().sealing.clone());
         let mut ring = self.write();
         (ring.sealing, ring.also_accepted) = (sealing, also_accepted);
     }
@@ -230,7 +230,8 @@ impl KeyFile {
     }
 
     fn keys(&self, cluster_id: &str) -> Result<Vec<Key>, KeyError> {
-        let (text, mut keys) = (self.read()?, Vec::new());
+        let text = self.read()?;
+        let mut keys = Vec::new();
         for (position, line) in text.expose().lines().enumerate() {
             let mut words = line.split_whitespace();
             let damaged = || KeyError::Line { path: self.path.clone(), line: position + 1 };
@@ -252,7 +253,8 @@ impl KeyFile {
     /// # Errors
     /// [`KeyError::Conflict`], or the file cannot be read or written.
     pub fn add(&self, cluster_id: &str, key: &DataKey) -> Result<(), KeyError> {
-        let (known, keys) = (self.keys(cluster_id)?, key.read().all.clone());
+        let known = self.keys(cluster_id)?;
+        let keys = key.read().all.clone();
         if known.first().zip(keys.first()).is_some_and(|(known, key)| !known.is(key)) {
             let cluster_id = cluster_id.to_owned();
             return Err(KeyError::Conflict { path: self.path.clone(), cluster_id });
@@ -319,7 +321,8 @@ mod tests {
 
     #[test]
     fn a_sealed_value_opens_only_with_its_key_and_purpose() {
-        let (key, other) = (DataKey::mint().unwrap(), DataKey::mint().unwrap());
+        let key = DataKey::mint().unwrap();
+        let other = DataKey::mint().unwrap();
         let sealed = key.seal("ca key", b"hello").unwrap();
         assert_eq!(key.unseal("ca key", &sealed).unwrap().expose(), b"hello");
         assert!(key.unseal("mail password", &sealed).is_err());
@@ -342,7 +345,8 @@ mod tests {
     fn adding_a_key_never_destroys_another() {
         let dir = tempfile::tempdir().unwrap();
         let file = KeyFile::new(dir.path().join("etc/secret.key"));
-        let (one, two) = (DataKey::mint().unwrap(), DataKey::mint().unwrap());
+        let one = DataKey::mint().unwrap();
+        let two = DataKey::mint().unwrap();
         assert!(matches!(file.get("one"), Err(KeyError::Missing { .. })));
         file.add("one", &one).unwrap();
         file.add("two", &two).unwrap();

@@ -133,6 +133,7 @@ async fn from_peer(State(forwarder): State<Forwarder>, request: Request<Body>) -
     let Some((component, path)) = rest.split_once('/') else {
         return refuse(StatusCode::NOT_FOUND, "no component named".to_owned());
     };
-    let (component, path) = (component.to_owned(), path.to_owned());
+    let component = component.to_owned();
+    let path = path.to_owned();
     forwarder.forward(&component, &path, request).await
 }

@@ -107,8 +107,10 @@ pub fn ensure_token(path: &Path, reader: Option<RunAs>) -> Result<Secret<String>
 impl LocalPort {
     /// The routes. All but `/query` require the token.
     pub fn router(self) -> Router {
-        let (token, query) = (Arc::clone(&self.token), self.query.clone());
-        let (regions, shards) = (self.regions.clone(), self.shards.clone());
+        let token = Arc::clone(&self.token);
+        let query = self.query.clone();
+        let regions = self.regions.clone();
+        let shards = self.shards.clone();
         Router::new()
             .route("/notify/{receiver}", post(notify))
             .route("/alertmanager/{node}/{*path}", any(to_component))
@@ -132,7 +134,8 @@ pub fn serve(listener: TcpListener, router: Router, shutdown: Shutdown) -> BoxFu
             };
             match accepted {
                 Ok((tcp, _)) => {
-                    let (router, shutdown) = (router.clone(), shutdown.clone());
+                    let router = router.clone();
+                    let shutdown = shutdown.clone();
                     let _ = tcp.set_nodelay(true);
                     tokio::spawn(async move { serve_http(tcp, router, &shutdown).await });
                 }

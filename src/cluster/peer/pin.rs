@@ -124,7 +124,8 @@ mod tests {
 
     #[test]
     fn only_a_certificate_of_the_pinned_ca_for_that_name_is_accepted() {
-        let (own, other) = (Authority::create("aa").unwrap(), Authority::create("bb").unwrap());
+        let own = Authority::create("aa").unwrap();
+        let other = Authority::create("bb").unwrap();
         let hash = cert::ca_hash(own.der()).unwrap();
         let pin = || Pin::new(None, Some(&hash));
         assert!(check(pin(), &own, &own, "mon1"));

@@ -108,7 +108,8 @@ impl Place {
         let (scheme, rest) = member.url.split_once("://").unwrap_or(("https", ""));
         let base_path = rest.find('/').map_or("", |at| &rest[at..]);
         let public = SocketAddr::new(self.address, member.ports.public);
-        let (name, url) = (self.name.clone(), format!("{scheme}://{public}{base_path}"));
+        let name = self.name.clone();
+        let url = format!("{scheme}://{public}{base_path}");
         Member { name, address: self.address, url, ..member.clone() }
     }
 

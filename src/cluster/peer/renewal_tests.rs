@@ -46,8 +46,10 @@ async fn presented_at(
 #[tokio::test]
 async fn a_certificate_past_two_thirds_of_its_life_is_renewed_while_calls_go_on() {
     let dir = tempfile::tempdir().unwrap();
-    let (authority, node) = (authority(), NodeDir::open(dir.path()).unwrap());
-    let (id, addresses) = (node.node_id(), vec![own_loopback()]);
+    let authority = authority();
+    let node = NodeDir::open(dir.path()).unwrap();
+    let id = node.node_id();
+    let addresses = vec![own_loopback()];
     let role = Role::Node { id, addresses: addresses.clone() };
     // Issued 61 days ago, so it is valid for another 29.
     let then = Duration::from_millis(now_unix_ms()) - Duration::from_secs(61 * DAY);
@@ -59,7 +61,8 @@ async fn a_certificate_past_two_thirds_of_its_life_is_renewed_while_calls_go_on(
 
     let shutdown = Shutdown::new();
     let bind = async || TcpListener::bind((addresses[0], 0)).await.unwrap();
-    let (cluster_port, scrape_port) = (bind().await, bind().await);
+    let cluster_port = bind().await;
+    let scrape_port = bind().await;
     let ports = [cluster_port.local_addr().unwrap(), scrape_port.local_addr().unwrap()];
     let server = PeerServer::start(cluster_port, shutdown.clone()).unwrap();
     let echo = Arc::new(Echo { dir: dir.path().to_owned() });

@@ -150,7 +150,8 @@ impl Keys {
     }
 
     fn then(&self, stage: Stage, other: Option<Other>, since: UnixMs) -> Self {
-        let (step, former) = (self.replacement.step + 1, self.replacement.former.clone());
+        let step = self.replacement.step + 1;
+        let former = self.replacement.former.clone();
         Self { replacement: Replacement { step, stage, since, other, former }, ..self.clone() }
     }
 }

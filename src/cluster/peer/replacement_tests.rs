@@ -23,13 +23,16 @@ struct Cluster {
 impl Cluster {
     fn after(n_replacements: usize) -> Self {
         let dir = tempfile::tempdir().unwrap();
-        let (file, key) = (KeyFile::new(dir.path().join("key")), DataKey::mint().unwrap());
+        let file = KeyFile::new(dir.path().join("key"));
+        let key = DataKey::mint().unwrap();
         file.add(CLUSTER, &key).unwrap();
         let first = Authority::create(CLUSTER).unwrap();
-        let (ca_pem, ca_key_sealed) = (first.pem().to_owned(), first.seal_key(&key).unwrap());
+        let ca_pem = first.pem().to_owned();
+        let ca_key_sealed = first.seal_key(&key).unwrap();
         let mut steps = vec![Keys { ca_pem, ca_key_sealed, replacement: Replacement::default() }];
         for _ in 0..n_replacements {
-            let (last, new_key) = (steps.last().unwrap(), DataKey::mint().unwrap());
+            let last = steps.last().unwrap();
+            let new_key = DataKey::mint().unwrap();
             file.extend(CLUSTER, &key, &new_key).unwrap();
             steps
                 .push(last.begin(&last.open(CLUSTER, &key).unwrap(), &new_key, UnixMs(1)).unwrap());
@@ -64,7 +67,8 @@ async fn nodes_one_step_apart_accept_each_other_and_the_old_keys_end() {
     let cluster = Cluster::after(1);
     let neighbours = (0..4).flat_map(|step| [(step, step + 1, true), (step + 1, step, true)]);
     for (from, to, is_accepted) in neighbours.chain([(0, 3, false), (1, 4, false)]) {
-        let ((_, sealing, client), (_, opening, server)) = (cluster.node(from), cluster.node(to));
+        let (_, sealing, client) = cluster.node(from);
+        let (_, opening, server) = cluster.node(to);
         let server = server.server_config(|_| true).unwrap();
         assert_eq!(
             connects(client.client_config().unwrap(), server).await,
@@ -81,7 +85,8 @@ async fn nodes_one_step_apart_accept_each_other_and_the_old_keys_end() {
 #[test]
 fn a_resealed_value_does_not_open_with_the_old_key() {
     let cluster = Cluster::after(1);
-    let ((_, old, _), (_, new, _)) = (cluster.node(0), cluster.node(4));
+    let (_, old, _) = cluster.node(0);
+    let (_, new, _) = cluster.node(4);
     let resealed = new.reseal("row", &old.seal("row", b"x").unwrap()).unwrap().unwrap();
     assert_eq!(new.unseal("row", &resealed).unwrap().expose(), b"x");
     assert!(old.unseal("row", &resealed).is_err());
@@ -103,7 +108,8 @@ async fn the_hashes_of_five_former_cas_lead_to_the_new_one() {
 #[tokio::test]
 async fn a_host_of_a_former_ca_reaches_the_port_for_hosts_alone() {
     let cluster = Cluster::after(2);
-    let ((first, ..), (.., node)) = (cluster.node(0), cluster.node(8));
+    let (first, ..) = cluster.node(0);
+    let (.., node) = cluster.node(8);
     let issued =
         first.issue(&Role::Host { id: HostId(1), address: [127, 0, 0, 1].into() }).unwrap();
     let host = Identity::new(NodeId(0), CLUSTER, first.pem(), &issued).unwrap();

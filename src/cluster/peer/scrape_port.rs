@@ -185,7 +185,8 @@ async fn accept_loop(
         };
         let Ok(permit) = Arc::clone(&handshakes).try_acquire_owned() else { continue };
         let tls = Arc::clone(&shared.tls.read().unwrap_or_else(PoisonError::into_inner));
-        let (router, shutdown) = (router.clone(), shutdown.clone());
+        let router = router.clone();
+        let shutdown = shutdown.clone();
         tokio::spawn(async move {
             let _ = tcp.set_nodelay(true);
             match handshake(tls, tcp).await {
@@ -246,7 +247,8 @@ async fn own_exporter(shared: &Shared, name: String, mut request: Request) -> Re
         table.exporters.get(&name).cloned()
     };
     if target.is_none() {
-        let (inner, name) = (Arc::clone(&shared.inner), name.clone());
+        let inner = Arc::clone(&shared.inner);
+        let name = name.clone();
         if let Ok(Some(text)) = tokio::task::spawn_blocking(move || inner(&name)).await {
             return ([(header::CONTENT_TYPE, METRICS_TYPE)], text).into_response();
         }

@@ -129,7 +129,8 @@ impl PeerServer {
         }
         let Some(side) = read(&self.listeners.members) else { return Ok(()) };
         let tls = Arc::new(identity.server_config(|holder| matches!(holder, Holder::Node(_)))?);
-        let (cluster_id, router) = (side.cluster_id.clone(), side.router.clone());
+        let cluster_id = side.cluster_id.clone();
+        let router = side.router.clone();
         *write(&self.listeners.members) = Some(Arc::new(MemberSide { tls, cluster_id, router }));
         Ok(())
     }
@@ -168,7 +169,8 @@ impl PeerServer {
     pub fn set_membership(&self, membership: Membership) -> Result<(), TlsError> {
         let Membership { identity, peerage, on_address, services, routes } = membership;
         let tls = identity.server_config(|holder| matches!(holder, Holder::Node(_)))?;
-        let (cluster_id, me) = (identity.cluster_id.clone(), identity.node);
+        let cluster_id = identity.cluster_id.clone();
+        let me = identity.node;
         let check =
             Check { cluster_id, me, peerage, on_address, logged: LoggedRefusals::default() };
         let router = rpc::router(services)

@@ -105,7 +105,9 @@ async fn a_restarted_peer_is_dialled_afresh_by_the_next_call() {
 async fn stalled_handshakes_lock_out_neither_members_nor_other_clients() {
     let dir = tempfile::tempdir().unwrap();
     let (authority, one, two) = pair(dir.path()).await;
-    let (member, silent, other) = (own_loopback(), own_loopback(), own_loopback());
+    let member = own_loopback();
+    let silent = own_loopback();
+    let other = own_loopback();
     two.server.set_addresses(Arc::new(move |address| address == member));
     let to = two.server.address();
     let mut held = Vec::new();

@@ -194,7 +194,8 @@ mod tests {
 
     #[test]
     fn a_proof_fits_only_its_own_secret_and_parts() {
-        let (one, other) = (FormationToken::mint().unwrap(), FormationToken::mint().unwrap());
+        let one = FormationToken::mint().unwrap();
+        let other = FormationToken::mint().unwrap();
         let proof = one.mac(&[b"ab", b"c"]);
         assert!(one.verify(&[b"ab", b"c"], &proof));
         assert!(!one.verify(&[b"a", b"bc"], &proof));

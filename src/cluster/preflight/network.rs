@@ -66,7 +66,9 @@ async fn open_ports(name: &str, peer: SocketAddr, ports: Ports) -> Finding {
 fn judge(name: &str, ports: &Ports, errors: &[(u16, Option<ErrorKind>)]) -> Finding {
     let is_own = |port: u16| port == ports.peer || port == ports.scrape;
     let is_running = errors.iter().any(|(port, error)| is_own(*port) && error.is_none());
-    let (mut open, mut unknown, mut closed) = (Vec::new(), Vec::new(), Vec::new());
+    let mut open = Vec::new();
+    let mut unknown = Vec::new();
+    let mut closed = Vec::new();
     for &(port, error) in errors {
         match error {
             None => open.push(port),
@@ -81,7 +83,8 @@ fn judge(name: &str, ports: &Ports, errors: &[(u16, Option<ErrorKind>)]) -> Find
     if !closed.is_empty() {
         let or_off = if closed.len() == errors.len() { "it is off, or " } else { "" };
         // The others are usually set up like this machine.
-        let (closed, command) = (list(&closed, ", "), firewall_command(Path::new("/"), ports));
+        let closed = list(&closed, ", ");
+        let command = firewall_command(Path::new("/"), ports);
         let message = format!(
             "{name} is not reached at {closed}: {or_off}a firewall blocks them. Run there as root: `{command}`"
         );

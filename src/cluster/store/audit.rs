@@ -125,7 +125,8 @@ fn append_record(
     let seq = head.seq + 1;
     let text = text(seq, index, &touched, n_objects, note_text)?;
     let hash = link(&head.hash, text.as_bytes());
-    let (key, value) = (key_of(seq), [hash.as_slice(), text.as_bytes()].concat());
+    let key = key_of(seq);
+    let value = [hash.as_slice(), text.as_bytes()].concat();
     put(tables, &key, index, &value)?;
     Ok(key)
 }
@@ -163,7 +164,8 @@ pub(super) fn prune(
 }
 
 fn put(tables: &mut Tables<'_>, key: &[u8], revision: u64, value: &[u8]) -> io::Result<()> {
-    let (key, row) = (row_key(Space::Audit, key), row_value(Revision(revision), value));
+    let key = row_key(Space::Audit, key);
+    let row = row_value(Revision(revision), value);
     tables.trace.note(&[&key, &row]);
     tables.rows.insert(key.as_slice(), row.as_slice()).map_err(io_error)?;
     Ok(())

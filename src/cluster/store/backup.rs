@@ -69,7 +69,8 @@ impl Store {
         Box::pin(async move {
             let _guard = BACKUP_LOCK.lock().await;
             self.inner().applier.sync().await?;
-            let (file, dir) = (self.inner().file.clone(), self.inner().snapshots.join("backup"));
+            let file = self.inner().file.clone();
+            let dir = self.inner().snapshots.join("backup");
             let build = move || -> io::Result<fs::File> {
                 if dir.exists() {
                     fs::remove_dir_all(&dir)?;
@@ -98,7 +99,8 @@ pub fn restore(
     backup: &Path,
     adapt: impl FnOnce(&BackupState<'_>) -> Result<Vec<Change>, Box<dyn Error + Send + Sync>>,
 ) -> Result<u64, StoreError> {
-    let (state_path, log_path) = (dir.join("state.redb"), dir.join("raft-log.redb"));
+    let state_path = dir.join("state.redb");
+    let log_path = dir.join("raft-log.redb");
     let snapshots = dir.join("snapshots");
     let failed = |path: &Path| {
         let path = path.to_owned();
@@ -132,7 +134,8 @@ fn first_log_id(meta: &SnapshotMeta, node: NodeId) -> LogId {
 /// Fills the tables from a checked backup.
 fn fill(state: &File, backup: &Path) -> io::Result<SnapshotMeta> {
     let meta = snapshot::meta(backup)?;
-    let (applied, membership) = (meta.last_log_id, meta.last_membership.clone());
+    let applied = meta.last_log_id;
+    let membership = meta.last_membership.clone();
     let position = Position { applied, membership, digest: None };
     let txn = state.write(true)?;
     snapshot::read_into(backup, &txn)?;
@@ -158,7 +161,8 @@ fn adapt_state(
     {
         let mut tables = Tables::open(&txn)?;
         for space in DROPPED_SPACES {
-            let (from, to) = ([space as u8], [space as u8 + 1]);
+            let from = [space as u8];
+            let to = [space as u8 + 1];
             tables
                 .rows
                 .retain_in(from.as_slice()..to.as_slice(), |_, _| false)

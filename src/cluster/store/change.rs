@@ -120,7 +120,8 @@ impl CommandApplier<'_, '_> {
     }
 
     fn put_row(&mut self, space: Space, key: Bytes, value: &Bytes) -> io::Result<()> {
-        let (at, row) = (row_key(space, &key), row_value(self.author.revision, value));
+        let at = row_key(space, &key);
+        let row = row_value(self.author.revision, value);
         self.tables.trace.note(&[&at, &row]);
         self.tables.rows.insert(at.as_slice(), row.as_slice()).map_err(io_error)?;
         self.declared |= row_to_state(self.state, space, &key, Some(value));

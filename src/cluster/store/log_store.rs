@@ -220,7 +220,8 @@ fn load(file: &File, applied: Option<LogId>) -> io::Result<Memory> {
         let vote = vote.map(|v| decode::<VoteWire>(v.value())).transpose()?.map(Into::into);
         let last = redb::ReadableTable::last(&log).map_err(io_error)?;
         let last = last.map(|(_, value)| decode_entry(value.value())).transpose()?;
-        let (committed, mut purged) = (log_id(COMMITTED)?, log_id(PURGED)?);
+        let committed = log_id(COMMITTED)?;
+        let mut purged = log_id(PURGED)?;
         let mut last = last.map(|entry| entry.log_id).max(purged);
         if let Some(applied) = applied.filter(|applied| last < Some(*applied)) {
             tracing::warn!(?last, %applied, "the log ends before the state: it begins anew");

@@ -88,7 +88,8 @@ impl Store {
     pub fn progress(&self) -> Option<BTreeMap<NodeId, Progress>> {
         let metrics = self.inner().raft.metrics();
         let metrics = metrics.borrow_watched();
-        let (matched, heartbeats) = (metrics.replication.as_ref()?, metrics.heartbeat.as_ref()?);
+        let matched = metrics.replication.as_ref()?;
+        let heartbeats = metrics.heartbeat.as_ref()?;
         let last = metrics.last_log_index.unwrap_or(0);
         let of = |(id, at): (&u64, &Option<LogId>)| {
             let behind = at.as_ref().map(|at| last.saturating_sub(at.index));

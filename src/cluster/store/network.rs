@@ -98,7 +98,8 @@ impl Peer {
     fn rpc_error(&self, action: RPCTypes, timeout: Duration, error: &CallError) -> RPCError<Types> {
         match error {
             CallError::Timeout { .. } => {
-                let (id, target) = (self.node.0, self.target.0);
+                let id = self.node.0;
+                let target = self.target.0;
                 Timeout { action, id, target, timeout }.into()
             }
             _ => Unreachable::new(error).into(),

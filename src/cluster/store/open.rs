@@ -92,8 +92,8 @@ pub(super) struct Storage {
 impl Storage {
     /// Opens or creates everything under `options.dir`. Blocking.
     pub(super) fn open(options: &Options) -> Result<Self, StoreError> {
-        let (state_path, log_path) =
-            (options.dir.join("state.redb"), options.dir.join("raft-log.redb"));
+        let state_path = options.dir.join("state.redb");
+        let log_path = options.dir.join("raft-log.redb");
         let snapshots = options.dir.join("snapshots");
         let failed = |path: &Path| {
             let path = path.to_owned();
@@ -131,7 +131,8 @@ impl Storage {
         let (applier, view, position) = Applier::start(file.clone(), &work)?;
         // The state was made durable as it was loaded.
         let (log, writer) = LogStore::start(log, position.applied, &work)?;
-        let (machine_file, dir) = (file.clone(), snapshots.clone());
+        let machine_file = file.clone();
+        let dir = snapshots.clone();
         let purged = log.purged();
         let machine =
             StateMachine::new(applier.clone(), machine_file, dir, position, purged, work.clone())?;
@@ -182,8 +183,8 @@ pub(super) async fn start(
     let Storage { file, view, applier, log, writer, machine, snapshots, work } = storage;
     let runtime = RaftRuntime::new(&work).map_err(|error| storage_failed(&error))?;
     let config = tuning.config().validate().map_err(|error| storage_failed(&error))?;
-    let (status, election) =
-        (watched::Sender::default(), Duration::from_millis(tuning.election_min_ms));
+    let status = watched::Sender::default();
+    let election = Duration::from_millis(tuning.election_min_ms);
     let guard = Arc::new(VoteGuard::new(node, transport.clone(), status.subscribe(), election));
     let network = Network { node, transport: transport.clone(), guard: guard.clone() };
     let start = Raft::new(node.0, Arc::new(config), network, log.clone(), machine);

@@ -40,7 +40,8 @@ pub(super) fn rows(
     limit: usize,
 ) -> io::Result<Vec<(Bytes, Revision, Bytes)>> {
     let rows = file.read()?.open_table(ROWS).map_err(io_error)?;
-    let (from, end) = (row_key(space, start), [space as u8 + 1]);
+    let from = row_key(space, start);
+    let end = [space as u8 + 1];
     let mut found = Vec::new();
     for row in rows.range(from.as_slice()..end.as_slice()).map_err(io_error)?.take(limit) {
         let (key, value) = row.map_err(io_error)?;
@@ -65,7 +66,8 @@ pub(super) fn history(
         return newest.map(|row| entry(row.map_err(io_error)?)).collect();
     };
     let of_object = txn.open_table(BY_OBJECT).map_err(io_error)?;
-    let (from, to) = (by_object_key(key, &[]), by_object_key(key, &end));
+    let from = by_object_key(key, &[]);
+    let to = by_object_key(key, &end);
     let mut found = Vec::new();
     let newest = of_object.range(from.as_slice()..to.as_slice()).map_err(io_error)?.rev();
     for row in newest.take(limit) {
@@ -116,7 +118,8 @@ pub(super) fn history_since(file: &File, after: Revision) -> io::Result<Vec<Hist
 /// Everything one index changed.
 pub(super) fn history_of(file: &File, revision: Revision) -> io::Result<Vec<HistoryEntry>> {
     let history = file.read()?.open_table(HISTORY).map_err(io_error)?;
-    let (from, to) = (history_key(revision.0, 0), history_key(revision.0, u32::MAX));
+    let from = history_key(revision.0, 0);
+    let to = history_key(revision.0, u32::MAX);
     let rows = history.range(from.as_slice()..=to.as_slice()).map_err(io_error)?;
     rows.map(|row| entry(row.map_err(io_error)?)).collect()
 }

@@ -59,7 +59,8 @@ pub fn salvage<'a>(
     tail: Tail,
 ) -> BoxFuture<'a, Result<StoredProgress, StoreError>> {
     Box::pin(async move {
-        let (from, to) = (dir.to_owned(), scratch.to_owned());
+        let from = dir.to_owned();
+        let to = scratch.to_owned();
         let opened = tokio::task::spawn_blocking(move || open(&from, to, node)).await;
         let mut storage = opened.map_err(|error| StoreError::Storage(error.to_string()))??;
         let progress = apply_tail(&mut storage, tail).await;
@@ -95,7 +96,8 @@ async fn apply_tail(storage: &mut Storage, tail: Tail) -> io::Result<StoredProgr
         storage.applier.apply(entries.into_iter().map(|entry| (entry, None)).collect()).await?;
     }
     storage.applier.sync().await?;
-    let (file, dir) = (storage.file.clone(), storage.snapshots.clone());
+    let file = storage.file.clone();
+    let dir = storage.snapshots.clone();
     let (_, snapshot) = storage.work.blocking(move || snapshot::build(&file, &dir)).await?;
     let last = last.map_or((0, 0), |id| (id.leader_id.term, id.index));
     Ok(StoredProgress { last, committed: index(committed), snapshot: snapshot.0 })

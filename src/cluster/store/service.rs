@@ -117,7 +117,8 @@ async fn append(inner: &Inner, body: &[u8]) -> Result<Bytes, Refusal> {
 
 async fn vote(inner: &Inner, from: NodeId, body: &[u8]) -> Result<Bytes, Refusal> {
     let wire: VoteRequestWire = decode(body).map_err(refusal)?;
-    let (vote, own) = (Vote::from(wire.vote), inner.raft.metrics().borrow_watched().vote);
+    let vote = Vote::from(wire.vote);
+    let own = inner.raft.metrics().borrow_watched().vote;
     // The message does not name the leader that hands over, as in the releases. It is the one of the term before.
     let is_transfer = wire.transfer && own.leader_id.term + 1 == vote.leader_id.term;
     let request = VoteRequest::<Types> {
@@ -164,7 +165,8 @@ async fn transfer(inner: &Inner, body: &[u8]) -> Result<Bytes, Refusal> {
 
 async fn install(inner: &Inner, header: &[u8], path: PathBuf) -> Result<Bytes, Refusal> {
     let head: SnapshotHeadWire = decode(header).map_err(refusal)?;
-    let (arrived, file) = (path.clone(), inner.file.clone());
+    let arrived = path.clone();
+    let file = inner.file.clone();
     let check = move || snapshot::check(&arrived, &file);
     let meta = inner.work.blocking(check).await.map_err(refusal)?;
     let snapshot = Snapshot { meta, snapshot: SnapshotFile(path) };

@@ -144,7 +144,8 @@ pub(super) fn read_into(path: &Path, txn: &WriteTransaction) -> io::Result<Optio
         if number == 0 {
             break;
         }
-        let (key, value) = (read_bytes(&mut body)?, read_bytes(&mut body)?);
+        let key = read_bytes(&mut body)?;
+        let value = read_bytes(&mut body)?;
         // A table of a newer binary: its level gate keeps such a snapshot from us.
         let Some((_, definition)) = REPLICATED.into_iter().find(|(n, _)| *n == number) else {
             return Err(damaged(format!("it has a table {number} this binary does not know")));

@@ -127,7 +127,8 @@ impl RaftStateMachine<Types> for StateMachine {
     ) -> io::Result<()> {
         // Rename first: a crash in between leaves a snapshot that is newer than the state, and
         // the next start installs it.
-        let (dir, described) = (self.snapshots.clone(), meta.clone());
+        let dir = self.snapshots.clone();
+        let described = meta.clone();
         let adopt = move || snapshot::adopt(&dir, &snapshot.0, &described);
         let file = self.work.blocking(adopt).await?;
         self.applier.install(meta.clone(), file.0.clone()).await?;
@@ -150,7 +151,8 @@ impl RaftSnapshotBuilder<Types> for StateMachine {
     async fn build_snapshot(&mut self) -> io::Result<OurSnapshot> {
         // What a snapshot holds may be purged from the log, so it must not be ahead of the disk.
         self.applier.sync().await?;
-        let (file, dir) = (self.file.clone(), self.snapshots.clone());
+        let file = self.file.clone();
+        let dir = self.snapshots.clone();
         let (meta, snapshot) = self.work.blocking(move || snapshot::build(&file, &dir)).await?;
         let mut shared = self.shared.lock().unwrap_or_else(PoisonError::into_inner);
         let is_newer =

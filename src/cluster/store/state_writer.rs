@@ -126,7 +126,8 @@ impl StateWriter {
         {
             let mut tables = Tables::open(&txn)?;
             for (request, (index, outcome)) in std::mem::take(&mut *super::bug::unwritten()) {
-                let (request, index) = (request.as_slice(), index.to_be_bytes());
+                let request = request.as_slice();
+                let index = index.to_be_bytes();
                 tables.requests.insert(request, outcome.as_slice()).map_err(io_error)?;
                 tables.request_order.insert(index.as_slice(), request).map_err(io_error)?;
             }
@@ -172,7 +173,8 @@ impl StateWriter {
     ) -> io::Result<()> {
         let txn = self.file.write(true)?;
         let digest = snapshot::read_into(path, &txn)?;
-        let (applied, membership) = (meta.last_log_id, meta.last_membership.clone());
+        let applied = meta.last_log_id;
+        let membership = meta.last_membership.clone();
         let position = Position { applied, membership, digest };
         write_position(&mut Tables::open(&txn)?, &position)?;
         txn.commit().map_err(io_error)?;

@@ -123,7 +123,8 @@ pub(super) fn load(file: &File) -> io::Result<(Position, DeclaredState)> {
     }
     let rows = txn.open_table(ROWS).map_err(io_error)?;
     for space in [Space::Cluster, Space::Member] {
-        let (from, to) = ([space as u8], [space as u8 + 1]);
+        let from = [space as u8];
+        let to = [space as u8 + 1];
         for row in rows.range(from.as_slice()..to.as_slice()).map_err(io_error)? {
             let (key, value) = row.map_err(io_error)?;
             row_to_state(&mut state, space, &key.value()[1..], Some(&parse_row(value.value())?.1));

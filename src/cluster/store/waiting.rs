@@ -74,7 +74,8 @@ mod tests {
 
     #[test]
     fn waiters_wake_at_their_own_index_and_dropped_ones_are_removed() {
-        let (waiters, applied) = (Waiters::default(), watch::Sender::new(5));
+        let waiters = Waiters::default();
+        let applied = watch::Sender::new(5);
         assert!(waiters.until(5, &applied).is_none());
         let mut six = Box::pin(waiters.until(6, &applied).unwrap());
         let mut eight = Box::pin(waiters.until(8, &applied).unwrap());

@@ -195,10 +195,12 @@ mod tests {
     #[tokio::test]
     async fn under_a_seed_waiters_wake_in_the_order_in_which_they_came() {
         let _seeded = random::seeded(1);
-        let (sender, order) = (Sender::new(0), Arc::new(Mutex::new(Vec::new())));
+        let sender = Sender::new(0);
+        let order = Arc::new(Mutex::new(Vec::new()));
         let waiters: Vec<_> = (0..20)
             .map(|n| {
-                let (mut receiver, order) = (sender.subscribe(), order.clone());
+                let mut receiver = sender.subscribe();
+                let order = order.clone();
                 tokio::spawn(async move {
                     receiver.wait_for(|value| *value == 7).await.unwrap();
                     order.lock().unwrap().push(n);

@@ -42,7 +42,8 @@ impl Inner {
         let until = Instant::now() + deadline;
         check(&command)?;
         let command = for_level(command, self.view.state().meta.feature_level)?;
-        let (request, at) = (command.request, command.at.0);
+        let request = command.request;
+        let at = command.at.0;
         let op = command_op(command);
         if op.body.len() > COMMAND_MAX {
             return Err(too_large(op.body.len()));

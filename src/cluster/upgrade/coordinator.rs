@@ -25,8 +25,10 @@ const MAX_REASON_CHARS: usize = 1_000;
 
 /// The next step of `plan`, based on this node's view of the cluster.
 pub fn next(store: &Store, cluster: &dyn Cluster, plan: &Plan) -> Result<Step, StoreError> {
-    let (state, raft) = (store.state(), store.raft().borrow().clone());
-    let (reports, statuses) = (rows::reports(store, &plan.id)?, cluster.nodes());
+    let state = store.state();
+    let raft = store.raft().borrow().clone();
+    let reports = rows::reports(store, &plan.id)?;
+    let statuses = cluster.nodes();
     Ok(decide(&UpgradeView {
         plan,
         reports: &reports,
@@ -80,7 +82,8 @@ impl Coordinator {
     async fn advance(&self, waiting: &mut Option<Waiting>) -> anyhow::Result<()> {
         let (unchanged, plan) = rows::plan(&self.store)?;
         let Some(mut plan) = plan.filter(|plan| plan.end.is_none()) else { return Ok(()) };
-        let (at, version) = (UnixMs(now_unix_ms()), plan.to.version.clone());
+        let at = UnixMs(now_unix_ms());
+        let version = plan.to.version.clone();
         let mut audit_note = None;
         match self.with_timeout(next(&self.store, &*self.cluster, &plan)?, &plan, waiting) {
             Step::Wait(_) => return Ok(()),

@@ -179,7 +179,8 @@ impl Files {
 
     /// Copies a stored binary beside the installed program, ready to run. A damaged binary is removed.
     pub fn stage(&self, sha256: &str, staged: Staged) -> io::Result<PathBuf> {
-        let (from, staged) = (self.path(sha256), self.staged(staged)?);
+        let from = self.path(sha256);
+        let staged = self.staged(staged)?;
         let copied = copy(&from, &staged);
         if copied.as_ref().is_ok_and(|found| found == sha256) {
             atomic_file::sync_dir(staged.parent().unwrap_or(Path::new("/")))?;

@@ -16,7 +16,8 @@ fn binaries_are_found_by_checksum_and_removed_when_unused() {
     let dir = tempfile::tempdir().unwrap();
     let files = Files::new(dir.path(), NodeId(1));
     files.retain(&[], Duration::ZERO).unwrap();
-    let (one, two) = (kept(&files, "one"), kept(&files, "two"));
+    let one = kept(&files, "one");
+    let two = kept(&files, "two");
     let stored = StoredBinary { build: one.clone(), signer: Some("k".into()) };
     files.write_metadata(&stored).unwrap();
     assert_eq!(files.metadata(&one.sha256), Some(stored));

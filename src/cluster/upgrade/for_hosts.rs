@@ -140,7 +140,8 @@ impl ForHosts {
         if let Some(cache) = cache.as_ref().filter(|cache| cache.is_valid_for(&plan)) {
             return Ok(cache.audience.has(host).then_some(build));
         }
-        let (store, id) = (self.store.clone(), plan.id.clone());
+        let store = self.store.clone();
+        let id = plan.id.clone();
         let audience =
             spawn_blocking(move || audience(&store, &plan, UnixMs(now_unix_ms()))).await??;
         let is_included = audience.has(host);
@@ -206,7 +207,8 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let store = testing::single(dir.path()).await;
         // With an embedded bundle, the node's file differs from what hosts get.
-        let (whole, without_bundle) = (build("2"), Build { sha256: "alone".into(), ..build("2") });
+        let whole = build("2");
+        let without_bundle = Build { sha256: "alone".into(), ..build("2") };
         let own =
             OnceCell::from(Own { whole: whole.sha256.clone(), build: without_bundle.clone() });
         let permits = Arc::new(Semaphore::new(1));

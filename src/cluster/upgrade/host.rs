@@ -103,7 +103,8 @@ impl AgentUpgrade {
         if !self.files.has(build) {
             self.fetch(nodes, build).await?;
         }
-        let (files, sha256) = (self.files.clone(), build.sha256.clone());
+        let files = self.files.clone();
+        let sha256 = build.sha256.clone();
         let staged = spawn_blocking(move || files.stage(&sha256, Staged::Next)).await?;
         let why = match staged {
             Ok(staged) => match probe::run_probe(&staged, &probe::own_command_line()).await {

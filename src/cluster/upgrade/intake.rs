@@ -178,12 +178,14 @@ impl Intake {
         sha256: &str,
         options: IntakeOptions,
     ) -> Result<ProbeReport, IntakeError> {
-        let (files, sum) = (self.files.clone(), sha256.to_owned());
+        let files = self.files.clone();
+        let sum = sha256.to_owned();
         let staged = spawn_blocking(move || files.stage(&sum, Staged::Probe)).await;
         let report =
             probe::run_probe(&staged.map_err(io::Error::other)??, &probe::own_command_line()).await;
         self.files.unstage(Staged::Probe);
-        let (report, runs) = (report?, ProbeReport::own().version);
+        let report = report?;
+        let runs = ProbeReport::own().version;
         if version::compare(&report.version, &runs).is_lt() && !options.allow_older {
             return Err(IntakeError::Older { version: report.version, runs });
         }
@@ -191,7 +193,8 @@ impl Intake {
     }
 
     async fn bundle(&self, file: Incoming, options: IntakeOptions) -> Result<Upload, IntakeError> {
-        let (intake, trust) = (self.clone(), (self.current_trust)());
+        let intake = self.clone();
+        let trust = (self.current_trust)();
         let opened = spawn_blocking(move || {
             let opened = intake.open(file.path(), trust);
             // The bundle keeps the file open, so it can be unlinked.

@@ -173,7 +173,8 @@ mod tests {
         atomic_file::write(&probation.staged, b"new", 0o755).unwrap();
         probation.installed = own.clone();
         assert_eq!(probation.runs().unwrap(), Runs::Old);
-        let (staged, new) = (probation.staged.clone(), probation.sha256.clone());
+        let staged = probation.staged.clone();
+        let new = probation.sha256.clone();
         probation.staged = own.clone();
         assert_eq!(probation.runs().unwrap(), Runs::New);
         // Renamed, and then killed before anything else.

@@ -76,7 +76,9 @@ fn is_loadable(head: &[u8], length: u64) -> bool {
     }
     let Some(head) = head.first_chunk::<64>() else { return false };
     let u16_at = |at: usize| u16::from_le_bytes([head[at], head[at + 1]]);
-    let (kind, n_headers, header_size) = (u16_at(16), u64::from(u16_at(56)), u64::from(u16_at(54)));
+    let kind = u16_at(16);
+    let n_headers = u64::from(u16_at(56));
+    let header_size = u64::from(u16_at(54));
     let headers_offset =
         head[32..40].iter().rev().fold(0, |value, byte| value << 8 | u64::from(*byte));
     let end = headers_offset.saturating_add(n_headers * header_size);
@@ -84,7 +86,8 @@ fn is_loadable(head: &[u8], length: u64) -> bool {
 }
 
 fn check_loadable(program: &Path) -> io::Result<bool> {
-    let (mut head, file) = (Vec::new(), File::open(program)?);
+    let mut head = Vec::new();
+    let file = File::open(program)?;
     let length = file.metadata()?.len();
     file.take(64).read_to_end(&mut head)?;
     Ok(is_loadable(&head, length))

@@ -107,7 +107,8 @@ impl NodeUpgrade {
         tracing::info!(version, ?state, why, "upgrade of this node");
         let report = Report { plan: plan.id.clone(), state, why, at: UnixMs(now_unix_ms()) };
         let change = rows::put_report(self.me, &report)?;
-        let (actor, reason) = (format!("node/{}", self.me), format!("upgrade to {version}"));
+        let actor = format!("node/{}", self.me);
+        let reason = format!("upgrade to {version}");
         self.store.write(command(actor, reason, Vec::new(), vec![change])?, DEADLINE).await?;
         Ok(())
     }
@@ -179,7 +180,8 @@ impl NodeUpgrade {
 
     /// The inner error is for users: the folder is not writable, or the disk is full.
     pub(super) async fn stage(&self, build: &Build) -> anyhow::Result<Result<PathBuf, String>> {
-        let (files, sha256) = (self.files.clone(), build.sha256.clone());
+        let files = self.files.clone();
+        let sha256 = build.sha256.clone();
         match spawn_blocking(move || files.stage(&sha256, Staged::Next)).await? {
             Ok(staged) => Ok(Ok(staged)),
             // It will be fetched again.
@@ -194,7 +196,8 @@ impl NodeUpgrade {
     /// Removes everything that a rollback does not need.
     async fn clean_up(&self, plan: &Plan) -> anyhow::Result<()> {
         self.discard_switch()?;
-        let (files, plan) = (self.files.clone(), plan.clone());
+        let files = self.files.clone();
+        let plan = plan.clone();
         let cleaned = spawn_blocking(move || {
             files.unstage(Staged::Next);
             let back = plan.back.as_ref().map(|back| back.sha256.as_str());
@@ -207,7 +210,8 @@ impl NodeUpgrade {
 
 /// The fault message for a node that refused or rolled back.
 fn fault_message(plan: &Plan, report: &Report) -> Option<String> {
-    let (version, why) = (&plan.to.version, &report.why);
+    let version = &plan.to.version;
+    let why = &report.why;
     match report.state {
         _ if plan.rehearsal => None,
         State::Ready | State::Done => None,

@@ -99,7 +99,8 @@ pub enum CaError {
 /// # Errors
 /// `pem` holds an invalid certificate or none.
 pub fn config_for(pem: &str) -> Result<ClientConfig, CaError> {
-    let (mut roots, mut certificates) = (RootCertStore::empty(), Vec::new());
+    let mut roots = RootCertStore::empty();
+    let mut certificates = Vec::new();
     for certificate in CertificateDer::pem_slice_iter(pem.as_bytes()) {
         let certificate = certificate?;
         roots.add(certificate.clone())?;

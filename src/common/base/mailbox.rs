@@ -29,7 +29,8 @@ impl FromStr for Mailbox {
 
 /// Rejects unquoted characters that suggest a second address, whose mail would be silently lost.
 fn unquoted(phrase: &str) -> Result<String, AddressError> {
-    let (mut name, mut is_quoted) = (String::new(), false);
+    let mut name = String::new();
+    let mut is_quoted = false;
     let mut rest = phrase.chars();
     while let Some(next) = rest.next() {
         match next {

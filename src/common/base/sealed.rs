@@ -182,7 +182,8 @@ impl<R: Read> Opener<R> {
     /// It is no sealed file, or of a newer format. A wrong passphrase shows with the first byte.
     pub fn new(mut from: R, passphrase: &Secret<String>) -> io::Result<Self> {
         let invalid = |text| io::Error::new(io::ErrorKind::InvalidData, text);
-        let (mut magic, mut length) = ([0; 8], [0; 4]);
+        let mut magic = [0; 8];
+        let mut length = [0; 4];
         from.read_exact(&mut magic)?;
         if magic != *MAGIC {
             return Err(invalid("it is not a file sealed by watchkeep"));
@@ -292,7 +293,8 @@ mod tests {
             assert!(open(&whole[..end], "correct horse").is_err(), "cut at {end}");
         }
         let mut swapped = whole.clone();
-        let (first, second) = (start, start + CHUNK + TAG);
+        let first = start;
+        let second = start + CHUNK + TAG;
         swapped[first..second].copy_from_slice(&whole[second..second + CHUNK + TAG]);
         assert!(open(&swapped, "correct horse").is_err());
     }

@@ -59,7 +59,8 @@ pub fn pattern(folder: &Path) -> String {
 /// The commands that let services run the programs in a folder, also after a relabelling.
 #[must_use]
 pub fn labelling(folder: &Path) -> String {
-    let (pattern, folder) = (pattern(folder), folder.display());
+    let pattern = pattern(folder);
+    let folder = folder.display();
     format!("semanage fcontext -a -t {PROGRAM} '{pattern}' && restorecon -R {folder}")
 }
 

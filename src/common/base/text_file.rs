@@ -61,7 +61,9 @@ pub fn decode(bytes: Vec<u8>) -> io::Result<String> {
 pub fn utf16_without_mark(bytes: &[u8]) -> Option<&'static Encoding> {
     let head = &bytes[..bytes.len().min(512) & !1];
     let zeros = |odd: usize| head.iter().skip(odd).step_by(2).filter(|byte| **byte == 0).count();
-    let (even, odd, half) = (zeros(0), zeros(1), head.len() / 2);
+    let even = zeros(0);
+    let odd = zeros(1);
+    let half = head.len() / 2;
     match half {
         0 | 1 => None,
         _ if odd * 10 > half * 6 && even * 10 < half => Some(UTF_16LE),

@@ -132,7 +132,8 @@ mod tests {
     #[test]
     fn overrides_change_the_named_timers_alone() {
         assert_eq!(Timings::parse(""), Ok(Timings::REAL));
-        let (lease_lapse, alerts_resent) = (Duration::from_secs(3), Duration::from_secs(5));
+        let lease_lapse = Duration::from_secs(3);
+        let alerts_resent = Duration::from_secs(5);
         let expected = Timings { lease_lapse, alerts_resent, ..Timings::REAL };
         assert_eq!(Timings::parse("lease_lapse=3,alerts_resent=5"), Ok(expected));
     }

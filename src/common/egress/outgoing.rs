@@ -175,7 +175,8 @@ pub struct GuardedResolver {
 impl reqwest::dns::Resolve for GuardedResolver {
     fn resolve(&self, name: reqwest::dns::Name) -> reqwest::dns::Resolving {
         let found = (self.lookup)(name.as_str().to_owned());
-        let (guard, port) = (self.guard.clone(), self.port);
+        let guard = self.guard.clone();
+        let port = self.port;
         Box::pin(async move {
             let found = found.await.map_err(ResolveError)?;
             let found: Vec<_> = found.into_iter().map(|ip| SocketAddr::new(ip, port)).collect();

@@ -126,7 +126,8 @@ mod tests {
 
     #[test]
     fn only_a_file_of_the_folder_itself_is_found() {
-        let (dir, other) = (folder(), folder());
+        let dir = folder();
+        let other = folder();
         let found = find(dir.path(), "call.sh");
         assert_eq!(found, Ok(dir.path().join("call.sh")));
         symlink(other.path().join("call.sh"), dir.path().join("link")).unwrap();

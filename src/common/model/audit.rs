@@ -322,7 +322,8 @@ impl AuditFileHead {
     /// The head of an export of `cluster` that starts after `anchor`.
     #[must_use]
     pub fn new(cluster: &str, anchor: ChainEnd) -> Self {
-        let (format, hash) = (EXPORT_FORMAT.to_owned(), hex(&anchor.hash));
+        let format = EXPORT_FORMAT.to_owned();
+        let hash = hex(&anchor.hash);
         Self { format, cluster: cluster.to_owned(), seq: anchor.seq, hash }
     }
 

@@ -94,7 +94,8 @@ struct Edge {
 
 impl Edge {
     fn new(name: &Name, spec: Dependency, all: &Monitors) -> Option<Self> {
-        let (parent, project) = (parent_position(all, &spec)?, spec.project.as_deref());
+        let parent = parent_position(all, &spec)?;
+        let project = spec.project.as_deref();
         let mut children = all.covered_positions(project, &spec.monitors);
         // A machine may depend on the ping of its own address, which it covers.
         if !all.named(project, &spec.monitors).contains(&parent) {
@@ -120,7 +121,8 @@ impl Graph {
     pub fn of(state: &DeclaredState) -> Arc<Self> {
         let kinds = [&monitor::SOURCES[..], &[Kind::Dependency]].concat();
         state.cached(&kinds, |_| {
-            let (all, mut by_parent) = (monitor::all(state), BTreeMap::<_, Vec<_>>::new());
+            let all = monitor::all(state);
+            let mut by_parent = BTreeMap::<_, Vec<_>>::new();
             let edges = state.of(Kind::Dependency);
             for edge in edges.filter_map(|it| Edge::new(&it.name, it.spec().cloned()?, &all)) {
                 by_parent.entry(edge.parent).or_default().push(edge);
@@ -196,7 +198,8 @@ impl Graph {
         first: impl Iterator<Item = &'g Edge>,
         with_siblings: bool,
     ) -> BTreeSet<usize> {
-        let (mut found, mut seen) = (BTreeSet::new(), BTreeSet::new());
+        let mut found = BTreeSet::new();
+        let mut seen = BTreeSet::new();
         let mut open: Vec<(&Edge, Option<&str>)> = first.map(|edge| (edge, None)).collect();
         while let Some((edge, project)) = open.pop() {
             let project = project.or(edge.project.as_deref());

@@ -86,7 +86,8 @@ impl Deployment {
         }
         let outcomes: Vec<Outcome> = self.hosts.iter().take(self.reached).map(outcome).collect();
         let count = |wanted| outcomes.iter().filter(|outcome| **outcome == wanted).count();
-        let (failing, pending) = (count(Outcome::Failing), count(Outcome::Pending));
+        let failing = count(Outcome::Failing);
+        let pending = count(Outcome::Pending);
         if failing > self.tolerated {
             return Step::Stop;
         }

@@ -46,7 +46,8 @@ pub fn duration_ms(text: &str) -> Option<u64> {
 
 /// The digits of each term, and the milliseconds of its unit.
 pub(crate) fn terms(text: &str) -> Option<Vec<(&str, u64)>> {
-    let (mut terms, mut rest) = (Vec::new(), text);
+    let mut terms = Vec::new();
+    let mut rest = text;
     loop {
         let digits = rest.find(|c: char| !c.is_ascii_digit()).filter(|digits| *digits > 0)?;
         let (count, after) = rest.split_at(digits);

@@ -95,7 +95,8 @@ fn labels(mut text: &str) -> Result<(Labels, &str), &'static str> {
             return Ok((labels, rest));
         }
         let (name, rest) = text.split_once('=').ok_or(FORM)?;
-        let (name, (value, rest)) = (name.trim(), quoted(rest.trim_start()).ok_or(FORM)?);
+        let name = name.trim();
+        let (value, rest) = quoted(rest.trim_start()).ok_or(FORM)?;
         if !is_label_name(name) || name.starts_with("__") {
             return Err("the name of a label is invalid");
         }
@@ -109,7 +110,8 @@ fn labels(mut text: &str) -> Result<(Labels, &str), &'static str> {
 }
 
 fn quoted(text: &str) -> Option<(String, &str)> {
-    let (mut value, mut chars) = (String::new(), text.strip_prefix('"')?.chars());
+    let mut value = String::new();
+    let mut chars = text.strip_prefix('"')?.chars();
     loop {
         match chars.next()? {
             '"' => return Some((value, chars.as_str())),

@@ -44,7 +44,8 @@ pub(super) fn allowed(template: &str, max_bytes: usize, over: Option<&str>) -> R
     if template.len() > max_bytes {
         return fault(0, format!("the template is longer than {max_bytes} bytes"));
     }
-    let (mut at, mut is_in_loop) = (0, false);
+    let mut at = 0;
+    let mut is_in_loop = false;
     while let Some(found) = template[at..].find('{') {
         at += found;
         let rest = &template[at..];
@@ -99,7 +100,8 @@ pub(super) fn check_variables(
 /// The content and the total length of the tag that `text` begins with, or the position of a forbidden character.
 /// Braces and backslashes are forbidden in its strings too, so the tag ends for Jinja where it ends here.
 fn tag(text: &str) -> Result<(&str, usize), (usize, char)> {
-    let (mut quote, mut last) = (None, ' ');
+    let mut quote = None;
+    let mut last = ' ';
     for (at, c) in text.char_indices().skip(2) {
         match quote {
             _ if matches!(c, '{' | '*' | '\\') => return Err((at, c)),

@@ -157,7 +157,8 @@ impl Schedule {
         };
         let earliest = UnixMs(due.0.saturating_sub(early_ms));
         let next_run = Expected { since: runs.last_end, earliest, due };
-        let (mut deadline, mut report_may_be_lost) = (NEVER, false);
+        let mut deadline = NEVER;
+        let mut report_may_be_lost = false;
         for expected in runs.running_since.map(Expected::end_of_run).into_iter().chain([next_run]) {
             let extended = self.deadline(expected, outages);
             deadline = deadline.min(extended);

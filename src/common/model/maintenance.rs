@@ -197,7 +197,8 @@ impl<'s> OpenWindows<'s> {
     #[must_use]
     pub fn at(state: &'s DeclaredState, at: UnixMs) -> Self {
         let open = DeclaredMaintenance::all(state).filter_map(|maintenance| {
-            let (window, graph) = (maintenance.open(at)?, Graph::of(state));
+            let window = maintenance.open(at)?;
+            let graph = Graph::of(state);
             let ids = maintenance.silenced(&graph).into_iter().map(|it| it.id.clone()).collect();
             Some((maintenance, window, ids))
         });
@@ -241,7 +242,8 @@ fn last_day(repeat: &Recurrence) -> Result<Date, FieldError> {
 }
 
 fn recurs_on(repeat: &Recurrence, date: Date) -> bool {
-    let (day, last) = (date.day(), date.days_in_month());
+    let day = date.day();
+    let last = date.days_in_month();
     if let Some(wanted) = repeat.day {
         return day == if wanted < 0 { last } else { wanted.min(last) };
     }

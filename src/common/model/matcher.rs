@@ -124,7 +124,8 @@ impl Matcher {
         };
         let text = text.trim();
         let operator = text.find(['=', '!']).ok_or_else(|| fail("write it like name=\"value\""))?;
-        let (name, rest) = (text[..operator].trim_end(), &text[operator..]);
+        let name = text[..operator].trim_end();
+        let rest = &text[operator..];
         if !is_label_name(name) {
             return Err(fail("the label name must be [a-zA-Z_][a-zA-Z0-9_]*"));
         }

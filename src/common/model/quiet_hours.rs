@@ -6,7 +6,8 @@ use jiff::{civil::Time, tz::TimeZone};
 /// The invalid fields, each with a message.
 #[must_use]
 pub fn faults(quiet: &QuietHours) -> Vec<(&'static str, String)> {
-    let (from, to) = (wall_clock::time(&quiet.from), wall_clock::time(&quiet.to));
+    let from = wall_clock::time(&quiet.from);
+    let to = wall_clock::time(&quiet.to);
     let hint = || "write it like 22:00".to_owned();
     let mut faults = Vec::new();
     faults.extend(from.is_none().then(|| ("from", hint())));
@@ -21,7 +22,8 @@ pub fn faults(quiet: &QuietHours) -> Vec<(&'static str, String)> {
 /// The end of the quiet hours that contain `at`; `None` if it is outside of them.
 #[must_use]
 pub fn end(quiet: &QuietHours, at: UnixMs) -> Option<UnixMs> {
-    let (from, to) = (wall_clock::time(&quiet.from)?, wall_clock::time(&quiet.to)?);
+    let from = wall_clock::time(&quiet.from)?;
+    let to = wall_clock::time(&quiet.to)?;
     end_in(&wall_clock::zone(&quiet.zone).ok()?, from, to, at)
 }
 
@@ -44,7 +46,9 @@ mod tests {
     use proptest::prelude::*;
 
     fn quiet(from: &str, to: &str) -> QuietHours {
-        let (from, to, zone) = (from.to_owned(), to.to_owned(), "Europe/Berlin".to_owned());
+        let from = from.to_owned();
+        let to = to.to_owned();
+        let zone = "Europe/Berlin".to_owned();
         QuietHours { from, to, zone, up_to: QuietSeverity::Warning }
     }
 

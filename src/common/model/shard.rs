@@ -194,7 +194,8 @@ mod tests {
     #[test]
     fn no_two_shards_share_a_name_or_a_port() {
         let ports = Ports::default();
-        let (mut names, mut taken) = (BTreeSet::new(), BTreeSet::new());
+        let mut names = BTreeSet::new();
+        let mut taken = BTreeSet::new();
         for shard in Shard::any() {
             assert!(names.insert(shard.prometheus()) && names.insert(shard.sidecar()));
             assert_eq!(Shard::of_prometheus(shard.prometheus()), Some(shard));

@@ -109,7 +109,8 @@ impl JoinToken {
 
     /// Why the token is not valid for these addresses; `None` if it is.
     fn address_mismatch(&self, address: IpAddr, from: IpAddr) -> Option<String> {
-        let (address, from) = (address.to_canonical(), from.to_canonical());
+        let address = address.to_canonical();
+        let from = from.to_canonical();
         let is_listed =
             |it: IpAddr| self.addresses.iter().any(|listed| listed.to_canonical() == it);
         let listed: Vec<String> = self.addresses.iter().map(ToString::to_string).collect();

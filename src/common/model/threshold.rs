@@ -149,7 +149,8 @@ fn number(expression: &Expr) -> Option<f64> {
         Expr::NumberLiteral(literal) => Some(literal.val),
         Expr::Unary(unary) => number(&unary.expr).map(|value| -value),
         Expr::Binary(binary) => {
-            let (a, b) = (number(&binary.lhs)?, number(&binary.rhs)?);
+            let a = number(&binary.lhs)?;
+            let b = number(&binary.rhs)?;
             match binary.op.id() {
                 T_ADD => Some(a + b),
                 T_SUB => Some(a - b),

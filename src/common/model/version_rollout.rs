@@ -310,7 +310,8 @@ mod tests {
             error: error.map(str::to_owned),
             ..ExporterReport::default()
         };
-        let (before, new) = (report("1", None), report("2", None));
+        let before = report("1", None);
+        let new = report("2", None);
         let unfetched = report("1", Some("no node has it"));
         for (reported, has_error, at, wanted) in [
             (&new, false, 9, Progress::None),

@@ -55,7 +55,8 @@ const fn is_unknown(kind: ErrorKind) -> bool {
 pub fn fill(template: &str, alert: TemplateAlert<'_>) -> Result<String, Fault> {
     allowed(template, LONGEST, None)?;
     let TemplateAlert { status, since, labels, annotations } = alert;
-    let (labels, annotations) = (texts(labels), texts(annotations));
+    let labels = texts(labels);
+    let annotations = texts(annotations);
     let variables = context! { status, since, labels, annotations };
     let environment = environment(UndefinedBehavior::SemiStrict);
     let filled = environment.template_from_str(template)?.render(variables)?;

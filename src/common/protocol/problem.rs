@@ -23,7 +23,8 @@ impl ProblemItem {
     /// An item without a line and column.
     #[must_use]
     pub fn new(path: impl Into<String>, code: &str, message: impl Into<String>) -> Self {
-        let (path, message) = (path.into(), message.into());
+        let path = path.into();
+        let message = message.into();
         Self { path, code: code.into(), message, line: None, column: None }
     }
 }

@@ -202,7 +202,8 @@ impl Bucket {
         url.set_path(&format!("{}{key}", self.url.path()));
         url.set_query(Some(query).filter(|query| !query.is_empty()));
         let is_put = method == Method::PUT;
-        let (stamp, sum) = (sign::stamp(UnixMs(now_unix_ms())), payload.sha256);
+        let stamp = sign::stamp(UnixMs(now_unix_ms()));
+        let sum = payload.sha256;
         let mut headers = vec![
             ("host", host(&url)),
             ("x-amz-content-sha256", sum.clone()),

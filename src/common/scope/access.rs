@@ -179,7 +179,8 @@ mod tests {
         let also = also
             .iter()
             .map(|(role, scope)| spec::Grant { role: (*role).into(), scope: texts(scope) });
-        let (also, role) = (also.collect(), role.into());
+        let also = also.collect();
+        let role = role.into();
         spec::User { title: String::new(), role, scope: texts(scope), also, disabled: false }
     }
 
@@ -199,7 +200,8 @@ mod tests {
             let access = Access::of_user(&state(&site), &user(role, &[r#"project="shop""#], &[]));
             access.changing(Kind::Target, RoleName::Operator)
         };
-        let (on, none) = (r#"{"developers_edit_targets": true}"#, Projects::only::<&str>([]));
+        let on = r#"{"developers_edit_targets": true}"#;
+        let none = Projects::only::<&str>([]);
         assert_eq!(targets(RoleName::Developer, on), Projects::only(["shop"]));
         assert_eq!(targets(RoleName::Developer, "{}"), none);
         assert_eq!(targets(RoleName::Viewer, on), none);

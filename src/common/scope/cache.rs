@@ -54,7 +54,8 @@ impl ScopeCache {
             let part = DeclaredState::clone(&entry.part);
             // Index, members and cluster facts come from the current state.
             let DeclaredState { index, meta, members, .. } = &**whole;
-            let (meta, members) = (meta.clone(), members.clone());
+            let meta = meta.clone();
+            let members = members.clone();
             entry.part = Arc::new(DeclaredState { index: *index, meta, members, ..part });
             entry.whole = Arc::clone(whole);
         }
@@ -84,7 +85,9 @@ mod tests {
 
     #[test]
     fn a_part_is_computed_once_while_no_object_changes() {
-        let (cache, whole, scope) = (ScopeCache::default(), site(3), Projects::only(["p1"]));
+        let cache = ScopeCache::default();
+        let whole = site(3);
+        let scope = Projects::only(["p1"]);
         let first = cache.of(&whole, &scope);
         assert!(Arc::ptr_eq(&first, &cache.of(&whole, &scope)));
         let later = Arc::new(DeclaredState { index: 9, ..(*whole).clone() });
@@ -96,7 +99,8 @@ mod tests {
 
     #[test]
     fn a_change_is_visible_at_once() {
-        let (cache, whole) = (ScopeCache::default(), site(3));
+        let cache = ScopeCache::default();
+        let whole = site(3);
         let scope = Projects::only(["p1", "p2"]);
         assert_eq!(cache.of(&whole, &scope).of(Kind::Project).count(), 2);
         let gone = whole.get(Kind::Project, "p1").unwrap().key();
@@ -109,7 +113,8 @@ mod tests {
 
     #[test]
     fn the_cache_is_bounded() {
-        let (cache, whole) = (ScopeCache::default(), site(40));
+        let cache = ScopeCache::default();
+        let whole = site(40);
         for n in 0..40 {
             let scope = Projects::only([format!("p{n}")]);
             assert_eq!(cache.of(&whole, &scope).of(Kind::Project).count(), 1);

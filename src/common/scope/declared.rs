@@ -138,7 +138,8 @@ mod tests {
             false => serde_json::json!({"name": name, "value": value}),
             true => serde_json::json!({"name": name, "value": value, "isRegex": true}),
         };
-        let (starts, ends) = ("2026-01-01T00:00:00Z", "2036-01-01T00:00:00Z");
+        let starts = "2026-01-01T00:00:00Z";
+        let ends = "2036-01-01T00:00:00Z";
         let spec = serde_json::json!({
             "matchers": [matcher], "startsAt": starts, "endsAt": ends, "comment": "work"
         });
@@ -230,7 +231,8 @@ mod tests {
 
     #[test]
     fn a_shared_object_lies_within_no_scope() {
-        let (site, shop) = (site(), Projects::only(["shop"]));
+        let site = site();
+        let shop = Projects::only(["shop"]);
         let within = |kind, name: &str| {
             let object = site.get(kind, name).unwrap();
             lies_within(kind, name, &object.spec, &site, &shop)

@@ -25,7 +25,8 @@ pub fn rights(state: &DeclaredState) -> Arc<ContactRights> {
 }
 
 fn access(state: &DeclaredState, contact: &str) -> Option<Access> {
-    let (account, sign_in) = (account_of(state, contact)?, &state.settings().sign_in);
+    let account = account_of(state, contact)?;
+    let sign_in = &state.settings().sign_in;
     let grants = match account.split_once('/') {
         Some(("oidc", _)) => &sign_in.oidc.as_ref()?.grants,
         Some(("ldap", _)) => &sign_in.ldap.as_ref()?.grants,

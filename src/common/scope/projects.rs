@@ -113,7 +113,8 @@ mod tests {
 
     #[test]
     fn intersection_and_union() {
-        let (some, other) = (Projects::only(["a", "b"]), Projects::only(["b", "c"]));
+        let some = Projects::only(["a", "b"]);
+        let other = Projects::only(["b", "c"]);
         assert_eq!(some.intersection(&other), Projects::only(["b"]));
         assert_eq!(some.union(&other), Projects::only(["a", "b", "c"]));
         assert_eq!(some.intersection(&Projects::All), some);

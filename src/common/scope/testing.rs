@@ -17,7 +17,8 @@ pub fn state(objects: &[(&str, &str)]) -> DeclaredState {
         settled: None,
         usage: None,
     };
-    let (members, resources) = (BTreeMap::new(), BTreeMap::new());
+    let members = BTreeMap::new();
+    let resources = BTreeMap::new();
     let mut state =
         DeclaredState { index: 1, meta, members, resources, derived: Default::default() };
     for (key, spec) in objects {

@@ -97,7 +97,8 @@ impl Recorder {
         let mut record = lock(&self.0);
         let took = record.round_began.take().map_or(Duration::ZERO, Moment::elapsed);
         record.last_duration = Some(took);
-        let (task, streak) = (record.spec.name, record.streak.take());
+        let task = record.spec.name;
+        let streak = record.streak.take();
         let Some(error) = error else {
             record.last_success = Some(now());
             return took;

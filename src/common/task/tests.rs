@@ -56,7 +56,8 @@ impl Task for Counter {
 }
 
 fn start(spec: TaskSpec) -> (Runner, watch::Sender<bool>, Counter) {
-    let (leads, task) = (watch::Sender::new(false), Counter::default());
+    let leads = watch::Sender::new(false);
+    let task = Counter::default();
     let runner = Runner::new(TaskHealth::default(), Shutdown::new());
     let runner = runner.group(leads.subscribe(), |leads| *leads);
     runner.spawn(spec, task.clone());
@@ -130,7 +131,8 @@ async fn a_task_that_panics_is_down_until_it_has_run_again_for_a_while() {
 #[tokio::test(start_paused = true)]
 async fn a_loop_that_returns_early_is_restarted_and_may_finish_its_work_at_shutdown() {
     let runner = Runner::new(TaskHealth::default(), Shutdown::new());
-    let (log, mut starts) = (Arc::new(Mutex::new(Vec::new())), 0);
+    let log = Arc::new(Mutex::new(Vec::new()));
+    let mut starts = 0;
     let own_log = log.clone();
     runner.serve(TaskSpec::every_node("t"), move |signal| {
         starts += 1;

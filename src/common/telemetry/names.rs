@@ -55,7 +55,9 @@ impl<W: Write> Write for Named<W> {
 
 /// Replaces the ids in `text` with names, except in JSON numbers, which must stay numbers.
 fn named<'a>(text: &'a str, names: &BTreeMap<u64, String>) -> Cow<'a, str> {
-    let (mut out, mut copied, mut at) = (String::new(), 0, 0);
+    let mut out = String::new();
+    let mut copied = 0;
+    let mut at = 0;
     let bytes = text.as_bytes();
     while at < bytes.len() {
         if !bytes[at].is_ascii_digit() {

@@ -121,7 +121,8 @@ impl Admission {
         if outcome.plan.command.is_none() {
             return Ok(outcome);
         }
-        let (before, after) = (self.store.state(), outcome.plan.candidate.clone());
+        let before = self.store.state();
+        let after = outcome.plan.candidate.clone();
         let node_facts = self.checker.node_facts();
         let preview = move || {
             let on_all =
@@ -154,7 +155,8 @@ impl Admission {
         let n_changes = request.puts.len() + request.deletes.len();
         let deadline = deadline + TIME_PER_CHANGE * u32::try_from(n_changes).unwrap_or(u32::MAX);
         let mut ids = attempt_ids(request.request);
-        let (mut id, mut fresh) = (ids.next().unwrap_or(request.request), false);
+        let mut id = ids.next().unwrap_or(request.request);
+        let mut fresh = false;
         loop {
             let mut outcome = self.evaluate(request.clone()).await?;
             let Some(mut command) = outcome.plan.command.clone() else {

@@ -132,11 +132,13 @@ type Sides<'a> = (Option<&'a [u8]>, Option<&'a [u8]>);
 
 impl ChangedComponent<'_> {
     fn files(&self, change: &mut impl FnMut(&str, Sides<'_>) -> FileChange) -> Vec<FileChange> {
-        let (old, new) = (contents(self.old), contents(self.new));
+        let old = contents(self.old);
+        let new = contents(self.new);
         let paths: BTreeSet<&Cow<'_, str>> = old.keys().chain(new.keys()).collect();
         let mut changes = Vec::new();
         for path in paths {
-            let (before, after) = (old.get(path).map(|it| &**it), new.get(path).map(|it| &**it));
+            let before = old.get(path).map(|it| &**it);
+            let after = new.get(path).map(|it| &**it);
             if before != after {
                 changes.push(change(path, (before, after)));
             }
@@ -149,7 +151,8 @@ fn changed<'a>(before: &'a Rendered, after: &'a Rendered) -> Vec<ChangedComponen
     let names: BTreeSet<&String> =
         before.components.keys().chain(after.components.keys()).collect();
     let changes = names.into_iter().filter_map(|name| {
-        let (old, new) = (before.components.get(name), after.components.get(name));
+        let old = before.components.get(name);
+        let new = after.components.get(name);
         Some(ChangedComponent { name, effect: effect(old, new)?, old, new })
     });
     changes.collect()

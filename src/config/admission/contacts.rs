@@ -33,7 +33,8 @@ fn unsubscribed(state: &DeclaredState, account: &str) -> Option<Put> {
     let stored = state.get(Kind::User, account).and(contact_of(state, account))?;
     let mut spec = (*stored.spec).clone();
     spec.as_object_mut()?.remove("subscriptions")?;
-    let (name, labels) = (stored.name.clone(), stored.labels.clone());
+    let name = stored.name.clone();
+    let labels = stored.labels.clone();
     let put = Put::new(Declared { kind: Kind::Contact, name, labels, spec });
     Some(Put { expect: Expect::Revision(stored.revision), ..put })
 }

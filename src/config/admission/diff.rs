@@ -21,7 +21,8 @@ pub(super) type Side<'a> = Option<(&'a Labels, &'a Value)>;
 /// Unified diff of the YAML of both sides; empty when they are equal. Keys are sorted, so that
 /// their order is no difference.
 pub(super) fn unified(key: &Key, before: Side<'_>, after: Side<'_>) -> String {
-    let (old, new) = (text(key, before), text(key, after));
+    let old = text(key, before);
+    let new = text(key, after);
     let name = |side: Side<'_>, prefix: &str| match side {
         Some(_) => format!("{prefix}/{key}"),
         None => "/dev/null".to_owned(),

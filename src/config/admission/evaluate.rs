@@ -140,7 +140,8 @@ impl Admission {
     ) -> Result<Outcome, SubmitError> {
         let base_state = Arc::clone(state);
         let mut planned = {
-            let (state, mut request) = (Arc::clone(state), request.clone());
+            let state = Arc::clone(state);
+            let mut request = request.clone();
             let facts = Arc::clone(&self.facts);
             move || {
                 if request.puts.iter().any(|put| put.declared.kind == Kind::RuleGroup) {
@@ -204,7 +205,9 @@ impl Admission {
             return Ok((Vec::new(), Vec::new()));
         }
         let render_both = {
-            let (state, candidate, facts) = (state.clone(), candidate.clone(), facts.clone());
+            let state = state.clone();
+            let candidate = candidate.clone();
+            let facts = facts.clone();
             move || render_both(&state, &candidate, node, &facts)
         };
         let both = tokio::task::spawn_blocking(render_both).await.map_err(SubmitError::Planning)?;
@@ -213,7 +216,8 @@ impl Admission {
         for missing in &after.missing {
             outcome.warnings.push(format!("{}: {}", missing.name, missing.reason));
         }
-        let (mut blamed, mut errors) = (Vec::new(), Vec::new());
+        let mut blamed = Vec::new();
+        let mut errors = Vec::new();
         for (name, component) in &after.components {
             if before.components.get(name).is_some_and(|old| old.files == component.files) {
                 continue;

@@ -26,7 +26,8 @@ fn of_deletion(before: &DeclaredState, plan: &Plan) -> Vec<String> {
     if !plan.objects.iter().any(|it| it.key.kind == Kind::Host && it.after.is_none()) {
         return Vec::new();
     }
-    let (old, new) = (monitor::all(before), monitor::all(&plan.candidate));
+    let old = monitor::all(before);
+    let new = monitor::all(&plan.candidate);
     let warning = |object: &Resource| {
         let project = object.spec["project"].as_str();
         let name = named_monitors(&object.spec).find(|name| {

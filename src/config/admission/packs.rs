@@ -60,7 +60,8 @@ impl OfferedPacks {
     /// The version and definition of a bundle, if they are newer than the cluster's.
     #[must_use]
     pub fn update(&self, name: &str) -> Option<(&str, &Declared)> {
-        let (current, (newest, definition)) = (self.declared.get(name)?, self.bundled.get(name)?);
+        let current = self.declared.get(name)?;
+        let (newest, definition) = self.bundled.get(name)?;
         let is_newer = current.version.is_empty()
             || version::compare(&newest.version, &current.version) == Ordering::Greater;
         is_newer.then_some((&newest.version, definition))

@@ -32,7 +32,8 @@ pub(super) fn prepare(state: &DeclaredState, request: &mut Request) -> PreparedR
     }
     request.puts.iter_mut().for_each(|put| pack_alerts::keep_omitted(state, &mut put.declared));
     contacts::complete(state, request);
-    let (partial, newer) = (request.partial, &request.newer_promql);
+    let partial = request.partial;
+    let newer = &request.newer_promql;
     request.puts.retain_mut(|put| {
         match put.declared.kind {
             Kind::Settings => {

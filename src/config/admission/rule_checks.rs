@@ -36,7 +36,8 @@ impl Admission {
         &self,
         outcome: &mut Outcome,
     ) -> Result<(Vec<Key>, Vec<FieldError>), SubmitError> {
-        let (mut blamed, mut errors) = (Vec::new(), Vec::new());
+        let mut blamed = Vec::new();
+        let mut errors = Vec::new();
         for due in unit_test::due(&outcome.plan) {
             match self.test_rules(&outcome.plan.candidate, &due.test).await? {
                 Ok(TestOutcome { passed: true, .. }) => {}
@@ -226,7 +227,8 @@ mod tests {
             assert!(warnings.iter().all(|warning| warning.contains("WK-1042")), "{warnings:?}");
             !warnings.is_empty()
         };
-        let (shop, bank) = (r#"project="shop""#, r#"project="bank""#);
+        let shop = r#"project="shop""#;
+        let bank = r#"project="bank""#;
         // Rendering adds `project` to what must be equal.
         assert!(!warned("severity=\"critical\"", "severity=\"warning\"", &["instance"]));
         assert!(warned(shop, bank, &[]) && warned(shop, "severity=\"warning\"", &[]));

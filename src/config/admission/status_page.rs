@@ -105,7 +105,8 @@ fn merge_notes(kept: Option<&[Value]>, spec: &mut Value, is_merged: bool) -> Opt
 
 /// A warning about the services that are checked too rarely to stay green.
 pub(crate) fn rare_checks(state: &DeclaredState, declared: &Declared) -> Option<String> {
-    let (page, all) = (StatusPage::deserialize(&declared.spec).ok()?, monitor::all(state));
+    let page = StatusPage::deserialize(&declared.spec).ok()?;
+    let all = monitor::all(state);
     let rare = page.services().filter(|service| {
         page.monitor(service, &all)
             .is_some_and(|it| interval_ms(state, Some(it)) > StatusPage::MAX_CHECK_AGE_MS)
@@ -124,7 +125,8 @@ pub(crate) fn rare_checks(state: &DeclaredState, declared: &Declared) -> Option<
 /// a removed monitor blocks no note.
 pub(crate) fn foreign_monitors(state: &DeclaredState, declared: &Declared) -> Vec<ProblemItem> {
     let Ok(page) = StatusPage::deserialize(&declared.spec) else { return Vec::new() };
-    let (name, all) = (declared.name.as_str(), monitor::all(state));
+    let name = declared.name.as_str();
+    let all = monitor::all(state);
     let stored = state.spec::<StatusPage>(name);
     let mut invalid = Vec::new();
     for (at, group) in page.groups.iter().enumerate() {

@@ -211,7 +211,8 @@ fn merge_object(
     let mut kept = Vec::new();
     let mut labels = labels.clone();
     for name in last.labels.keys().chain(current.labels.keys()) {
-        let (before, wanted) = (last.labels.get(name), current.labels.get(name));
+        let before = last.labels.get(name);
+        let wanted = current.labels.get(name);
         match field_action(before, wanted, labels.get(name)) {
             FieldAction::Set(value) => {
                 labels.insert(name.clone(), value.clone());
@@ -225,7 +226,8 @@ fn merge_object(
     }
     let mut fields = spec.as_object().cloned().unwrap_or_default();
     for name in last.spec.keys().chain(current.spec.keys()) {
-        let (before, wanted) = (last.spec.get(name), current.spec.get(name));
+        let before = last.spec.get(name);
+        let wanted = current.spec.get(name);
         match field_action(before, wanted, fields.get(name)) {
             FieldAction::Set(value) => {
                 fields.insert(name.clone(), value.clone());

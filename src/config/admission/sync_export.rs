@@ -92,7 +92,8 @@ pub fn stored(
     store: &Store,
     is_wanted: impl Fn(&SourceRecord) -> bool,
 ) -> Result<BTreeMap<Key, Vec<SourceRecord>>, StoreError> {
-    let (mut all, mut start) = (BTreeMap::<Key, Vec<SourceRecord>>::new(), Vec::new());
+    let mut all = BTreeMap::<Key, Vec<SourceRecord>>::new();
+    let mut start = Vec::new();
     loop {
         let page = store.rows(Space::Source, &start, PAGE_SIZE)?;
         let Some((last, ..)) = page.last() else { return Ok(all) };

@@ -77,7 +77,8 @@ fn items(store: &Store) -> Result<Vec<Item>, StoreError> {
 /// # Errors
 /// The store cannot be read.
 pub fn rollback_plans(store: &Store) -> Result<BTreeMap<String, RollbackPlan>, StoreError> {
-    let (items, left) = (items(store)?, left(store)?);
+    let items = items(store)?;
+    let left = left(store)?;
     let names: BTreeSet<&str> = items.iter().map(|item| item.name.as_str()).collect();
     let plan_of = |name: &str| {
         let plan = plan(&items, &left, name, &Goal::Before).ok()?;
@@ -123,7 +124,8 @@ fn plan(
     let newest =
         rollback::newest(items, component).map_or_else(String::new, |it| it.version.clone());
     if let Some(read_from) = catalog::too_old_for_data(component, &newest, &plan.to)? {
-        let (name, to) = (component.to_owned(), plan.to);
+        let name = component.to_owned();
+        let to = plan.to;
         return Err(VersionError::Data { name, to, newest, read_from });
     }
     Ok(plan)

@@ -160,7 +160,8 @@ impl Service for LocalCopies {
         header: Bytes,
         path: PathBuf,
     ) -> BoxFuture<'static, Result<Bytes, Refusal>> {
-        let (local, received) = (self.clone(), PartialFile(path));
+        let local = self.clone();
+        let received = PartialFile(path);
         Box::pin(async move {
             let received = received;
             local.serve(header, Some(received.0.clone())).await
@@ -240,7 +241,8 @@ mod tests {
     #[test]
     fn a_copy_gets_its_name_only_if_it_reads_back_the_same() {
         let dir = tempfile::tempdir().unwrap();
-        let (source, folder) = (dir.path().join("source"), dir.path().join("backups"));
+        let source = dir.path().join("source");
+        let folder = dir.path().join("backups");
         atomic_file::write(&source, b"sealed", 0o600).unwrap();
         let local = LocalCopies::new(folder.clone());
         let request = |ms| CopyRequest {

@@ -56,7 +56,9 @@ pub fn verify(path: &Path, passphrase: &Secret<String>) -> io::Result<()> {
 /// # Errors
 /// It cannot be read.
 pub fn sha256(path: &Path) -> io::Result<String> {
-    let (mut file, mut hasher, mut buffer) = (File::open(path)?, Sha256::new(), vec![0; 1 << 16]);
+    let mut file = File::open(path)?;
+    let mut hasher = Sha256::new();
+    let mut buffer = vec![0; 1 << 16];
     loop {
         match file.read(&mut buffer)? {
             0 => return Ok(HEXLOWER.encode(&hasher.finalize())),
@@ -102,7 +104,8 @@ mod tests {
 
     #[test]
     fn only_older_backups_of_the_same_cluster_expire() {
-        let (ours, theirs) = ("091e4aab7eb80983", "77aa4aab7eb80983");
+        let ours = "091e4aab7eb80983";
+        let theirs = "77aa4aab7eb80983";
         let kept = name(ours, UnixMs(1_798_340_400_000));
         assert_eq!(kept, "watchkeep-091e4aab-20261227T030000.000Z.wkbackup");
         assert!(is_expired(&name(ours, UnixMs(1_798_340_399_999)), &kept));

@@ -47,7 +47,8 @@ pub struct BackupDeps {
 pub async fn run(deps: BackupDeps, shutdown: Shutdown) {
     let schedule = async {
         // What the last attempt was made with: once that is corrected, a failure is retried at once.
-        let (mut attempted, mut not_before) = (None, tokio::time::Instant::now());
+        let mut attempted = None;
+        let mut not_before = tokio::time::Instant::now();
         loop {
             tokio::time::sleep(POLL_INTERVAL).await;
             if !deps.store.raft().borrow().is_leader {
@@ -179,7 +180,8 @@ async fn seal(deps: &BackupDeps, secret: &str) -> Result<(PartialFile, String, u
         return Err(BackupError::ShortPassphrase { secret: secret.to_owned() });
     }
     let snapshot = deps.store.backup().await?;
-    let (local, data_key) = (deps.copies.local.clone(), deps.data_key.clone());
+    let local = deps.copies.local.clone();
+    let data_key = deps.data_key.clone();
     let work = move || -> io::Result<_> {
         let (partial, to) = local.partial()?;
         file::seal(snapshot, &data_key.to_base64(), &passphrase, &to)?;

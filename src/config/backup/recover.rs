@@ -132,6 +132,7 @@ fn new_cluster(
         restore::new_cluster(&progress.snapshot, &new, key_file, key, Verb::Recover)?;
     let before = swap::begin(data_dir, &new, now_unix_ms())?;
     swap::finish(data_dir)?;
-    let (cluster_id, name) = (record.cluster_id, record.cluster_name);
+    let cluster_id = record.cluster_id;
+    let name = record.cluster_name;
     Ok((RestoredCluster { cluster_id, name, index, data_dir: data_dir.to_owned() }, before))
 }

@@ -114,7 +114,8 @@ fn open(file: &Path, plain: &Path, passphrase: &Secret<String>) -> anyhow::Resul
 /// Writes the snapshot in the backup to `plain` and gives the data key.
 fn unseal(file: &Path, plain: &Path, passphrase: &Secret<String>) -> anyhow::Result<DataKey> {
     let mut opener = Opener::new(BufReader::new(File::open(file)?), passphrase)?;
-    let (mut magic, mut length) = ([0; 4], [0; 2]);
+    let mut magic = [0; 4];
+    let mut length = [0; 2];
     opener.read_exact(&mut magic)?;
     if magic != *MAGIC {
         bail!("it was sealed by watchkeep, but is not a backup");
@@ -196,11 +197,13 @@ mod tests {
     #[test]
     fn a_backup_whose_passphrase_file_had_a_mark_opens_with_the_passphrase() {
         let dir = tempfile::tempdir().unwrap();
-        let (file, plain) = (dir.path().join("backup.wks"), dir.path().join("plain"));
+        let file = dir.path().join("backup.wks");
+        let plain = dir.path().join("plain");
         let key = DataKey::mint().unwrap().to_base64();
         let length = u16::try_from(key.expose().len()).unwrap().to_be_bytes();
         for passphrase in ["open", "\u{feff}open"] {
-            let (to, passphrase) = (File::create(&file).unwrap(), Secret::new(passphrase.into()));
+            let to = File::create(&file).unwrap();
+            let passphrase = Secret::new(passphrase.into());
             let mut sealer = Sealer::new(to, &passphrase, Cost { m_kib: 8, t: 1 }).unwrap();
             for part in [&MAGIC[..], &length, key.expose().as_bytes(), b"all of it"] {
                 sealer.write_all(part).unwrap();

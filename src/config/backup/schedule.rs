@@ -73,7 +73,8 @@ impl Schedule {
         let (revision, row) = store.row(Space::Cluster, ROW)?.unzip();
         let stored = row.and_then(|row| serde_json::from_slice::<Record>(&row).ok());
         let mut schedule = Self { settings, record: Record::default(), revision };
-        let (cluster_id, place) = (state.meta.cluster_id.clone(), schedule.place());
+        let cluster_id = state.meta.cluster_id.clone();
+        let place = schedule.place();
         let stored = stored.filter(|it| it.cluster_id == cluster_id && it.place == place);
         schedule.record = stored.unwrap_or(Record { cluster_id, place, ..Record::default() });
         Ok(Some(schedule))
@@ -133,8 +134,8 @@ impl Schedule {
     /// The write of the record, unless another node has written it since it was read.
     #[must_use]
     pub fn write(&self) -> (Precondition, Change) {
-        let (key, row) =
-            (Bytes::from_static(ROW), serde_json::to_vec(&self.record).unwrap_or_default());
+        let key = Bytes::from_static(ROW);
+        let row = serde_json::to_vec(&self.record).unwrap_or_default();
         let unchanged = Precondition::Row(Space::Cluster, key.clone(), self.revision);
         (unchanged, Change::PutRow(Space::Cluster, key, row.into()))
     }

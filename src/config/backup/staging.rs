@@ -117,7 +117,8 @@ mod tests {
     #[test]
     fn a_new_disk_is_filled_in_place_and_only_once() {
         let dir = tempfile::tempdir().unwrap();
-        let (disk, inode) = (dir.path(), dir.path().metadata().unwrap().ino());
+        let disk = dir.path();
+        let inode = dir.path().metadata().unwrap().ino();
         fs::create_dir(disk.join("lost+found")).unwrap();
         assert!(build::<()>(disk, |_| bail!("wrong passphrase")).is_err());
         assert_eq!(names(disk), ["lost+found"]);

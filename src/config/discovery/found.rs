@@ -89,7 +89,8 @@ impl Finder {
         let language = settings.language.unwrap_or_default();
         self.remove_stale_markers().await?;
         self.resume_changed().await?;
-        let (me, packs) = (self.clone(), settings.monitor);
+        let me = self.clone();
+        let packs = settings.monitor;
         let Findings { missing, orphans } =
             tokio::task::spawn_blocking(move || me.read_reports(&packs)).await??;
         let wanted = missing.iter().map(|(host, found)| key(&host.name, found));
@@ -238,7 +239,9 @@ impl Finder {
         language: Language,
         refused: &mut RefusalCache,
     ) -> Result<(), Failure> {
-        let (key, pack, state) = (key(&host.name, &found), found.pack.clone(), self.store.state());
+        let key = key(&host.name, &found);
+        let pack = found.pack.clone();
+        let state = self.store.state();
         let is_full =
             found.is_application() && application_count(&state, &host.name) >= MAX_APPLICATIONS;
         let puts = match declare(host, found, language, &state) {

@@ -29,7 +29,8 @@ pub(super) async fn forget(store: &Store) -> Result<(), Failure> {
 
 /// Deletes up to `limit` sync records. The pull rows go last, because the source is found through them.
 async fn forget_one(store: &Store, name: &Name, limit: usize) -> Result<(), Failure> {
-    let (reading, prefix) = (store.clone(), rows::prefix(name, Kind::Target));
+    let reading = store.clone();
+    let prefix = rows::prefix(name, Kind::Target);
     let read = tokio::task::spawn_blocking(move || {
         let rows = reading.rows(Space::Source, prefix.as_bytes(), limit)?.into_iter();
         let keys = rows.map(|(key, ..)| key).take_while(|key| key.starts_with(prefix.as_bytes()));
@@ -76,7 +77,9 @@ mod tests {
             changes.push(Pull::default().put(source).unwrap());
             changes.push(PullRequest { by: "ann".into(), let_pass: true }.put(source).unwrap());
         }
-        let (kind, labels, spec) = (Kind::Source, Labels::new(), serde_json::json!({}));
+        let kind = Kind::Source;
+        let labels = Labels::new();
+        let spec = serde_json::json!({});
         changes.push(Change::Put { kind, name: name("there"), labels, spec });
         let all = command("test".into(), String::new(), Vec::new(), changes).unwrap();
         store.write(all, PATIENCE).await.unwrap();

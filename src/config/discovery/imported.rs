@@ -34,7 +34,8 @@ pub(super) fn read(
 ) -> Result<List, String> {
     // The parser's message would quote the response, which may repeat a token.
     let groups: Vec<TargetGroup> = serde_json::from_slice(bytes).map_err(|error| {
-        let (line, column) = (error.line(), error.column());
+        let line = error.line();
+        let column = error.column();
         format!("line {line}, column {column}: expected a JSON list of entries with `targets` and `labels`")
     })?;
     let [job, project] = [&source.job, &source.project].map(|it| it.as_deref().unwrap_or_default());
@@ -42,7 +43,8 @@ pub(super) fn read(
     let settings = stored.map(|it| Value::clone(&it.spec)).unwrap_or_default();
     let meta = MetaLabels::read_by(&settings);
     let converter = Converter { source, options, job: settings, meta };
-    let (mut list, mut targets) = (List::default(), BTreeSet::new());
+    let mut list = List::default();
+    let mut targets = BTreeSet::new();
     for group in groups {
         let listed = group.labels.into_iter().flatten().filter_map(|(name, it)| Some((name, it?)));
         let listed: Labels = listed.collect();

@@ -83,12 +83,13 @@ impl Task for Puller {
     }
 
     async fn round(&mut self, running: &mut PullTasks) -> RoundResult {
-        let (wanted, running) = (self.wanted()?, &mut running.0);
+        let wanted = self.wanted()?;
+        let running = &mut running.0;
         running.retain(|name, it| wanted.get(name).is_some_and(|input| it.matches(input)));
         for (name, input) in wanted {
             running.entry(name).or_insert_with_key(|name| {
-                let (revision, pull_request) =
-                    (input.revision, input.pull_request.as_ref().map(|it| it.0));
+                let revision = input.revision;
+                let pull_request = input.pull_request.as_ref().map(|it| it.0);
                 let task = Arc::new(self.clone()).poll(name.clone(), input);
                 PullTask {
                     revision,

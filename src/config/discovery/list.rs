@@ -89,7 +89,8 @@ pub(super) fn read(
     if !is_json && ends_in_quotes(&response.bytes) {
         list.errors.push("it ends within quotes: only a part of it came".to_owned());
     }
-    let (mut needed, mut distinct) = (BTreeSet::new(), BTreeSet::new());
+    let mut needed = BTreeSet::new();
+    let mut distinct = BTreeSet::new();
     let (targets, dependencies): (Vec<Put>, Vec<Put>) = file.puts.into_iter().partition(is_target);
     for Put { declared, .. } in targets {
         let Ok(target) = serde_json::from_value::<Target>(declared.spec) else { continue };
@@ -206,7 +207,8 @@ fn check_json(bytes: &[u8]) -> Result<bool, String> {
 /// Whether a table is truncated inside a quoted field, which parsers would accept. Quotes that do not start a field
 /// are ordinary characters: `24"`.
 fn ends_in_quotes(bytes: &[u8]) -> bool {
-    let (mut is_quoted, mut may_begin) = (false, true);
+    let mut is_quoted = false;
+    let mut may_begin = true;
     for byte in bytes {
         match byte {
             // A second quote right after the closing one continues the field.

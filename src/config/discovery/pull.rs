@@ -123,7 +123,8 @@ impl Puller {
             }
             Err(error) => failed_pull(error, before),
         };
-        let (errors, notes) = (truncated(&pull.errors), truncated(&pull.notes));
+        let errors = truncated(&pull.errors);
+        let notes = truncated(&pull.notes);
         let pull = Pull { at: now, errors, notes, ..pull };
         let mut changes = self.faults(name, &pull)?;
         changes.push(pull.put(name.as_str())?);
@@ -164,7 +165,9 @@ impl Puller {
         pull_request: Option<&PullRequest>,
         before: Pull,
     ) -> Result<Option<Pull>, Failure> {
-        let (store, name_copy, source_copy) = (self.store.clone(), name.clone(), source.clone());
+        let store = self.store.clone();
+        let name_copy = name.clone();
+        let source_copy = source.clone();
         let limit = if pull_request.is_some_and(|pull_request| pull_request.let_pass) {
             100
         } else {
@@ -317,7 +320,8 @@ impl Puller {
                 (Some(message), Some(existing)) if existing.message == message => {}
                 (Some(message), existing) => {
                     let since = existing.map_or(UnixMs(now_unix_ms()), |existing| existing.since);
-                    let (code, object) = (code.to_owned(), object.clone());
+                    let code = code.to_owned();
+                    let object = object.clone();
                     let fault = KeptFault { code, object, message, since, gone: false };
                     changes.push(fault.put()?);
                 }

@@ -100,7 +100,8 @@ impl RefusalCache {
         let mut changes = Vec::new();
         for (host, (why, is_unreported)) in hosts.into_iter().take(MAX_FAULTS) {
             let object = Key { kind: Kind::Host, name: host.clone() }.to_string();
-            let (existing, message) = (stored.remove(&object), why.join("; "));
+            let existing = stored.remove(&object);
+            let message = why.join("; ");
             // A dismissed fault comes back after the next attempt.
             let is_reported =
                 existing.as_ref().map_or(!is_unreported, |existing| existing.message == message);
@@ -136,7 +137,8 @@ mod tests {
     fn refusals_back_off_until_an_input_changes() {
         let (key, host): (&str, Name) = ("found/db-1/redis", "db-1".parse().unwrap());
         let basis = |revision| Basis(vec![Some(Revision(revision)), None]);
-        let (mut refused, began) = (RefusalCache::default(), Instant::now());
+        let mut refused = RefusalCache::default();
+        let began = Instant::now();
         assert!(refused.is_due(key, &basis(1), began));
         let mut now = began;
         for n in 0..20 {

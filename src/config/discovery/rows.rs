@@ -88,7 +88,8 @@ fn known_in(
     prefix: &str,
     page_size: usize,
 ) -> Result<BTreeMap<Name, SyncRecord>, StoreError> {
-    let (mut known, mut start) = (BTreeMap::new(), prefix.as_bytes().to_vec());
+    let mut known = BTreeMap::new();
+    let mut start = prefix.as_bytes().to_vec();
     loop {
         let page = store.rows(Space::Source, &start, page_size)?;
         for (key, _, row) in &page {

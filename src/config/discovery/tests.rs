@@ -242,7 +242,8 @@ fn targets_keep_the_meta_labels_that_their_job_reads() {
 
 #[test]
 fn a_source_without_records_adopts_the_targets_that_it_once_made() {
-    let (mut state, source) = (site(), csv());
+    let mut state = site();
+    let source = csv();
     let first = list(&state, &source, "10.0.0.1\n10.0.0.2\n").unwrap();
     let names: Vec<Name> = first.targets.keys().cloned().collect();
     for (name, SourceObject { mut labels, spec }) in first.targets {
@@ -265,7 +266,8 @@ proptest! {
     /// Once applied, the same list in any order changes nothing; a partial list removes the rest.
     #[test]
     fn applying_a_list_is_idempotent(hosts in prop::collection::btree_set(1_u8..255, 2..20), rotation in 0_usize..20) {
-        let (mut state, source) = (site(), csv());
+        let mut state = site();
+        let source = csv();
         let text = |hosts: &[u8]| {
             hosts.iter().map(|it| format!("10.0.0.{it}\n")).collect::<String>().into_bytes()
         };

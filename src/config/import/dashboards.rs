@@ -138,7 +138,8 @@ fn not_drawn(panels: &[PanelReport]) -> Option<String> {
     };
     let named =
         descriptions.iter().take(MAX_LISTED).map(String::as_str).collect::<Vec<_>>().join(", ");
-    let (n_unsupported, n_panels) = (descriptions.len(), panels.len());
+    let n_unsupported = descriptions.len();
+    let n_panels = panels.len();
     (n_unsupported > 0).then(|| {
         format!("{n_unsupported} of {n_panels} panels are not drawn as in Grafana: {named}{more}")
     })

@@ -166,7 +166,8 @@ fn read_files(sources: &[Source], options: &ImportOptions, state: &DeclaredState
     let mut files: BTreeMap<usize, FileRead> = BTreeMap::new();
     let mut uses: Vec<Vec<FileUse>> = vec![Vec::new(); sources.len()];
     for at in order {
-        let (name, uploaded) = (&names[at], &upload.files()[at]);
+        let name = &names[at];
+        let uploaded = &upload.files()[at];
         options.upload.current = at;
         options.upload.globals = uses[at].iter().find_map(|it| match it {
             FileUse::Included(globals) => Some(Globals::clone(globals)),

@@ -81,7 +81,8 @@ mod tests {
 
     #[test]
     fn equal_names_are_numbered_in_linear_time() {
-        let (mut numbers, attempts) = (Numbers::default(), Cell::new(0));
+        let mut numbers = Numbers::default();
+        let attempts = Cell::new(0);
         let mut taken = BTreeSet::from(["web".to_owned(), "web-3".to_owned()]);
         for _ in 0..1_000 {
             let name = numbers.free(&["web".to_owned()], |text| {

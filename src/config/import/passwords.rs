@@ -89,7 +89,8 @@ fn is_same_file(path: &str, file: &str) -> bool {
             parts.next().filter(|folder| !["", ".", "prometheus", "alertmanager"].contains(folder)),
         )
     }
-    let ((name, folder), (own_name, own_folder)) = (parts(path), parts(file));
+    let (name, folder) = parts(path);
+    let (own_name, own_folder) = parts(file);
     name == own_name && (folder.is_none() || own_folder.is_none() || folder == own_folder)
 }
 

@@ -38,7 +38,8 @@ fn list(rng: &mut Rng) -> (String, Vec<(u32, String)>) {
         "target,owner",
     ]);
     let columns: Vec<&str> = heads.split(',').collect();
-    let (mut lines, mut rows) = (Vec::new(), Vec::new());
+    let mut lines = Vec::new();
+    let mut rows = Vec::new();
     if rng.below(8) == 0 && !heads.is_empty() {
         lines.push("Hosts of the shop".to_owned());
     }

@@ -135,7 +135,8 @@ fn advice(line: &str) -> Option<String> {
         return Some("YAML must be indented with spaces, but this line has a tab".to_owned());
     }
     let (key, value) = line.trim().trim_start_matches("- ").split_once(": ")?;
-    let (key, value) = (key.trim(), value.trim());
+    let key = key.trim();
+    let value = value.trim();
     if key.contains([' ', '{', '[']) || value.starts_with(['|', '>', '\'']) {
         return None;
     }

@@ -32,9 +32,11 @@ pub(super) fn read(
 ) {
     let (groups, errors) = rules::read(documents);
     file.problems.extend(errors.into_iter().map(Into::into));
-    let (globals, context) = (options.upload.globals.as_ref(), context(options, state, file));
+    let globals = options.upload.globals.as_ref();
+    let context = context(options, state, file);
     let is_of_set_up = !context.set_up.projects.is_empty();
-    let (mut used_names, mut names) = (BTreeSet::new(), Vec::new());
+    let mut used_names = BTreeSet::new();
+    let mut names = Vec::new();
     let mut changes: BTreeMap<Change, BTreeSet<String>> = BTreeMap::new();
     for mut group in groups {
         if let Some(globals) = globals {
@@ -79,7 +81,8 @@ pub(super) fn read(
 
 /// A rule file is part of a set-up if its `prometheus.yml` names it, or if it is imported for the project of one.
 fn context(options: &ImportOptions, state: &DeclaredState, file: &mut FileRead) -> RuleContext {
-    let (set_up, globals) = (&options.upload.set_up, options.upload.globals.as_ref());
+    let set_up = &options.upload.set_up;
+    let globals = options.upload.globals.as_ref();
     let is_added = || options.project.is_some() && set_up.is_imported(state);
     if globals.is_none() && !is_added() {
         return RuleContext::default();

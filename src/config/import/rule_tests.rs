@@ -24,7 +24,8 @@ pub(super) fn read(
     state: &DeclaredState,
 ) -> FileRead {
     let mut file = FileRead::new(name, FileKind::Rules, "");
-    let (mut groups, mut context) = (BTreeSet::<Name>::new(), None);
+    let mut groups = BTreeSet::<Name>::new();
+    let mut context = None;
     for entry in list(document, "rule_files") {
         let pattern = text(entry).unwrap_or_default();
         let named = options.upload.named_by(&pattern, Form::Rules);

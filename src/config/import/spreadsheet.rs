@@ -111,8 +111,8 @@ fn text(value: &DataRef<'_>) -> String {
 /// Formats a date, which Excel stores as days since 1900.
 fn date(moment: &ExcelDateTime) -> String {
     let (year, month, day, hour, minute, second, _) = moment.to_ymd_hms_milli();
-    let (date, time) =
-        (format!("{year}-{month:02}-{day:02}"), format!("{hour:02}:{minute:02}:{second:02}"));
+    let date = format!("{year}-{month:02}-{day:02}");
+    let time = format!("{hour:02}:{minute:02}:{second:02}");
     match moment.as_f64() {
         // `[h]:mm` is a duration, not a point in time.
         _ if moment.is_duration() => moment.to_string(),

@@ -154,7 +154,8 @@ impl Upload {
         let Some(best) = ranks.iter().flatten().min() else { return };
         let mut used: Vec<usize> =
             (0..ranks.len()).filter(|at| ranks[*at] == Some(*best)).collect();
-        let (first, is_unique) = (self.files[used[0]].clone(), used.len() == 1);
+        let first = self.files[used[0]].clone();
+        let is_unique = used.len() == 1;
         self.current = used[0];
         let patterns = first.document.iter().flat_map(|it| list(it, "scrape_config_files"));
         used.extend(patterns.filter_map(text).flat_map(|it| self.named_by(&it, form)));

@@ -99,7 +99,8 @@ fn read_document(
 
 /// A Kubernetes object is a problem only if monitoring is lost with it.
 fn foreign(document: &Raw, file: &mut FileRead) {
-    let (kind, line) = (get(document, "kind").unwrap_or_default(), document.place.0);
+    let kind = get(document, "kind").unwrap_or_default();
+    let line = document.place.0;
     match kind.as_str() {
         "ServiceMonitor" | "PodMonitor" | "Probe" | "ScrapeConfig" | "AlertmanagerConfig" => {
             let message = format!(

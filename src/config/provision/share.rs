@@ -88,7 +88,8 @@ impl Share {
         self.scan_local_bundles().await?;
         let announced = self.announced()?;
         self.announce(&announced).await?;
-        let (library, rows) = (self.library.clone(), announcing::one_per_blob(announced.clone()));
+        let library = self.library.clone();
+        let rows = announcing::one_per_blob(announced.clone());
         for row in tokio::task::spawn_blocking(move || library.missing(&rows)).await?? {
             // After damage to the list of items, the blob is still here, and a single node has nobody to fetch it from.
             let library = self.library.clone();
@@ -116,7 +117,8 @@ impl Share {
         let keys = sources::cluster_keys(&self.store.state());
         let left = versions::left(&self.store)?;
         self.library = self.library.with_trust(self.sources.trust(&keys)).without(left);
-        let (library, notes) = (self.library.clone(), self.notes.clone());
+        let library = self.library.clone();
+        let notes = self.notes.clone();
         let mut sources = self.sources.clone();
         let scan = move || {
             let changed = sources.scan(&library, &keys, &notes);
@@ -133,8 +135,8 @@ impl Share {
     async fn unpack(&self) -> anyhow::Result<()> {
         let library = self.library.clone();
         let unpack = move || {
-            let (builds, obstacles) =
-                (components::builds(&library), components::obstacles(&library));
+            let builds = components::builds(&library);
+            let obstacles = components::obstacles(&library);
             Ok::<_, BundleError>((library.offered()?, builds, obstacles))
         };
         let (programs, builds, obstacles) = tokio::task::spawn_blocking(unpack).await??;
@@ -186,7 +188,8 @@ impl Share {
                 continue;
             }
             tracing::info!(component = %row.item.name, version = row.item.version, from = %node, "component fetched");
-            let (library, path) = (self.library.clone(), file.clone());
+            let library = self.library.clone();
+            let path = file.clone();
             tokio::task::spawn_blocking(move || -> anyhow::Result<()> {
                 library.add_blob(row, &mut File::open(&path)?)?;
                 Ok(std::fs::remove_file(&path)?)

@@ -91,7 +91,8 @@ impl Upstream {
         let UpstreamDeps { me, store, board, notes, ended, off, cache } = deps;
         let entries = catalog::entries_with(conf.catalogue.as_deref())?;
         let network = Network { mirror: conf.mirror.clone(), proxy: conf.proxy.clone() };
-        let (is_online, jobs) = (conf.online, BTreeMap::new());
+        let is_online = conf.online;
+        let jobs = BTreeMap::new();
         Ok(Self { me, store, board, notes, ended, is_online, off, entries, cache, network, jobs })
     }
 
@@ -112,7 +113,8 @@ impl Upstream {
         let (missing, offered) = self.missing(library)?;
         self.jobs.retain(|program, _| missing.contains(program));
         self.notes.clear_except("program/", &missing.iter().map(object).collect::<Vec<_>>());
-        let (now, delay) = (Instant::now(), self.delay());
+        let now = Instant::now();
+        let delay = self.delay();
         for program in missing {
             let mut job = self.jobs.remove(&program).unwrap_or_else(|| Job {
                 unattended_since: now,
@@ -145,7 +147,8 @@ impl Upstream {
     fn missing(&self, library: &Library) -> anyhow::Result<(BTreeSet<Program>, Vec<String>)> {
         let state = self.store.state();
         let settings = state.settings();
-        let (mut missing, mut offered) = (BTreeSet::new(), Vec::new());
+        let mut missing = BTreeSet::new();
+        let mut offered = Vec::new();
         if !self.is_online && !settings.bundles.online {
             return Ok((missing, offered));
         }
@@ -218,7 +221,8 @@ impl Upstream {
         announced: &[Accepted],
     ) -> Option<oneshot::Receiver<Result<Item, BundleError>>> {
         let entry = self.entry(&program.0)?.clone();
-        let (name, version) = (program.0.clone(), entry.upstream.version.clone());
+        let name = program.0.clone();
+        let version = entry.upstream.version.clone();
         let download =
             Download { name, version, arch: program.1.to_string(), bytes: 0, total_bytes: None };
         tracing::info!("downloading {} {}", download.name, download.version);
@@ -236,8 +240,9 @@ impl Upstream {
             network: self.network.clone(),
         };
         let (mut result, receiver) = oneshot::channel();
-        let (library, ended, runtime) =
-            (library.clone(), Arc::clone(&self.ended), Handle::current());
+        let library = library.clone();
+        let ended = Arc::clone(&self.ended);
+        let runtime = Handle::current();
         let work = async move {
             let outcome = tokio::select! {
                 biased;

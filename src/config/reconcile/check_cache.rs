@@ -25,7 +25,8 @@ impl CheckCache {
         files: &BTreeMap<String, File>,
     ) -> (BTreeMap<String, File>, Vec<Hash>) {
         let known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let (mut candidates, mut fresh) = (BTreeMap::new(), Vec::new());
+        let mut candidates = BTreeMap::new();
+        let mut fresh = Vec::new();
         for (path, file) in files {
             let hash = check
                 .independent_dir

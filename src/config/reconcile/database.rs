@@ -126,7 +126,8 @@ mod tests {
 
         let statuses = watch::Sender::new(ended("database disk image is malformed"));
         let message = Arc::new(Mutex::new(None));
-        let (sink, shutdown) = (Arc::clone(&message), Shutdown::new());
+        let sink = Arc::clone(&message);
+        let shutdown = Shutdown::new();
         let report = move |text| *sink.lock().unwrap() = text;
         let task = run(statuses.subscribe(), dir.path().to_owned(), report, shutdown.clone());
         let task = tokio::spawn(task);

@@ -233,7 +233,8 @@ impl Leases {
         precondition: Precondition,
         change: Change,
     ) -> Result<Revision, WriteError> {
-        let (actor, why) = (format!("node/{}", self.node), "one replica at a time");
+        let actor = format!("node/{}", self.node);
+        let why = "one replica at a time";
         let command = Command::new(actor, why, vec![precondition], vec![change])
             .map_err(|error| WriteError::Refused(error.to_string()))?;
         Ok(Revision(self.store.write(command, self.lapse / 4).await?.index))

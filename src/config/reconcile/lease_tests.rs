@@ -12,7 +12,8 @@ struct Cluster {
 }
 
 async fn cluster() -> Cluster {
-    let (dir, network) = (tempfile::tempdir().unwrap(), MemoryNetwork::default());
+    let dir = tempfile::tempdir().unwrap();
+    let network = MemoryNetwork::default();
     let mut stores = Vec::new();
     for id in IDS {
         stores.push(member(dir.path(), id, &network).await);
@@ -33,7 +34,8 @@ async fn with_the_real_timers_a_lease_lapses_after_20_s_and_its_holder_lets_go_a
     let store = watchkeep_store::testing::single(dir.path()).await;
     let [holder, other] = [1, 2].map(|n| Leases::new(store.clone(), NodeId(n)));
     assert_eq!(holder.lasts(), Duration::from_secs(16));
-    let (key, mut foreign) = (lead_key("thanos_compact"), None);
+    let key = lead_key("thanos_compact");
+    let mut foreign = None;
     holder.write(&key, None).await.unwrap();
 
     // Time is paused only while nothing is written: it would jump to the deadline of a write.
@@ -51,7 +53,8 @@ async fn only_one_node_holds_a_lease_at_a_time() {
     let cluster = cluster().await;
     let n_holders = Arc::new(AtomicU32::new(0));
     let nodes = cluster.stores.iter().zip(IDS).map(|(store, node)| {
-        let (leases, n_holders) = (Leases::new(store.clone(), node), Arc::clone(&n_holders));
+        let leases = Leases::new(store.clone(), node);
+        let n_holders = Arc::clone(&n_holders);
         tokio::spawn(async move {
             for _ in 0..5 {
                 let lease = acquire(&leases).await;

@@ -175,7 +175,8 @@ mod tests {
     #[test]
     fn a_replica_restarts_only_while_the_other_has_caught_up() {
         use ProcessState::{BackOff, Ready, Starting};
-        let (two, is) = (NodeId(2), |state| [prometheus(state)]);
+        let two = NodeId(2);
+        let is = |state| [prometheus(state)];
         assert_eq!(if_the_second(&[], &[], 0), Verdict::Go, "it has none");
         assert_eq!(if_the_second(&is(Ready), &[], 0), Verdict::Go);
         let config = |caught_up: u32| {
@@ -204,11 +205,12 @@ mod tests {
 
     #[test]
     fn a_version_that_failed_on_one_node_is_not_tried_on_the_others() {
-        let (ready, failed) = ([prometheus(ProcessState::Ready)], |version: &str| {
+        let ready = [prometheus(ProcessState::Ready)];
+        let failed = |version: &str| {
             [json!({"component": "prometheus", "rendered_index": 1, "live_index": 1,
                 "live_hash": "", "refused": "ended",
                 "failed_build": {"version": version, "reason": "ended", "since": UnixMs(0)}})]
-        });
+        };
         assert_eq!(if_the_second(&ready, &failed("2"), 0), Verdict::Refused(NodeId(2)));
         assert_eq!(if_the_second(&ready, &failed("3"), 0), Verdict::Go, "another one");
         let silent = if_the_second(&ready, &failed("2"), MAX_STATUS_AGE_MS);

@@ -184,7 +184,8 @@ mod tests {
     async fn a_projects_secret_is_written_for_that_project_alone() {
         let home = tempfile::tempdir().unwrap();
         let store = testing::single(&home.path().join("store")).await;
-        let (name, spec) = ("db".parse().unwrap(), serde_json::json!({"project": "shop"}));
+        let name = "db".parse().unwrap();
+        let spec = serde_json::json!({"project": "shop"});
         let changes = vec![Change::Put { kind: Kind::Secret, name, labels: BTreeMap::new(), spec }];
         let command = Command {
             request: 1,

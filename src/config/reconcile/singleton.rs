@@ -133,7 +133,8 @@ mod tests {
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn one_node_leads_and_another_one_once_it_is_gone_or_cut_off() {
-        let (dir, network) = (tempfile::tempdir().unwrap(), MemoryNetwork::default());
+        let dir = tempfile::tempdir().unwrap();
+        let network = MemoryNetwork::default();
         let mut stores = Vec::new();
         for id in IDS {
             stores.push(member(dir.path(), id, &network).await);

@@ -164,7 +164,8 @@ fn all_are_live(state: &DeclaredState, nodes: &[NodeObservation], index: u64) ->
         let seen =
             nodes.iter().find(|seen| seen.status.id == node && seen.age_ms < MAX_STATUS_AGE_MS);
         let find = |seen: &NodeObservation| {
-            let (name, status) = (shard.prometheus(), &seen.status);
+            let name = shard.prometheus();
+            let status = &seen.status;
             let program = status.components.iter().find(|it| it.name == name)?;
             let config = status.configs.iter().find(|it| it.component == name)?;
             let is_ready = program.state == ProcessState::Ready && program.pid == config.caught_up;
@@ -216,7 +217,8 @@ mod tests {
 
     #[test]
     fn a_change_that_was_taken_back_begins_anew_when_it_comes_again() {
-        let (now, moves) = (Instant::now(), Spread { wanted: 2, before: Some(1) });
+        let now = Instant::now();
+        let moves = Spread { wanted: 2, before: Some(1) };
         let known = |before, spread, index| ShardChange::known(before, spread, index, now);
         let first = known(None, moves, 7);
         let same = known(first, moves, 8);

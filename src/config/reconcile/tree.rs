@@ -72,7 +72,8 @@ pub fn stage(
     make_dir(&unfinished)?;
     let mut folders = BTreeSet::from([unfinished.clone()]);
     for (path, file) in files {
-        let (old, new) = (config_dir.join(path), unfinished.join(path));
+        let old = config_dir.join(path);
+        let new = unfinished.join(path);
         if let Some(parent) = new.parent()
             && folders.insert(parent.to_owned())
         {

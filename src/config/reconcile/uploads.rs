@@ -149,7 +149,9 @@ mod tests {
     #[test]
     fn all_blocks_must_be_uploaded_once_and_none_late_afterwards() {
         let now = 100 * HOUR;
-        let (uploaded, new, late) = ((true, HOUR), (false, now - HOUR), (false, now - 6 * HOUR));
+        let uploaded = (true, HOUR);
+        let new = (false, now - HOUR);
+        let late = (false, now - 6 * HOUR);
         for (before, blocks, expected) in [
             (false, vec![], false),
             (false, vec![uploaded], true),

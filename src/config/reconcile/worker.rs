@@ -212,7 +212,8 @@ impl Reconciler {
         shutdown: &Shutdown,
     ) {
         for (name, component) in rendered.components {
-            let (process, has_state) = (component.process.name.clone(), component.state.is_some());
+            let process = component.process.name.clone();
+            let has_state = component.state.is_some();
             let quarantined = quarantine.faults(&name);
             let wanted = DesiredComponent { index, component: Arc::new(component), quarantined };
             if let Some(task) = running.get(&name) {
@@ -234,7 +235,8 @@ impl Reconciler {
         let gone = running.extract_if(.., |name, _| !rendered.components.contains_key(name));
         let placement = Placement::of(&self.store.state());
         let leave = |(name, task): (String, Running)| {
-            let (deps, component) = (self.deps.clone(), name.clone());
+            let deps = self.deps.clone();
+            let component = name.clone();
             let shard = Shard::of_prometheus(&name).unwrap_or(Shard::FIRST);
             let wait_for = if task.has_state { placement.n_replicas(shard) } else { 0 };
             let secrets_dir = task.wanted.borrow().component.secrets_dir.clone();

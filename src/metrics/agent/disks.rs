@@ -86,7 +86,8 @@ fn complete(text: &str, mounts: Vec<MountInfo>) -> String {
     let sizes = text.lines().filter_map(|line| labels_of(SIZE, line));
     let measured: BTreeMap<String, Labels> =
         sizes.filter_map(|it| Some((it.get("mountpoint")?.clone(), it))).collect();
-    let (mut added, mut added_paths) = (Exposition::default(), Vec::new());
+    let mut added = Exposition::default();
+    let mut added_paths = Vec::new();
     for system in file_systems(mounts) {
         let mut values = vec![(FAILED, u64::from(system.has_failed()))];
         let labels = if let Some(labels) = system.0.iter().find_map(|it| measured.get(&it.0)) {

@@ -257,7 +257,8 @@ mod tests {
 
     #[test]
     fn node_exporter_queries_systemd_where_it_runs_as_a_user_that_the_bus_accepts() {
-        let (name, own) = ("node_exporter", RunAs { uid: 7, gid: 7 });
+        let name = "node_exporter";
+        let own = RunAs { uid: 7, gid: 7 };
         for (has_systemd, flag, user) in
             [(true, "--collector.systemd", NOBODY), (false, "--no-collector.systemd", own)]
         {

@@ -79,7 +79,9 @@ impl Packages {
 }
 
 fn of_dpkg(root: &Path) -> io::Result<Programs> {
-    let (mut installed, mut name, mut is_installed) = (Vec::new(), None, false);
+    let mut installed = Vec::new();
+    let mut name = None;
+    let mut is_installed = false;
     // The fields always come in this order.
     each_line(&root.join(DPKG), |line| match line.split_once(": ") {
         Some(("Package", package)) => {
@@ -109,7 +111,8 @@ fn of_dpkg(root: &Path) -> io::Result<Programs> {
 
 fn of_apk(list: &Path) -> io::Result<Programs> {
     let mut programs = Programs::new();
-    let (mut package, mut folder) = (None::<Package>, None::<String>);
+    let mut package = None::<Package>;
+    let mut folder = None::<String>;
     each_line(list, |line| match (line.split_once(':'), &mut package) {
         (Some(("P", name)), package) => {
             let known = || Package { name: name.to_owned(), ..Package::default() };

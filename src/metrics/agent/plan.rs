@@ -160,7 +160,8 @@ impl Plan {
             named.or_else(|| all().next()).cloned()
         };
         let assignment = |(name, assignment): (&String, &Arc<Assignment>)| {
-            let (item, program) = (build(&assignment.program), &assignment.program);
+            let item = build(&assignment.program);
+            let program = &assignment.program;
             let missing = || {
                 format!(
                     "no bundle contains {program} for {arch}; import one that does, unless it is being downloaded"
@@ -258,7 +259,8 @@ mod tests {
     fn a_broken_assignment_keeps_the_previous_one() {
         let item = item("1");
         let previous_assignment = Assignment { item: Some(item), ..assignment("old", None) };
-        let (bad, good) = (assignment("", Some("no value")), assignment("new", None));
+        let bad = assignment("", Some("no value"));
+        let good = assignment("new", None);
         let kept = bad.clone().or_previous(Some(&previous_assignment));
         assert_eq!(
             (&kept.variables, kept.error.as_deref()),

@@ -122,7 +122,8 @@ impl Programs {
         blob::receive(Body::new(response.into_body()), &file, item.size)
             .await
             .with_context(|| format!("{item} arrived incomplete"))?;
-        let (library, row) = (self.library.clone(), Accepted { item: item.clone(), signer: None });
+        let library = self.library.clone();
+        let row = Accepted { item: item.clone(), signer: None };
         tokio::task::spawn_blocking(move || {
             // `add_blob` verifies the checksum.
             let added = library.add_blob(row, &mut File::open(&file)?);
@@ -141,11 +142,13 @@ impl Programs {
         plan: &Plan,
         ports: &BTreeMap<String, u16>,
     ) -> anyhow::Result<Instances> {
-        let (mut specs, mut instances) = (Vec::new(), Instances::new());
+        let mut specs = Vec::new();
+        let mut instances = Instances::new();
         for (name, item) in &plan.exporters {
             let (Some(item), Some(port)) = (item, ports.get(name)) else { continue };
             if let Some(obstacle) = self.obstacle(name).await? {
-                let (version, error) = (item.version.clone(), Some(obstacle));
+                let version = item.version.clone();
+                let error = Some(obstacle);
                 instances.insert(name.clone(), Instance { version, error, ..Instance::default() });
                 continue;
             }
@@ -196,8 +199,10 @@ impl Programs {
         }
         self.started = started;
         self.supervisor.apply(specs)?;
-        let (library, dir) = (self.library.clone(), self.secrets_dir.clone());
-        let (in_use, prunes) = (self.files_of(plan, &instances), self.is_own_library);
+        let library = self.library.clone();
+        let dir = self.secrets_dir.clone();
+        let in_use = self.files_of(plan, &instances);
+        let prunes = self.is_own_library;
         tokio::task::spawn_blocking(move || {
             remove_others(&dir, &in_use);
             if prunes { library.prune(KEPT_VERSIONS).map(drop) } else { Ok(()) }
@@ -219,7 +224,8 @@ impl Programs {
             bail!("a secret with a null byte cannot be passed in an environment variable");
         }
         let installed = self.installed(item).await?;
-        let (user, dir) = (self.run_as, self.secrets_dir.as_path());
+        let user = self.run_as;
+        let dir = self.secrets_dir.as_path();
         let spec = exporter::declared(name, assignment, &installed, port, user, dir)
             .with_context(|| format!("the build of {} lacks its program", item.name))?;
         let reader = spec.run_as.map(|user| (user.uid, user.gid));
@@ -233,12 +239,14 @@ impl Programs {
     }
 
     async fn obstacle(&self, name: &str) -> anyhow::Result<Option<String>> {
-        let (library, name) = (self.library.clone(), name.to_owned());
+        let library = self.library.clone();
+        let name = name.to_owned();
         Ok(tokio::task::spawn_blocking(move || library.obstacle(&name)).await??)
     }
 
     async fn installed(&self, item: &Item) -> anyhow::Result<Installed> {
-        let (library, item) = (self.library.clone(), item.clone());
+        let library = self.library.clone();
+        let item = item.clone();
         let installed = tokio::task::spawn_blocking(move || {
             let others = library.items()?.into_iter().map(|row| row.item.sha256);
             let others: BTreeSet<String> = others.filter(|sum| *sum != item.sha256).collect();

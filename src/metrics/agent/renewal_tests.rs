@@ -36,7 +36,8 @@ fn host_settings(listen: IpAddr) -> HostSettings {
 async fn agent(data_dir: &Path, listen: IpAddr, node: Endpoint) -> Agent {
     let stored = IdentityFile::open(data_dir).unwrap();
     let secrets_dir = data_dir.join("secrets");
-    let (owner, secrets) = (owner(&stored), secrets_dir.clone());
+    let owner = owner(&stored);
+    let secrets = secrets_dir.clone();
     let programs = Programs::open(&owner, data_dir.to_owned(), secrets, None).await.unwrap();
     let options = Options {
         data_dir: data_dir.to_owned(),
@@ -49,8 +50,10 @@ async fn agent(data_dir: &Path, listen: IpAddr, node: Endpoint) -> Agent {
         metrics: Arc::new(String::new),
         addresses: Arc::new(Vec::<IpAddr>::new),
     };
-    let (nodes, plan_status) = (watch::Sender::new(None), watch::Sender::default());
-    let (port, listeners) = (watch::Sender::new(None), watch::Sender::default());
+    let nodes = watch::Sender::new(None);
+    let plan_status = watch::Sender::default();
+    let port = watch::Sender::new(None);
+    let listeners = watch::Sender::default();
     Agent {
         options,
         stored,
@@ -77,7 +80,8 @@ async fn shown(listen: IpAddr, authority: &Authority) -> CertificateDer<'static>
 #[tokio::test]
 async fn a_host_renews_its_certificate_without_a_restart() {
     let dir = tempfile::tempdir().unwrap();
-    let (authority, shutdown) = (Arc::new(authority()), Shutdown::new());
+    let authority = Arc::new(authority());
+    let shutdown = Shutdown::new();
     let certifier = Arc::clone(&authority);
     let certify = move |key: String| {
         let issued = papers(&certifier, &key);
@@ -87,7 +91,8 @@ async fn a_host_renews_its_certificate_without_a_restart() {
         .route(CERTIFICATE, post(certify))
         .route(PLAN, get(|| async { r#"{"exporters":{}}"# }));
     let node = serve_hosts(&authority, 1, routes, &shutdown).await;
-    let (old, listen) = (enrolled(dir.path(), &authority, 61), own_loopback());
+    let old = enrolled(dir.path(), &authority, 61);
+    let listen = own_loopback();
 
     let mut agent = agent(dir.path(), listen, node).await;
     let mut session = agent.begin(&shutdown).await.unwrap();
@@ -103,7 +108,8 @@ async fn a_host_renews_its_certificate_without_a_restart() {
 #[tokio::test]
 async fn a_host_that_was_off_for_months_comes_back_as_the_same() {
     let dir = tempfile::tempdir().unwrap();
-    let (authority, shutdown) = (Arc::new(authority()), Shutdown::new());
+    let authority = Arc::new(authority());
+    let shutdown = Shutdown::new();
     let nodes = [serve_hosts(&authority, 1, Router::new(), &shutdown).await];
     let ca_hash = cert::ca_hash(authority.der()).unwrap();
     let token = NodeToken { ca_hash, id: "t".to_owned(), secret: Secret::new("s".to_owned()) };
@@ -120,8 +126,10 @@ async fn a_host_that_was_off_for_months_comes_back_as_the_same() {
 #[tokio::test]
 async fn an_unchanged_report_is_sent_again_after_a_renewal() {
     let dir = tempfile::tempdir().unwrap();
-    let (authority, shutdown) = (Arc::new(authority()), Shutdown::new());
-    let (certifier, (counter, mut n_reports)) = (Arc::clone(&authority), watch::channel(0));
+    let authority = Arc::new(authority());
+    let shutdown = Shutdown::new();
+    let certifier = Arc::clone(&authority);
+    let (counter, mut n_reports) = watch::channel(0);
     let certify = move |key: String| std::future::ready(Json(papers(&certifier, &key)));
     let count = move || {
         counter.send_modify(|n| *n += 1);

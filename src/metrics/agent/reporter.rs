@@ -158,10 +158,8 @@ impl Reporter {
         let clock = Clock::compared(nodes).await?;
         report.clock_ahead_ms = Some(clock.ahead_ms());
         self.clock = Some(clock);
-        let (instances, mut exporters) = (
-            self.from.plan_status.borrow().instances.clone(),
-            std::mem::take(&mut report.exporters),
-        );
+        let instances = self.from.plan_status.borrow().instances.clone();
+        let mut exporters = std::mem::take(&mut report.exporters);
         let with_logs = tokio::task::spawn_blocking(move || {
             states::add_logs(&mut exporters, &instances);
             exporters
@@ -185,7 +183,8 @@ fn own_ms() -> i64 {
 
 impl Clock {
     async fn compared(nodes: &HostClient) -> anyhow::Result<Self> {
-        let (sent_ms, since) = (own_ms(), Instant::now());
+        let sent_ms = own_ms();
+        let since = Instant::now();
         let response = requests::read(requests::get(nodes, CLOCK).await?).await?;
         let node_time: UnixMs = serde_json::from_slice(&response)?;
         let one_way_ms = i64::try_from(since.elapsed().as_millis() / 2).unwrap_or(0);

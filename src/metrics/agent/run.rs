@@ -72,10 +72,13 @@ pub async fn run<F: Future<Output = Infallible>>(
     programs_end: impl Fn() -> bool,
 ) -> anyhow::Result<()> {
     let stored = open_identity(&options.data_dir).await?;
-    let (data, secrets) = (options.data_dir.clone(), options.secrets_dir.clone());
+    let data = options.data_dir.clone();
+    let secrets = options.secrets_dir.clone();
     let programs = Programs::open(&owner(&stored), data, secrets, options.run_as).await?;
-    let (nodes, plan_status) = (watch::Sender::new(None), watch::Sender::default());
-    let (port, listeners) = (watch::Sender::new(None), watch::Sender::default());
+    let nodes = watch::Sender::new(None);
+    let plan_status = watch::Sender::default();
+    let port = watch::Sender::new(None);
+    let listeners = watch::Sender::default();
     let services = Services::default();
     let watcher = Box::pin(services.clone().watch(options.data_dir.join("services.json")));
     let reporter = Reporter::new(Sources {
@@ -229,7 +232,8 @@ impl Agent {
         systemd::mark_started().context("cannot report the start to systemd")?;
         let identity = certificates.identity(&self.stored.key)?;
         let metrics = Arc::clone(&self.options.metrics);
-        let (checks, applications) = (self.checks.exporters(), self.services.exporters());
+        let checks = self.checks.exporters();
+        let applications = self.services.exporters();
         let port = ScrapePort::start(
             listener,
             &identity,
@@ -249,7 +253,8 @@ impl Agent {
 
     /// The host's certificates. Enrols if it has none yet.
     async fn certificates(&mut self) -> anyhow::Result<HostCertificates> {
-        let (known, token) = (self.stored.certificates.clone(), self.options.token.clone());
+        let known = self.stored.certificates.clone();
+        let token = self.options.token.clone();
         if let Some(certificates) =
             known.filter(|certificates| token.is_none() || certificates.is_renewable())
         {

@@ -115,7 +115,8 @@ async fn redis_cause(port: u16) -> Option<String> {
 }
 
 pub(super) async fn scrape(port: u16, path: &str) -> anyhow::Result<(StatusCode, String)> {
-    let (address, prefix) = (exporter::address(port), path.to_owned());
+    let address = exporter::address(port);
+    let prefix = path.to_owned();
     let target = LocalTarget { address, prefix, authorization: None, knows_callers: false };
     let (parts, body) = target.send(Request::new(Body::empty())).await?.into_parts();
     let body = to_bytes(body, MAX_METRICS_BYTES).await?;

@@ -92,7 +92,8 @@ pub(super) fn own_ports(
 /// The exporters that cannot start because another program has their port.
 pub(super) fn displaced(instances: &Instances, processes: &Processes) -> Vec<String> {
     let is_lost = |instance: &Instance| {
-        let (port, process) = (instance.port?, processes.get(&instance.process)?);
+        let port = instance.port?;
+        let process = processes.get(&instance.process)?;
         let error = process.error.as_deref().filter(|error| error.contains(IN_USE))?;
         // An error for a different port is outdated.
         let is_own = error.contains(&format!(":{port}:"));
@@ -172,7 +173,8 @@ mod tests {
             let report = states.reports(&instances, &processes).remove("mysql").unwrap();
             (report.state, report.since.0, report.error)
         };
-        let (starting, back_off) = (ProcessState::Starting, ProcessState::BackOff);
+        let starting = ProcessState::Starting;
+        let back_off = ProcessState::BackOff;
         assert_eq!(observe(process(starting, 5, None)), (ExporterState::Starting, 5, None));
         let denied = |who: &str| Some(format!("access denied for {who}"));
         let failed = process(back_off, 6, denied("hunter2").as_deref());

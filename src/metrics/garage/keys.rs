@@ -42,7 +42,8 @@ mod tests {
 
     #[test]
     fn secrets_are_stable_within_a_cluster_and_differ_between_clusters() {
-        let (key, other) = (DataKey::mint().unwrap(), DataKey::mint().unwrap());
+        let key = DataKey::mint().unwrap();
+        let other = DataKey::mint().unwrap();
         let [(_, rpc_secret), (_, bucket)] = files(&key);
         assert_eq!(rpc_secret.expose().len(), 64);
         let AccessKey { id, secret } = access_key(&key);

@@ -162,7 +162,8 @@ async fn connect_peers(
     let peers = garage.peers().await?;
     let is_connected = |id: &String| peers.iter().any(|peer| peer.is_up && peer.id == *id);
     let unconnected = garages.iter().filter_map(|(node, id)| {
-        let (id, member) = (id.as_ref()?, state.members.get(node)?);
+        let id = id.as_ref()?;
+        let member = state.members.get(node)?;
         (!is_connected(id)).then(|| format!("{id}@{}", garage::rpc_of(member)))
     });
     let unconnected: Vec<String> = unconnected.collect();

@@ -97,7 +97,8 @@ async fn tick(store: &Store, started: UnixMs, sweeps: bool) -> anyhow::Result<()
     if !has_jobs && revision.is_none() {
         return Ok(());
     }
-    let (clock, now) = (Clock::read(store)?, now());
+    let clock = Clock::read(store)?;
+    let now = now();
     let change = match first_job {
         Some(first_job) => {
             let advanced = clock.clone().advanced(now, started, first_job);

@@ -14,7 +14,8 @@ pub(crate) fn skip_due_runs(
     tick: &RangeInclusive<UnixMs>,
 ) -> anyhow::Result<Vec<Change>> {
     let state = store.state();
-    let (paused, mut changes) = (Paused::of(&state), Vec::new());
+    let paused = Paused::of(&state);
+    let mut changes = Vec::new();
     for job in state.of(Kind::Job).filter(|it| paused.contains(&format!("job:{}", it.name))) {
         if let Some(current) = JobState::read(store, job)? {
             changes.extend(skip(job.name.as_str(), &current, tick)?);

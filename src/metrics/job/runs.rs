@@ -161,8 +161,8 @@ pub fn run_changes(
     at: UnixMs,
     output: String,
 ) -> anyhow::Result<Vec<Change>> {
-    let (name, report) =
-        (job.name.as_str(), Report { output, run: run.map(|it| it.0), ..Report::at(at) });
+    let name = job.name.as_str();
+    let report = Report { output, run: run.map(|it| it.0), ..Report::at(at) };
     let Some(criteria) = Criteria::read(store, job)? else {
         return Ok(report.changes(name, event)?);
     };

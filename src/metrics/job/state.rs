@@ -81,8 +81,8 @@ impl Criteria {
 fn delays(state: &DeclaredState) -> Delays {
     let Settings { prometheus, alertmanager, .. } = state.settings();
     let ms = |text: &str| duration_ms(text).unwrap_or(0);
-    let (scrape, evaluation) =
-        (ms(&prometheus.scrape_interval), ms(&prometheus.evaluation_interval));
+    let scrape = ms(&prometheus.scrape_interval);
+    let evaluation = ms(&prometheus.evaluation_interval);
     // An alert that joins an existing group, such as that of another failed job, waits for the group's interval.
     let notification = ms(&alertmanager.group_wait).max(ms(&alertmanager.group_interval));
     Delays {

@@ -20,7 +20,8 @@ pub(crate) async fn run(store: &Store, now: UnixMs) -> anyhow::Result<()> {
     // Read the rows before the state: a job is declared before it gets a row, so a new job's rows are not deleted.
     let rows = store.rows(Space::Job, PREFIX.as_bytes(), MAX_ROWS)?;
     let state = store.state();
-    let (mut unchanged, mut changes) = (Vec::new(), Vec::new());
+    let mut unchanged = Vec::new();
+    let mut changes = Vec::new();
     for (key, revision, value) in &rows {
         if let Some(change) = correction(&state, key, value, now) {
             unchanged.push(Precondition::Row(Space::Job, key.clone(), Some(*revision)));
@@ -28,7 +29,8 @@ pub(crate) async fn run(store: &Store, now: UnixMs) -> anyhow::Result<()> {
         }
     }
     for job in state.of(Kind::Job).filter(|job| job.created.since(now) > SKEW_MS) {
-        let (name, row) = (job.name.as_str(), declared_row(job));
+        let name = job.name.as_str();
+        let row = declared_row(job);
         if store.row(Space::Job, key(name, &row).as_bytes())?.is_none() {
             changes.push(Report::at(now).put(name, &row)?);
         }

@@ -203,8 +203,8 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn only_a_large_site_gets_the_previous_result_when_a_quick_query_stalls() {
         for (is_large_site, expected) in [(false, 2), (true, 1)] {
-            let (counter, staleness) =
-                (Counter::default(), Staleness::Bounded { fresh: SECOND, is_large_site });
+            let counter = Counter::default();
+            let staleness = Staleness::Bounded { fresh: SECOND, is_large_site };
             assert_eq!(counter.get(staleness, QUICK).await, 1);
             assert_eq!(counter.get(staleness, QUICK).await, 1, "it is still fresh");
             sleep(SECOND).await;

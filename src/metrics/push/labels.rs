@@ -87,7 +87,8 @@ mod tests {
 
     fn confined(series: &str) -> Result<String, &'static str> {
         let pairs = series.split(' ').map(|label| label.split_once('=').unwrap());
-        let (mut labels, own) = (pairs.map(|(name, value)| (name.into(), value)).collect(), own());
+        let mut labels = pairs.map(|(name, value)| (name.into(), value)).collect();
+        let own = own();
         confine(&mut labels, &own)?;
         Ok(labels
             .iter()

@@ -28,7 +28,8 @@ fn text(store: &Store, sender: &Sender, state: &JobState) -> Result<String, Stor
     let now = now();
     let groups = gateway::groups(store, sender)?.into_iter().map(|row| row.group);
     let groups: Vec<_> = groups.filter(|group| group.is_live(sender, now)).collect();
-    let (last, is_late) = (state.last.as_ref(), state.timing.is_late);
+    let last = state.last.as_ref();
+    let is_late = state.timing.is_late;
     let written = last.and_then(|it| it.series).filter(|_| !is_late).unwrap_or(0);
     let in_groups: usize = groups.iter().map(|group| group.series).sum();
     let series = written + in_groups;

@@ -196,7 +196,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_replica_that_returns_gets_what_was_acknowledged_in_order() {
-        let (pair, queues) = (Arc::new(Pair(Mutex::default())), Queues::default());
+        let pair = Arc::new(Pair(Mutex::default()));
+        let queues = Queues::default();
         let replicas = Replicas { cluster: pair.clone(), nodes: vec![NodeId(0), NodeId(1)] };
         let write = async |statuses: [u16; 2], body: &'static str| {
             pair.0.lock().unwrap().iter_mut().zip(statuses).for_each(|(it, status)| it.0 = status);
@@ -216,7 +217,8 @@ mod tests {
     async fn the_queue_of_a_dead_replica_is_bounded_and_ends() {
         let pair = Arc::new(Pair(Mutex::new([(204, Vec::new()), (503, Vec::new())])));
         let replicas = Replicas { cluster: pair, nodes: vec![NodeId(0), NodeId(1)] };
-        let (queues, body) = (Queues::default(), Bytes::from(vec![0; 1 << 20]));
+        let queues = Queues::default();
+        let body = Bytes::from(vec![0; 1 << 20]);
         for _ in 0..100 {
             queues.write(&replicas, body.clone()).await.unwrap();
         }

@@ -60,7 +60,8 @@ impl Receiver {
         remote_write::check_format(format.0, format.1)?;
         let stored = async {
             let series = self.with(sender, |activity| activity.series.clone());
-            let (mut series, owned) = (series.lock_owned().await, sender.clone());
+            let mut series = series.lock_owned().await;
+            let owned = sender.clone();
             let room = room::of(store, sender)?;
             let rewrite = tokio::task::spawn_blocking(move || {
                 series.advance(now(), room);
@@ -101,7 +102,8 @@ impl Receiver {
     }
 
     fn with<T>(&self, sender: &Sender, work: impl FnOnce(&mut Activity) -> T) -> T {
-        let (mut senders, now) = (self.lock(), now());
+        let mut senders = self.lock();
+        let now = now();
         if !senders.contains_key(&sender.name) {
             senders.retain(|_, it| now.since(it.last_request) < FORGET_AFTER_MS);
         }

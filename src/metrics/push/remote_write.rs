@@ -59,8 +59,11 @@ pub(crate) fn rewrite(
         return Err(too_large("100000 series"));
     }
     let mut output = Vec::with_capacity(message.len() * 2);
-    let (mut labels, mut series) = (Vec::new(), Vec::new());
-    let (mut refused, mut first, mut too_old) = (0, None, 0);
+    let mut labels = Vec::new();
+    let mut series = Vec::new();
+    let mut refused = 0;
+    let mut first = None;
+    let mut too_old = 0;
     for fields in Fields(&message).only(SERIES) {
         let has_histograms = read_labels(fields, &mut labels)?;
         let name = labels::value(&labels, labels::NAME).unwrap_or_default();
@@ -126,7 +129,8 @@ fn read_labels<'a>(series: &'a [u8], labels: &mut Vec<Label<'a>>) -> Result<bool
     for field in Fields(series) {
         match field? {
             (LABEL, label) if labels.len() <= MAX_LABELS => {
-                let (mut name, mut value) = ("", "");
+                let mut name = "";
+                let mut value = "";
                 for field in Fields(label) {
                     let (key, bytes) = field?;
                     let text = str::from_utf8(bytes).map_err(|_| damaged())?;
@@ -260,7 +264,8 @@ mod tests {
 
     #[test]
     fn samples_that_are_too_old_cost_no_fresh_ones() {
-        let (old, fresh) = ([&[9; 9][..], &[16, 0]].concat(), [&[9; 9][..], &[16, 1]].concat());
+        let old = [&[9; 9][..], &[16, 0]].concat();
+        let fresh = [&[9; 9][..], &[16, 1]].concat();
         let sent = Series {
             samples: vec![old, vec![16, 0], fresh.clone()],
             ..series(&[("__name__", "a")])

@@ -145,7 +145,8 @@ impl RegionClient {
         accepted: &[StatusCode],
         build: impl Fn(&Client, String) -> RequestBuilder,
     ) -> Result<Response, RegionError> {
-        let (n_servers, last) = (self.servers.len(), self.last.load(Ordering::Relaxed));
+        let n_servers = self.servers.len();
+        let last = self.last.load(Ordering::Relaxed);
         let mut first_error = None;
         for index in (0..n_servers).map(|next| (last + next) % n_servers) {
             let server = &self.servers[index];

@@ -92,7 +92,8 @@ impl MissingRegion {
 
 impl fmt::Display for MissingRegion {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (name, why) = (&self.name, self.obstacle.text());
+        let name = &self.name;
+        let why = self.obstacle.text();
         write!(f, "region {name} is missing or incomplete: {why} ({})", Self::CODE)
     }
 }

@@ -141,7 +141,8 @@ impl Task for RegionSync {
     }
 
     async fn round(&mut self, sent: &mut BTreeMap<String, Sent>) -> RoundResult {
-        let (regions, state) = (&self.0, self.0.store.state());
+        let regions = &self.0;
+        let state = self.0.store.state();
         regions.remove_stale_rows(&state).await;
         let due = regions.due(&state, sent);
         let outcomes = join_all(
@@ -245,7 +246,8 @@ impl Regions {
     ) -> Result<(Vec<String>, Vec<String>), RegionError> {
         // A region may have several centres, each with its own list.
         let centre: String = self.store.state().meta.cluster_id.chars().take(12).collect();
-        let (mut preserved, mut refusals) = (Vec::new(), Vec::new());
+        let mut preserved = Vec::new();
+        let mut refusals = Vec::new();
         for (kind, all) in &list.0 {
             let path = format!("/api/v1/{}", kind.plural());
             let mut rest: Vec<&Resource> = all.iter().map(AsRef::as_ref).collect();
@@ -319,7 +321,9 @@ mod tests {
         let mut state = fixture::empty();
         fixture::put(&mut state, Kind::Region, "eu", json!({}));
         for name in ["eu", "gone"] {
-            let (since, preserved, error) = (UnixMs(0), Vec::new(), String::new());
+            let since = UnixMs(0);
+            let preserved = Vec::new();
+            let error = String::new();
             let sync_result = SyncResult { since, n_objects: 1, preserved, error };
             regions.record(name, Some(sync_result)).await.unwrap();
         }

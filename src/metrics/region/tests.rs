@@ -58,7 +58,8 @@ async fn get_status(client: &RegionClient) -> Result<Value, (ErrorKind, String)>
 
 #[tokio::test]
 async fn servers_are_tried_in_turn_and_internal_ones_only_if_allowed() {
-    let (gone, live) = (SocketAddr::from(([127, 0, 0, 1], 1)), server().await);
+    let gone = SocketAddr::from(([127, 0, 0, 1], 1));
+    let live = server().await;
     let servers = [gone, live];
     assert_eq!(get_status(&client(&servers, TOKEN, &servers)).await, Ok(json!({"name": "eu"})));
     let (kind, detail) = get_status(&client(&[gone], TOKEN, &servers)).await.unwrap_err();

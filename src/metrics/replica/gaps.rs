@@ -78,7 +78,8 @@ pub(super) async fn send(
         return None;
     }
     let responses = needed.into_iter().map(|index| {
-        let (query, replica) = (&range.query, replicas[index]);
+        let query = &range.query;
+        let replica = replicas[index];
         async move {
             match prometheus.send(replica, query).await {
                 Ok((200, response)) => Some((index, response)),

@@ -34,7 +34,8 @@ fn if_both_were_down_the_one_with_the_older_gap_is_chosen() {
     let both = |first: &[u32], second: &[u32], max_points| {
         choose_replicas(&[counted(first), counted(second)], max_points)
     };
-    let (first, second) = ([4, 4, 0, 4, 4, 4, 4, 4, 4, 4], [4, 4, 4, 4, 4, 4, 0, 1, 4, 4]);
+    let first = [4, 4, 0, 4, 4, 4, 4, 4, 4, 4];
+    let second = [4, 4, 4, 4, 4, 4, 0, 1, 4, 4];
     assert_eq!(both(&first, &second, 3), [(0, 1), (6, 0)]);
     // Both have a gap within the time that the expression looks back.
     assert_eq!(both(&[4, 0, 4, 4, 4, 4], &[4, 4, 4, 0, 4, 4], 10), [(0, 1), (3, 0)]);
@@ -99,7 +100,8 @@ async fn run_query_formed_at(
 
 #[tokio::test]
 async fn a_graph_comes_from_a_replica_that_ran_all_the_time() {
-    let (long_ago, lately) = (START - 3_600, START + 60);
+    let long_ago = START - 3_600;
+    let lately = START + 60;
     let full = [[4; 6]; 2];
     assert_eq!(run_query([long_ago, lately], full, false).await, (None, 0));
     for form in [false, true] {

@@ -35,7 +35,8 @@ pub(super) fn join<'a>(
     responses: impl Iterator<Item = &'a [u8]>,
     missing: impl Iterator<Item = String>,
 ) -> serde_json::Result<Bytes> {
-    let (mut parts, mut warnings) = (Vec::new(), Vec::new());
+    let mut parts = Vec::new();
+    let mut warnings = Vec::new();
     for response in responses {
         let mut response: Map<String, Value> = serde_json::from_slice(response)?;
         if let Some(Value::Array(own_warnings)) = response.remove("warnings") {

@@ -41,7 +41,8 @@ pub(super) async fn send(
                 .await,
         )
     });
-    let (mut responses, mut failures) = (Vec::new(), Vec::new());
+    let mut responses = Vec::new();
+    let mut failures = Vec::new();
     for (shard, response) in join_all(requests).await {
         match response {
             Ok((node, response)) if response.status() == StatusCode::OK => {

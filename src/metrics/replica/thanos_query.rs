@@ -97,7 +97,8 @@ async fn send_without(
         let matchers: Vec<String> =
             skipped.iter().map(|it| format!("__address__!=\"{}\"", it.address)).collect();
         let selection = form(&[("storeMatch[]", &format!("{{{}}}", matchers.join(",")))]);
-        let (path, params) = (request.uri().path(), request.uri().query().unwrap_or_default());
+        let path = request.uri().path();
+        let params = request.uri().query().unwrap_or_default();
         *request.uri_mut() = format!("{path}?{selection}&{params}").parse().ok()?;
     }
     let response = replicas.cluster.forward(node, thanos::QUERY, request).await.ok()?;

@@ -116,7 +116,8 @@ impl Owners {
         old: &OldTargets<'a>,
     ) -> Vec<NewLabel<'_>> {
         let [job, instance] = job_and_instance(series);
-        let (rule, up) = (self.rule_of(series), old.of(series));
+        let rule = self.rule_of(series);
+        let up = old.of(series);
         let target = self.targets.get(job).and_then(|it| it.get(instance));
         let successor =
             [rule, target, self.jobs.get(job)].into_iter().flatten().find_map(Option::as_ref);

@@ -115,7 +115,8 @@ impl LocalBlocks {
             (Request::Commit(meta), _) if block::is_id(&meta.ulid) => {
                 fs::create_dir_all(self.staging())?;
                 Folder::open(&self.staging(), &data)?.commit(&meta)?;
-                let (assembled, target) = (self.staging().join(&meta.ulid), data.join(&meta.ulid));
+                let assembled = self.staging().join(&meta.ulid);
+                let target = data.join(&meta.ulid);
                 // An interrupted run may have reached this replica and not the other one.
                 if target.exists() {
                     fs::remove_dir_all(assembled)?;
@@ -271,7 +272,8 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let source = Block::read(&write_block(&dir.path().join("old"), ID)).unwrap();
         let open = || LocalBlocks::open(dir.path().to_owned()).unwrap();
-        let (local, data) = (open(), dir.path().join("prometheus/data"));
+        let local = open();
+        let data = dir.path().join("prometheus/data");
         fs::create_dir_all(&data).unwrap();
         let put = |path: &str| {
             local.incoming().unwrap();

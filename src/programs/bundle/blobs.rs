@@ -101,7 +101,8 @@ impl Blobs {
         file.rewind().map_err(io_error("read", path))?;
         let (found, _) = sum::of_reader(&mut file).map_err(io_error("read", path))?;
         if found != sha256 {
-            let (what, expected) = (format!("blob {sha256}"), sha256.to_owned());
+            let what = format!("blob {sha256}");
+            let expected = sha256.to_owned();
             return Err(BundleError::WrongSum { what, expected, found });
         }
         file.sync_all().map_err(io_error("sync", path))?;

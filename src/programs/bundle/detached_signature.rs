@@ -36,7 +36,8 @@ pub fn is_signed(path: &Path) -> bool {
 /// # Errors
 /// `Io`.
 pub fn sign(path: &Path, key: &SecretKey) -> Result<PathBuf> {
-    let (signature_path, line) = (signature_path(path), line(path)?);
+    let signature_path = signature_path(path);
+    let line = line(path)?;
     let before = read(&signature_path)?.unwrap_or_default();
     let signed = key.sign(line.as_bytes(), &before);
     atomic_file::write(&signature_path, signed.as_bytes(), 0o644)
@@ -49,7 +50,8 @@ pub fn sign(path: &Path, key: &SecretKey) -> Result<PathBuf> {
 /// # Errors
 /// As [`sign::verify`], and `Io`.
 pub fn verify(path: &Path, trust: &Trust) -> Result<Option<String>> {
-    let (signatures, line) = (read(&signature_path(path))?, line(path)?);
+    let signatures = read(&signature_path(path))?;
+    let line = line(path)?;
     sign::verify(&path.display().to_string(), line.as_bytes(), signatures.as_deref(), trust)
 }
 
@@ -79,7 +81,8 @@ mod tests {
     #[test]
     fn a_file_is_as_good_as_its_signature() {
         let dir = tempfile::tempdir().unwrap();
-        let (key, other) = (SecretKey::generate().unwrap(), SecretKey::generate().unwrap());
+        let key = SecretKey::generate().unwrap();
+        let other = SecretKey::generate().unwrap();
         let file = dir.path().join("SHA256SUMS");
         atomic_file::write(&file, b"one", 0o644).unwrap();
         assert!(!is_bundle(&file).unwrap() && !is_signed(&file));

@@ -100,7 +100,8 @@ fn find(file: &File) -> io::Result<Option<(u64, u64)>> {
         bytes.copy_from_slice(&trailer[at..at + 8]);
         u64::from_le_bytes(bytes)
     };
-    let (start, length) = (number(16), number(24));
+    let start = number(16);
+    let length = number(24);
     let fits = trailer.starts_with(MAGIC) && start.checked_add(length) == Some(end);
     Ok(fits.then_some((start, length)))
 }
@@ -114,11 +115,9 @@ mod tests {
     #[test]
     fn a_bundle_travels_inside_a_binary_and_a_second_one_replaces_it() {
         let sample = Sample::new();
-        let (binary, one, two) = (
-            sample.dir.path().join("bin"),
-            sample.dir.path().join("1"),
-            sample.dir.path().join("2"),
-        );
+        let binary = sample.dir.path().join("bin");
+        let one = sample.dir.path().join("1");
+        let two = sample.dir.path().join("2");
         atomic_file::write(&binary, b"\x7fELF and so on", 0o755).unwrap();
         assert!(of(&binary).unwrap().is_none());
         append(&binary, &sample.signed, &one).unwrap();
@@ -151,7 +150,8 @@ mod tests {
     #[test]
     fn a_damaged_file_of_the_bundle_inside_is_named() {
         let sample = Sample::new();
-        let (binary, full) = (sample.dir.path().join("bin"), sample.dir.path().join("full"));
+        let binary = sample.dir.path().join("bin");
+        let full = sample.dir.path().join("full");
         atomic_file::write(&binary, b"\x7fELF", 0o755).unwrap();
         append(&binary, &sample.signed, &full).unwrap();
         let good = fs::read(&full).unwrap();
@@ -159,7 +159,8 @@ mod tests {
         let items = open().manifest().items.clone();
         assert_eq!(items.len(), 2);
         for item in items {
-            let (mut content, mut bad) = (Vec::new(), good.clone());
+            let mut content = Vec::new();
+            let mut bad = good.clone();
             open().copy_blob(&item.sha256, &mut content).unwrap();
             let at = good.windows(content.len()).position(|part| part == content).unwrap();
             bad[at + content.len() / 2] ^= 1;
@@ -173,7 +174,8 @@ mod tests {
     #[test]
     fn only_a_program_and_a_whole_bundle_are_joined() {
         let sample = Sample::new();
-        let (binary, out) = (sample.dir.path().join("bin"), sample.dir.path().join("out"));
+        let binary = sample.dir.path().join("bin");
+        let out = sample.dir.path().join("out");
         atomic_file::write(&binary, b"#!/bin/sh\n", 0o755).unwrap();
         append(&binary, &sample.signed, &out).unwrap_err();
         atomic_file::write(&binary, b"\x7fELF", 0o755).unwrap();

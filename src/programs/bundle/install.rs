@@ -161,7 +161,8 @@ fn unpack_tree(blob: &mut File, item: &Item, home: &Path) -> Result<()> {
     }
     let into =
         Dir::open_ambient_dir(&tree, ambient_authority()).map_err(io_error("open", &tree))?;
-    let (label, limits) = (item.to_string(), Limits::default());
+    let label = item.to_string();
+    let limits = Limits::default();
     unpack::tar_gz(&label, blob, item.size, item.install.strip, Some(&into), limits)?;
     check_tree(&tree, item)
 }

@@ -66,7 +66,8 @@ mod tests {
         let source = |executable| PackFile { from: dir.path().join("prog"), executable };
         let files =
             BTreeMap::from([("bin/prog".into(), source(true)), (long.clone(), source(false))]);
-        let (one, two) = (dir.path().join("1"), dir.path().join("2"));
+        let one = dir.path().join("1");
+        let two = dir.path().join("2");
         tar_gz(&one, &files).unwrap();
         tar_gz(&two, &files).unwrap();
         let bytes = fs::read(&one).unwrap();

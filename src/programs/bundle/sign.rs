@@ -239,7 +239,8 @@ mod tests {
 
     #[test]
     fn any_one_trusted_signer_is_enough_so_that_keys_can_be_exchanged() {
-        let (old, new) = (SecretKey::generate().unwrap(), SecretKey::generate().unwrap());
+        let old = SecretKey::generate().unwrap();
+        let new = SecretKey::generate().unwrap();
         let both = new.sign(b"m", &old.sign(b"m", ""));
         for key in [&old, &new] {
             let trust = Trust { keys: vec![key.public()], allow_unsigned: false };

@@ -32,7 +32,8 @@ impl Sample {
         let dir = tempfile::tempdir().unwrap();
         let key = SecretKey::generate().unwrap();
         let items = [hello(dir.path(), "1.10.0"), plain(dir.path())];
-        let (unsigned, signed) = (dir.path().join("unsigned.wkb"), dir.path().join("signed.wkb"));
+        let unsigned = dir.path().join("unsigned.wkb");
+        let signed = dir.path().join("signed.wkb");
         write(&unsigned, items.into());
         Bundle::inspect(&unsigned).unwrap().sign_to(&key, &signed).unwrap();
         Self { dir, key, unsigned, signed }
@@ -54,7 +55,8 @@ fn write(to: &Path, items: Vec<(Item, PathBuf)>) {
 }
 
 fn hello(dir: &Path, version: &str) -> (Item, PathBuf) {
-    let (script, note) = (dir.join(format!("hello-{version}")), dir.join("note"));
+    let script = dir.join(format!("hello-{version}"));
+    let note = dir.join("note");
     let text = format!("#!/bin/sh\necho hello {version}\n");
     atomic_file::write(&script, text.as_bytes(), 0o755).unwrap();
     atomic_file::write(&note, b"note", 0o644).unwrap();

@@ -6,8 +6,10 @@ use std::cmp::Ordering;
 /// that `1.0~rc1` is older than `1.0`, and so does `-rc`, the same in upstream's spelling.
 #[must_use]
 pub fn compare(left: &str, right: &str) -> Ordering {
-    let (left, right) = (left.replace("-rc", "~rc"), right.replace("-rc", "~rc"));
-    let (mut a, mut b) = (left.as_str(), right.as_str());
+    let left = left.replace("-rc", "~rc");
+    let right = right.replace("-rc", "~rc");
+    let mut a = left.as_str();
+    let mut b = right.as_str();
     loop {
         let (text_a, rest_a) = split(a, |byte| !byte.is_ascii_digit());
         let (text_b, rest_b) = split(b, |byte| !byte.is_ascii_digit());
@@ -31,7 +33,8 @@ fn compare_text(a: &str, b: &str) -> Ordering {
 }
 
 fn compare_digits(a: &str, b: &str) -> Ordering {
-    let (a, b) = (a.trim_start_matches('0'), b.trim_start_matches('0'));
+    let a = a.trim_start_matches('0');
+    let b = b.trim_start_matches('0');
     a.len().cmp(&b.len()).then_with(|| a.cmp(b))
 }
 

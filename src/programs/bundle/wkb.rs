@@ -115,7 +115,8 @@ impl Bundle {
     /// # Errors
     /// `Malformed` when the bytes are not those the manifest names; `Io` of the writer.
     pub fn copy_blob(&mut self, sha256: &str, writer: &mut dyn Write) -> Result<()> {
-        let (bundle, blob) = (self.label.clone(), self.named(sha256));
+        let bundle = self.label.clone();
+        let blob = self.named(sha256);
         let damaged = |reason: String| BundleError::Malformed { bundle: bundle.clone(), reason };
         let mut member = self
             .archive
@@ -154,7 +155,8 @@ impl Bundle {
     pub fn sign_to(&mut self, key: &sign::SecretKey, to: &Path) -> Result<()> {
         let signatures =
             key.sign(&self.manifest_bytes, self.signatures.as_deref().unwrap_or_default());
-        let (manifest_bytes, blobs) = (self.manifest_bytes.clone(), self.manifest.clone());
+        let manifest_bytes = self.manifest_bytes.clone();
+        let blobs = self.manifest.clone();
         write_atomically(to, |writer| {
             write_head(writer, to, &manifest_bytes, Some(&signatures))?;
             for blob in blobs.blobs().keys() {
@@ -342,7 +344,8 @@ mod tests {
 
     #[test]
     fn the_same_input_gives_the_same_bundle() {
-        let (one, two) = (Sample::new(), Sample::new());
+        let one = Sample::new();
+        let two = Sample::new();
         assert_eq!(fs::read(one.unsigned).unwrap(), fs::read(two.unsigned).unwrap());
     }
 

@@ -57,7 +57,8 @@ fn unwrap_export(export: Value) -> Result<Fields, ConvertError> {
         return unwrap_export(inner.take());
     }
     let text = |field: &str| object.get(field).and_then(Value::as_str).unwrap_or_default();
-    let (kind, version) = (text("kind").to_owned(), text("apiVersion").to_owned());
+    let kind = text("kind").to_owned();
+    let version = text("apiVersion").to_owned();
     let Some(spec) = object.get_mut("spec").filter(|spec| !kind.is_empty() && spec.is_object())
     else {
         return Ok(object);

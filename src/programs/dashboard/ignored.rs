@@ -50,7 +50,8 @@ pub(crate) fn settings(panel: &Value) -> Vec<String> {
 
 /// The property of an override in the form that it has among the defaults.
 fn nested(property: &Value) -> Value {
-    let (id, value) = (property["id"].as_str().unwrap_or_default(), &property["value"]);
+    let id = property["id"].as_str().unwrap_or_default();
+    let value = &property["value"];
     match id.split_once('.') {
         Some((outer, inner)) => json!({ outer: { inner: value } }),
         None => json!({ id: value }),

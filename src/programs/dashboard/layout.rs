@@ -26,7 +26,8 @@ impl GridPos {
     fn of(panel: &Fields) -> Option<Self> {
         let at = panel.get("gridPos")?;
         let [x, y, width, height] = ["x", "y", "w", "h"].map(|part| length(&at[part]));
-        let (x, y) = (x.unwrap_or_default(), y.unwrap_or_default());
+        let x = x.unwrap_or_default();
+        let y = y.unwrap_or_default();
         Some(Self { x, y, width: width?, height: height? })
     }
 

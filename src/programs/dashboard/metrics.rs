@@ -103,7 +103,8 @@ const fn is_name_char(c: char) -> bool {
 fn has_variable_in_word(text: &str) -> bool {
     let is_part = |c: char| c.is_ascii_alphanumeric() || c == '_';
     text.match_indices('$').any(|(at, _)| {
-        let (before, after) = (&text[..at], &text[at + 1..]);
+        let before = &text[..at];
+        let after = &text[at + 1..];
         let braced = after.strip_prefix('{').and_then(|rest| rest.split_once('}'));
         let (name, suffix) = braced.unwrap_or((after, ""));
         name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_')

@@ -190,7 +190,8 @@ fn grid(spec: &Value, elements: &mut Fields) -> Vec<Section> {
 fn placed_panel(spec: &Value, elements: &mut Fields) -> Option<(GridPos, Fields)> {
     let panel = take_panel(spec, elements)?;
     let at = |field: &str, default: u64| length(&spec[field]).unwrap_or(default);
-    let (x, y) = (at("x", 0), at("y", 0));
+    let x = at("x", 0);
+    let y = at("y", 0);
     Some((GridPos { x, y, width: at("width", 12), height: at("height", 8) }, panel))
 }
 
@@ -216,7 +217,8 @@ fn take_panel(spec: &Value, elements: &mut Fields) -> Option<Fields> {
 }
 
 fn panel(element: &Value) -> Fields {
-    let (spec, mut panel) = (&element["spec"], Fields::new());
+    let spec = &element["spec"];
+    let mut panel = Fields::new();
     copy_fields(spec, "id title description links transparent libraryPanel", &mut panel);
     let viz = &spec["vizConfig"];
     if viz.is_object() {

@@ -232,7 +232,8 @@ impl Pack {
                 Some(_) => {}
             }
         }
-        let (name, labels) = (stored.name.clone(), stored.labels.clone());
+        let name = stored.name.clone();
+        let labels = stored.labels.clone();
         (spec != *stored.spec).then_some(Declared { kind: stored.kind, name, labels, spec })
     }
 }

@@ -52,7 +52,8 @@ impl Pack {
     /// # Errors
     /// A default or an example that its field refuses.
     pub fn example(&self, with_optional: bool) -> Result<FormValues, Vec<FieldError>> {
-        let (mut values, mut secrets) = (BTreeMap::new(), BTreeMap::new());
+        let mut values = BTreeMap::new();
+        let mut secrets = BTreeMap::new();
         let fields = self.fields.iter();
         for field in fields.filter(|it| !it.optional || with_optional && !it.advanced) {
             let usual = match field.kind {

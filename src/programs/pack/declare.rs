@@ -123,7 +123,8 @@ impl Pack {
     /// One has an invalid name.
     pub fn shared(&self, language: Language) -> Result<Vec<Declared>, NameError> {
         let declare = |Template { kind, name, spec, .. }: &Template| {
-            let (labels, spec) = (self.labels(None), language.localized(spec));
+            let labels = self.labels(None);
+            let spec = language.localized(spec);
             Ok(Declared { kind: *kind, name: name.parse()?, labels, spec })
         };
         self.shared.iter().map(declare).collect()
@@ -194,7 +195,8 @@ mod tests {
             let parameters = &declaration.own.last().unwrap().spec["parameters"];
             ["sasl.enabled", "tls.enabled"].map(|it| parameters.get(it).cloned())
         };
-        let (on, hosts) = (Some(Value::from("")), "mq-1");
+        let on = Some(Value::from(""));
+        let hosts = "mq-1";
         assert_eq!(parameters(json!({"hosts": hosts, "tls": "false"}), ""), [None, None]);
         assert_eq!(parameters(json!({"hosts": hosts, "tls": "true"}), ""), [None, on.clone()]);
         assert_eq!(parameters(json!({"hosts": hosts, "user": "ann"}), "x"), [on, None]);

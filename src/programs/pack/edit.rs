@@ -59,8 +59,8 @@ impl Pack {
         let touched: BTreeSet<&String> =
             change.values.keys().chain(change.secrets.keys()).collect();
         let untouched = self.own.iter().filter_map(|template| {
-            let (object, fields) =
-                (template.find(service.as_str(), objects)?, self.sealed_fields(template));
+            let object = template.find(service.as_str(), objects)?;
+            let fields = self.sealed_fields(template);
             let stays = template.value.is_some() && fields.iter().all(|it| !touched.contains(it));
             stays.then(|| (object.name.clone(), fields))
         });
@@ -127,7 +127,8 @@ fn merged(old: Option<&Value>, current: &Resource, new: &Value, kept: &mut Vec<S
         }
         spec
     };
-    let (old, whole) = (old.map(completed), completed(new));
+    let old = old.map(completed);
+    let whole = completed(new);
     let versions = Versions { old: old.as_ref(), current: Some(&current.spec), new: Some(&whole) };
     let mut spec = merge(versions, &current.key().to_string(), kept).unwrap_or_default();
     if let Some(fields) = spec.as_object_mut() {
@@ -198,7 +199,8 @@ mod tests {
             let mut service = Service::new(pack, pack.example(with_optional).unwrap());
             let specs =
                 |it: &Service| it.objects().iter().map(|it| it.spec.clone()).collect::<Vec<_>>();
-            let (before, form) = (specs(&service), pack.stored_form("it", &service.objects()));
+            let before = specs(&service);
+            let form = pack.stored_form("it", &service.objects());
             for field in pack.fields.iter().filter(|it| !it.optional && it.or.is_none()) {
                 let is_known = form.values.get(&field.name).is_some_and(|it| !it.is_empty());
                 assert!(

@@ -69,7 +69,8 @@ impl Filler<'_> {
     }
 
     fn line(&self, text: &str) -> Option<String> {
-        let (mut filled, mut rest) = (String::new(), text);
+        let mut filled = String::new();
+        let mut rest = text;
         while let Some((before, after)) = rest.split_once("${") {
             let (field, after) = after.split_once('}')?;
             filled.push_str(before);

@@ -113,7 +113,8 @@ fn in_container(pack: &Arc<Pack>, service: &ContainerService) -> Option<Detected
         let finds = pack.finds.as_ref()?.container.as_ref();
         (ADDRESS, finds.filter(|it| it.images.contains(&service.image))?.address(&service.name)?)
     };
-    let (values, container) = ([(field.to_owned(), value)].into(), Some(service.clone()));
+    let values = [(field.to_owned(), value)].into();
+    let container = Some(service.clone());
     Some(DetectedService { pack: Arc::clone(pack), product: None, port, values, container })
 }
 
@@ -225,7 +226,8 @@ mod tests {
         let detected = |process: &str, name: &str, version: &str| {
             let package = Package { name: name.into(), version: version.into() };
             let address = [127, 0, 0, 1].into();
-            let (process, package) = (process.to_owned(), Some(package));
+            let process = process.to_owned();
+            let package = Some(package);
             let listening = [Listening { port: 3306, address, process, package }];
             let mut found = found(&Packs::default(), &listening, address).into_iter();
             found.find_map(|it| it.product).map(|it| format!("{} {}", it.name, it.version))

@@ -6,7 +6,8 @@ pub(crate) fn capture<'t>(literals: &[impl AsRef<str>], text: &'t str) -> Option
     let (first, others) = literals.split_first()?;
     let rest = text.strip_prefix(first.as_ref())?;
     let Some((last, middle)) = others.split_last() else { return rest.is_empty().then(Vec::new) };
-    let (mut rest, mut parts) = (rest.strip_suffix(last.as_ref())?, Vec::new());
+    let mut rest = rest.strip_suffix(last.as_ref())?;
+    let mut parts = Vec::new();
     for literal in middle.iter().rev() {
         let (before, part) = rest.rsplit_once(literal.as_ref())?;
         parts.push(part);

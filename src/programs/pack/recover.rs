@@ -118,7 +118,8 @@ pub(super) fn recover(template: &Value, value: &Value, values: &mut FormValues) 
 
 fn input(field: &Field, values: &FormValues) -> InputValue {
     let text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-    let (name, own) = (&field.name, values.text(&field.name).unwrap_or_default());
+    let name = &field.name;
+    let own = values.text(&field.name).unwrap_or_default();
     match (field.kind, values.other(name)) {
         (FieldKind::Flag, other) => {
             InputValue::One((values.has(name) && other != Some(&Value::Bool(false))).to_string())

@@ -55,7 +55,8 @@ impl Pack {
                     Ok(pack.declare(&service.parse()?, values, language)?.own)
                 }
             };
-            let (english, chinese) = (declare(self, Language::En)?, declare(self, Language::Zh)?);
+            let english = declare(self, Language::En)?;
+            let chinese = declare(self, Language::Zh)?;
             let is_chinese = common_texts(&chinese, &current) > common_texts(&english, &current);
             let (old, language) =
                 if is_chinese { (chinese, Language::Zh) } else { (english, Language::En) };
@@ -114,7 +115,8 @@ fn common_texts(declared: &[Declared], current: &[&Resource]) -> usize {
             _ => {}
         }
     }
-    let (mut wanted, mut present) = (BTreeSet::new(), BTreeSet::new());
+    let mut wanted = BTreeSet::new();
+    let mut present = BTreeSet::new();
     declared.iter().for_each(|it| add(&it.spec, &mut wanted));
     current.iter().for_each(|it| add(&it.spec, &mut present));
     wanted.intersection(&present).count()

@@ -16,7 +16,9 @@ pub struct Completion {
 #[must_use]
 pub fn completions(command: &Command, words: &[String]) -> Vec<Completion> {
     let Some((last, before)) = words.split_last() else { return Vec::new() };
-    let (mut command, mut pending_flag, mut n_values) = (command, None::<&Arg>, 0);
+    let mut command = command;
+    let mut pending_flag = None::<&Arg>;
+    let mut n_values = 0;
     for word in before {
         // Bash takes `--flag=value` apart.
         if word == "=" {

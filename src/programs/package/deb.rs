@@ -84,7 +84,8 @@ mod tests {
         let parts = small(&dir.path().join("program"), Layout::Deb);
         write(&mut File::create(&path).unwrap(), &parts).unwrap();
         let bytes = fs::read(&path).unwrap();
-        let (mut at, mut names) = (8, Vec::new());
+        let mut at = 8;
+        let mut names = Vec::new();
         while at < bytes.len() {
             let head = str::from_utf8(&bytes[at..at + 60]).unwrap();
             assert!(head.ends_with("`\n"), "{head:?}");

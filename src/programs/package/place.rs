@@ -85,7 +85,8 @@ mod tests {
     #[test]
     fn an_installation_is_put_once_and_changed_settings_stay() {
         let dir = tempfile::tempdir().unwrap();
-        let (program, root) = (dir.path().join("program"), dir.path().join("root"));
+        let program = dir.path().join("program");
+        let root = dir.path().join("root");
         let parts = small(&program, Layout::Machine);
         let outcomes = || -> Vec<Outcome> {
             put(&root, &parts).unwrap().into_iter().map(|(_, outcome)| outcome).collect()

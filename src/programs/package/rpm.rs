@@ -41,7 +41,8 @@ mod tests {
     fn the_package_is_reproducible_and_has_every_file_with_its_mode() {
         let dir = tempfile::tempdir().unwrap();
         let parts = small(&dir.path().join("program"), Layout::Rpm);
-        let (mut first, mut second) = (Vec::new(), Vec::new());
+        let mut first = Vec::new();
+        let mut second = Vec::new();
         write(&mut first, &parts).unwrap();
         write(&mut second, &parts).unwrap();
         assert!(first == second);

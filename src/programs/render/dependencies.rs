@@ -31,7 +31,8 @@ pub(super) fn with_parents<T>(
     read: impl FnOnce(&[Parent<'_>]) -> T,
 ) -> Option<T> {
     state.of(Kind::Dependency).next()?;
-    let (graph, paused) = (Graph::of(state), Paused::of(state));
+    let graph = Graph::of(state);
+    let paused = Paused::of(state);
     let mut parents = graph.parents();
     // Its alert would go on inhibiting for minutes, and notify nobody.
     parents.retain(|it| !paused.contains(&it.monitor.id));

@@ -140,7 +140,8 @@ fn component(context: &Context<'_>, frame: &Frame<'_>, place: &SitePlace) -> Com
 /// Values are written as JSON strings, which are valid TOML. Garage cannot change the number of copies, so each number
 /// has its own folders.
 fn config(context: &Context<'_>, data_dir: &Path, admin: &str, copies: u8) -> String {
-    let (member, facts) = (context.member, context.facts);
+    let member = context.member;
+    let facts = context.facts;
     let file = |name: &str| json!(facts.components_dir.join(name));
     let data = |name: &str| json!(data_dir.join(format!("{name}-{copies}")));
     let password = json!(facts.login.password_file);
@@ -196,7 +197,8 @@ mod tests {
 
     #[test]
     fn each_node_has_one_that_only_its_own_programs_and_the_other_garages_reach() {
-        let (state, facts) = (with_site_storage(3), with_garage());
+        let state = with_site_storage(3);
+        let facts = with_garage();
         let (config, text) = config_of(&state, &facts);
         let member = &state.members[&NodeId(2)];
         assert_eq!(config["replication_factor"].as_integer(), Some(3));

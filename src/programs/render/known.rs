@@ -205,8 +205,9 @@ mod tests {
     #[test]
     fn no_two_components_share_a_name_or_a_port() {
         let standard = Ports::default();
-        let (mut names, mut listening, mut taken) =
-            (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+        let mut names = BTreeSet::new();
+        let mut listening = BTreeSet::new();
+        let mut taken = BTreeSet::new();
         for known in ALL {
             for (shard, name) in known.each() {
                 assert!(names.insert(name) && listening.insert((known.port)(&standard, shard)));

@@ -95,7 +95,8 @@ mod tests {
     /// The parents whose alerts inhibit those of `child` at that hour.
     fn inhibitors(state: &DeclaredState, child: &str, hour: u8) -> String {
         let at = UnixMs::parse(&format!("2030-01-01T{hour}:30:00Z")).unwrap();
-        let (all, rules) = (monitor::all(state), inhibitions(state, &muted_parents(state, at)));
+        let all = monitor::all(state);
+        let rules = inhibitions(state, &muted_parents(state, at));
         let all_match = |texts: &[String], labels: &Labels| {
             let matchers: Vec<_> = texts.iter().map(|it| Matcher::parse(it).unwrap()).collect();
             matcher::all_hold(&matcher::tests(&matchers).unwrap(), labels)

@@ -38,7 +38,8 @@ impl<T> Parts<T> {
             if let Some(part) = known.next_if(is_same) {
                 return Ok(Arc::clone(part));
             }
-            let (name, spec) = (object.name.clone(), object.spec.clone());
+            let name = object.name.clone();
+            let spec = object.spec.clone();
             Ok(Arc::new(Part {
                 name,
                 spec,

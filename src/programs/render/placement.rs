@@ -192,7 +192,8 @@ mod tests {
                 Placement::of(&state)
             };
             for n_members in n_founders..ids.len() {
-                let (before, after) = (placed(n_members), placed(n_members + 1));
+                let before = placed(n_members);
+                let after = placed(n_members + 1);
                 let stays = |((shard, _), node): (&(Shard, Replica), &NodeId)| after.has(*node, *shard).then_some(*shard);
                 let kept: Vec<Shard> = before.prometheus.iter().filter_map(stays).collect();
                 prop_assert!(kept.contains(&Shard::FIRST));
@@ -235,7 +236,8 @@ mod tests {
             let more = Placement::of(&sharded(&ids, &[], n_shards + 1));
             prop_assert!(fewer.prometheus.iter().all(|(which, at)| more.prometheus[which] == *at));
             let on_each: Vec<usize> = ids.iter().map(|id| fewer.on(NodeId(*id)).count()).collect();
-            let (most, fewest) = (on_each.iter().max().unwrap(), on_each.iter().min().unwrap());
+            let most = on_each.iter().max().unwrap();
+            let fewest = on_each.iter().min().unwrap();
             prop_assert!(most - fewest <= 1, "{:?}", on_each);
         }
     }

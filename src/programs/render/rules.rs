@@ -87,7 +87,8 @@ pub(super) fn files(
     context: &Context<'_>,
     evaluator: Evaluator,
 ) -> Result<BTreeMap<String, File>, RenderError> {
-    let (state, build) = (context.state, context.facts.builds.get(PROMETHEUS.build));
+    let state = context.state;
+    let build = context.facts.builds.get(PROMETHEUS.build);
     let version = build.map(Build::minor_version).unwrap_or_default();
     let limits = RuleLimits::of(state);
     let inputs = || Inputs {
@@ -98,7 +99,8 @@ pub(super) fn files(
     };
     let render = |outdated: Option<&RuleFiles>| {
         let outdated = outdated.filter(|it| it.inputs == inputs());
-        let (thresholds, elsewhere) = (Thresholds::cached(state), Groups::evaluated(state));
+        let thresholds = Thresholds::cached(state);
+        let elsewhere = Groups::evaluated(state);
         let exemptions = Exemptions::of(state);
         let evaluator = |group: &Resource| match elsewhere.contains(group.name.as_str()) {
             true => Evaluator::ThanosRule,

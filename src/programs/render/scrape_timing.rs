@@ -34,7 +34,8 @@ impl Timing {
     fn of(state: &DeclaredState, object: &Resource) -> Self {
         let settings = &state.settings().prometheus;
         let ms = |value: &Value| duration_ms(value.as_str()?);
-        let (spec, packs) = (&*object.spec, Packs::of(state));
+        let spec = &*object.spec;
+        let packs = Packs::of(state);
         let pack =
             object.labels.get(PACK).and_then(|name| packs.get(name)?.monitor.scrape.as_ref());
         let needed = pack.and_then(|it| duration_ms(&it.timeout));

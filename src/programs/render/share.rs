@@ -52,7 +52,8 @@ impl Share {
     /// This shard's scrape pools for a job. Our relabelling comes before the job's own, which may replace all addresses
     /// by that of a prober.
     pub(super) fn part_of(&self, job: Map<String, Value>) -> Vec<Value> {
-        let (number, wanted) = (self.shard.number(), self.spread.wanted);
+        let number = self.shard.number();
+        let wanted = self.spread.wanted;
         let mut parts = Vec::new();
         // If only one shard is left, it gets all targets, so none moves away from it.
         let leaves = |before: &u16| number < *before && (number > 0 || wanted > 1);
@@ -213,7 +214,8 @@ mod tests {
                     let kept = of.filter(|(_, rules)| keeps(rules, hash, None));
                     kept.map(|((shard, _), _)| u64::from(*shard)).collect()
                 };
-                let (old, new) = (hash % u64::from(before), hash % u64::from(wanted));
+                let old = hash % u64::from(before);
+                let new = hash % u64::from(wanted);
                 assert_eq!(has(false), [new], "{before} to {wanted}: {hash}");
                 let moves: Vec<u64> = (old != new).then_some(old).into_iter().collect();
                 assert_eq!(has(true), moves, "{before} to {wanted}: {hash}");
@@ -225,7 +227,8 @@ mod tests {
     fn a_retired_shard_keeps_running_without_targets_or_rules() {
         let mut state = two_shards();
         shards(&mut state, 1, 1, 2);
-        let (mut idle, placed) = (BTreeSet::new(), Placement::of(&state).prometheus);
+        let mut idle = BTreeSet::new();
+        let placed = Placement::of(&state).prometheus;
         assert_eq!(placed.len(), 4);
         for ((shard, _), node) in placed {
             let rendered = render(&state, node, &with_thanos()).unwrap().components;

@@ -137,7 +137,8 @@ fn exporters(
     let mut entries = Vec::new();
     for resource in context.state.of(Kind::Exporter) {
         let exporter: &Exporter = spec(resource)?;
-        let (choice, name) = (Choice::of(exporter), resource.name.as_str());
+        let choice = Choice::of(exporter);
+        let name = resource.name.as_str();
         let of_project = exporter.project.as_deref().map(|it| projects.labels(it).clone());
         let timing = scrape_timing::labels(context.state, resource);
         let with = |dimensions: Labels| -> Labels {
@@ -207,7 +208,8 @@ fn central(context: &Context<'_>, projects: &mut Projects<'_>) -> Result<Vec<Ent
         if !exporter.central {
             continue;
         }
-        let (name, series_host) = (resource.name.as_str(), exporter.series_host(None));
+        let name = resource.name.as_str();
+        let series_host = exporter.series_host(None);
         let of_project = exporter.project.as_deref().map(|it| projects.labels(it).clone());
         let dimensions =
             of_project.unwrap_or_else(|| exporter.inherited_labels(None, context.state));

@@ -244,7 +244,8 @@ fn a_pause_takes_its_monitor_out_of_the_lists_until_it_is_deleted() {
         let entries = files.flat_map(|it| serde_json::from_slice::<Vec<Value>>(&it.bytes).unwrap());
         entries.map(|it| it["targets"].as_array().unwrap().len()).sum()
     };
-    let (all, monitors) = (count(&state), watchkeep_model::monitor::all(&state));
+    let all = count(&state);
+    let monitors = watchkeep_model::monitor::all(&state);
     assert_eq!(monitors.shared().len(), 8);
     for monitor in monitors.iter() {
         fixture::put(&mut state, Kind::Pause, "one", json!({"monitor": monitor.id}));
@@ -262,7 +263,8 @@ fn the_pool_of_jobs_stays_without_jobs() {
     let without = render(&state, NodeId(1), &fixture::facts()).unwrap();
     fixture::put(&mut state, Kind::Job, "backup", json!({"project": "shop", "schedule": "1d"}));
     let with = render(&state, NodeId(1), &fixture::facts()).unwrap();
-    let (with, without) = (&with.components["prometheus"], &without.components["prometheus"]);
+    let with = &with.components["prometheus"];
+    let without = &without.components["prometheus"];
     assert_eq!(with.files["prometheus.yml"].bytes, without.files["prometheus.yml"].bytes);
     let targets = &without.live_files["watchkeep:jobs.json"].bytes;
     assert_eq!(serde_json::from_slice::<Value>(targets).unwrap(), json!([]));

@@ -52,7 +52,8 @@ pub fn module_name(target: &str) -> String {
 #[must_use]
 pub fn status_codes(text: &str) -> Option<RangeInclusive<u16>> {
     let (first, last) = text.split_once('-').unwrap_or((text, text));
-    let (first, last) = (first.trim().parse().ok()?, last.trim().parse().ok()?);
+    let first = first.trim().parse().ok()?;
+    let last = last.trim().parse().ok()?;
     (100 <= first && first <= last && last <= 599).then_some(first..=last)
 }
 

@@ -148,7 +148,8 @@ impl Child {
         let timing = self.shared.config.timing;
         let start_timeout = self.spec.borrow().start_timeout * self.timeout_factor;
         let mut health = Health::new(timing, Instant::now(), start_timeout);
-        let (mut last_error, oom_kills_before) = (None, oom_kills());
+        let mut last_error = None;
+        let oom_kills_before = oom_kills();
         loop {
             let goal = *self.goal.borrow_and_update();
             if goal.stop || goal.restarts != self.restarts_at_start {

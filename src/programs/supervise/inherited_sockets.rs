@@ -108,7 +108,8 @@ fn pack(listeners: &[TcpListener]) -> io::Result<OwnedFd> {
 fn unpack(from: &impl AsFd) -> io::Result<Vec<TcpListener>> {
     let mut space = [MaybeUninit::uninit(); rustix::cmsg_space!(ScmRights(MAX_LISTENERS))];
     let mut message = RecvAncillaryBuffer::new(&mut space);
-    let (mut byte, flags) = ([0_u8], RecvFlags::CMSG_CLOEXEC | RecvFlags::DONTWAIT);
+    let mut byte = [0_u8];
+    let flags = RecvFlags::CMSG_CLOEXEC | RecvFlags::DONTWAIT;
     recvmsg(from, &mut [IoSliceMut::new(&mut byte)], &mut message, flags)?;
     let mut sockets = Vec::new();
     for part in message.drain() {

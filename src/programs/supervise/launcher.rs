@@ -205,7 +205,8 @@ mod tests {
     #[test]
     fn selinux_is_named_where_nothing_else_forbids_a_program() {
         let root = tempfile::tempdir().unwrap();
-        let (enforce, exe) = (root.path().join("sys/fs/selinux/enforce"), root.path().join("x"));
+        let enforce = root.path().join("sys/fs/selinux/enforce");
+        let exe = root.path().join("x");
         fs::create_dir_all(enforce.parent().unwrap()).unwrap();
         let denied = io::Error::from_raw_os_error(13);
         for (enforces, mode, error, begins) in [

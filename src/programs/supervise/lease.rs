@@ -99,7 +99,8 @@ struct WatchdogArguments {
 impl WatchdogArguments {
     fn read(mut args: impl Iterator<Item = OsString>) -> Option<Self> {
         let mut number = || args.next()?.into_string().ok()?.parse::<u64>().ok();
-        let (pid, start_time) = (u32::try_from(number()?).ok()?, number()?);
+        let pid = u32::try_from(number()?).ok()?;
+        let start_time = number()?;
         Some(Self { pid, start_time, lease: args.next()?.into() })
     }
 

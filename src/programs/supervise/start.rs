@@ -30,7 +30,8 @@ pub(super) async fn start(
     spec: &Arc<ProcessSpec>,
 ) -> Result<Process, SuperviseError> {
     let lost = |source| SuperviseError::Spawn { exe: spec.exe.clone(), source };
-    let (on_thread, with) = (Arc::clone(shared), Arc::clone(spec));
+    let on_thread = Arc::clone(shared);
+    let with = Arc::clone(spec);
     let spawned = tokio::task::spawn_blocking(move || spawn(&on_thread, &with));
     let spawned = spawned.await.map_err(|error| lost(io::Error::other(error)))??;
     let process = into_process(spawned.child).map_err(lost)?;
@@ -49,7 +50,8 @@ pub(super) async fn start(
         process.exited().await;
         return Err(error);
     }
-    let (mut stdin, request) = (spawned.stdin, spawned.request);
+    let mut stdin = spawned.stdin;
+    let request = spawned.request;
     let written = tokio::task::spawn_blocking(move || stdin.write_all(&request)).await;
     if let Ok(Err(error)) = written {
         // It exited before reading everything. Its exit status will say why.

@@ -180,10 +180,15 @@ struct WatchdogArguments {
 impl WatchdogArguments {
     fn read(mut args: impl Iterator<Item = OsString>) -> Option<Self> {
         let mut number = || args.next()?.into_string().ok()?.parse::<u64>().ok();
-        let (pid, start_time, seconds) = (number()?, number()?, number()?);
+        let pid = number()?;
+        let start_time = number()?;
+        let seconds = number()?;
         let mut path = || args.next().map(PathBuf::from);
-        let (mark, lock, before) = (path()?, path()?, path()?);
-        let (pid, timeout) = (u32::try_from(pid).ok()?, Duration::from_secs(seconds));
+        let mark = path()?;
+        let lock = path()?;
+        let before = path()?;
+        let pid = u32::try_from(pid).ok()?;
+        let timeout = Duration::from_secs(seconds);
         Some(Self { pid, start_time, timeout, mark, lock, before, args: args.collect() })
     }
 

@@ -33,8 +33,10 @@ type Processes = BTreeMap<&'static str, Vec<u32>>;
 
 pub async fn outage() {
     watchkeep().await;
-    let (dir, site) = (home(), Site::start().await);
-    let (_programs, started) = (peer::Peer::start(dir.path(), &site), Instant::now());
+    let dir = home();
+    let site = Site::start().await;
+    let _programs = peer::Peer::start(dir.path(), &site);
+    let started = Instant::now();
     site.wait_until_scraped().await;
     // The memory of a Prometheus grows with its samples, so both sides are measured at the same age.
     sleep_until(started + AFTER_A_START - STEADY).await;
@@ -63,7 +65,8 @@ fn with(mut object: Value, key: &str, value: impl Into<Value>) -> Value {
 }
 
 async fn watchkeep() {
-    let (dir, site) = (home(), Site::start().await);
+    let dir = home();
+    let site = Site::start().await;
     let nodes = NodeConfig::three(dir.path()).map(|mut config| {
         config.add_unpacked_programs();
         config.start()
@@ -111,10 +114,12 @@ fn programs(home: &Path) -> Processes {
 
 async fn measure(of: &str, site: &Site, processes: &Processes) {
     let seconds = || totals(processes, |pid| processor(pid).as_secs_f64());
-    let (idle, failed_at) = (seconds(), Instant::now() + STEADY);
+    let idle = seconds();
+    let failed_at = Instant::now() + STEADY;
     let outage = async {
         sleep_until(failed_at).await;
-        let (before, firing) = (seconds(), site.fail().await);
+        let before = seconds();
+        let firing = site.fail().await;
         sleep_until(failed_at + OUTAGE).await;
         (before, firing, site.recover().await)
     };

@@ -91,7 +91,8 @@ impl Site {
     async fn change(&self, is_failing: bool, expected_status: &'static str) -> Value {
         self.shared.inbox.send_replace(Inbox { expected_status, ..Inbox::default() });
         self.shared.is_failing.store(is_failing, Ordering::Relaxed);
-        let (began, mut inbox) = (Instant::now(), self.shared.inbox.subscribe());
+        let began = Instant::now();
+        let mut inbox = self.shared.inbox.subscribe();
         inbox.wait_for(|it| it.n_messages > 0).await.unwrap();
         let first_s = began.elapsed().as_secs_f64();
         let n_failing = usize::from(FAILING_RACKS) * usize::from(TARGETS_A_RACK);

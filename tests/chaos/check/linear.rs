@@ -169,7 +169,9 @@ impl<'s, 'o> Search<'s, 'o> {
 
     fn run(mut self) -> SearchResult {
         let end = self.events.len() + 1;
-        let (mut index, mut deepest, mut stuck_at) = (self.next[0], 0, 0);
+        let mut index = self.next[0];
+        let mut deepest = 0;
+        let mut stuck_at = 0;
         for _ in 0..STEPS_MAX {
             if self.n_returns == 0 {
                 return SearchResult::Order;
@@ -228,13 +230,15 @@ impl<'s, 'o> Search<'s, 'o> {
     }
 
     fn unlink(&mut self, index: usize) {
-        let (before, after) = (self.previous[index], self.next[index]);
+        let before = self.previous[index];
+        let after = self.next[index];
         self.next[before] = after;
         self.previous[after] = before;
     }
 
     fn link(&mut self, index: usize) {
-        let (before, after) = (self.previous[index], self.next[index]);
+        let before = self.previous[index];
+        let after = self.next[index];
         self.next[before] = index;
         self.previous[after] = index;
     }

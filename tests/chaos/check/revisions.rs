@@ -19,13 +19,14 @@ pub fn check(key: &str, ops: &[&Op]) -> Verdict {
 
 /// One value for a revision, one revision for a value.
 fn unique_values(key: &str, ops: &[&Op]) -> Vec<String> {
-    let (mut values, mut revisions) = (HashMap::new(), HashMap::new());
+    let mut values = HashMap::new();
+    let mut revisions = HashMap::new();
     let mut wrong = Vec::new();
     for op in ops {
         let seen = op.seen().map(|seen| (seen.value.as_str(), seen.revision));
         let Some((value, revision)) = seen.or(op.acknowledged()) else { continue };
-        let (known, at) =
-            (*values.entry(revision).or_insert(value), *revisions.entry(value).or_insert(revision));
+        let known = *values.entry(revision).or_insert(value);
+        let at = *revisions.entry(value).or_insert(revision);
         if known != value {
             wrong.push(format!("{key} at {revision} is both {known} and {value}"));
         }

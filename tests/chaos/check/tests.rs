@@ -199,7 +199,8 @@ fn a_watcher_must_get_an_event_for_every_write() {
 
 /// The history of a correct register whose clients' operations overlap. Each takes effect at one moment.
 fn real(moments: &[(u8, u64, u64)]) -> Vec<Op> {
-    let (mut value, mut revision) = (String::new(), 0);
+    let mut value = String::new();
+    let mut revision = 0;
     let mut history = Vec::new();
     for (n, (kind, before, after)) in (1_u64..).zip(moments) {
         let at = n * 100;

@@ -68,7 +68,8 @@ async fn each_episode_is_notified_once_when_it_begins_and_once_when_it_ends() {
     declare(&machines, &inbox, &values).await;
     eventually("both Prometheus to read the values", TIMEOUT, || machines.both_read("level")).await;
 
-    let (mut rng, end) = (Rng::new(seed), Instant::now() + span);
+    let mut rng = Rng::new(seed);
+    let end = Instant::now() + span;
     let flapping = values.flap(Rng::part(seed, 1), end);
     let faults = if long { &FAULTS[..] } else { &FAULTS[..FAULTS.len() - 1] };
     let first = rng.index(faults.len());

@@ -37,7 +37,9 @@ async fn ten_exchanges_lose_no_sample_no_alert_and_no_write() {
     let steady = Steady::serve().await;
     steady.declare(&site).await;
     wait_until_healthy(&site).await;
-    let (programs, processes, newer) = (program_pids(&site), node_pids(&site), newer_binary(&site));
+    let programs = program_pids(&site);
+    let processes = node_pids(&site);
+    let newer = newer_binary(&site);
     let sums = [checksum(Path::new(&newer)), checksum(&program())];
     let replicas: Vec<&Node> = site.nodes.iter().filter(|node| has_prometheus(node)).collect();
     assert_eq!(replicas.len(), 2);
@@ -50,7 +52,8 @@ async fn ten_exchanges_lose_no_sample_no_alert_and_no_write() {
         .await;
     }
 
-    let (from, mut waits) = (now(), Vec::new());
+    let from = now();
+    let mut waits = Vec::new();
     let writers = Writer::start_many(&site.token, N_WRITERS, Duration::from_secs(1));
     // No wait is measured here: three nodes fetch and sync the large debug binary, and they share one disk.
     upgrade_ok(&site, &[&newer]);

@@ -89,8 +89,8 @@ impl Secrets {
 
     /// The archive is sent to outsiders, so not even declared values may be in it.
     fn searches_the_support_archive(&self) -> Vec<Found> {
-        let (archive, folder) =
-            (self.site.dir().join("support.tar.gz"), self.site.dir().join("support"));
+        let archive = self.site.dir().join("support.tar.gz");
+        let folder = self.site.dir().join("support");
         let output = self.run(&["support", "--out"], Some(&archive));
         assert!(output.status.success(), "{output:?}");
         let file = std::fs::File::open(archive).unwrap();

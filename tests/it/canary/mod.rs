@@ -90,7 +90,8 @@ async fn no_secret_is_found_where_it_need_not_be() {
 
 impl Secrets {
     async fn begin() -> Self {
-        let ((mail, certificate), web) = (mail(SERVER).await, web(SERVER).await);
+        let (mail, certificate) = mail(SERVER).await;
+        let web = web(SERVER).await;
         let (oidc, (ldap, ldap_certificate)) = outside::servers(SERVER).await;
         let site = Site::builder()
             .nodes(3)
@@ -155,7 +156,8 @@ impl Secrets {
 
     async fn uses_every_secret(&mut self) {
         self.is_ready().await;
-        let (mail, web) = (self.mail.address, self.web.address);
+        let mail = self.mail.address;
+        let web = self.web.address;
         let allowed = [mail, web, self.oidc.address, self.ldap.address];
         for (path, spec) in [
             ("settings/default", json!({"outgoing": {"allow": allowed.map(|to| to.to_string())}})),

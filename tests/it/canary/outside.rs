@@ -50,7 +50,8 @@ pub(super) async fn listen_to_events(node: &Node, token: &str) -> Arc<Mutex<Vec<
 /// A provider that behaves normally until an authorisation code is redeemed.
 async fn provider(address: &str) -> EchoServer {
     let (listener, nasty) = nasty::listen(address).await;
-    let (received, own) = (Arc::clone(&nasty.received), nasty.address);
+    let received = Arc::clone(&nasty.received);
+    let own = nasty.address;
     tokio::spawn(async move {
         while let Ok((stream, _)) = listener.accept().await {
             tokio::spawn(respond(stream, own, Arc::clone(&received)));
@@ -108,7 +109,8 @@ async fn directory(address: &str) -> (EchoServer, String) {
     let (tls, certificate) = nasty::tls_of(address);
     tokio::spawn(async move {
         while let Ok((stream, _)) = listener.accept().await {
-            let (received, tls) = (Arc::clone(&received), tls.clone());
+            let received = Arc::clone(&received);
+            let tls = tls.clone();
             tokio::spawn(async move {
                 let Ok(mut stream) = tls.accept(stream).await else { return };
                 let mut part = vec![0; 4096];

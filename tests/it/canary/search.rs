@@ -34,7 +34,8 @@ impl Canary {
         .collect();
         // Within a longer text, the secret can start at any of three base64 alignments.
         for skip in 0..3 {
-            let (from, n) = (skip.min(bytes.len()), bytes.len().saturating_sub(skip) / 3 * 3);
+            let from = skip.min(bytes.len());
+            let n = bytes.len().saturating_sub(skip) / 3 * 3;
             let whole = &bytes[from..from + n];
             for coding in [&BASE64, &BASE64_NOPAD, &BASE64URL_NOPAD] {
                 forms.insert(coding.encode(whole));

@@ -24,7 +24,8 @@ pub struct OtherPrometheus {
 impl OtherPrometheus {
     /// It looks for the targets of the scrape job `declared`. Without `with_consul` it is the bundle's program.
     pub fn start(dir: &Path, node: &Node, token: &str, with_consul: Option<&Path>) -> Self {
-        let (home, own) = (dir.join("other"), format!("{}:8420", node.config.address));
+        let home = dir.join("other");
+        let own = format!("{}:8420", node.config.address);
         fs::create_dir_all(&home).unwrap();
         let file = node.config.data().join("components/prometheus/targets/declared.json");
         let sd = json!({"url": format!("http://{own}/api/v1/sd/declared"), "refresh_interval": "1s",

@@ -69,10 +69,12 @@ impl History {
 
     /// Prints all outcomes, and panics if one is neither right nor accepted.
     pub fn judge(&self, scenarios: &[Scenario], is_timed: bool) {
-        let (mut n_right, mut failures) = (0, Vec::new());
+        let mut n_right = 0;
+        let mut failures = Vec::new();
         for scenario in scenarios {
             let (verdict, outcome) = self.verdict(scenario);
-            let (name, right) = (scenario.name, scenario.right.as_str());
+            let name = scenario.name;
+            let right = scenario.right.as_str();
             let line = format!("{name:28} should be {right:10} is {outcome:36} {verdict:?}");
             println!("{line}");
             match verdict {

@@ -64,7 +64,8 @@ fn builder() -> Builder {
 }
 
 async fn play(site: &Site, n_shards: usize) {
-    let (scenarios, clock) = (table::scenarios(), Arc::new(Clock::start()));
+    let scenarios = table::scenarios();
+    let clock = Arc::new(Clock::start());
     let server = sources::serve(&scenarios, &clock).await;
     let [lasting, deleted, added] = [Declared::Always, Declared::UntilEvent, Declared::FromEvent]
         .map(|declared| objects::sources(&scenarios, declared, server, n_shards));

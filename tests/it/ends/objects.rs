@@ -61,7 +61,8 @@ fn of_source(
 
 /// Its rule groups and its threshold. `event` is in Unix seconds.
 pub fn rules(scenario: &Scenario, event: u64) -> Vec<Value> {
-    let (name, alert) = (scenario.name, scenario.name.replace('-', "_"));
+    let name = scenario.name;
+    let alert = scenario.name.replace('-', "_");
     let fill = |text: &str| {
         text.replace("EVENT", &event.to_string()).replace("own:", &format!("{alert}:"))
     };

@@ -93,7 +93,8 @@ impl Player {
 
     /// The first label of each is its name.
     fn series(&self, timestamp: u64) -> Vec<Series> {
-        let (second, age) = (self.clock.second(timestamp), self.clock.age(timestamp));
+        let second = self.clock.second(timestamp);
+        let age = self.clock.age(timestamp);
         let origin = format!("{}-origin", self.name);
         let mut all = Vec::new();
         for &(text, values) in &self.source.series {
@@ -116,13 +117,15 @@ impl Player {
     }
 
     fn exposition(&self) -> String {
-        let (mut at, mut timestamp) = (now_unix_ms(), String::new());
+        let mut at = now_unix_ms();
+        let mut timestamp = String::new();
         if self.source.via == Via::Federation {
             at -= at % ORIGIN_INTERVAL_MS;
             timestamp = format!(" {at}");
         }
         let line = |series: &Series| {
-            let (name, value) = (&series.labels[0].value, series.samples[0].value);
+            let name = &series.labels[0].value;
+            let value = series.samples[0].value;
             let labels: Vec<String> =
                 series.labels[1..].iter().map(|it| format!("{}={:?}", it.name, it.value)).collect();
             format!("{name}{{{}}} {value}{timestamp}\n", labels.join(","))

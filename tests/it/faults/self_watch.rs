@@ -175,7 +175,8 @@ fn old_certificate(dir: &Path) -> (PathBuf, PathBuf) {
     let now = Duration::from_millis(watchkeep_base::clock::now_unix_ms());
     let issued_at = now + 5 * DAY - LEAF_LIFE;
     let issued = Authority::create("0011").unwrap().issue_at(&role, issued_at).unwrap();
-    let (cert, key) = (dir.join("portal.pem"), dir.join("portal.key"));
+    let cert = dir.join("portal.pem");
+    let key = dir.join("portal.key");
     fs::write(&cert, issued.cert_pem).unwrap();
     fs::write(&key, issued.key_pem.expose()).unwrap();
     (cert, key)
@@ -295,7 +296,8 @@ impl BuiltInRules {
     async fn a_cmdb_forgets_all_hosts(&self) {
         let known = json!([{"name": "db1", "spec": {"title": "Orders"}}]);
         for (items, wanted) in [(known, 200), (json!([]), 409)] {
-            let (path, list) = ("/api/v1/hosts?source=cmdb&prune=true", json!({ "items": items }));
+            let path = "/api/v1/hosts?source=cmdb&prune=true";
+            let list = json!({ "items": items });
             let (status, response) = self.site.on(1).call("PUT", path, list).await.unwrap();
             assert_eq!(status, wanted, "{response}");
         }

@@ -122,7 +122,8 @@ impl App {
             object("policy", name, self.policy.clone()),
         ];
         for channel in [TEAM, OTHER] {
-            let (own, url) = (self.own(channel), format!("http://{}/hook/{channel}", self.address));
+            let own = self.own(channel);
+            let url = format!("http://{}/hook/{channel}", self.address);
             objects.push(object("channel", &own, json!({"type": "webhook", "url": url})));
             objects.push(object("receiver", &own, json!({"project": name, "channels": [own]})));
         }

@@ -113,7 +113,8 @@ impl Client {
 
     /// Declares an object: `projects/shop`.
     pub async fn put(&self, name: &str, spec: Value) {
-        let (path, body) = (format!("/api/v1/{name}"), json!({ "spec": spec }));
+        let path = format!("/api/v1/{name}");
+        let body = json!({ "spec": spec });
         eventually(&path, TIMEOUT, || async {
             let (status, response) = self.call("PUT", &path, body.clone()).await?;
             assert!(status < 300 || status == 503, "{path}: {status} {response}");
@@ -143,7 +144,8 @@ impl Client {
 
     /// A new token that is confined to one project.
     pub async fn project_token(&self, project: &str, role: &str) -> String {
-        let (name, scope) = (format!("{project}-{role}"), format!("project=\"{project}\""));
+        let name = format!("{project}-{role}");
+        let scope = format!("project=\"{project}\"");
         let body = json!({"name": name, "role": role, "scope": [scope]});
         let (status, created) = self.call("POST", "/api/v1/tokens", body).await.unwrap();
         assert_eq!(status, 201, "{created}");

@@ -43,7 +43,8 @@ impl Component {
         needs::root();
         let mut script = String::from("set -e\n");
         for (source, target) in &self.binds {
-            let (source, target) = (source.display(), target.display());
+            let source = source.display();
+            let target = target.display();
             script.push_str(&format!(
                 "[ -d {target} ] || {{ mount -t tmpfs none /usr/share; mkdir -p {target}; }}\n\
                  mount --bind {source} {target}\n"

@@ -15,7 +15,8 @@ pub fn stand_in() -> Option<PathBuf> {
 
 /// Builds a bundle in which `stand_in` is the `grafana` component.
 pub fn packed(dir: &Path, stand_in: &Path) -> PathBuf {
-    let (from, out) = (dir.join("release"), dir.join("grafana.wkb"));
+    let from = dir.join("release");
+    let out = dir.join("grafana.wkb");
     for part in ["bin", "conf"] {
         fs::create_dir_all(from.join("grafana").join(part)).unwrap();
     }

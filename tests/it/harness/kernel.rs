@@ -55,7 +55,8 @@ fn apply(filter: &[sock_filter]) -> io::Result<()> {
 }
 
 fn refuse(calls: impl IntoIterator<Item = (i64, Vec<SeccompRule>)>, errno: i32) -> BpfProgram {
-    let (refusal, arch) = (SeccompAction::Errno(errno.unsigned_abs()), std::env::consts::ARCH);
+    let refusal = SeccompAction::Errno(errno.unsigned_abs());
+    let arch = std::env::consts::ARCH;
     let calls = calls.into_iter().collect();
     let filter = SeccompFilter::new(calls, SeccompAction::Allow, refusal, arch.try_into().unwrap());
     filter.unwrap().try_into().unwrap()

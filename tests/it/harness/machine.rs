@@ -97,7 +97,8 @@ impl Wire {
             &[root.as_os_str(), OsStr::new(name)],
         )
         .expect("a machine of its own");
-        let (hub, pid) = (self.hub.pid(), holder.pid());
+        let hub = self.hub.pid();
+        let pid = holder.pid();
         run("ip", &format!("link add {name} netns {hub} type veth peer name eth0 netns {pid}"));
         run("nsenter", &format!("-t {hub} -n ip link set {name} master wire up"));
         let address = match address.contains(':') {

@@ -59,23 +59,27 @@ pub struct Mirror {
 
 impl Mirror {
     pub fn start(wire: &Wire, dir: &Path) -> Self {
-        let (machine, dir) = (wire.machine(dir, "mirror", ADDRESS), dir.join("upstream"));
+        let machine = wire.machine(dir, "mirror", ADDRESS);
+        let dir = dir.join("upstream");
         fs::create_dir_all(dir.join("catalogue")).unwrap();
         let mut content = Content::default();
         for entry in catalog::entries().unwrap().into_iter().filter(|entry| !entry.on_request) {
             add(&entry, &dir, &mut content);
         }
-        let (content, runtime) = (Arc::new(Mutex::new(content)), runtime_on(&machine));
+        let content = Arc::new(Mutex::new(content));
+        let runtime = runtime_on(&machine);
         let tls = tls(&dir.join("ca.pem"));
         let (listening, all_listen) = std::sync::mpsc::channel();
         for (port, tls) in [(80, None), (443, Some(tls.clone())), (3128, Some(tls))] {
-            let (content, listening) = (Arc::clone(&content), listening.clone());
+            let content = Arc::clone(&content);
+            let listening = listening.clone();
             runtime.spawn(async move {
                 let listener = TcpListener::bind((ADDRESS, port)).await.unwrap();
                 listening.send(()).unwrap();
                 loop {
                     let (stream, client) = listener.accept().await.unwrap();
-                    let (content, tls) = (Arc::clone(&content), tls.clone());
+                    let content = Arc::clone(&content);
+                    let tls = tls.clone();
                     tokio::spawn(async move {
                         match tls {
                             Some(tls) if port == 3128 => {
@@ -140,7 +144,9 @@ pub fn prepare_for_alertmanager(machine: &Machine, programs: &Path) {
 
 /// Makes the archive of one entry, and its file in the catalogue.
 fn add(entry: &catalog::Entry, dir: &Path, content: &mut Content) {
-    let (name, upstream, arch) = (entry.name.as_str(), &entry.upstream, Arch::current());
+    let name = entry.name.as_str();
+    let upstream = &entry.upstream;
+    let arch = Arch::current();
     let from = if name == "thanos" { needs::thanos() } else { bundle() };
     let real = unpacked::library(&from).install(name).unwrap();
     let version =
@@ -224,7 +230,8 @@ fn tls(ca_file: &Path) -> tokio_rustls::TlsAcceptor {
 }
 
 async fn accept_tunnel(stream: TcpStream) -> io::Result<BufReader<TcpStream>> {
-    let (mut stream, mut head) = (BufReader::new(stream), String::new());
+    let mut stream = BufReader::new(stream);
+    let mut head = String::new();
     while stream.read_line(&mut head).await? > 2 {}
     stream.write_all(b"HTTP/1.1 200 OK\r\n\r\n").await?;
     Ok(stream)
@@ -236,7 +243,8 @@ async fn respond(
     client: Option<IpAddr>,
     content: &Mutex<Content>,
 ) -> io::Result<()> {
-    let (mut stream, mut head) = (BufReader::new(stream), String::new());
+    let mut stream = BufReader::new(stream);
+    let mut head = String::new();
     while stream.read_line(&mut head).await? > 2 {}
     let path = head.split(' ').nth(1).unwrap_or_default();
     let host = head.lines().find_map(|it| it.strip_prefix("host: ")).unwrap_or_default();

@@ -49,7 +49,8 @@ impl Nodes {
 
     /// Waits until a node is healthy. It polls faster than [`eventually`], because benchmarks measure this wait.
     pub async fn healthy(&self, n: usize) {
-        let (url, began) = (format!("{}/-/healthy", self.url(n)), Instant::now());
+        let url = format!("{}/-/healthy", self.url(n));
+        let began = Instant::now();
         loop {
             let response = self.http.get(&url).send().await;
             if response.as_ref().is_ok_and(|response| response.status().is_success()) {

@@ -81,7 +81,8 @@ impl Steady {
 
     /// The alert's status in each notification, in order. A message that was resent with the same id counts once.
     pub fn notifications(&self) -> Vec<String> {
-        let (messages, mut seen) = (self.inbox.messages(0), BTreeSet::new());
+        let messages = self.inbox.messages(0);
+        let mut seen = BTreeSet::new();
         let new = messages.iter().filter(|message| seen.insert(&message.headers["webhook-id"]));
         new.flat_map(alert_statuses).collect()
     }

@@ -140,9 +140,10 @@ impl SystemdMachine {
         let mut command = self.shell(login);
         command.arg(line).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut child = command.spawn().unwrap();
-        let (mut keyboard, mut screen) =
-            (child.stdin.take().unwrap(), child.stdout.take().unwrap());
-        let (mut stdout, mut chunk) = (Vec::new(), [0; 4096]);
+        let mut keyboard = child.stdin.take().unwrap();
+        let mut screen = child.stdout.take().unwrap();
+        let mut stdout = Vec::new();
+        let mut chunk = [0; 4096];
         while let length @ 1.. = screen.read(&mut chunk).unwrap() {
             stdout.extend_from_slice(&chunk[..length]);
             if String::from_utf8_lossy(&stdout).rsplit('\n').next().is_some_and(is_password_prompt)

@@ -59,7 +59,8 @@ fn folder(bundle: &Path) -> PathBuf {
     let name = bundle.file_name().unwrap().to_str().unwrap();
     let lock = File::create(all.join(format!("{name}.lock"))).unwrap();
     lock.lock().unwrap();
-    let (folder, file) = (all.join(name), fs::metadata(bundle).unwrap());
+    let folder = all.join(name);
+    let file = fs::metadata(bundle).unwrap();
     let stamp = folder.join(format!("complete-{}-{}", file.len(), file.mtime()));
     if !stamp.exists() {
         if folder.exists() {

@@ -44,7 +44,9 @@ impl Writer {
         let http = crate::harness::http().timeout(Duration::from_secs(10)).build();
         let http = http.unwrap();
         let client = |number| {
-            let (http, token, stop) = (http.clone(), token.to_owned(), Arc::clone(&stop));
+            let http = http.clone();
+            let token = token.to_owned();
+            let stop = Arc::clone(&stop);
             tokio::spawn(Client { http, token, number, pause, stop }.write())
         };
         let tasks = (0..n_clients).map(client).collect();

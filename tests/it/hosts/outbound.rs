@@ -47,7 +47,8 @@ fn start_proxy(site: &MachineSite, router: &Machine) -> Running {
 
 async fn build_office(site: &MachineSite) -> Office {
     let router = site.host("router", "10.0.0.254");
-    let (desk, vault) = (site.host("desk", "10.0.0.11"), site.host("vault", "10.0.0.12"));
+    let desk = site.host("desk", "10.0.0.11");
+    let vault = site.host("vault", "10.0.0.12");
     router.succeeds(
         &site.programs,
         "ip link add lan type bridge; ip addr add 10.0.1.1/24 dev lan; ip link set lan up
@@ -180,7 +181,8 @@ async fn intranet(headers: HeaderMap) -> (StatusCode, &'static str) {
 fn start_server(runtime: &Runtime) -> JoinHandle<()> {
     runtime.spawn(async {
         let bind = async |port| TcpListener::bind(("10.0.1.20", port)).await.unwrap();
-        let (web, _shares) = (bind(80).await, bind(445).await);
+        let web = bind(80).await;
+        let _shares = bind(445).await;
         axum::serve(web, axum::Router::new().fallback(intranet)).await.unwrap();
     })
 }
@@ -205,7 +207,8 @@ async fn the_websites_and_ports_of_an_office_have_the_usual_alerts() {
     let runtime = runtime_on(&office);
     let server = start_server(&runtime);
     on_node(lines_with("--host office"));
-    let (website, port) = ("http://intranet.example", "10.0.1.20:445");
+    let website = "http://intranet.example";
+    let port = "10.0.1.20:445";
     for name in [website, port] {
         monitor_is(&site, name, "up: Responds").await;
     }

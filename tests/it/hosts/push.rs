@@ -79,7 +79,8 @@ async fn silence_is_notified(
         site.on_node(&line);
     };
     let alert = format!("SenderSilent {sender}");
-    let (firing, resolved) = (format!("{alert} firing"), format!("{alert} resolved"));
+    let firing = format!("{alert} firing");
+    let resolved = format!("{alert} resolved");
     drop(process);
     set_schedule("10s");
     chat.receives(&alert, &[&firing]).await;
@@ -149,7 +150,8 @@ async fn the_example_for_scripts_works(site: &MachineSite, chat: &Chat, app: &Ma
 async fn pushed_series_reach_both_replicas_in_their_project_and_silence_is_notified() {
     let site = Site::builder().nodes(2).programs(ALERTING).start_on_machines().await;
     let chat = Chat::open(&site).await;
-    let (app, token) = (site.host("app", "10.0.0.11"), add_sender(&site, "k8s"));
+    let app = site.host("app", "10.0.0.11");
+    let token = add_sender(&site, "k8s");
     monitor_is(&site, "k8s", "unknown: Waiting for a valid push").await;
     fs::write(app.home.join("token"), &token).unwrap();
     fs::write(app.home.join("agent.yml"), AGENT).unwrap();

@@ -75,7 +75,8 @@ async fn alerts_are(site: &MachineSite, state: &str, count: usize) {
 
 /// The router, and the network behind it, in which one exporter responds on ten addresses.
 fn build_network(site: &MachineSite) -> (Machine, Machine) {
-    let (router, rack) = (site.host("router", "10.0.0.254"), site.host("rack", "10.0.0.253"));
+    let router = site.host("router", "10.0.0.254");
+    let rack = site.host("rack", "10.0.0.253");
     let link = format!(
         "set -e; ip link add down0 type veth peer name up0 netns {}; ip addr add 10.0.1.1/24 dev down0; \
          ip link set down0 up; echo 1 >/proc/sys/net/ipv4/ip_forward",

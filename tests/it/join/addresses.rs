@@ -68,7 +68,8 @@ fn node_token(machines: &Machines, from: &Machine) -> PathBuf {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nodes_find_each_other_without_a_configured_address() {
     let machines = Machines::new("addr", 2);
-    let (mut one, mut two) = (machines.machine(1), machines.machine(2));
+    let mut one = machines.machine(1);
+    let mut two = machines.machine(2);
     // A second network card with the default route: the likelier address, but the wrong one.
     one.ip("link add eth1 type veth peer name eth1-far");
     one.ip("addr add 172.30.0.1/24 dev eth1");

@@ -121,7 +121,8 @@ async fn a_confined_user_learns_what_cannot_be_compared(old: &Old<'_>) {
 }
 
 async fn each_change_of_routing_is_a_difference(old: &Old<'_>) {
-    let (site, missed) = (old.site, "rule Twice: no longer notifies pager (webhook)");
+    let site = old.site;
+    let missed = "rule Twice: no longer notifies pager (webhook)";
     site.put("time-intervals/sunday", json!({"time_intervals": [{"weekdays": ["sunday"]}]})).await;
     for (name, field, value, expected) in [
         ("routes/route-001-pager", "matchers", json!(["severity=\"page\""]), missed),
@@ -144,7 +145,8 @@ async fn each_change_of_routing_is_a_difference(old: &Old<'_>) {
 
     // Only a maintenance that covers one of its own targets counts.
     for (port, code, expected) in [(old.port, 3, "suppresses alerts until"), (19_001, 0, SAFE)] {
-        let (target, project) = (format!("127.0.10.11:{}", port + 200), format!("team-{port}"));
+        let target = format!("127.0.10.11:{}", port + 200);
+        let project = format!("team-{port}");
         let args = ["maintenance", "start", &target, "--project", &project, "--for", "1h"];
         let name = site.cli(&args).unwrap();
         old.compare(&[], code, &[expected]).unwrap();
@@ -256,7 +258,8 @@ impl<'a> Old<'a> {
     }
 
     fn import(&self) {
-        let (folder, project) = (self.dir.join("in"), format!("team-{}", self.port));
+        let folder = self.dir.join("in");
+        let project = format!("team-{}", self.port);
         let args = [
             "import",
             folder.to_str().unwrap(),

@@ -116,7 +116,8 @@ async fn has_what_was_exported(node: &Node, file: &Path) {
     let objects = |text: &str| -> Vec<String> {
         text.split("---\n").filter(|object| !is_built_in(object)).map(comparable).collect()
     };
-    let (before, mut now) = (objects(&before), objects(&now));
+    let before = objects(&before);
+    let mut now = objects(&now);
     let is_added = |it: &String| it.contains("\n  pack: ") && it.ends_with("\nby: system\n");
     now.retain(|it| before.contains(it) || !is_added(it));
     assert!(before.len() > 20, "{file:?} holds {} objects", before.len());

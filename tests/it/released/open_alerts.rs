@@ -91,7 +91,8 @@ struct Parts {
 impl Parts {
     async fn start(binary: &Path) -> Self {
         let listener = TcpListener::bind(format!("{SERVER}:0")).await.unwrap();
-        let (target, metrics) = (listener.local_addr().unwrap(), Arc::<Mutex<String>>::default());
+        let target = listener.local_addr().unwrap();
+        let metrics = Arc::<Mutex<String>>::default();
         let served = metrics.clone();
         let router =
             Router::new().route("/metrics", get(async move || served.lock().unwrap().clone()));

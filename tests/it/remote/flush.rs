@@ -37,7 +37,8 @@ async fn deleting_an_unreachable_storage_stalls_for_seconds() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_prometheus_of_0_4_0_is_restarted_for_its_first_storage() {
-    let (releases, dir) = (needs::path("WATCHKEEP_TEST_RELEASED", "a folder of releases"), home());
+    let releases = needs::path("WATCHKEEP_TEST_RELEASED", "a folder of releases");
+    let dir = home();
     let old = unpack(&releases.join("8f671f3/watchkeep.zst"), dir.path());
     let builder = Site::builder().programs(&[Prometheus]);
     let mut site = builder.start_with(|_, config| config.command = vec![old.clone().into()]).await;

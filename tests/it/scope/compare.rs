@@ -14,7 +14,8 @@ pub fn difference(one: &Value, other: &Value, ordered: bool) -> Option<String> {
         (true, true) => {}
         _ => return Some(format!("one is an error: {} | {}", short(one), short(other))),
     }
-    let (one, other) = (&one["data"], &other["data"]);
+    let one = &one["data"];
+    let other = &other["data"];
     let kind = &one["resultType"];
     if *kind != other["resultType"] {
         return Some(format!("{kind} is no {}", other["resultType"]));
@@ -23,7 +24,8 @@ pub fn difference(one: &Value, other: &Value, ordered: bool) -> Option<String> {
         let same = same(&one["result"], &other["result"]);
         return (!same).then(|| format!("{} | {}", short(one), short(other)));
     }
-    let (first, second) = (by_labels(one), by_labels(other));
+    let first = by_labels(one);
+    let second = by_labels(other);
     if ordered && !same(&values(one), &values(other)) {
         return Some(format!("another order: {} | {}", short(one), short(other)));
     }

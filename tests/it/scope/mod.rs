@@ -150,8 +150,10 @@ type Query = (&'static str, Vec<(&'static str, String)>);
 fn queries(rng: &mut Rng) -> [Query; 2] {
     let last = data::end().unsigned_abs();
     let mut moment = || rng.within(START.unsigned_abs() + 900..last + 120);
-    let (time, start) = (moment(), moment());
-    let (steps, step) = (rng.within(1..8), rng.within(7..120));
+    let time = moment();
+    let start = moment();
+    let steps = rng.within(1..8);
+    let step = rng.within(7..120);
     let timeout = ("timeout", "20s".to_owned());
     [
         ("/api/v1/query", vec![("time", time.to_string()), timeout.clone()]),
@@ -202,7 +204,8 @@ async fn a_confined_query_returns_what_the_query_returns_on_the_scope_alone() {
     let share = |is_counted: fn(&Outcome) -> bool| {
         100 * outcomes.iter().filter(|outcome| is_counted(outcome)).count() / outcomes.len()
     };
-    let (some, errors) = (share(|outcome| outcome.series > 0), share(|outcome| outcome.errors > 0));
+    let some = share(|outcome| outcome.series > 0);
+    let errors = share(|outcome| outcome.errors > 0);
     let lost = share(|outcome| outcome.too_slow + outcome.undecided > 0);
     println!(
         "{n_random} expressions in {:.1?}: {some}% say something, {errors}% are errors, {lost}% too slow or undecided",

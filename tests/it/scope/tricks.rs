@@ -167,7 +167,8 @@ async fn play(
     let Some(entry) = paths::find(PROMETHEUS.api, path) else { return Ok(NoPath) };
     let time = (START + 1_200).to_string();
     let fill = |text: &str| text.replace("TIME", &time).replace("START", &START.to_string());
-    let (query, form) = (fill(query), form.map(fill));
+    let query = fill(query);
+    let form = form.map(fill);
     let form = form.as_deref().map(|body| Form {
         content_type: "application/x-www-form-urlencoded",
         body: body.as_bytes(),

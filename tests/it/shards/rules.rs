@@ -39,7 +39,8 @@ async fn sums_and_absence_fire_and_resolve_once_with_a_node_or_a_shard_missing()
     applies(&site, &rules).unwrap();
 
     let evaluators = nodes_with(&site, 0, "thanos_rule").await;
-    let (dead, n) = (evaluators[0], evaluators[1]);
+    let dead = evaluators[0];
+    let n = evaluators[1];
     rules_are(&site, n, "ok", "inactive").await;
     let [second, third] = [1, 2].map(|number| Shard::any().nth(number).unwrap());
     let shard = if nodes_with(&site, 0, second.prometheus()).await.contains(&dead) {

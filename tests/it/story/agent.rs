@@ -27,7 +27,8 @@ pub fn home(dir: &Path, agent: usize) -> PathBuf {
 }
 
 pub fn add_check(home: &Path, check: &str) {
-    let (folder, checks) = (home.join(check), home.join("etc/watchkeep/checks"));
+    let folder = home.join(check);
+    let checks = home.join("etc/watchkeep/checks");
     fs::create_dir_all(&folder).unwrap();
     fs::create_dir_all(&checks).unwrap();
     fs::write(folder.join("age.prom"), "story 1\n").unwrap();

@@ -64,7 +64,8 @@ impl<'a> Estate<'a> {
 
     /// With the packs' own rules, by one monitor of each kind that never fails. Only their `for` is shorter.
     async fn add_packs(&self, cluster: &RunningNodes) {
-        let (site, host) = (format!("{}/steady", self.sites), agent::name(0));
+        let site = format!("{}/steady", self.sites);
+        let host = agent::name(0);
         cluster.cli(&format!("monitor http {site} --name steady --project shop")).await;
         cluster.cli(&format!("monitor check --host {host} --set check=steady")).await;
         cluster.cli("monitor job --name steady --project shop").await;
@@ -125,7 +126,8 @@ impl<'a> Estate<'a> {
     }
 
     async fn put(&self, cluster: &RunningNodes, monitor: usize) {
-        let (name, project) = (name(self.story, monitor), self.project(monitor));
+        let name = name(self.story, monitor);
+        let project = self.project(monitor);
         let spec = match self.story.monitors[monitor].kind {
             Kind::Site => json!({
                 "job": "blackbox-http", "project": project, "targets": [self.alert(monitor).2],
@@ -146,7 +148,8 @@ impl<'a> Estate<'a> {
     /// For the actions that are requests to the cluster.
     pub async fn act(&mut self, cluster: &RunningNodes, action: Action) {
         let monitor = action.monitor().unwrap();
-        let (project, (alert, ..)) = (self.project(monitor), self.alert(monitor));
+        let project = self.project(monitor);
+        let (alert, ..) = self.alert(monitor);
         match action {
             Action::Fail(_) | Action::Recover(_) => {
                 let code = u8::from(action == Action::Fail(monitor));
@@ -191,7 +194,8 @@ impl<'a> Estate<'a> {
     }
 
     async fn suppress(&self, cluster: &RunningNodes, monitor: usize, by: Suppression) {
-        let (project, (_, label, value)) = (self.project(monitor), self.alert(monitor));
+        let project = self.project(monitor);
+        let (_, label, value) = self.alert(monitor);
         let (plural, spec) = match by {
             Suppression::Maintenance => {
                 let starts = wall_clock::rfc3339(now(), None);

@@ -15,7 +15,8 @@ pub struct Inboxes(BTreeMap<Receiver, Inbox>);
 
 impl Inboxes {
     pub async fn start() -> Self {
-        let (mut inboxes, address) = (BTreeMap::new(), format!("{SERVER}:0").parse().unwrap());
+        let mut inboxes = BTreeMap::new();
+        let address = format!("{SERVER}:0").parse().unwrap();
         for receiver in Receiver::all() {
             inboxes.insert(receiver, Inbox::start(address).await.unwrap());
         }
@@ -47,8 +48,8 @@ impl Inboxes {
 }
 
 fn messages(hook: &Webhook, start: Ms) -> Vec<Message> {
-    let (at, receiver) =
-        (hook.at.0.saturating_sub(start), Receiver::named(&hook.receiver).unwrap());
+    let at = hook.at.0.saturating_sub(start);
+    let receiver = Receiver::named(&hook.receiver).unwrap();
     let message = |alert: &Value| {
         let subject = subject(&alert["labels"])?;
         let status = match (alert["status"].as_str(), alert["endReason"].as_str()) {

@@ -23,7 +23,8 @@ fn setting(name: &str) -> Option<u64> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_random_story_is_notified_truthfully() {
-    let (seed, interval) = (setting("SEED").unwrap_or(1), setting("INTERVAL").unwrap_or(2) * 1_000);
+    let seed = setting("SEED").unwrap_or(1);
+    let interval = setting("INTERVAL").unwrap_or(2) * 1_000;
     let minutes = setting("MINUTES").unwrap_or(3);
     let fits = |feature: &Feature| match feature {
         // A dependency's timers take minutes, in which a short story could demand little.

@@ -98,7 +98,8 @@ pub async fn play(plan: &Story, interval: Ms) -> usize {
         .real_timers()
         .start()
         .await;
-    let (sources, inboxes) = (Sources::new(plan), Inboxes::start().await);
+    let sources = Sources::new(plan);
+    let inboxes = Inboxes::start().await;
     let sites = sources.serve_sites(plan).await;
     let mut cluster = RunningNodes::take_from(&mut site);
     routing::declare(&cluster, &inboxes, interval).await;
@@ -139,7 +140,8 @@ pub async fn play(plan: &Story, interval: Ms) -> usize {
             let Kind::Check { agent } = plan.monitors[monitor].kind else {
                 return sources.act(action);
             };
-            let (name, fails) = (estate::name(plan, monitor), action == Action::Fail(monitor));
+            let name = estate::name(plan, monitor);
+            let fails = action == Action::Fail(monitor);
             agent::set_check(&agent::home(site.dir(), agent), &name, fails);
         }
     });
@@ -149,7 +151,8 @@ pub async fn play(plan: &Story, interval: Ms) -> usize {
     let (messages, verdict) = listen(&recorder, &story, &inboxes, interval).await;
     drop((agents, cluster));
     let Verdict { violations, demanded } = verdict;
-    let (events, count) = (story.events.len(), messages.len());
+    let events = story.events.len();
+    let count = messages.len();
     println!("{events} events, {count} messages, {demanded} outages that had to be notified");
     if !violations.is_empty() {
         let kept = keep(site.dir(), &recorder, &messages, &inboxes);
@@ -173,7 +176,8 @@ async fn listen(
 ) -> (Vec<Message>, Verdict) {
     let tolerances = tolerances(story, interval);
     loop {
-        let (now, messages) = (recorder.now(), inboxes.read(recorder.start));
+        let now = recorder.now();
+        let messages = inboxes.read(recorder.start);
         let verdict = judge(story, &messages, &tolerances);
         let is_final = now >= story.end() + tolerances.resolve
             && verdict.violations.iter().all(|it| it.at <= now);

@@ -64,7 +64,8 @@ async fn put_receiver(cluster: &RunningNodes, receiver: Receiver, channel: Recei
 
 /// `receiver` gets what does not escalate.
 async fn put_policy(cluster: &RunningNodes, project: Project, receiver: Receiver) {
-    let (team, receiver) = (Receiver::Team(project).name(), receiver.name());
+    let team = Receiver::Team(project).name();
+    let receiver = receiver.name();
     let steps =
         json!([{"after": duration(STEP), "receiver": Receiver::Escalation(project).name()}]);
     let escalating = |label| json!({"matchers": [format!("{label}=~\".*-step\"")], "receiver": team, "steps": steps});

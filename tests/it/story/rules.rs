@@ -83,7 +83,8 @@ impl<'a> Rules<'a> {
         sites: &str,
         (monitor, shape): (usize, Shape),
     ) {
-        let (name, project) = (name(self.story, monitor), self.project(monitor));
+        let name = name(self.story, monitor);
+        let project = self.project(monitor);
         let (job, targets) = match shape {
             Shape::Pushed => {
                 let spec = json!({"project": project, "schedule": "1d", "push": {}});
@@ -109,7 +110,8 @@ impl<'a> Rules<'a> {
 
     /// An expression that is 1 while the monitor fails, and otherwise 0.
     fn input(&self, monitor: usize, shape: Shape) -> String {
-        let (metric, name) = (metric(monitor), name(self.story, monitor));
+        let metric = metric(monitor);
+        let name = name(self.story, monitor);
         match shape {
             Shape::Recorded => format!("instance:{metric}:last"),
             Shape::Aggregated | Shape::SharedName => format!("sum by (job) ({metric})"),
@@ -164,7 +166,8 @@ impl<'a> Rules<'a> {
         let groups = loaded["data"]["groups"].as_array().into_iter().flatten();
         let rules: Vec<&Value> = groups.filter_map(|it| it["rules"].as_array()).flatten().collect();
         for (monitor, shape) in self.shapes() {
-            let (name, input) = (name(self.story, monitor), self.input(monitor, shape));
+            let name = name(self.story, monitor);
+            let input = self.input(monitor, shape);
             if !rules.iter().any(|it| it["labels"][LABEL] == name && it["health"] == "ok") {
                 return Err(format!("the rule of {name} is not evaluated"));
             }

@@ -18,7 +18,9 @@ fn story(monitors: Vec<Monitor>, mut events: Vec<(u64, Action)>) -> Story {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restart_hides_no_recovery_and_a_stopped_agent_is_none() {
-    let (in_maintenance, in_restart, without_agent) = (0, 1, 2);
+    let in_maintenance = 0;
+    let in_restart = 1;
+    let without_agent = 2;
     let check = |agent| Monitor { kind: Kind::Check { agent }, ..SITE };
     let monitors = vec![Monitor { escalates: true, ..SITE }, check(0), check(1)];
     let events = vec![
@@ -44,7 +46,8 @@ async fn a_restart_hides_no_recovery_and_a_stopped_agent_is_none() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_maintenance_of_a_parent_mutes_no_other_project() {
-    let (parent, child) = (0, 1);
+    let parent = 0;
+    let child = 1;
     let events = vec![
         (0, AddDependency { child, parent }),
         (0, Suppress(parent, Maintenance)),
@@ -61,7 +64,8 @@ async fn the_maintenance_of_a_parent_mutes_no_other_project() {
 /// Prometheus writes no stale markers for the series of its previous process, so it goes on evaluating them.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_check_that_is_removed_after_a_restart_and_added_again_does_not_fire_from_old_samples() {
-    let (recovered, broken) = (0, 1);
+    let recovered = 0;
+    let broken = 1;
     let mut events =
         vec![(30, StopCluster), (31, StopAgent(0)), (36, StartCluster), (60, StartAgent(0))];
     for check in [recovered, broken] {
@@ -91,7 +95,12 @@ async fn a_node_that_returns_pages_for_nothing_that_is_over() {
 async fn relapses_indirect_rules_and_a_failing_channel_leave_a_true_last_message() {
     let rule = |shape| Monitor { kind: Kind::Rule(shape), ..SITE };
     let bank_site = Monitor { project: Project::Bank, ..SITE };
-    let (slow, exposed, overtaken, latecomer, checkout, search) = (0, 1, 2, 3, 4, 5);
+    let slow = 0;
+    let exposed = 1;
+    let overtaken = 2;
+    let latecomer = 3;
+    let checkout = 4;
+    let search = 5;
     let mut monitors = vec![
         Monitor { is_slow: true, ..SITE },
         rule(Shape::WantedDown),
@@ -135,7 +144,10 @@ async fn relapses_indirect_rules_and_a_failing_channel_leave_a_true_last_message
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn episodes_without_quorum_end_and_what_fires_after_a_restore_is_new() {
-    let (relapsing, new, acknowledged, mended) = (0, 1, 2, 3);
+    let relapsing = 0;
+    let new = 1;
+    let acknowledged = 2;
+    let mended = 3;
     let events = vec![
         (24, LoseQuorum),
         (85, RegainQuorum),

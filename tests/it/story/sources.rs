@@ -75,8 +75,8 @@ impl Sources {
     pub async fn serve_sites(&self, story: &Story) -> String {
         let mut router = Router::new().route("/steady", get(StatusCode::OK));
         for (index, monitor) in story.monitors.iter().enumerate() {
-            let (sources, reachable) =
-                (self.clone(), u8::from(monitor.kind == Kind::Rule(Shape::WantedDown)));
+            let sources = self.clone();
+            let reachable = u8::from(monitor.kind == Kind::Rule(Shape::WantedDown));
             let respond = move || {
                 let is_up = sources.value(index) == Some(reachable);
                 std::future::ready(if is_up {

@@ -203,7 +203,8 @@ async fn one_that_ignores_sigterm_is_killed_after_its_grace_with_all_it_started(
 async fn a_changed_spec_restarts_that_process_alone_and_an_equal_one_nothing() {
     let sandbox = Sandbox::new();
     let supervisor = sandbox.open().await;
-    let (a, b) = (idle("a"), idle("b"));
+    let a = idle("a");
+    let b = idle("b");
     supervisor.apply(vec![a.clone(), b.clone()]).unwrap();
     let pids = (ready(&supervisor, "a").await, ready(&supervisor, "b").await);
     supervisor.apply(vec![a.clone(), b.clone()]).unwrap();

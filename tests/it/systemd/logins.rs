@@ -43,7 +43,8 @@ async fn a_failed_login_names_its_cause() {
 async fn one_password_installs_all_and_a_port_that_is_blocked_later_is_named() {
     let network = Network::strict();
     let machines = network.machines(3).await;
-    let (nodes, laptop) = (&machines[..2], &machines[2]);
+    let nodes = &machines[..2];
+    let laptop = &machines[2];
     for machine in &machines {
         machine.succeeds(
             "rm ~ops/.ssh/authorized_keys; echo 'Defaults requiretty' > /etc/sudoers.d/tty

@@ -112,8 +112,9 @@ async fn a_clock_that_jumps_on_one_node_is_a_fault_and_pages_nobody() {
         Err(status.to_string())
     })
     .await;
-    let (wrong, other, name) =
-        (&nodes[index], &nodes[(index + 1) % 3], format!("10.0.0.{}", index + 1));
+    let wrong = &nodes[index];
+    let other = &nodes[(index + 1) % 3];
+    let name = format!("10.0.0.{}", index + 1);
 
     let set_clock = |seconds| {
         wrong.processes_of("watchkeep").into_iter().for_each(|pid| clock::shift(pid, seconds))

@@ -121,7 +121,8 @@ impl Inbox {
     /// Also makes it the default receiver, and shortens the intervals.
     fn of(network: &Network, node: &SystemdMachine) -> Self {
         let machine = network.wire.machine(network.dir.path(), "inbox", "10.0.0.50");
-        let (messages, runtime) = (Arc::<Mutex<Vec<String>>>::default(), runtime_on(&machine));
+        let messages = Arc::<Mutex<Vec<String>>>::default();
+        let runtime = runtime_on(&machine);
         let received = Arc::clone(&messages);
         let routes = axum::Router::new()
             .fallback(async move |body: String| received.lock().unwrap().push(body));

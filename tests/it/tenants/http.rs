@@ -81,7 +81,8 @@ impl Developer<'_> {
 
 /// Describes what is wrong with a response, if anything.
 fn judge(expected: Outcome, received: &[u8]) -> Option<String> {
-    let (text, statuses) = (String::from_utf8_lossy(received), wire::statuses(received));
+    let text = String::from_utf8_lossy(received);
+    let statuses = wire::statuses(received);
     let fine = match expected {
         Refused => {
             statuses.iter().all(|status| matches!(status, 400..=499 | 501 | 505))

@@ -224,11 +224,14 @@ fn parts(text: &str, name: &str) -> Vec<Part> {
     };
     let body =
         text.lines().skip_while(|line| !is_head(line)).skip(1).take_while(|line| *line != "}");
-    let (mut parts, mut variant, mut said) = (Vec::new(), String::new(), String::new());
+    let mut parts = Vec::new();
+    let mut variant = String::new();
+    let mut said = String::new();
     let mut is_kept = true;
     let mut renamed = None;
     for line in body {
-        let (depth, code) = (line.len() - line.trim_start().len(), unpublished(line.trim_start()));
+        let depth = line.len() - line.trim_start().len();
+        let code = unpublished(line.trim_start());
         if code.starts_with("///") {
             said.push_str(code);
             continue;

@@ -9,13 +9,14 @@ const DAMAGES: [Damage; 4] = [Damage::FlippedBit, Damage::CutFile, Damage::Empty
 impl Writer<'_> {
     /// One thing at a time. A loss of quorum and a restore take long, so each comes once, at every second turn.
     pub(super) fn restart_nodes(&mut self) {
-        let (nodes, cluster) =
-            (self.has(Feature::NodeRestarts), self.has(Feature::ClusterRestarts));
+        let nodes = self.has(Feature::NodeRestarts);
+        let cluster = self.has(Feature::ClusterRestarts);
         let mut once = vec![Feature::Restore, Feature::QuorumLoss];
         once.retain(|it| self.has(*it));
         let mut at = self.duration(100..200);
         while at + self.options.period < self.options.length {
-            let (begin, node) = (at, self.rng.index(NODES));
+            let begin = at;
+            let node = self.rng.index(NODES);
             let is_their_turn = self.restarts.len().is_multiple_of(2) || !(nodes || cluster);
             let mut damage = None;
             let (stop, start, down, rest) = match once.pop_if(|_| is_their_turn) {

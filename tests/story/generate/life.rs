@@ -111,7 +111,8 @@ impl Writer<'_> {
             }
             let suppress =
                 |by| (Action::Suppress(monitor, by), Some(Action::Unsuppress(monitor, by)));
-            let (child, parent) = (monitor, self.rng.index(Project::ALL.len()));
+            let child = monitor;
+            let parent = self.rng.index(Project::ALL.len());
             let (begin, end) = match feature {
                 Feature::Maintenances => suppress(Suppression::Maintenance),
                 Feature::Silences => suppress(Suppression::Silence),

@@ -7,7 +7,8 @@ impl Writer<'_> {
     /// The channel that fails keeps its alerts: without a new message, its retries could be minutes away.
     pub(super) fn disturb_routing(&mut self) {
         let first = self.rng.index(Project::ALL.len());
-        let (failing, edited) = (Project::ALL[first], Project::ALL[1 - first]);
+        let failing = Project::ALL[first];
+        let edited = Project::ALL[1 - first];
         if self.has(Feature::ChannelFailures) {
             self.break_channel(failing);
         }

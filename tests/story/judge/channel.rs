@@ -10,8 +10,10 @@ impl Reader<'_> {
     /// When the monitor's alerts went elsewhere; `None` if they never go to this receiver.
     pub(super) fn unrouted(self, monitor: Monitor, receiver: Receiver) -> Option<Vec<Period>> {
         let Monitor { project, escalates, .. } = monitor;
-        let (swap, swap_back) = (Action::SwapChannel(project), Action::SwapBack(project));
-        let (reroute, route_back) = (Action::Reroute(project), Action::RouteBack(project));
+        let swap = Action::SwapChannel(project);
+        let swap_back = Action::SwapBack(project);
+        let reroute = Action::Reroute(project);
+        let route_back = Action::RouteBack(project);
         let rerouted = if escalates { Vec::new() } else { self.between(reroute, route_back) };
         match receiver {
             Receiver::Team(_) => Some([rerouted, self.between(swap, swap_back)].concat()),
@@ -31,7 +33,8 @@ impl Reader<'_> {
             .map(|(_, it)| it.possible())
             .collect();
         let until_retried = |failure: Period| {
-            let (start, latest) = (failure.start.0, failure.end.1 + self.tolerances.retry);
+            let start = failure.start.0;
+            let latest = failure.end.1 + self.tolerances.retry;
             let first = inbox.iter().find(|it| it.receiver == receiver && it.at >= failure.end.0);
             let first = first.filter(|it| !elections.touches(start..it.at));
             start..first.map_or(latest, |it| it.at.min(latest))

@@ -30,7 +30,8 @@ impl Thread<'_> {
     }
 
     fn stretches(&self, outage: Period) -> Vec<Range<Ms>> {
-        let (facts, Tolerances { notify, step, alone, .. }) = (self.facts, *self.tolerances);
+        let facts = self.facts;
+        let Tolerances { notify, step, alone, .. } = *self.tolerances;
         let is_step = matches!(self.receiver, Receiver::Escalation(_));
         let need =
             facts.rule.delay + facts.grouping + notify + if is_step { step + notify } else { 0 };
@@ -42,7 +43,8 @@ impl Thread<'_> {
             .chain(facts.paused.iter().filter(|_| facts.monitor.is_slow))
             .collect();
         let from_deadline = |it: Range<Ms>, need| Some(facts.due_within(it.clone(), need)?..it.end);
-        let (outage, mut stretches) = (outage.certain(), Vec::new());
+        let outage = outage.certain();
+        let mut stretches = Vec::new();
         // A node without quorum probes sites by itself, and takes no steps.
         if facts.monitor.kind == Kind::Site
             && !is_step

@@ -72,7 +72,8 @@ impl Reader<'_> {
             ),
             _ => (self.tolerances.dependency, self.parent_outages(monitor), Spans::default()),
         };
-        let (blind, suppressions) = (self.blind(monitor), self.suppressions(monitor));
+        let blind = self.blind(monitor);
+        let suppressions = self.suppressions(monitor);
         let suppressed: Spans = suppressions.iter().map(|it| it.possible()).collect();
         // Dependencies reload Alertmanager at many events, and a reload begins the group interval again.
         let intervals = if self.story.has_dependencies() { 2 } else { 1 };

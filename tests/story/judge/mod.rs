@@ -69,7 +69,8 @@ pub fn judge(story: &Story, inbox: &[Message], tolerances: &Tolerances) -> Verdi
     for message in inbox {
         unread.entry((&message.subject, message.receiver)).or_default().push(message);
     }
-    let (subjects, mut verdict) = (reader.subjects(), Verdict::default());
+    let subjects = reader.subjects();
+    let mut verdict = Verdict::default();
     for subject in &subjects {
         let Some(facts) = reader.facts(subject) else { continue };
         for receiver in Receiver::of(facts.monitor.project) {

@@ -27,7 +27,8 @@ impl<'a> Thread<'a> {
     /// Episodes that gave way to another and never got their end. An incident that is keyed by the number stays open.
     pub(super) fn abandoned(&self) -> Vec<(Ms, Fault)> {
         let abandoned = |(index, pair): (usize, &[&Message])| {
-            let (start, next) = (pair[0], pair[1]);
+            let start = pair[0];
+            let next = pair[1];
             let is_end = |it: &&Message| it.episode == start.episode && it.status != Status::Firing;
             let is_owed = start.status == Status::Firing
                 && next.episode != start.episode

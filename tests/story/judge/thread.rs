@@ -46,7 +46,8 @@ impl Thread<'_> {
     /// Each "firing" after an end needs an outage of its own. The same message twice is no fault.
     fn wrong_messages(&self) -> Vec<(Ms, Fault)> {
         let mut faults = Vec::new();
-        let (mut open, mut next_outage) = (None::<Open>, 0);
+        let mut open = None::<Open>;
+        let mut next_outage = 0;
         for &&Message { at, status, episode, .. } in &self.messages {
             let is_past = |it: &mut Open| {
                 status == Status::Firing && episode > it.episode
@@ -91,7 +92,8 @@ impl Thread<'_> {
     }
 
     fn may_fire(&self, outage: usize, at: Ms) -> bool {
-        let (facts, outage) = (self.facts, self.facts.outages[outage].possible());
+        let facts = self.facts;
+        let outage = self.facts.outages[outage].possible();
         let need = facts.rule.hold + self.tolerances.resolve;
         outage.start <= at && at <= facts.due(outage.end, need, &facts.blind)
     }

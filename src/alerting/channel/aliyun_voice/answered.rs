@@ -18,7 +18,8 @@ const LOOKBACK_MS: u64 = 180_000;
 
 /// The request for the state of the call in the response `queued`.
 pub(super) fn request(key: &Key<'_>, queued: &Reply, now: UnixMs) -> Option<Call> {
-    let (id, from) = (id(queued)?, now.0.saturating_sub(LOOKBACK_MS).to_string());
+    let id = id(queued)?;
+    let from = now.0.saturating_sub(LOOKBACK_MS).to_string();
     let query = [("CallId", id.as_str()), ("ProdId", PRODUCT), ("QueryDate", from.as_str())];
     key.call("QueryCallDetailByCallId", &query).ok()
 }

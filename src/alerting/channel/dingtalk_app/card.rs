@@ -89,7 +89,8 @@ pub(super) fn call(
 ) -> Result<Call, String> {
     let url = join_url(app.server(), &["v1.0", "card", "ai", "instances", "createAndDeliver"])?;
     let content = layout(message, app.language, FORMAT, chat::ROOM, options.short);
-    let (id, title) = (&message.data.id, &content.title);
+    let id = &message.data.id;
+    let title = &content.title;
     let parts = json!([
         {"id": "root", "component": "Column", "children": ["text"]},
         {"id": "text", "component": "Markdown", "content": {"path": "/text"}},

@@ -44,7 +44,8 @@ pub(super) fn body(
     let is_card = mention.is_empty() && content.alerts.len() == 1;
     let max = if is_card { MAX_BUTTONS } else { 0 };
     let buttons = content.take_buttons(max, |link| link.fits_button(MAX_BUTTON_URL));
-    let (mut title, mut text) = (content.title.clone(), markdown(&content));
+    let mut title = content.title.clone();
+    let mut text = markdown(&content);
     let keyword = &robot.keyword;
     if !keyword.is_empty() && !title.contains(keyword) && !text.contains(keyword) {
         title = format!("{keyword} {title}");

@@ -110,7 +110,8 @@ mod tests {
     }
 
     fn parse(secret: &str, signature: &str, body: &str) -> Result<CallbackEvent, CallbackError> {
-        let (url, headers) = ("https://wk.example/callback/app", headers(signature));
+        let url = "https://wk.example/callback/app";
+        let headers = headers(signature);
         parse_callback(
             secret,
             &CallbackRequest { url, headers: &headers, body: body.as_bytes(), now: UnixMs(0) },
@@ -140,7 +141,8 @@ mod tests {
     #[test]
     fn an_encrypted_press_needs_its_signature_and_the_token() {
         let encrypted = |payload: Value| {
-            let (iv, key) = ([3; BLOCK], Sha256::digest("ekey"));
+            let iv = [3; BLOCK];
+            let key = Sha256::digest("ekey");
             let text = encrypt(&key, &iv, payload.to_string().as_bytes()).unwrap();
             json!({"encrypt": STANDARD.encode([&iv[..], &text].concat())}).to_string()
         };

@@ -123,7 +123,8 @@ impl Dialect for FeishuApp {
     ) -> Result<Call, String> {
         let url = join_url(&self.url, &["open-apis", "im", "v1", "messages", message_id])?;
         let body = json!({"content": render(self, message, options).to_string()});
-        let (method, headers) = (Method::PATCH, bearer(secrets));
+        let method = Method::PATCH;
+        let headers = bearer(secrets);
         Ok(Call { method, headers, ..Call::new(url, body) })
     }
 

@@ -139,7 +139,8 @@ fn xoauth2_payload(user: &str, token: &str) -> String {
 }
 
 fn scrubbed(outcome: &Outcome, secrets: &[&str]) -> Outcome {
-    let (reason, detail) = (scrub(&outcome.reason, secrets), scrub(&outcome.detail, secrets));
+    let reason = scrub(&outcome.reason, secrets);
+    let detail = scrub(&outcome.detail, secrets);
     Outcome { reason, detail, ..outcome.clone() }
 }
 

@@ -246,7 +246,8 @@ pub(super) fn html(data: &Notification, language: Language) -> String {
 
 /// The line of an alert links to its details.
 fn html_line(line: &Line<'_>, language: Language) -> String {
-    let (name, text) = (escape(line.name), escape(&line.full));
+    let name = escape(line.name);
+    let text = escape(&line.full);
     let page =
         links::of(line.alert, language).into_iter().find(|link| link.target == LinkTarget::Page);
     let linked = |html: &str| match &page {

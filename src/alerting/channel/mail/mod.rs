@@ -156,14 +156,16 @@ impl Mail {
         let Some(password) = secret.and_then(|secret| (self.secrets)(secret).ok()) else {
             return outcome;
         };
-        let (plain, user) = (password.expose(), self.username.as_deref().unwrap_or_default());
+        let plain = password.expose();
+        let user = self.username.as_deref().unwrap_or_default();
         let encoded = [
             Secret::new(BASE64.encode(plain.as_bytes())),
             Secret::new(BASE64.encode(format!("\0{user}\0{plain}").as_bytes())),
         ];
         let forms = [plain, encoded[0].expose(), encoded[1].expose()];
         let forms = forms.map(String::as_str);
-        let (reason, detail) = (scrub(&outcome.reason, &forms), scrub(&outcome.detail, &forms));
+        let reason = scrub(&outcome.reason, &forms);
+        let detail = scrub(&outcome.detail, &forms);
         Outcome { reason, detail, ..outcome }
     }
 

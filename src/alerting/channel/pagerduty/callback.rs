@@ -37,6 +37,7 @@ pub(crate) fn parse_callback(
 /// Parses fingerprint and episode from the end of an incident's key.
 fn item(key: &str) -> Option<Item> {
     let mut parts = key.strip_prefix("watchkeep/")?.rsplit('/');
-    let (episode, fingerprint) = (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?);
+    let episode = parts.next()?.parse().ok()?;
+    let fingerprint = parts.next()?.parse().ok()?;
     Some(Item { fingerprint, episode })
 }

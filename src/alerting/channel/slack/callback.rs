@@ -47,7 +47,8 @@ pub(crate) fn parse_callback(
     if payload["type"] != "block_actions" || action["action_id"] != ACTION {
         return Ok(CallbackEvent::Other);
     }
-    let (user, response_url) = (&payload["user"], text(&payload["response_url"]));
+    let user = &payload["user"];
+    let response_url = text(&payload["response_url"]);
     let name = [&user["name"], &user["username"]].into_iter().find_map(Value::as_str);
     Ok(CallbackEvent::Acknowledged(Acknowledgement {
         alert: AlertRef::Ticket(text(&action["value"])),

@@ -48,7 +48,8 @@ impl Record<'_> {
     /// Formats it in at most `room` bytes. `room` must be over a thousand.
     pub(super) fn written(&self, room: usize) -> String {
         let Self { priority, at, process, .. } = self;
-        let (host, program) = (header_field(self.host, 255), header_field(self.program, 48));
+        let host = header_field(self.host, 255);
+        let program = header_field(self.program, 48);
         let mut record = format!(
             "<{priority}>1 {at} {host} {program} {process} {} ",
             header_field(self.msg_id, 32)

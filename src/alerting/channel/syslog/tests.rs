@@ -129,7 +129,8 @@ async fn an_expired_or_mismatched_certificate_is_rejected() {
 
 #[tokio::test]
 async fn a_server_that_is_not_allowed_is_blocked() {
-    let (server, listed) = (Server::udp().await, Server::udp().await);
+    let server = Server::udp().await;
+    let listed = Server::udp().await;
     let host = server.addr.ip().to_string();
     for transport in ["tcp", "udp"] {
         let spec = json!({"type": "syslog", "host": host, "port": server.addr.port(),

@@ -17,7 +17,8 @@ pub(crate) fn parse_callback(
     let payload = request.json()?;
     let report = &payload["voiceprompt_callback"];
     // The result may be a string or a number.
-    let (id, result) = (text(&report["callid"]), report["result"].to_string());
+    let id = text(&report["callid"]);
+    let result = report["result"].to_string();
     let result = result.trim_matches('"');
     let response = CallbackResponse::json(&json!({"result": 0, "errmsg": "OK"}));
     let reason = match result {
@@ -25,8 +26,8 @@ pub(crate) fn parse_callback(
         "2" => "the call failed",
         _ => return Ok(CallbackEvent::RespondOnly(response)),
     };
-    let (tracking_id, reason) =
-        (super::tracking_id(&id), format!("Tencent Cloud {result}: {reason}"));
+    let tracking_id = super::tracking_id(&id);
+    let reason = format!("Tencent Cloud {result}: {reason}");
     Ok(CallbackEvent::Undelivered { tracking_id, reason, response })
 }
 
@@ -40,7 +41,8 @@ mod tests {
         let url = format!("https://wk.example/callback/phone?key={key}");
         let report = json!({"result": result, "callid": "c", "mobile": "13800000000"});
         let body = json!({"voiceprompt_callback": report}).to_string();
-        let (headers, now) = (HeaderMap::new(), UnixMs(0));
+        let headers = HeaderMap::new();
+        let now = UnixMs(0);
         parse_callback(
             "k",
             &CallbackRequest { url: &url, headers: &headers, body: body.as_bytes(), now },
@@ -51,8 +53,8 @@ mod tests {
     fn an_unanswered_call_is_reported_as_undelivered() {
         let response = CallbackResponse::json(&json!({"result": 0, "errmsg": "OK"}));
         assert_eq!(parse("k", "0"), Ok(CallbackEvent::RespondOnly(response.clone())));
-        let (tracking_id, reason) =
-            ("CallId c".to_owned(), "Tencent Cloud 1: not answered".to_owned());
+        let tracking_id = "CallId c".to_owned();
+        let reason = "Tencent Cloud 1: not answered".to_owned();
         assert_eq!(
             parse("k", "1"),
             Ok(CallbackEvent::Undelivered { tracking_id, reason, response })

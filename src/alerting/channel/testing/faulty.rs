@@ -45,7 +45,8 @@ impl Faulty {
         let addr = listener.local_addr().unwrap();
         let seen = watch::Sender::new(Vec::new());
         let connections = Arc::new(std::sync::atomic::AtomicUsize::new(0));
-        let (kept, counted) = (seen.clone(), connections.clone());
+        let kept = seen.clone();
+        let counted = connections.clone();
         tokio::spawn(async move {
             let mut open = tokio::task::JoinSet::new();
             loop {

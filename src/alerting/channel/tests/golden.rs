@@ -34,8 +34,8 @@ pub(super) fn resolved(mut alert: AlertView) -> AlertView {
 
 /// A pack's alert, whose first check failed two minutes before it fired.
 fn website(title: &str, language: Language) -> AlertView {
-    let (name, summary) =
-        (title.to_lowercase(), crate::words::with_text(language, title, "HTTP 500"));
+    let name = title.to_lowercase();
+    let summary = crate::words::with_text(language, title, "HTTP 500");
     let mut alert = on(&name, "WebsiteDown", "critical", &summary);
     let condition = if language == Language::Zh { "网站不可用" } else { "Website is down" };
     let extras = &mut alert.extras;
@@ -113,8 +113,8 @@ async fn render(medium: &str, message: &Message, language: Language) -> String {
     match medium {
         "chat" => chat(message, language).await,
         "mail" => {
-            let (subject, text) =
-                (content::subject(&message.data, language), content::text(&message.data, language));
+            let subject = content::subject(&message.data, language);
+            let text = content::text(&message.data, language);
             format!("Subject: {subject}\n\n{}", text.replace('\r', "").trim_end())
         }
         "sms" => phone("twilio-sms", "Body", message, language).await,

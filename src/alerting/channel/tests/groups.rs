@@ -68,7 +68,8 @@ async fn requests(kind: ChannelKind, messages: &[Message]) -> Vec<Value> {
     if let Some(params) = params(kind) {
         more["params"] = params;
     }
-    let (robot, mut requests) = (robot_with(kind, service.addr, &more), Vec::new());
+    let robot = robot_with(kind, service.addr, &more);
+    let mut requests = Vec::new();
     for message in messages {
         requests.push(match (&robot, kind) {
             (Some(robot), _) => {
@@ -96,7 +97,8 @@ fn assert_named_or_counted(kind: ChannelKind, alerts: &[AlertView], text: &str) 
         text.contains(&it.labels["pod"])
             || kind == ChannelKind::Pagerduty && text.contains(&it.fingerprint)
     };
-    let (n_named, n_others) = (alerts.iter().filter(is_named).count(), alerts.len() - 1);
+    let n_named = alerts.iter().filter(is_named).count();
+    let n_others = alerts.len() - 1;
     if params(kind).is_none() && kind != ChannelKind::TwilioVoice {
         assert_eq!(n_named, alerts.len(), "{kind:?}: {text}");
         return;
@@ -134,7 +136,8 @@ async fn first_message(kind: ChannelKind, alerts: &[AlertView]) -> String {
     for (message, lines) in messages.iter().zip(&texts) {
         assert_named_or_counted(kind, &message.data.alerts, &lines.join("\n"));
     }
-    let (n, status) = (alerts.len(), alerts[0].status);
+    let n = alerts.len();
+    let status = alerts[0].status;
     format!("==== {n} {status:?}, message 1 of {}\n{}\n", messages.len(), compact(&texts[0]))
 }
 

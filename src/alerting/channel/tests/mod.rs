@@ -196,8 +196,8 @@ async fn nothing_is_sent_if_the_secret_is_not_an_allowed_url() {
         );
     }
     // A secret URL passes the egress guard like any other.
-    let (another, address) =
-        ("127.0.0.1:1".parse().unwrap(), format!("http://{}/hook", server.addr));
+    let another = "127.0.0.1:1".parse().unwrap();
+    let address = format!("http://{}/hook", server.addr);
     let inside = open_channel(spec, another, &[("address", &address)]);
     let outcome = inside.send(&message(vec![alert("X", "")])).await;
     assert!(outcome.reason.contains("settings.outgoing.allow"), "{outcome:?}");
@@ -206,10 +206,8 @@ async fn nothing_is_sent_if_the_secret_is_not_an_allowed_url() {
 
 #[tokio::test]
 async fn a_secret_that_names_another_server_is_followed_at_once() {
-    let (one, other) = (
-        Faulty::start(vec![FakeResponse::status(200, "ok")]).await,
-        Faulty::start(vec![FakeResponse::status(200, "ok")]).await,
-    );
+    let one = Faulty::start(vec![FakeResponse::status(200, "ok")]).await;
+    let other = Faulty::start(vec![FakeResponse::status(200, "ok")]).await;
     let mut declared = Declared::new();
     let allow = json!({"outgoing": {"allow": [one.addr.to_string(), other.addr.to_string()]}});
     declared.put(Kind::Settings, "default", allow);

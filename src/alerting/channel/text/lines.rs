@@ -17,7 +17,9 @@ pub(super) fn fit(
     text_format: TextFormat,
     room: Room,
 ) -> (Vec<AlertText>, usize) {
-    let (mut kept, mut spare, mut n_alerts) = (Vec::new(), room.all, 0);
+    let mut kept = Vec::new();
+    let mut spare = room.all;
+    let mut n_alerts = 0;
     for line in lines {
         let size = min_size(line, text_format);
         if n_alerts == room.alerts || size + room.line > spare {

@@ -82,7 +82,8 @@ fn digest(data: &Notification, language: Language, short: bool) -> Vec<String> {
         alerts.len().saturating_sub(MAX_ALERTS) as u64 + data.omitted + data.truncated_alerts;
     alerts.truncate(MAX_ALERTS);
     let mut lines = Vec::new();
-    let (mut left, mut n_left) = (MAX_LINES_SIZE, alerts.len());
+    let mut left = MAX_LINES_SIZE;
+    let mut n_left = alerts.len();
     for group in groups(&alerts) {
         let n = group.members.len();
         let room = left * n / n_left;

@@ -93,7 +93,8 @@ impl Webhook {
         let Ok(url) = read_url(&self.settings.url) else {
             return unusable("the channel has no address".to_owned());
         };
-        let (id, at) = (message.data.id.as_str(), now_unix_ms() / 1000);
+        let id = message.data.id.as_str();
+        let at = now_unix_ms() / 1000;
         let mut headers = self.headers.clone();
         let signed = SignedContent { id, at, body: &body.bytes };
         if let Err(why) = self.add_secrets(&signed, secrets, &mut headers) {

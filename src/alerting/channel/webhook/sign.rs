@@ -54,10 +54,8 @@ mod tests {
     fn signatures_match_other_implementations() {
         assert_eq!(BODY.len(), 77);
         let content = SignedContent { id: "msg_2f1c9a", at: 1_700_000_000, body: BODY };
-        let (new, old) = (
-            "v1,TdRQ1lKf5G4ZcDFAZUXgrSZyzVF7XxxVndLqYjB2CkE=",
-            "v1,XMaeZirgYFnROxxPHSkdARqhMdePI6yo3TUL+KvZwCU=",
-        );
+        let new = "v1,TdRQ1lKf5G4ZcDFAZUXgrSZyzVF7XxxVndLqYjB2CkE=";
+        let old = "v1,XMaeZirgYFnROxxPHSkdARqhMdePI6yo3TUL+KvZwCU=";
         let standard = |secret: &str| content.header(secret).unwrap();
         assert_eq!(standard(KEY), ("webhook-signature", new.to_owned()));
         assert_eq!(standard(&format!("{KEY}\n{OLD}")).1, format!("{new} {old}"));

@@ -117,7 +117,8 @@ async fn redirect_is_not_followed() {
 #[tokio::test]
 async fn silence_ends_with_the_time_limit_and_is_uncertain() {
     let server = Faulty::start(vec![FakeResponse::Hang]).await;
-    let (url, limit) = (format!("http://{}/", server.addr), 10);
+    let url = format!("http://{}/", server.addr);
+    let limit = 10;
     let sending = sent(&url, server.addr, limit);
     let time = Duration::from_secs(limit.into());
     let outcome = out_of_time(time, server.received(1), sending).await;
@@ -189,7 +190,8 @@ async fn the_alertmanager_format_can_be_selected() {
     let server = Faulty::start(vec![FakeResponse::status(200, "")]).await;
     let settings = json!({"url": format!("http://{}/", server.addr), "format": "alertmanager"});
     let secrets: SecretValue = Arc::new(|name| Err(ReadSecretError::Missing(name.to_owned())));
-    let (guard, lookup) = (guard_for(server.addr), lookup(&[]));
+    let guard = guard_for(server.addr);
+    let lookup = lookup(&[]);
     let deps = ChannelDeps { guard: &guard, lookup: &lookup, secrets: &secrets };
     let hook = Webhook::new(&serde_json::from_value(settings).unwrap(), deps).unwrap();
     assert_eq!(hook.send(&message()).await.class, Class::Delivered);

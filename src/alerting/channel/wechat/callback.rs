@@ -56,7 +56,8 @@ mod tests {
              <Event><![CDATA[TEMPLATESENDJOBFINISH]]></Event><MsgID>200163836</MsgID>\
              <Status><![CDATA[{status}]]></Status></xml>"
         );
-        let (headers, now) = (HeaderMap::new(), UnixMs(now_s * 1_000));
+        let headers = HeaderMap::new();
+        let now = UnixMs(now_s * 1_000);
         parse_callback(
             "tok3n",
             &CallbackRequest { url: &url, headers: &headers, body: body.as_bytes(), now },

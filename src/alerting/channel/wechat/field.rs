@@ -15,10 +15,11 @@ pub(super) fn value(
     options: &SendOptions,
 ) -> String {
     let field_type = name.trim_end_matches(|c: char| c.is_ascii_digit());
-    let (language, room) = (channel.language, room(field_type));
+    let language = channel.language;
+    let room = room(field_type);
     let text = |word, room| fill(word, message, language, room, options);
-    let (status, registered) =
-        (text(TemplateWord::Status, room), registered_status(message, language));
+    let status = text(TemplateWord::Status, room);
+    let registered = registered_status(message, language);
     let mut params = channel.params.iter();
     let is_status_lost = status != registered
         && params

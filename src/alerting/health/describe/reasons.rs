@@ -66,7 +66,8 @@ async fn add_of_probes(
         failures.iter().map(|it| it.monitor.label("instance")).collect();
     let only = instance_matcher(&instances);
     let signals = Signals::of_some(replicas, state, &only, at).await;
-    let (catalog, packs) = (Catalog::cached(state), Packs::of(state));
+    let catalog = Catalog::cached(state);
+    let packs = Packs::of(state);
     for Failure { labels, annotations, monitor, language, .. } in failures {
         let Some(entry) = catalog.entry(&monitor.id) else { continue };
         let reason = signals.failure(entry, &packs).and_then(|it| entry.failure_text(it, language));

@@ -77,7 +77,8 @@ impl Catalog {
 
     #[must_use]
     pub fn of(state: &DeclaredState) -> Self {
-        let (monitors, packs) = (monitor::all(state), Packs::of(state));
+        let monitors = monitor::all(state);
+        let packs = Packs::of(state);
         let graph = Graph::of(state);
         let mut schedules = Vec::new();
         let mut maintenances: HashMap<String, Vec<usize>> = HashMap::new();

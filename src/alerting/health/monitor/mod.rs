@@ -121,7 +121,8 @@ impl Observation {
                 (!degrades(alert), !is_critical, &alert.name, &alert.fingerprint)
             });
         }
-        let (open, packs) = (self.catalog.open_windows(now), &*self.catalog.packs);
+        let open = self.catalog.open_windows(now);
+        let packs = &*self.catalog.packs;
         let status = |entry: &'o Entry| {
             let scrape = self.scrape(entry);
             let labels = entry.series_labels(scrape);

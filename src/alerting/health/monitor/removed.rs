@@ -45,7 +45,8 @@ fn removed(current: &Catalog, state: &DeclaredState, versions: &[Declared]) -> C
         versions.for_each(|it| past.suppose(it));
         Catalog::of(&past)
     };
-    let (mut latest, earliest) = (with(&mut versions.iter().rev()), with(&mut versions.iter()));
+    let mut latest = with(&mut versions.iter().rev());
+    let earliest = with(&mut versions.iter());
     let identity = |entry: &super::Entry| IDENTITY.map(|name| entry.monitor.label(name).to_owned());
     let mut known: HashSet<_> = current.entries.iter().map(identity).collect();
     let entries = std::mem::take(&mut latest.entries).into_iter().chain(earliest.entries);

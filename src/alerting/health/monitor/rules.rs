@@ -105,7 +105,8 @@ impl ParsedGroup {
 impl Rules {
     #[must_use]
     pub fn of(state: Arc<DeclaredState>) -> Self {
-        let (mut project_groups, mut shared_groups) = (HashMap::<_, Vec<_>>::new(), Vec::new());
+        let mut project_groups = HashMap::<_, Vec<_>>::new();
+        let mut shared_groups = Vec::new();
         for parsed in state.per_object(Kind::RuleGroup, ParsedGroup::of).values.values() {
             let groups = match parsed.spec.as_ref().and_then(RuleGroup::confined_to) {
                 Some(project) => project_groups.entry(project.to_owned()).or_default(),
@@ -186,7 +187,8 @@ impl Rules {
     fn find(&self, status: &Status<'_>, only_down: bool) -> Vec<WatchingRule> {
         let declared = &*status.entry.monitor;
         let scraped = Monitor { labels: status.labels().clone(), ..declared.clone() };
-        let (pack, thresholds) = (status.pack.map(|it| it.name.as_str()), &self.thresholds);
+        let pack = status.pack.map(|it| it.name.as_str());
+        let thresholds = &self.thresholds;
         let mut found = Vec::new();
         let own = self.project_groups.get(scraped.project()).into_iter().flatten();
         for Group { parsed: group, alert_rules } in own.chain(&self.shared_groups) {

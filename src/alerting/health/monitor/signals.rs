@@ -143,7 +143,8 @@ impl Signals {
             return Some(Signal { pack: pack.map(|it| &**it), is_up: false, failure });
         }
         if get(UNREADABLE).is_some() {
-            let (pack, failure) = (packs.of_job(&entry.scrape_job), Some(ProbeFailure::Unreadable));
+            let pack = packs.of_job(&entry.scrape_job);
+            let failure = Some(ProbeFailure::Unreadable);
             return Some(Signal { pack: pack.map(|it| &**it), is_up: false, failure });
         }
         let of_pack = packs.iter().find_map(|pack| {

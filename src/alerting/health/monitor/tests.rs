@@ -76,7 +76,8 @@ impl Case<'_> {
         };
         let statuses = observation.statuses(Some(&alerts), UnixMs(0));
         let status = statuses.iter().find(|it| is(it.entry, name)).unwrap();
-        let (state, monitor_type) = (status.state().as_str(), status.monitor_type().as_str());
+        let state = status.state().as_str();
+        let monitor_type = status.monitor_type().as_str();
         format!("{state} {monitor_type}: {}", status.reason_text(Language::En))
     }
 }

@@ -165,7 +165,8 @@ impl History<'_> {
                 (gaps(period, own_windows(status, &windows)), lookback_ms(self.state, &[*status]));
             groups.entry(key).or_default().push(at);
         }
-        let (mut queries, mut outside) = (Vec::new(), vec![0; monitors.len()]);
+        let mut queries = Vec::new();
+        let mut outside = vec![0; monitors.len()];
         for ((gaps, _), members) in &groups {
             let sum = gaps.iter().map(|gap| gap.end.since(gap.start)).sum();
             members.iter().for_each(|at| outside[*at] = sum);
@@ -211,10 +212,10 @@ impl History<'_> {
         chunk: Window,
         step_ms: u64,
     ) -> Result<Vec<Steps>, MetricsError> {
-        let (length, lookback_ms) =
-            (chunk.end.since(chunk.start), lookback_ms(self.state, monitors));
-        let (selection, mut parts) =
-            (Selection::of(monitors, &self.catalog.packs), BTreeSet::new());
+        let length = chunk.end.since(chunk.start);
+        let lookback_ms = lookback_ms(self.state, monitors);
+        let selection = Selection::of(monitors, &self.catalog.packs);
+        let mut parts = BTreeSet::new();
         for (primary, secondary) in monitors.iter().map(|status| metrics(status)) {
             let series = selection.series(primary);
             let observed =
@@ -226,10 +227,8 @@ impl History<'_> {
             parts.insert((format!("first:{primary}"), first));
             // The first step may take its state from a check before it.
             parts.extend(secondary.into_iter().chain([primary]).map(|it| {
-                let (stored, range_ms) = (
-                    selection.series(it).stored,
-                    length + lookback_ms.unwrap_or(DEFAULT_LOOKBACK_MS),
-                );
+                let stored = selection.series(it).stored;
+                let range_ms = length + lookback_ms.unwrap_or(DEFAULT_LOOKBACK_MS);
                 (format!("down:{it}"), format!("min_over_time({stored}[{range_ms}ms]) == 0"))
             }));
         }
@@ -387,7 +386,8 @@ fn share_parts(monitors: &[&Status<'_>], packs: &Packs, step_ms: u64) -> Parts {
 /// Whole steps, counted back from the end: a step that began before `gap` would see into a maintenance.
 fn chunks(gap: Window, step_ms: u64, n_steps: u64) -> Vec<Window> {
     let first = gap.end.0 - gap.end.since(gap.start) / step_ms * step_ms;
-    let (mut chunks, mut end) = (Vec::new(), gap.end.0);
+    let mut chunks = Vec::new();
+    let mut end = gap.end.0;
     while end > first {
         let start = end.saturating_sub(step_ms * n_steps).max(first);
         chunks.push(Window { start: UnixMs(start), end: UnixMs(end) });
@@ -421,7 +421,8 @@ fn chunks_with_steps(
 pub(super) fn outages(down_ms: &BTreeMap<Window, u64>, end_of_period: UnixMs) -> Vec<Outage> {
     let steps: Vec<(Window, u64)> = down_ms.iter().map(|(step, ms)| (*step, *ms)).collect();
     let outage = |run: &[(Window, u64)]| {
-        let ((first, in_first), (last, in_last)) = (run[0], run[run.len() - 1]);
+        let (first, in_first) = run[0];
+        let (last, in_last) = run[run.len() - 1];
         Outage {
             start: UnixMs(first.end.0 - in_first),
             end: if run.len() == 1 { last.end } else { UnixMs(last.start.0 + in_last) },
@@ -435,7 +436,8 @@ pub(super) fn outages(down_ms: &BTreeMap<Window, u64>, end_of_period: UnixMs) ->
 
 /// The parts of `period` outside of all windows, which lie within it and may overlap.
 pub(super) fn gaps<'w>(period: Window, windows: impl Iterator<Item = &'w Window>) -> Vec<Window> {
-    let (mut gaps, mut start) = (Vec::new(), period.start);
+    let mut gaps = Vec::new();
+    let mut start = period.start;
     for window in windows.collect::<BTreeSet<_>>() {
         gaps.push(Window { start, end: window.start });
         start = start.max(window.end);
@@ -472,7 +474,8 @@ mod tests {
 
     #[test]
     fn the_last_hour_has_short_steps_and_no_time_is_lost_before_it() {
-        let (hour, end) = (RECENT_MS, 3 * RECENT_MS);
+        let hour = RECENT_MS;
+        let end = 3 * RECENT_MS;
         let found = chunks_with_steps(
             window((0, end)),
             UnixMs(end),
@@ -484,7 +487,8 @@ mod tests {
 
     #[test]
     fn steps_do_not_move_with_the_time_of_the_request() {
-        let (hour, end) = (RECENT_MS, 3 * RECENT_MS);
+        let hour = RECENT_MS;
+        let end = 3 * RECENT_MS;
         for late in [1, 2_345, 4_999] {
             let period = window((late, end + late));
             let expected = [

@@ -54,7 +54,8 @@ impl AudienceCache {
             return found;
         }
         let Ok(tree) = routing::tree(state) else { return found };
-        let (routed, deadline) = (routed_labels(&tree), Instant::now() + TIMEOUT);
+        let routed = routed_labels(&tree);
+        let deadline = Instant::now() + TIMEOUT;
         let mut queries = Vec::new();
         for rule in rules {
             let query = query(&rule, &routed);
@@ -65,7 +66,8 @@ impl AudienceCache {
         let routing = tokio::task::spawn_blocking(move || route(&of, &tree, results));
         for (rule, audiences, was_queried) in routing.await.unwrap_or_default() {
             if was_queried {
-                let (state, audiences) = (version(state), Arc::clone(&audiences));
+                let state = version(state);
+                let audiences = Arc::clone(&audiences);
                 self.entries().insert(rule.clone(), Entry { state, at: Instant::now(), audiences });
             }
             found.insert(rule, audiences);
@@ -78,7 +80,8 @@ impl AudienceCache {
         state: &Arc<DeclaredState>,
         rules: &[AlertingRule],
     ) -> HashMap<AlertingRule, Arc<[Audience]>> {
-        let (mut entries, state) = (self.entries(), version(state));
+        let mut entries = self.entries();
+        let state = version(state);
         entries.retain(|_, entry| entry.at.elapsed() < MAX_AGE && entry.state.ptr_eq(&state));
         let known = |rule| entries.get_key_value(rule);
         let known = rules.iter().filter_map(known);
@@ -105,7 +108,8 @@ fn route(
 
 /// The names of the labels that any route tests, and `project`.
 pub(super) fn routed_labels(tree: &Branch) -> BTreeSet<String> {
-    let (mut names, mut branches) = (BTreeSet::from(["project".to_owned()]), vec![tree]);
+    let mut names = BTreeSet::from(["project".to_owned()]);
+    let mut branches = vec![tree];
     while let Some(branch) = branches.pop() {
         let matchers = branch.matchers.iter().filter_map(|text| Matcher::parse(text).ok());
         names

@@ -69,8 +69,8 @@ impl AlertingRule {
         matching: &Matching<'_>,
         series: &[Labels],
     ) -> Vec<Audience> {
-        let (project_labels, external) =
-            (state.project_labels(&self.project), ExternalLabels::of(state).add(Labels::new()));
+        let project_labels = state.project_labels(&self.project);
+        let external = ExternalLabels::of(state).add(Labels::new());
         let is_project_unknown = series.is_empty() && self.project.is_empty();
         let no_series = [Labels::new()];
         let mut found = BTreeMap::new();

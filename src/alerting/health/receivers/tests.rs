@@ -11,7 +11,8 @@ fn labels(pairs: &[(&str, &str)]) -> Labels {
 
 fn rule(project: &str, expr: &str) -> AlertingRule {
     let labels = labels(&[("alertname", "Down"), ("severity", "critical")]);
-    let (project, expr) = (project.to_owned(), expr.to_owned());
+    let project = project.to_owned();
+    let expr = expr.to_owned();
     AlertingRule { expr, labels, project, read_all_projects: false }
 }
 

@@ -145,9 +145,11 @@ fn states(changes: &[(char, u64)]) -> Vec<Transition> {
             'r' => Resolved,
             _ => Inactive,
         };
-        let (labels, group) = ([("project".to_owned(), "shop".to_owned())].into(), "g".into());
+        let labels = [("project".to_owned(), "shop".to_owned())].into();
+        let group = "g".into();
         let value = (to >= Pending).then_some(25.0);
-        let (fingerprint, at) = (Fingerprint(0xf1), at(*minute));
+        let fingerprint = Fingerprint(0xf1);
+        let at = at(*minute);
         Transition {
             at,
             fingerprint,

@@ -39,7 +39,8 @@ impl Suspects {
         facts: &Facts<'_>,
         expectations: &Expectations<'_>,
     ) -> Result<Faults, StoreError> {
-        let (before, now) = (std::mem::take(&mut self.free_from), facts.now);
+        let before = std::mem::take(&mut self.free_from);
+        let now = facts.now;
         let mut faults = Faults::new();
         for id in self.without_message(facts)? {
             let labels = &facts.table[&id].labels;
@@ -72,7 +73,8 @@ impl Suspects {
     fn without_message(&mut self, facts: &Facts<'_>) -> Result<Vec<Fingerprint>, StoreError> {
         self.continued
             .retain(|(id, since)| facts.table.get(id).is_some_and(|it| it.since == *since));
-        let (mut found, mut earlier) = (Vec::new(), BTreeMap::<Fingerprint, UnixMs>::new());
+        let mut found = Vec::new();
+        let mut earlier = BTreeMap::<Fingerprint, UnixMs>::new();
         for (&id, firing) in
             facts.table.iter().filter(|(_, it)| it.state == State::Firing && !it.no_data)
         {

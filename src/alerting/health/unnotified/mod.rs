@@ -127,7 +127,8 @@ impl Task for OutageCheck {
 
 impl OutageCheck {
     async fn check(&self, suspects: &mut Suspects) -> Result<Faults, StoreError> {
-        let (mut next, replicas) = (std::mem::take(suspects), &self.replicas);
+        let mut next = std::mem::take(suspects);
+        let replicas = &self.replicas;
         let all = replicas.replicas();
         let has_current_data = all
             .iter()
@@ -136,7 +137,8 @@ impl OutageCheck {
         if !has_current_data || replica::candidates(replicas, "alertmanager").is_empty() {
             return Ok(BTreeMap::new());
         }
-        let (store, state) = (self.store.clone(), self.store.state());
+        let store = self.store.clone();
+        let state = self.store.state();
         let monitors = match next.monitors.is_due(&state, now()) {
             true => self.observer.observe(replicas, &state, Freshness::Current).await.ok(),
             false => None,
@@ -145,7 +147,8 @@ impl OutageCheck {
             if next.firings.is_waiting(now()) { self.sent_alerts(&state).await } else { None };
         let compare = move || {
             let table = AlertLog::new(store.clone()).active()?;
-            let (monitors, sent) = (monitors.as_ref(), sent.as_ref());
+            let monitors = monitors.as_ref();
+            let sent = sent.as_ref();
             let facts =
                 Facts { state: &state, table: &table, rows: &store, monitors, sent, now: now() };
             next.check(&facts).map(|faults| (next, faults))

@@ -97,8 +97,10 @@ impl Outage {
 
     /// The first faults in twenty minutes, as `SECOND: NAMES`; empty if there are none.
     async fn faults(self) -> String {
-        let (dir, state) = (tempfile::tempdir().unwrap(), Arc::new(self.state));
-        let (store, catalog) = (testing::single(dir.path()).await, Catalog::cached(&state));
+        let dir = tempfile::tempdir().unwrap();
+        let state = Arc::new(self.state);
+        let store = testing::single(dir.path()).await;
+        let catalog = Catalog::cached(&state);
         for row in self.rows {
             let command = Command::new("test", "", Vec::new(), vec![row]).unwrap();
             store.write(command, testing::PATIENCE).await.unwrap();
@@ -176,7 +178,8 @@ async fn what_alertmanager_does_not_get_is_no_fault() {
 async fn an_inhibition_needs_a_source_in_the_table() {
     let spec = json!({"source_matchers": ["alertname=\"Power\""], "target_matchers": ["job=\"api\""], "equal": ["instance"]});
     let outage = || Outage::firing(site_with(Kind::Inhibition, "power", spec.clone()));
-    let (same, other) = (labels("Power", "api:80"), labels("Power", "db:80"));
+    let same = labels("Power", "api:80");
+    let other = labels("Power", "db:80");
     assert_eq!(outage().with(same).faults().await, "210: Power (api:80)");
     assert_eq!(outage().notified(&other, 60, 70).with(other).faults().await, "210: Down (api:80)");
 }

@@ -213,7 +213,8 @@ pub(crate) fn in_parts(
     let limit = watchkeep_channel::rate_limit(&destination.kind);
     let max_items = limit.map_or(whole.items.len(), |limit| limit.alerts_at_once).max(1);
     let part = |(n, items): (usize, &[Item])| {
-        let (id, mut items) = (DeliveryId::mint(whole.created), items.to_vec());
+        let id = DeliveryId::mint(whole.created);
+        let mut items = items.to_vec();
         items.sort_unstable();
         let truncated_alerts = if n == 0 { whole.truncated_alerts } else { 0 };
         destination.in_person(Delivery { id, items, truncated_alerts, ..whole.clone() }, worst)

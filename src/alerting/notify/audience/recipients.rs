@@ -110,7 +110,8 @@ pub(crate) fn channel_destinations(
     };
     match resource.try_spec::<spec::Channel>() {
         Ok(declared) => {
-            let (kind, send_resolved) = (declared.kind().as_str(), declared.common().send_resolved);
+            let kind = declared.kind().as_str();
+            let send_resolved = declared.common().send_resolved;
             let in_quiet_hours =
                 declared.people().map(|people| on_call::in_quiet_hours(state, &people, at));
             let in_quiet_hours = in_quiet_hours.unwrap_or_default();

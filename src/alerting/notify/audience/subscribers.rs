@@ -35,7 +35,8 @@ fn of_contact(state: &DeclaredState, name: &str) -> Option<Subscriber> {
     let subscriptions = contact.subscriptions.filter(|it| !it.is_empty())?;
     let expires = contact.external.as_ref().map(|it| it.expires);
     let access = rights(state).0.get(name)?.clone();
-    let (receiver, projects) = (format!("{SUBSCRIBER}{name}"), access.visible());
+    let receiver = format!("{SUBSCRIBER}{name}");
+    let projects = access.visible();
     let sees_something = projects.names().is_none_or(|names| !names.is_empty());
     sees_something.then_some(Subscriber { receiver, subscriptions, projects, expires, access })
 }

@@ -82,7 +82,8 @@ mod tests {
 
     #[test]
     fn a_row_that_is_changed_twice_is_written_once_and_on_its_first_condition() {
-        let (shared, key) = (Shared::new(Declared::new()), Bytes::from_static(b"a"));
+        let shared = Shared::new(Declared::new());
+        let key = Bytes::from_static(b"a");
         let memory = Memory::node(&shared, 1);
         let mut overlay = Overlay::new(&*memory);
         for text in ["x", "y"] {

@@ -84,7 +84,8 @@ fn escalation(delivery: &Delivery, episodes: &[Episode]) -> Option<Escalation> {
         let by_step = episode.notified.get(&delivery.receiver).is_some_and(|it| it.by_step);
         by_step && status(episode) == Status::Firing && delivery.receiver != ADMINS
     };
-    let (mut first, mut notified) = (delivery.created, BTreeSet::new());
+    let mut first = delivery.created;
+    let mut notified = BTreeSet::new();
     for episode in episodes.iter().filter(is_step) {
         for (receiver, earlier) in episode.receivers() {
             if *receiver == delivery.receiver

@@ -59,7 +59,8 @@ fn filled(template: &str, alert: &AlertView) -> Result<String, Fault> {
         Status::Resolved => "resolved",
     };
     let since = wall_clock::rfc3339(alert.since(), alert.extras.time_zone.as_ref());
-    let (labels, annotations) = (&alert.labels, &alert.annotations);
+    let labels = &alert.labels;
+    let annotations = &alert.annotations;
     wording::fill(template, TemplateAlert { status, since: &since, labels, annotations })
 }
 

@@ -47,7 +47,8 @@ impl Draft {
         submissions: impl IntoIterator<Item = (&'a Submission, Authority<'a>)>,
     ) -> Result<Self, StoreError> {
         // These read all routes and policies, so they are computed once.
-        let (limits, earliest_ms) = (timing::limits(state), timing::earliest_repeat_ms(state));
+        let limits = timing::limits(state);
+        let earliest_ms = timing::earliest_repeat_ms(state);
         let tree = LazyCell::new(|| routing::tree(state).ok());
         let matching = LazyCell::new(|| Matching::of(tree.as_ref()?).ok());
         // Who is on call, and who has quiet hours, changes with the minute.
@@ -57,7 +58,8 @@ impl Draft {
         let restored = restored_at(rows)?;
         let mut draft = Self::default();
         for (submission, authority) in submissions {
-            let (receiver, now) = (&submission.receiver, submission.received);
+            let receiver = &submission.receiver;
+            let now = submission.received;
             let alerts = &submission.webhook.alerts;
             for alert in alerts {
                 draft.episodes.load(rows, alert.fingerprint)?;
@@ -119,7 +121,8 @@ impl Draft {
         submission: &Submission,
         current: &[Destination],
     ) -> Vec<Destination> {
-        let (receiver, now) = (&submission.receiver, submission.received);
+        let receiver = &submission.receiver;
+        let now = submission.received;
         let alerts = submission.webhook.alerts.iter();
         let episodes: Vec<_> =
             alerts.filter_map(|it| self.episodes.latest(it.fingerprint)).collect();
@@ -133,12 +136,14 @@ impl Draft {
         submission: &Submission,
         planned: messages::Recipients,
     ) {
-        let (episodes, now) = (&mut self.episodes, submission.received);
+        let episodes = &mut self.episodes;
+        let now = submission.received;
         // Alertmanager does not know the receivers of steps, and sends no webhook for them.
         let resolved = submission.webhook.alerts.iter().filter(|it| it.status == Status::Resolved);
         let owed =
             resolved.flat_map(|it| messages::take_owed_ends(episodes, it.fingerprint, true, now));
-        let (owed, ends) = (owed.chain(planned).collect(), (NotificationKind::Resolved, now));
+        let owed = owed.chain(planned).collect();
+        let ends = (NotificationKind::Resolved, now);
         self.deliveries.extend(messages::deliveries(state, None, episodes, ends, owed));
     }
 

@@ -69,7 +69,8 @@ pub(super) fn deliveries(
         let group =
             routes.first().map(|(_, timing)| group_labels(timing, labels)).unwrap_or_default();
         let times = routes.iter().map(|(route, _)| {
-            let (active, mute) = (&route.active_time_intervals, &route.mute_time_intervals);
+            let active = &route.active_time_intervals;
+            let mute = &route.mute_time_intervals;
             *unmuted
                 .entry((active, mute))
                 .or_insert_with(|| first_unmuted(state, active, mute, now))
@@ -111,8 +112,8 @@ pub(super) fn deliveries(
             for part in
                 destination.select(kind, &receiver, &items, |it| episodes.get(it)).chunks(MAX_ITEMS)
             {
-                let (group_labels, new) =
-                    (group_labels.clone(), destination.delivery(&receiver, part.to_vec(), now));
+                let group_labels = group_labels.clone();
+                let new = destination.delivery(&receiver, part.to_vec(), now);
                 let whole = Delivery { about: kind, group_labels, expires_at, next_at: at, ..new };
                 deliveries.extend(in_parts(destination, &whole, worst));
             }

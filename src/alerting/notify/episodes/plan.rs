@@ -191,7 +191,8 @@ impl<'a> Planner<'a, '_> {
 
     /// Opens the next episode, under the number that people have got if they have. It replaces one that is open.
     fn begin(&mut self, alert: &Alert, starts_at: UnixMs) {
-        let (fingerprint, now) = (alert.fingerprint, self.now());
+        let fingerprint = alert.fingerprint;
+        let now = self.now();
         if self.span(alert).is_some_and(|it| it.closed_at.is_none()) {
             self.episodes.update(fingerprint, |it| it.close(now, Some(EndReason::Replaced), now));
             self.plan.owed_ends.extend(take_owed_ends(self.episodes, fingerprint, false, now));
@@ -202,7 +203,9 @@ impl<'a> Planner<'a, '_> {
     }
 
     fn own_firing(&mut self, alert: &'a Alert, table: &Table, is_retry: bool) {
-        let (submission, now, latest) = (self.input.submission, self.now(), self.span(alert));
+        let submission = self.input.submission;
+        let now = self.now();
+        let latest = self.span(alert);
         let open = latest.filter(|span| span.closed_at.is_none() && !self.is_outdated(alert, span));
         if let Some(open) = open {
             self.episodes.put_span(external::seen(open, now, self.input.limits), alert);
@@ -270,7 +273,8 @@ impl<'a> Planner<'a, '_> {
 
     /// Sends a resolution for a false alarm to the destinations that a node without quorum has notified of it.
     fn retract(&mut self, alert: &'a Alert) {
-        let (now, latest) = (self.now(), self.span(alert));
+        let now = self.now();
+        let latest = self.span(alert);
         if latest
             .is_none_or(|it| Some(alert.starts_at) > it.ends_at || self.is_outdated(alert, &it))
         {
@@ -285,7 +289,8 @@ impl<'a> Planner<'a, '_> {
 
     /// Handles a "resolved" for one of the cluster's own alerts. It does not end the episode: only the table does.
     fn own_resolved(&mut self, alert: &'a Alert, table: &Table) {
-        let (submission, now) = (self.input.submission, self.now());
+        let submission = self.input.submission;
+        let now = self.now();
         if self.span(alert).is_none_or(|span| span.closed_at.is_some()) {
             return;
         }
@@ -309,7 +314,8 @@ impl<'a> Planner<'a, '_> {
 
     fn external(&mut self, alert: &'a Alert) {
         use NotificationKind::{Firing, Resolved};
-        let (submission, now) = (self.input.submission, self.now());
+        let submission = self.input.submission;
+        let now = self.now();
         let ends_at = (alert.status == Status::Resolved).then(|| alert.ends_at.unwrap_or(now));
         if ends_at.is_none()
             && self

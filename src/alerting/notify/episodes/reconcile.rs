@@ -164,7 +164,8 @@ impl OpenEpisodes {
         ended: &[(Fingerprint, FiringEnd)],
         now: UnixMs,
     ) -> Result<(EpisodeBatch, Recipients), StoreError> {
-        let (mut episodes, mut owed) = (EpisodeBatch::default(), Vec::new());
+        let mut episodes = EpisodeBatch::default();
+        let mut owed = Vec::new();
         for &(alert, end) in ended {
             if !self.load_open(&mut episodes, rows, alert)? {
                 continue;
@@ -191,7 +192,8 @@ impl OpenEpisodes {
     ) -> Result<(EpisodeBatch, Recipients), StoreError> {
         let earliest_ms = LazyCell::new(|| earliest_repeat_ms(state));
         let covering = Covering::new(rows, state, Some(round), now);
-        let (mut episodes, mut due) = (EpisodeBatch::default(), Vec::new());
+        let mut episodes = EpisodeBatch::default();
+        let mut due = Vec::new();
         for (&alert, open) in &self.by_alert {
             if round.status(alert) != Some(Status::NoData)
                 || now.since(open.notified.0) < *earliest_ms
@@ -201,8 +203,8 @@ impl OpenEpisodes {
                 continue;
             }
             let Some(episode) = episodes.latest(alert) else { continue };
-            let (item, receivers) =
-                (episode.item(), due_receivers(state, matching(), episode, now));
+            let item = episode.item();
+            let receivers = due_receivers(state, matching(), episode, now);
             if receivers.is_empty() || covering.covers(episode) {
                 continue;
             }
@@ -288,7 +290,8 @@ fn due_receivers(
 }
 
 fn all_open(rows: &dyn Rows) -> Result<Vec<Fingerprint>, StoreError> {
-    let (mut open, mut start) = (Vec::new(), Vec::new());
+    let mut open = Vec::new();
+    let mut start = Vec::new();
     loop {
         let page = rows.rows(Space::Episode, &start, BATCH)?;
         let Some((last, ..)) = page.last() else { return Ok(open) };
@@ -340,7 +343,8 @@ impl Reconciler {
         let mut rounds = self.firings.rounds.subscribe();
         rounds.mark_changed();
         let mut rows = self.cluster.watch_rows(Space::Episode);
-        let (mut open, mut changed) = (OpenEpisodes::default(), None::<BTreeSet<Fingerprint>>);
+        let mut open = OpenEpisodes::default();
+        let mut changed = None::<BTreeSet<Fingerprint>>;
         loop {
             tokio::select! {
                 biased;

@@ -83,7 +83,8 @@ impl Row {
         let steps = line.steps.iter().filter_map(|step| {
             Some(Next { after_ms: duration_ms(&step.after)?, receiver: step.addressee() })
         });
-        let (active, mute) = (line.active_time_intervals.clone(), line.mute_time_intervals.clone());
+        let active = line.active_time_intervals.clone();
+        let mute = line.mute_time_intervals.clone();
         Self { v: 1, items: Vec::new(), steps: steps.collect(), active, mute }
     }
 
@@ -158,8 +159,9 @@ impl Task for Escalation {
 }
 
 pub(super) async fn take_due(cluster: &dyn Cluster, table: &Table, now: UnixMs) -> RoundResult {
-    let (due, state, mut result) =
-        (due(cluster, now)?, cluster.state(), Ok::<_, EscalationError>(()));
+    let due = due(cluster, now)?;
+    let state = cluster.state();
+    let mut result = Ok::<_, EscalationError>(());
     let tree = due.first().and_then(|_| routing::tree(&state).ok());
     let matching = tree.as_ref().and_then(|it| Matching::of(it).ok());
     let covering = Covering::new(cluster, &state, table.round.as_deref(), now);
@@ -211,7 +213,8 @@ fn plan(
     let mut conditions = vec![Precondition::Row(Space::Step, key.clone(), Some(revision))];
     let mut changes = vec![Change::DeleteRow(Space::Step, key)];
     if let Some((row, step)) = row.and_then(|row| row.steps.first().cloned().map(|it| (row, it))) {
-        let (mut notified, mut waiting) = (Vec::new(), BTreeMap::<(UnixMs, Row), Vec<Item>>::new());
+        let mut notified = Vec::new();
+        let mut waiting = BTreeMap::<(UnixMs, Row), Vec<Item>>::new();
         let is_muted = !notifies_at(state, &row.active, &row.mute, now);
         let is_suppressed = |it: &Episode| is_muted || covering.covers(it);
         let same = Row { items: Vec::new(), ..row.clone() };

@@ -122,7 +122,8 @@ pub fn split(receiver: &str, mut webhook: Webhook, received: UnixMs) -> Vec<Subm
         relapsed: BTreeSet::new(),
     };
     let mut parts = Vec::new();
-    let (mut alerts, mut bytes) = (Vec::new(), 0);
+    let mut alerts = Vec::new();
+    let mut bytes = 0;
     for alert in all {
         let size = size(&alert);
         if !alerts.is_empty() && (alerts.len() >= MAX_ITEMS || bytes + size > PART_BYTES) {

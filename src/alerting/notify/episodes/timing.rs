@@ -92,11 +92,13 @@ impl Branch {
 fn branches(state: &DeclaredState) -> Vec<Branch> {
     let mut branches = Vec::new();
     for route in state.specs::<Route>() {
-        let (group, repeat) = (route.group_interval.as_ref(), route.repeat_interval.as_ref());
+        let group = route.group_interval.as_ref();
+        let repeat = route.repeat_interval.as_ref();
         branches.push(Branch::new(group, repeat));
     }
     for policy in state.specs::<Policy>() {
-        let (group, repeat) = (policy.group_interval.as_ref(), policy.repeat_interval.as_ref());
+        let group = policy.group_interval.as_ref();
+        let repeat = policy.repeat_interval.as_ref();
         for line in &policy.lines {
             let group = line.group_interval.as_ref().or(group);
             let repeat = line.repeat_interval.as_ref().or(repeat);

@@ -160,7 +160,8 @@ impl Worker {
     }
 
     fn hold(&self, held: &Mutex<HeldAlerts>, batch: &[Job], by_job: &HeldByJob) {
-        let (table, state) = (self.firings.table(), self.cluster.state());
+        let table = self.firings.table();
+        let state = self.cluster.state();
         let is_new = |alert: &Alert| match alert.status {
             // A short firing would be gone before the next regular round, and the reason of its end unknown.
             Status::Firing => table.status(alert).is_none() && has_own_link(alert, &state),

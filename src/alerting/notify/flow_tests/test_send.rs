@@ -8,7 +8,8 @@ async fn a_test_returns_its_results_and_leaves_a_receipt_but_no_episode() {
     let refusing = Faulty::start(vec![FakeResponse::status(401, "who are you?")]).await;
     let bad = format!("http://{}/x?token=topsecret", refusing.addr);
     let shared = Shared::new(declared(&[("bad", bad), ("good", hook(&inbox))]));
-    let (leader, follower) = (Node::start(&shared, 1).await, Node::start(&shared, 2).await);
+    let leader = Node::start(&shared, 1).await;
+    let follower = Node::start(&shared, 2).await;
     let target = sending::test_send::TestAttempt::Receiver("ops".into());
     let results = within("a test", follower.notify.test_sender.run(target, "ann")).await.unwrap();
     let outcomes: Vec<_> = results.iter().map(|r| (r.channel.as_str(), r.ok)).collect();

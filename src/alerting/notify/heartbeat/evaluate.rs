@@ -81,7 +81,8 @@ impl Pipeline {
             if alive.contains(component.as_str()) {
                 verdict.healthy.extend(self.is_steady(component).then(|| component.clone()));
             } else if self.known.contains(component) && self.is_missed(component) {
-                let (component, nodes) = (component.clone(), nodes.clone());
+                let component = component.clone();
+                let nodes = nodes.clone();
                 verdict.stopped.push(Failure::Prometheus { component, nodes });
             }
         }

@@ -200,7 +200,8 @@ mod tests {
     }
 
     fn all() -> Vec<Failure> {
-        let (nodes, channels) = (names(&["vm1", "vm2"]), names(&["chat"]));
+        let nodes = names(&["vm1", "vm2"]);
+        let channels = names(&["chat"]);
         vec![
             Failure::Prometheus { component: "prometheus".into(), nodes: nodes.clone() },
             Failure::Alertmanager,

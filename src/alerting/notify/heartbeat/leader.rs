@@ -168,7 +168,8 @@ impl PeriodicCheck {
     ) -> Result<(), CheckError> {
         let now = UnixMs(now_unix_ms());
         let notice = |warning: &WarningState, over| {
-            let (failure, since) = (warning.failure.clone(), warning.since);
+            let failure = warning.failure.clone();
+            let since = warning.since;
             Notice { failure, since, over }
         };
         for transition in &transitions {

@@ -46,7 +46,8 @@ pub(super) fn check(
     let mut verdict = Verdict::default();
     for name in state.of(Kind::Channel).map(|channel| channel.name.as_str()) {
         if late.contains(name) {
-            let (channel, title) = (name.to_owned(), title(state, name));
+            let channel = name.to_owned();
+            let title = title(state, name);
             verdict.stopped.push(Failure::Late { channel, title });
         } else if is_complete {
             // If the scan was cut off, an overdue delivery may still be behind it.

@@ -164,7 +164,8 @@ mod tests {
             (&[("a.example", NoName), ("b.example", NoName), ("10.0.0.1", Open)], &["dns"], 1),
             (&[("10.0.0.1", Closed)], &["channel/10.0.0.1:443"], 1),
         ] {
-            let (mut failing, began) = (ProbeFailures::default(), Instant::now());
+            let mut failing = ProbeFailures::default();
+            let began = Instant::now();
             let results = results(reaches);
             assert_eq!(failing.evaluate(&results, began).stopped, [], "a hiccup");
             let verdict = failing.evaluate(&results, began + GRACE);
@@ -176,7 +177,8 @@ mod tests {
 
     #[test]
     fn a_recovery_restarts_the_grace_period() {
-        let (mut failing, began) = (ProbeFailures::default(), Instant::now());
+        let mut failing = ProbeFailures::default();
+        let began = Instant::now();
         let closed = results(&[("a.example", Reach::Closed)]);
         failing.evaluate(&closed, began);
         failing.evaluate(&results(&[("a.example", Reach::Open)]), began + GRACE / 2);

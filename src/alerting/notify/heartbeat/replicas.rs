@@ -162,7 +162,8 @@ pub(crate) struct OwnReplica {
 
 impl Service for OwnReplica {
     fn handle(&self, _: NodeId, _: &str, _: Bytes) -> BoxFuture<'static, Result<Bytes, Refusal>> {
-        let (replicas, local) = (self.replicas.clone(), self.local.clone());
+        let replicas = self.replicas.clone();
+        let local = self.local.clone();
         Box::pin(async move {
             let has_caught_up = local.catch_up() == CatchUp::Done;
             let alerts = replicas.own().await.map_err(Refusal)?;

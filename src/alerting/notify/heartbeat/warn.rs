@@ -184,13 +184,15 @@ impl WarningSender {
         number: u32,
         destination: Destination,
     ) -> Delivery {
-        let (now, me) = (UnixMs(now_unix_ms()), self.cluster.node());
+        let now = UnixMs(now_unix_ms());
+        let me = self.cluster.node();
         let item = notice.episode(number, Language::En).item();
         let mut delivery = destination.delivery("", vec![item], now);
         delivery.about = notice.kind();
         delivery.person.clone_from(&destination.person);
         let term = self.cluster.leadership().borrow().term;
-        let (channel, to) = (destination.channel, destination.to);
+        let channel = destination.channel;
+        let to = destination.to;
         let request =
             WarningRequest { notice: notice.clone(), number, id: delivery.id, channel, to };
         delivery.begin(now, me, term);

@@ -151,7 +151,8 @@ pub(crate) fn text(value: Value) -> String {
 pub(crate) fn without_lone_surrogates(json: &str) -> Cow<'_, str> {
     let bytes = json.as_bytes();
     let mut out = String::new();
-    let (mut at, mut copied) = (0, 0);
+    let mut at = 0;
+    let mut copied = 0;
     while let Some(step) = bytes[at..].iter().position(|byte| *byte == b'\\') {
         at += step;
         let length = match (escape(bytes, at), escape(bytes, at + 6)) {

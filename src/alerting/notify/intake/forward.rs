@@ -92,7 +92,8 @@ async fn run(link: Arc<Link>, mut inbox: mpsc::Receiver<PendingSubmission>) {
             tokio::time::sleep(GATHER).await;
         }
         let batch = gather(first, &mut inbox);
-        let (link, held) = (link.clone(), in_flight.clone());
+        let link = link.clone();
+        let held = in_flight.clone();
         tokio::spawn(async move {
             link.take(batch).await;
             drop(held);
@@ -105,7 +106,9 @@ fn gather(
     first: PendingSubmission,
     inbox: &mut mpsc::Receiver<PendingSubmission>,
 ) -> Vec<PendingSubmission> {
-    let (mut batch, mut bytes, mut next) = (Vec::new(), 0, Some(first));
+    let mut batch = Vec::new();
+    let mut bytes = 0;
+    let mut next = Some(first);
     while let Some(pending) = next.take() {
         if !pending.done.is_closed() {
             bytes += pending.body.len();

@@ -195,7 +195,8 @@ impl Intake {
     /// The RPC service for alerts that other nodes forward to the leader.
     #[must_use]
     pub fn service(&self) -> Arc<dyn Service> {
-        let (cluster, submitter) = (self.cluster.clone(), self.submitter.clone());
+        let cluster = self.cluster.clone();
+        let submitter = self.submitter.clone();
         Arc::new(Forwarded { cluster, submitter })
     }
 }

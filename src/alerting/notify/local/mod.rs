@@ -87,7 +87,8 @@ impl Local {
         secrets: SecretValue,
         hold: Duration,
     ) -> Arc<Self> {
-        let (leadership, reached) = (watch::Sender::default(), Mutex::default());
+        let leadership = watch::Sender::default();
+        let reached = Mutex::default();
         Arc::new(Self { spool, main, leadership, lookup, secrets, hold, reached })
     }
 

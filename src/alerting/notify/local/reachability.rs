@@ -26,7 +26,8 @@ pub(crate) const METHOD: &str = "notify/here";
 
 /// Whether enough other nodes respond for a quorum to be expected in a moment.
 pub(crate) async fn reaches_majority(cluster: &dyn Cluster) -> bool {
-    let (state, me) = (cluster.state(), cluster.node());
+    let state = cluster.state();
+    let me = cluster.node();
     let others = state.members.keys().filter(|node| **node != me);
     let calls = others.map(|node| cluster.call(*node, METHOD, Bytes::new(), TIMEOUT));
     let has_responded = |response: &Result<Bytes, CallError>| {

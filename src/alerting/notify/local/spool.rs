@@ -330,7 +330,8 @@ mod tests {
     async fn write_on_an_outdated_condition_changes_nothing() {
         let dir = tempfile::tempdir().unwrap();
         let spool = Spool::open(&dir.path().join("spool.redb")).unwrap();
-        let (space, key) = (Space::Lease, Bytes::from_static(b"k"));
+        let space = Space::Lease;
+        let key = Bytes::from_static(b"k");
         let put = |value: &'static [u8], wanted| {
             let condition = Precondition::Row(space, key.clone(), wanted);
             let change = Change::PutRow(space, key.clone(), Bytes::from_static(value));

@@ -105,7 +105,8 @@ pub(crate) fn tally(
     for receipt in pending.into_iter().filter(|receipt| receipt.created >= since) {
         tally.add(&Row::from(receipt));
     }
-    let (mut start, mut counted) = (Vec::new(), 0);
+    let mut start = Vec::new();
+    let mut counted = 0;
     loop {
         let found = rows.rows(Space::Receipt, &start, PAGE_ROWS)?;
         let Some((last, ..)) = found.last() else { return Ok(tally) };

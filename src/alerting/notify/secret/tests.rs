@@ -73,7 +73,8 @@ fn an_empty_or_too_long_value_or_an_unknown_secret_is_refused() {
 #[tokio::test]
 async fn a_secret_may_come_with_its_value() {
     let shared = Shared::new(Declared::new());
-    let (name, spec) = ("smtp".parse().unwrap(), json!({"project": "shop"}));
+    let name = "smtp".parse().unwrap();
+    let spec = json!({"project": "shop"});
     let secret = watchkeep_model::resource::Declared {
         kind: Kind::Secret,
         name,

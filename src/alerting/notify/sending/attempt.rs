@@ -204,7 +204,8 @@ async fn begin(
 /// A leader that was cut off learns only afterwards that its claim was committed, when the next leader has long
 /// sent the message.
 async fn confirm_fence(sending: &SendingTerm) -> Result<(), WriteError> {
-    let (fence, deadline) = (vec![sending.fence.clone()], sending.tuning.write_deadline);
+    let fence = vec![sending.fence.clone()];
+    let deadline = sending.tuning.write_deadline;
     sending.cluster.write("confirm a slow claim", fence, Vec::new(), deadline).await.map(drop)
 }
 
@@ -227,7 +228,8 @@ async fn catch_up(
     message: &Message,
 ) {
     let receipt = Receipt::of(delivery, episodes, State::Delivered, String::new());
-    let (rows, state) = (&*sending.cluster, sending.cluster.state());
+    let rows = &*sending.cluster;
+    let state = sending.cluster.state();
     let change = updates::overtaken(rows, &state, message, &receipt, UnixMs(now_unix_ms()));
     if let Some(change) = change {
         settle(sending, Vec::new(), vec![change]).await;

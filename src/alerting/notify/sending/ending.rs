@@ -121,7 +121,8 @@ async fn fail_over(
         next.first().map_or(Ok(()), |next| record_substitute(sending, next, &mut full));
     // A fallback that adds no delivery may already have failed too.
     if let Some(reason) = final_reason.filter(|_| next.is_empty() && failed.receiver != ADMINS) {
-        let (cluster, now) = (&*sending.cluster, UnixMs(now_unix_ms()));
+        let cluster = &*sending.cluster;
+        let now = UnixMs(now_unix_ms());
         let others = guard.others(&sending.cluster, failed).await;
         next = undelivered::forward(&cluster.state(), others, failed, episodes, now);
         if !has_fallback || !next.is_empty() {
@@ -185,7 +186,8 @@ async fn pass_on(
     failed: &Delivery,
     episodes: &[Episode],
 ) -> Option<Vec<Delivery>> {
-    let (state, now) = (sending.cluster.state(), UnixMs(now_unix_ms()));
+    let state = sending.cluster.state();
+    let now = UnixMs(now_unix_ms());
     if let Some(next) = ladder::pass_on(&state, failed, episodes, now) {
         return Some(vec![next]);
     }
@@ -294,7 +296,8 @@ pub(crate) async fn settle(
     let until = Instant::now() + SETTLE_TIMEOUT;
     let mut backoff = Backoff::new(Duration::from_millis(50), Duration::from_secs(2));
     loop {
-        let (conditions, changes) = (conditions.clone(), changes.clone());
+        let conditions = conditions.clone();
+        let changes = changes.clone();
         let deadline = sending.tuning.write_deadline;
         match sending.group_commit.write("end a delivery", conditions, changes, deadline).await {
             Ok(_) => return true,

@@ -108,7 +108,8 @@ impl TemplateFailure {
 /// Records a template failure and notifies its owner, unless the same template has failed before. `receiver` is
 /// the receiver of the original message.
 pub(crate) async fn report(sending: &SendingTerm, receiver: &str, failed: &TemplateFailure) {
-    let (cluster, now) = (&*sending.cluster, UnixMs(now_unix_ms()));
+    let cluster = &*sending.cluster;
+    let now = UnixMs(now_unix_ms());
     let state = cluster.state();
     let is_declared = declared(&state, failed.kind, &failed.name) == Some(failed.template.as_str());
     // A node without quorum leaves this to the cluster, where templates are changed.
@@ -129,7 +130,8 @@ pub(crate) async fn report(sending: &SendingTerm, receiver: &str, failed: &Templ
         return;
     }
     tracing::warn!(object, reason = %failed.fault, "a template failed");
-    let (template, message) = (failed.template.clone(), failed.message());
+    let template = failed.template.clone();
+    let message = failed.message();
     let row = Row { v: 1, template, message, since: now };
     let (n_queued, notice) = notice_rows(&state, cluster.node(), receiver, failed, now);
     let unchanged = Precondition::Row(Space::Lease, key.clone(), revision);

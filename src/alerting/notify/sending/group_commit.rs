@@ -211,7 +211,8 @@ mod tests {
 
     /// A cluster that counts its entries.
     fn counting_cluster() -> (Arc<Shared>, Arc<AtomicUsize>) {
-        let (shared, entries) = (Shared::new(Declared::new()), Arc::new(AtomicUsize::new(0)));
+        let shared = Shared::new(Declared::new());
+        let entries = Arc::new(AtomicUsize::new(0));
         let counter = entries.clone();
         *shared.before_write.lock().unwrap() = Some(Box::new(move |_| {
             counter.fetch_add(1, Ordering::Relaxed);

@@ -127,7 +127,8 @@ impl Pushes {
 
     /// Like [`Self::push`], for a sender whose name may change. Keys are scoped to `owner`.
     pub async fn push_with_key_scope(&self, owner: &str, push: &Push) -> Result<Pushed, PushError> {
-        let (state, now) = (self.cluster.state(), UnixMs(now_unix_ms()));
+        let state = self.cluster.state();
+        let now = UnixMs(now_unix_ms());
         if state.get(Kind::Receiver, &push.receiver).is_none() && !is_subscription(&push.receiver) {
             return Err(PushError::Missing(push.receiver.clone()));
         }
@@ -137,7 +138,8 @@ impl Pushes {
         }
         let mut episode = episode(&state, push, now);
         episode.alert.fingerprint = id(owner, push.key.as_deref(), now);
-        let (item, key) = (episode.item(), episode_key(episode.item()));
+        let item = episode.item();
+        let key = episode_key(episode.item());
         let expires_at = expiry(&episode.alert, now);
         let mut changes = vec![Change::PutRow(Space::Episode, key.clone(), encode(&episode))];
         changes.extend(destinations.iter().map(|destination| {

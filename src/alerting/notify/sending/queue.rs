@@ -129,7 +129,8 @@ impl Queue {
             return;
         }
         self.remove(delivery.id);
-        let (own, rate_limit) = (lane_of(&delivery), channel::rate_limit(&delivery.kind));
+        let own = lane_of(&delivery);
+        let rate_limit = channel::rate_limit(&delivery.kind);
         // A channel that has become a webhook no longer draws on the account that it had.
         let key = if rate_limit.is_some() { self.budget_key(&own) } else { own };
         let budget = self.budgets.entry(key.clone()).or_default();
@@ -237,7 +238,8 @@ impl Queue {
         entry.busy = false;
         self.busy -= 1;
         self.urgent_merges.remove(&id);
-        let (key, items) = (lane_of(&entry.delivery), entry.delivery.items.clone());
+        let key = lane_of(&entry.delivery);
+        let items = entry.delivery.items.clone();
         if let Some(lane) = self.lanes.get_mut(&key) {
             lane.busy -= 1;
             for item in &items {

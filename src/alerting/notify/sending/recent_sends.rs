@@ -26,7 +26,8 @@ pub(crate) type RecentSends = HashMap<LaneKey, (RateLimit, SendWindow)>;
 
 /// Reads what the cluster's leaders have sent or, without quorum, what this node has sent on its own.
 pub(crate) fn sent(cluster: &dyn Cluster, now: UnixMs) -> Result<RecentSends, StoreError> {
-    let (mut recent, me) = (RecentSends::new(), cluster.node());
+    let mut recent = RecentSends::new();
+    let me = cluster.node();
     let Some(cluster_rows) = cluster.rows_under_spool() else {
         add(&mut recent, cluster, now, |attempt| attempt.term != ALONE)?;
         return Ok(recent);

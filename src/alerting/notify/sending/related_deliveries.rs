@@ -100,7 +100,8 @@ impl FailoverGuard<'_> {
         let from = oldest(failed);
         let is_read = |(at, since): (Instant, DeliveryId)| at >= self.requested_at && since <= from;
         if !self.others.read.is_some_and(is_read) {
-            let (at, rows) = (Instant::now(), cluster.clone());
+            let at = Instant::now();
+            let rows = cluster.clone();
             let reading = tokio::task::spawn_blocking(move || read(&*rows, from)).await;
             let all = reading.unwrap_or_else(|error| Err(StoreError::Storage(error.to_string())));
             let read = all.is_ok().then_some((at, from));
@@ -138,7 +139,8 @@ impl Drop for FailoverGuard<'_> {
 impl Others {
     /// Alerts of `failed` that another recipient gets over the same channel, or that have gone over `next` since.
     pub(crate) fn covered(&self, failed: &Delivery, next: &str, now: UnixMs) -> HashSet<Item> {
-        let (from, is_end) = (oldest(failed), failed.about == NotificationKind::Resolved);
+        let from = oldest(failed);
+        let is_end = failed.about == NotificationKind::Resolved;
         let is_since = |ended: UnixMs| ended >= failed.created;
         let counts = |it: &&Other| {
             let is_same = it.receiver == failed.receiver && it.is_end == is_end;
@@ -245,7 +247,8 @@ fn oldest(failed: &Delivery) -> DeliveryId {
 
 /// Reads the deliveries and receipts from the id `from` on. Blocking: it may read twice [`MAX_SCANNED`] rows.
 fn read(rows: &dyn Rows, from: DeliveryId) -> Result<Vec<Other>, StoreError> {
-    let (mut all, mut n_named) = (Vec::new(), 0);
+    let mut all = Vec::new();
+    let mut n_named = 0;
     let mut keep = |other: Other| {
         n_named += other.items.len();
         all.push(other);

@@ -183,7 +183,8 @@ mod tests {
     fn waits_grow_to_the_last_and_end_with_the_schedule() {
         let mut delivery = delivery();
         let waits = Tuning::default().waits;
-        let (mut now, mut attempts) = (UnixMs(0), 0);
+        let mut now = UnixMs(0);
+        let mut attempts = 0;
         loop {
             delivery.begin(now, NodeId(1), 1);
             attempts += 1;
@@ -222,7 +223,8 @@ mod tests {
     /// The number of attempts over a channel of `kind` if all have this outcome, and the least seconds that they span.
     fn attempts(kind: &str, outcome: &Outcome) -> (u32, u64) {
         let waits = Tuning::default().waits;
-        let (mut delivery, mut now) = (Delivery { kind: kind.into(), ..delivery() }, UnixMs(0));
+        let mut delivery = Delivery { kind: kind.into(), ..delivery() };
+        let mut now = UnixMs(0);
         loop {
             delivery.begin(now, NodeId(1), 1);
             delivery.end(outcome.clone());

@@ -147,7 +147,8 @@ impl SendingTerm {
             worst = episodes.iter().map(|episode| Severity::of(&episode.alert.labels)).min();
             priority = Priority::of(&delivery, &episodes);
         }
-        let (id, gathers_until) = (delivery.id, self.gathers_until(&delivery)?);
+        let id = delivery.id;
+        let gathers_until = self.gathers_until(&delivery)?;
         let mut queue = self.queue();
         queue.put(delivery, revision, worst.unwrap_or(Severity::Warning));
         queue.set_priority(id, priority);
@@ -168,7 +169,8 @@ impl SendingTerm {
         if !self.may_gather(delivery) {
             return Ok(None);
         }
-        let (state, episodes) = (self.cluster.state(), episodes(&*self.cluster, delivery)?);
+        let state = self.cluster.state();
+        let episodes = episodes(&*self.cluster, delivery)?;
         let alerts = episodes.iter().map(|episode| &episode.alert.labels);
         let wait_ms = SharedHosts::of(&state).wait_ms(&state, &delivery.receiver, alerts);
         Ok(wait_ms.map(|ms| UnixMs(delivery.created.0.saturating_add(ms))))

@@ -153,7 +153,8 @@ impl TestSender {
     }
 
     fn destinations(&self, target: &TestAttempt, by: &str) -> Result<Vec<Destination>, TestError> {
-        let (state, now) = (self.cluster.state(), UnixMs(now_unix_ms()));
+        let state = self.cluster.state();
+        let now = UnixMs(now_unix_ms());
         let (kind, name, destinations) = match target {
             TestAttempt::Receiver(name) => {
                 (Kind::Receiver, name, recipients::destinations(&state, name, now))

@@ -94,7 +94,8 @@ pub(super) fn report(
     if cluster.is_spool() {
         return Ok(());
     }
-    let (state, now) = (cluster.state(), UnixMs(now_unix_ms()));
+    let state = cluster.state();
+    let now = UnixMs(now_unix_ms());
     let items: BTreeSet<Item> = forwarded.iter().flat_map(|it| it.items.iter().copied()).collect();
     for key in items.into_iter().map(episode_key) {
         let Some((revision, row)) = cluster.row(Space::Episode, &key)? else { continue };

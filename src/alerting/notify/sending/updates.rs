@@ -123,7 +123,9 @@ pub(crate) fn is_outdated(rows: &dyn Rows, update: &Episode) -> bool {
 /// The receipts of the messages that reported this firing, latest first.
 fn sent_receipts(rows: &dyn Rows, item: Item, since: UnixMs) -> Result<Vec<Receipt>, StoreError> {
     let oldest = UnixMs(since.0.saturating_sub(SKEW_MS));
-    let (mut sent, mut start, mut n_rows) = (Vec::new(), Vec::new(), 0);
+    let mut sent = Vec::new();
+    let mut start = Vec::new();
+    let mut n_rows = 0;
     while n_rows < MAX_SCANNED {
         let page = rows.rows(Space::Receipt, &start, PAGE_ROWS)?;
         let Some((last, ..)) = page.last() else { break };

@@ -26,7 +26,8 @@ const STEPS: [(&str, &str); 3] = [("lead", "3s"), ("boss", "3s"), ("chief", "1h"
 const PRESSES: &str = "known-to-the-bot";
 
 async fn write(store: &Store, preconditions: Vec<Precondition>, changes: Vec<Change>) {
-    let (actor, at) = ("test".to_owned(), UnixMs(now_unix_ms()));
+    let actor = "test".to_owned();
+    let at = UnixMs(now_unix_ms());
     let command =
         Command { request: rand(), actor, why: String::new(), at, preconditions, changes };
     store.write(command, PATIENCE).await.unwrap();
@@ -109,7 +110,8 @@ fn pressed(bot: &StandIn) -> (Item, Person) {
         {"id": "q1", "data": held, "from": {"id": 42, "first_name": "Ann"}}});
     let shows = ("x-telegram-bot-api-secret-token".parse().unwrap(), PRESSES.parse().unwrap());
     let headers = std::iter::once::<(reqwest::header::HeaderName, _)>(shows).collect();
-    let (body, now) = (press.to_string(), UnixMs(now_unix_ms()));
+    let body = press.to_string();
+    let now = UnixMs(now_unix_ms());
     let call = callback::CallbackRequest { url: "", headers: &headers, body: body.as_bytes(), now };
     let channel: spec::Channel = serde_json::from_value(card(bot)).unwrap();
     let Ok(CallbackEvent::Acknowledged(taken)) = callback::parse_callback(&channel, PRESSES, &call)
@@ -132,7 +134,8 @@ async fn hurry(store: &Store) {
 }
 
 async fn take(store: &Store, item: Item, by: Person) {
-    let (alert, at) = (item.fingerprint, UnixMs(now_unix_ms()));
+    let alert = item.fingerprint;
+    let at = UnixMs(now_unix_ms());
     store.barrier(PATIENCE).await.unwrap();
     let firing = handling::firing(store, alert, UnixMs(0)).unwrap();
     let mut handling = Handling::of(None, firing, at);

@@ -23,7 +23,8 @@ impl Replicas {
 impl Prometheus for Replicas {
     fn replicas(&self) -> Vec<Replica> {
         let nodes: Vec<NodeId> = self.0.lock().unwrap().keys().copied().collect();
-        let (component, ready_since) = ("prometheus", Some(UnixMs(0)));
+        let component = "prometheus";
+        let ready_since = Some(UnixMs(0));
         nodes
             .into_iter()
             .map(|node| Replica { node, component, ready_since, has_caught_up: true })

@@ -95,7 +95,8 @@ async fn an_untrusted_certificate_is_tried_again_and_named_until_the_channel_is_
     let right = json!({"type": "webhook", "url": format!("http://{}/hook", server.addr)});
     shared.declared.lock().unwrap().put(Kind::Channel, "hook", right);
     let receipts = node.ended(1).await;
-    let (classes, reasons) = (classes(&receipts[0]), reasons(&receipts[0]));
+    let classes = classes(&receipts[0]);
+    let reasons = reasons(&receipts[0]);
     assert_eq!((receipts[0].state, classes.last()), (State::Delivered, Some(&Class::Delivered)));
     assert!(classes.len() >= 3 && classes[..classes.len() - 1].iter().all(|c| *c == Class::Retry));
     assert!(reasons[0].contains("certificate"), "{reasons:?}");
@@ -130,10 +131,8 @@ async fn the_next_leader_goes_on_where_the_sender_stopped_and_the_receipt_names_
     let server = Faulty::start(vec![FakeResponse::Hang, FakeResponse::status(200, "ok")]).await;
     let hook = format!("http://{}/hook", server.addr);
     let shared = Shared::new(declared(&[("hook", hook)]));
-    let (first, second) = (
-        Node::start_with(&shared, 1, tuning()).await,
-        Node::start_with(&shared, 2, tuning()).await,
-    );
+    let first = Node::start_with(&shared, 1, tuning()).await;
+    let second = Node::start_with(&shared, 2, tuning()).await;
     assert_eq!(first.post(&[("X", "firing", 1_000)], "").await, 200);
     within("the first attempt", server.received(1)).await;
     // It is gone in the middle of sending: nobody will know how that ended.

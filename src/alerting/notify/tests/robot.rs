@@ -107,7 +107,8 @@ async fn the_robots_refusal_is_in_the_receipt_without_a_secret() {
     let json = serde_json::to_string(&refused).unwrap();
     assert!(json.contains("keyword") && json.contains("310000"), "{json}");
     assert!(!json.contains(TOKEN) && !json.contains(SECRET), "{json}");
-    let (shared_spec, url) = (&shared, robot.url());
+    let shared_spec = &shared;
+    let url = robot.url();
     shared_spec.declared.lock().unwrap().put(
         Kind::Channel,
         "robot",

@@ -34,7 +34,8 @@ async fn an_alert_arrives_despite_its_template_and_the_owner_is_notified_once_pe
     let (inbox, mut declared) = site().await;
     declared.put(Kind::Receiver, "ops", with_template("{{ labels.instance }}"));
     let shared = Shared::new(declared);
-    let (node, rows) = (Node::start(&shared, 1).await, Memory::node(&shared, 1));
+    let node = Node::start(&shared, 1).await;
+    let rows = Memory::node(&shared, 1);
     let faults = || failing_template::faults(&*rows, &rows.state()).unwrap();
     assert_eq!(node.post(&[("DiskFull", "firing", 1_000)], "first notification").await, 200);
     within("the alert, and a word to the owner", inbox.arrived(2)).await;

@@ -64,7 +64,8 @@ impl Site {
         within("the messages", self.inbox.arrived(n)).await;
         let line = |message: &watchkeep_demo::inbox::Message| {
             let alert = &message.body["data"]["alerts"][0];
-            let (name, status) = (&alert["labels"]["alertname"], &alert["status"]);
+            let name = &alert["labels"]["alertname"];
+            let status = &alert["status"];
             format!("{}: {} {}", message.receiver, name.as_str().unwrap(), status.as_str().unwrap())
         };
         let mut lines: Vec<String> = self.inbox.messages(0).iter().map(line).collect();
@@ -141,14 +142,16 @@ async fn an_undeliverable_alert_and_its_resolution_go_to_the_admins() {
 
 #[tokio::test]
 async fn a_receiver_with_another_channel_and_the_admins_get_one_notice_and_nobody_else() {
-    let (hook, receiver) = (json!({"type": "webhook"}), json!({"channels": ["vendor", "chat"]}));
+    let hook = json!({"type": "webhook"});
+    let receiver = json!({"channels": ["vendor", "chat"]});
     let site = Site::new(hook, FakeResponse::status(404, ""), receiver).await;
     let node = site.start(SHORT).await;
     for (name, n_failed) in [("X", 1), ("Y", 2)] {
         assert_eq!(node.post(&[(name, "firing", 1_000)], "").await, 200);
         node.receipts(is_idle(n_failed)).await;
     }
-    let (admin, chat) = (format!("admin: {NOTICE}"), format!("chat: {NOTICE}"));
+    let admin = format!("admin: {NOTICE}");
+    let chat = format!("chat: {NOTICE}");
     assert_eq!(site.messages(4).await, [&admin, &chat, "chat: X firing", "chat: Y firing"]);
 }
 

@@ -146,7 +146,8 @@ mod tests {
             maintenance_ms: maintenance * 60_000,
             ..Uptime::default()
         };
-        let (young, old) = (minutes(4, 3, 120), minutes(996, 0, 0));
+        let young = minutes(4, 3, 120);
+        let old = minutes(996, 0, 0);
         let monitors = [("shop", &young), ("shop", &old), ("till", &old), ("", &Uptime::default())];
         let usage = |share| Usage { cpu: Some(share), memory: Some(share / 2.0), disk: None };
         let report = Report {

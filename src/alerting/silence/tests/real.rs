@@ -58,7 +58,8 @@ impl Program {
         }
         let mut script = String::from("set -e\n");
         for (source, target) in &self.binds {
-            let (source, target) = (source.display(), target.display());
+            let source = source.display();
+            let target = target.display();
             script.push_str(&format!(
                 "[ -d {target} ] || {{ mount -t tmpfs none /usr/share; mkdir -p {target}; }}\n\
                  mount --bind {source} {target}\n"
@@ -330,7 +331,8 @@ async fn wait_for_silences(handle: &Handle, active: usize, pending: usize) {
 async fn a_maintenance_silences_exactly_its_monitors_and_posts_its_next_windows_ahead() {
     let three = Three::start();
     let dir = tempfile::tempdir().unwrap();
-    let (store, handle) = (testing::single(dir.path()).await, three.handle());
+    let store = testing::single(dir.path()).await;
+    let handle = three.handle();
     let put = async |kind, name: &str, spec| {
         write(
             &store,

@@ -22,8 +22,10 @@ impl Filter {
         if query.outcome.as_deref().is_some_and(|it| !["", "done", "refused"].contains(&it)) {
             return Err(Problem::bad_query("`outcome` must be `done` or `refused`"));
         }
-        let (since, until) = (query.since.as_deref(), query.until.as_deref());
-        let (since, until) = (time("since", since)?, time("until", until)?);
+        let since = query.since.as_deref();
+        let until = query.until.as_deref();
+        let since = time("since", since)?;
+        let until = time("until", until)?;
         let text = query.q.as_deref().map(|text| text.trim().to_lowercase());
         Ok(Self { text: text.filter(|text| !text.is_empty()), since, until, query })
     }

@@ -115,7 +115,8 @@ fn page(
     mut before: Option<u64>,
     limit: usize,
 ) -> Result<AuditPage, Problem> {
-    let (mut items, mut n_scanned) = (Vec::new(), 0);
+    let mut items = Vec::new();
+    let mut n_scanned = 0;
     loop {
         let rows = store.audit_before(before, ROWS_PER_READ)?;
         let is_last = rows.len() < ROWS_PER_READ;

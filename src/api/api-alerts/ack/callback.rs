@@ -168,7 +168,8 @@ async fn acknowledge(
         }
     };
     let by = acknowledgement.by.as_ref().map_or(recipient, |(id, display_name)| {
-        let (id, display_name) = (sanitize(id), sanitize(display_name));
+        let id = sanitize(id);
+        let display_name = sanitize(display_name);
         let display_name = if display_name.is_empty() { id.clone() } else { display_name };
         Person { id: format!("{}/{id}", channel.kind().as_str()), name: display_name }
     });
@@ -176,7 +177,8 @@ async fn acknowledge(
     let act = Act { by: by.clone(), at: now(), request, text: String::new() };
     let mut note = origin.note(&by.id, Verb::AlertAcknowledge);
     note.via = Some("chat".to_owned());
-    let (fingerprint, began) = (episode.alert.fingerprint, began(&episode.span));
+    let fingerprint = episode.alert.fingerprint;
+    let began = began(&episode.span);
     let held_by = match watchkeep_web_alerts::alert_action::put(
         deps,
         fingerprint,

@@ -95,7 +95,9 @@ fn page(
     product: &str,
 ) -> Response {
     let nonce = STANDARD.encode(unguessable::bytes::<16>());
-    let (title, product, language) = (escape(title), escape(product), language.as_str());
+    let title = escape(title);
+    let product = escape(product);
+    let language = language.as_str();
     let text = format!(
         "<!doctype html><html lang=\"{language}\"><head><meta charset=\"utf-8\">\
          <meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\

@@ -44,7 +44,8 @@ pub(crate) struct Monitors {
 impl Monitors {
     /// Texts are translated only if the request names a language.
     pub(crate) async fn current(deps: &Deps, headers: &HeaderMap) -> Result<Self, Problem> {
-        let (state, language) = (deps.unconfined_state(), language::accepted(headers));
+        let state = deps.unconfined_state();
+        let language = language::accepted(headers);
         off_runtime(move || Self { texts: AlertTexts::of(&state), language }).await
     }
 

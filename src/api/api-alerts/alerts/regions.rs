@@ -138,7 +138,8 @@ mod tests {
     use serde_json::json;
 
     fn listed(item: &str, project: &str) -> RegionAlerts {
-        let (mut all, visible) = (RegionAlerts::default(), Projects::only([project]));
+        let mut all = RegionAlerts::default();
+        let visible = Projects::only([project]);
         all.add("eu", [adopt(item, "eu", "https://eu", &visible)], None, &visible);
         all
     }

@@ -66,7 +66,8 @@ impl RecipientRoute {
         routes: &Routes<'_>,
         route: &PossibleRoute<'_>,
     ) -> Self {
-        let (top, leaf) = (route.top, route.leaf);
+        let top = route.top;
+        let leaf = route.leaf;
         let origin = match top.source {
             Source::Default => RecipientOrigin::Default,
             Source::Team { .. } => RecipientOrigin::Team,

@@ -150,10 +150,8 @@ impl Reader<'_> {
             Some(Stored::Custom) => None,
             None => Some(Choice::default()),
         };
-        let (routes, visible) = (
-            Routes::new(self.state, self.matching, kind, subject, &scope.labels),
-            self.deps.state(),
-        );
+        let routes = Routes::new(self.state, self.matching, kind, subject, &scope.labels);
+        let visible = self.deps.state();
         let [current, inherited] = [routes.current(), routes.inherited()].map(|found| {
             found
                 .iter()

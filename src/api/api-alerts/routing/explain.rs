@@ -199,7 +199,8 @@ async fn candidate(
     request: Request,
     errors: Vec<FieldError>,
 ) -> Result<DeclaredState, Problem> {
-    let (state, own) = (deps.unconfined_state(), change::own_keys(&request));
+    let state = deps.unconfined_state();
+    let own = change::own_keys(&request);
     let planned = tokio::task::spawn_blocking(move || admission::plan(&state, &request));
     let mut plan = planned.await.map_err(|error| Problem::internal(error.to_string()))?;
     plan.errors.splice(0..0, errors);
@@ -247,7 +248,8 @@ fn matched_route(state: &DeclaredState, route: &MatchedRoute<'_>, at: UnixMs) ->
     let step = |step: &spec::PolicyStep| {
         let Recipients { title, people, on_call, .. } =
             Recipients::of_step(state, step.names(), at);
-        let (after, receiver) = (step.after.clone(), step.addressee());
+        let after = step.after.clone();
+        let receiver = step.addressee();
         ToldStep { after, receiver, receiver_title: title, people, on_call }
     };
     let timing = route.timing.clone();

@@ -34,7 +34,8 @@ pub(crate) struct RecipientOption {
 pub(super) async fn recipient_options(
     ScopedDeps(deps): ScopedDeps,
 ) -> Result<axum::Json<RecipientOptions>, Problem> {
-    let (state, visible) = (deps.unconfined_state(), deps.state());
+    let state = deps.unconfined_state();
+    let visible = deps.state();
     off_runtime(move || {
         let used = in_use(&state);
         let items = KINDS.into_iter().flat_map(|kind| visible.of(kind)).map(|it| RecipientOption {

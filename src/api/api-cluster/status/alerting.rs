@@ -21,7 +21,8 @@ const ALERTS_TIMEOUT: Duration = Duration::from_secs(1);
 struct GroupFaults(Mutex<Option<(Arc<DeclaredState>, Vec<Fault>)>>);
 
 pub(super) async fn faults(state: &AppState, deps: &Deps) -> Vec<Fault> {
-    let (declared, cache) = (deps.unconfined_state(), state.cache::<GroupFaults>());
+    let declared = deps.unconfined_state();
+    let cache = state.cache::<GroupFaults>();
     let mut faults = unrouted_alerts(state, deps).await;
     faults.extend(unrouted::default_fault(&declared));
     let of_objects = move || [address_passwords::faults(&declared), cache.of(declared)].concat();
@@ -30,7 +31,8 @@ pub(super) async fn faults(state: &AppState, deps: &Deps) -> Vec<Fault> {
 }
 
 async fn unrouted_alerts(state: &AppState, deps: &Deps) -> Vec<Fault> {
-    let (state, deps) = (state.clone(), deps.clone());
+    let state = state.clone();
+    let deps = deps.clone();
     // A task of its own outlasts the time-out, and leaves a slow response for the next request.
     let task = tokio::spawn(async move {
         let alerts = all_alerts(&state, &deps, false).await.ok()?;

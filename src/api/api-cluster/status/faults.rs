@@ -103,7 +103,8 @@ pub(crate) fn divergence(one: &ObservedNode, other: &ObservedNode) -> Option<Str
 
 /// The fault of a rotation whose contact on call cannot be reached.
 fn on_call_fault(state: &DeclaredState, rotation: &Resource) -> Option<FaultLine> {
-    let (name, at) = (rotation.name.as_str(), now());
+    let name = rotation.name.as_str();
+    let at = now();
     let contact = on_call::unreachable(state, name, at)?;
     let destination = on_call::destination(state, name, at);
     let instead = match destination.as_ref().and_then(Destination::contact) {

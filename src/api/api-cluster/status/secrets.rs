@@ -23,7 +23,8 @@ impl SecretUsers {
 /// Leaves out the secrets that a program has already reported.
 pub(super) fn add_faults(deps: &Deps, state: &DeclaredState, faults: &mut Vec<FaultLine>) {
     for secret in state.of(Kind::Secret).filter(|it| lacks_value(&deps.store, it)) {
-        let (name, object) = (secret.name.as_str(), secret.key().to_string());
+        let name = secret.name.as_str();
+        let object = secret.key().to_string();
         let users = state.cached(Kind::ALL, |_| SecretUsers::of(state));
         let Some(kind) = users.0.get(name) else { continue };
         if faults.iter().all(|fault| fault.object != object) {

@@ -153,7 +153,8 @@ fn gaps(blocks: &[Block]) -> Vec<StorageSpan> {
 }
 
 fn holes<'a>(blocks: impl Iterator<Item = &'a Block>) -> Vec<(i64, i64)> {
-    let (mut holes, mut end) = (Vec::new(), None::<i64>);
+    let mut holes = Vec::new();
+    let mut end = None::<i64>;
     for block in blocks {
         if let Some(end) = end.filter(|end| block.min_time.saturating_sub(*end) >= SHORTEST_GAP_MS)
         {
@@ -167,7 +168,8 @@ fn holes<'a>(blocks: impl Iterator<Item = &'a Block>) -> Vec<(i64, i64)> {
 /// Times that two blocks of the same labels and resolution have. `blocks` are in the order of their
 /// beginnings.
 fn overlaps(blocks: &[Block]) -> Vec<StorageSpan> {
-    let (mut overlaps, mut last) = (Vec::new(), BTreeMap::<_, &Block>::new());
+    let mut overlaps = Vec::new();
+    let mut last = BTreeMap::<_, &Block>::new();
     for block in blocks {
         let longest = last.entry((&block.thanos.labels, block.thanos.downsample.resolution));
         let longest = longest.or_insert(block);

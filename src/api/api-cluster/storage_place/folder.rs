@@ -17,7 +17,8 @@ use watchkeep_model::process::RunAs;
 
 /// Blocking. `user` runs the programs; `None` = our own user.
 pub(super) fn attempt(folder: &Path, user: Option<RunAs>) -> Vec<StorageStep> {
-    let (mut log, name) = (StepLog::default(), name());
+    let mut log = StepLog::default();
+    let name = name();
     let file = folder.join(&name);
     let why = |error: io::Error| format!("{}: {error}", folder.display());
     let began = Instant::now();

@@ -94,7 +94,8 @@ pub(crate) async fn attempt(deps: &Deps, place: &StoragePlace) -> Vec<StorageSte
     match place {
         StoragePlace::S3(place) => s3::attempt(deps, place).await,
         StoragePlace::Directory(place) => {
-            let (folder, user) = (place.directory.clone(), deps.admission.programs_run_as());
+            let folder = place.directory.clone();
+            let user = deps.admission.programs_run_as();
             let test = move || folder::attempt(folder.as_ref(), user);
             tokio::task::spawn_blocking(test).await.unwrap_or_default()
         }

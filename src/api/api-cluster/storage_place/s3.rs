@@ -16,7 +16,8 @@ pub(super) fn access(deps: &Deps, place: &S3Place) -> Result<Access, ReadSecretE
 }
 
 pub(super) async fn attempt(deps: &Deps, place: &S3Place) -> Vec<StorageStep> {
-    let (mut log, started) = (StepLog::default(), Instant::now());
+    let mut log = StepLog::default();
+    let started = Instant::now();
     let access = access(deps, place);
     log.record(Secret, started, access.as_ref().map(drop));
     match access {

@@ -29,7 +29,8 @@ pub(super) fn access(deps: &Deps) -> Result<Access, OpenError> {
     if !matches!(place, Some(StoragePlace::Site(_))) {
         return Err(OpenError::GarageNotDeclared);
     }
-    let (address, AccessKey { id, secret }) = (s3_of(member), access_key(&deps.data_key));
+    let address = s3_of(member);
+    let AccessKey { id, secret } = access_key(&deps.data_key);
     let place = S3Place {
         endpoint: address.to_string(),
         bucket: BUCKET.to_owned(),

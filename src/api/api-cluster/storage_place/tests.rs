@@ -42,7 +42,8 @@ impl Service {
     async fn start(secret: &'static str, forbids: &'static str) -> Self {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
-        let (objects, written) = (Arc::default(), Arc::default());
+        let objects = Arc::default();
+        let written = Arc::default();
         let service = Self { address, secret, forbids, objects, written };
         let router = Router::new().fallback(handle).with_state(service.clone());
         tokio::spawn(async move { axum::serve(listener, router).await });
@@ -116,7 +117,8 @@ fn is_signed(method: &Method, uri: &Uri, headers: &HeaderMap, body: &str, secret
     let (_, names) = authorization.split_once("SignedHeaders=").unwrap();
     let (names, _) = names.split_once(',').unwrap();
     let signed: Vec<(&str, String)> = names.split(';').map(|name| (name, text(name))).collect();
-    let (sum, stamp) = (sign::sum(body.as_bytes()), text("x-amz-date"));
+    let sum = sign::sum(body.as_bytes());
+    let stamp = text("x-amz-date");
     let request = sign::Request {
         method: method.as_str(),
         path: uri.path(),

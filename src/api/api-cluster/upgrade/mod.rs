@@ -184,8 +184,8 @@ async fn begin_upgrade(
         turn: None,
         end: None,
     };
-    let (version, what) =
-        (&plan.to.version, if request.rehearsal { "rehearsal" } else { "upgrade" });
+    let version = &plan.to.version;
+    let what = if request.rehearsal { "rehearsal" } else { "upgrade" };
     let note =
         Note { why: provenance, ..identity.note(Verb::Upgrade) }.about(format!("to {version}"));
     let mut changes = rows::forget_reports(&deps.store)?;

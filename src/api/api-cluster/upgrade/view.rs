@@ -130,7 +130,8 @@ impl From<&Build> for UpgradeBuild {
 }
 
 fn describe(deps: &Deps, plan: Plan) -> Result<UpgradePlan, Problem> {
-    let (state, reports) = (deps.state(), rows::reports(&deps.store, &plan.id)?);
+    let state = deps.state();
+    let reports = rows::reports(&deps.store, &plan.id)?;
     let name = |node: NodeId| {
         let member = state.members.get(&node);
         member.map_or_else(|| node.to_string(), |member| member.name.clone())

@@ -62,7 +62,8 @@ impl ImportPlan {
         };
         let comparison = verify::compare(&self.files, &after, deps.admission.checker()).await;
         for difference in comparison.differences() {
-            let (line, message) = (difference.line, difference.message.clone());
+            let line = difference.line;
+            let message = difference.message.clone();
             let problem = Finding { line, code: Code::Differs, message, is_reading: false };
             let file = &mut self.files[difference.file];
             // It follows from what was refused, and that is the problem to solve.

@@ -38,7 +38,9 @@ pub(super) struct ImportPlan {
 impl ImportPlan {
     pub(super) fn new(files: Vec<FileRead>, partial: bool) -> Self {
         let refused = files.iter().map(|_| Vec::new()).collect();
-        let (invalid, outcome, warnings) = (BTreeSet::new(), BTreeMap::new(), Vec::new());
+        let invalid = BTreeSet::new();
+        let outcome = BTreeMap::new();
+        let warnings = Vec::new();
         Self {
             files,
             partial,
@@ -123,7 +125,8 @@ impl ImportPlan {
             if let Some(outcome) = outcome
                 && before == (self.invalid.len(), self.left_out())
             {
-                let (deps, after) = (deps.clone(), outcome.plan.candidate.clone());
+                let deps = deps.clone();
+                let after = outcome.plan.candidate.clone();
                 (self.warnings, self.outcome) = off_runtime(move || {
                     let unrouted = unrouted::lines(&deps, &outcome);
                     let unalerted = watchkeep_web_alerts::unalerted::warnings(&deps, &outcome);
@@ -152,7 +155,8 @@ impl ImportPlan {
                 owners.entry(key.to_string()).or_insert((at, key, line));
             }
         }
-        let (mut unassigned, mut seen) = (Vec::new(), HashSet::new());
+        let mut unassigned = Vec::new();
+        let mut seen = HashSet::new();
         for error in errors {
             let Some((at, key, line)) = owners.get(object(&error.path)) else {
                 unassigned.push(error);

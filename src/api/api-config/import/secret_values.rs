@@ -78,7 +78,8 @@ impl ImportPlan {
         for (at, file) in self.files.iter_mut().enumerate() {
             for given in std::mem::take(&mut file.values) {
                 let outcome = ValueOutcome::of(deps, identity, &given)?;
-                let (line, message) = (given.line, outcome.note(given.secret.as_str()));
+                let line = given.line;
+                let message = outcome.note(given.secret.as_str());
                 file.notes.push(Finding { line, code: Code::Choice, message, is_reading: false });
                 if matches!(outcome, ValueOutcome::Same | ValueOutcome::Refused) {
                     continue;
@@ -86,8 +87,8 @@ impl ImportPlan {
                 // A secret that this import declares is not listed: its creation is already in the plan.
                 if secrets::may_set(deps, identity, given.secret.as_str()).is_ok() {
                     let key = Key { kind: Kind::Secret, name: given.secret.clone() };
-                    let (replaces, fingerprint) =
-                        (outcome == ValueOutcome::Replaces, fingerprint(deps, &given)?);
+                    let replaces = outcome == ValueOutcome::Replaces;
+                    let fingerprint = fingerprint(deps, &given)?;
                     self.values.insert(key, NewValue { file: at, line, replaces, fingerprint });
                 }
                 file.values.push(given);

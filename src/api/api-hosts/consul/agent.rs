@@ -35,7 +35,8 @@ const SERVICE: &str = "service:";
 const OUTPUT_MAX: usize = 500;
 
 pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
-    let (viewer, writer) = (Policy::Within(RoleName::Viewer), Policy::Write(Kind::Target));
+    let viewer = Policy::Within(RoleName::Viewer);
+    let writer = Policy::Write(Kind::Target);
     router
         .add(viewer, routes!(agent_self))
         .add(viewer, routes!(agent_services))
@@ -231,8 +232,8 @@ fn find(
     id: &str,
 ) -> Result<Option<(String, Check)>, Problem> {
     let own = policy::writable(&identity.access, Kind::Target, Ownership::Projects);
-    let (declared, hints) =
-        (deps.unconfined_state(), &state.cache::<crate::consul::hints::Hints>());
+    let declared = deps.unconfined_state();
+    let hints = &state.cache::<crate::consul::hints::Hints>();
     let is_own = |name: &str| declared.get(Kind::Target, name).is_some_and(|it| is_of(it, &own));
     if let Some(target) = hints.get(&identity.actor, id).filter(|target| is_own(target))
         && let Some(check) = checks::one(deps, &target, id)?

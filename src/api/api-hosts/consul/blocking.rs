@@ -67,7 +67,8 @@ pub(super) async fn respond<T: Serialize + PartialEq>(
     make: impl Fn(&Deps) -> Result<Snapshot<T>, Problem>,
 ) -> Result<Response, Problem> {
     let deadline = Instant::now() + query.timeout();
-    let (changes, since) = (deps.store.changes(), deps.unconfined_state().index);
+    let changes = deps.store.changes();
+    let since = deps.unconfined_state().index;
     let make = || snapshot_with_index(deps, &make);
     let mut snapshot = make()?;
     if query.index >= Some(snapshot.index) {

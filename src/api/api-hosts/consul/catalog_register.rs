@@ -201,7 +201,8 @@ fn registration(fields: &Map<String, Value>) -> Result<Registration, Problem> {
 
 /// A target after its node has changed.
 fn moved(target: &Resource, node: &Node) -> Put {
-    let (mut labels, mut spec) = (target.labels.clone(), (*target.spec).clone());
+    let mut labels = target.labels.clone();
+    let mut spec = (*target.spec).clone();
     labels.extend(node.labels());
     if let Some((_, port)) = address_of(target).filter(|_| labels.contains_key(FOLLOWS_NODE)) {
         spec["targets"][0] = target_address(&node.address, port).into();

@@ -87,7 +87,8 @@ pub(super) fn of_service(
     service: &str,
     state: &DeclaredState,
 ) -> Result<(BTreeMap<String, Checks>, u64), Problem> {
-    let (mut all, mut index) = (BTreeMap::new(), 0);
+    let mut all = BTreeMap::new();
+    let mut index = 0;
     for target in state.of(Kind::Target).filter(|target| is_in_service(target, service)) {
         let (checks, last) = of_target(deps, target.name.as_str())?;
         index = index.max(last);
@@ -100,7 +101,8 @@ pub(super) fn of_service(
 
 /// The checks of one target, and the index of their last change.
 pub(super) fn of_target(deps: &Deps, target: &str) -> Result<(Checks, u64), Problem> {
-    let (mut checks, mut index) = (Checks::new(), 0);
+    let mut checks = Checks::new();
+    let mut index = 0;
     let mut start = key(target, "").to_vec();
     loop {
         let rows = deps.store.rows(Space::Discovery, &start, ROWS_PER_READ)?;
@@ -165,7 +167,8 @@ pub(super) fn changes(
 /// Deletes the checks of targets that were removed without being deregistered. Blocking: reads all checks.
 pub(super) fn delete_orphans(deps: &Deps) -> Result<Vec<Change>, Problem> {
     // Read the checks first: a target is never written later than its checks, so none is taken for an orphan.
-    let (all, state) = (all(deps)?, deps.unconfined_state());
+    let all = all(deps)?;
+    let state = deps.unconfined_state();
     let gone = all.iter().filter(|(target, _)| state.get(Kind::Target, target).is_none());
     let rows = gone.flat_map(|(target, checks)| checks.keys().map(move |id| key(target, id)));
     Ok(rows.map(|key| Change::DeleteRow(Space::Discovery, key)).collect())

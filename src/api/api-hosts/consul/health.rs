@@ -111,7 +111,8 @@ async fn agent_checks(
     if registered.iter().any(|it| it.checks.is_empty()) {
         scrapes::refresh(state.clone()).await?;
     }
-    let (scrapes, now) = (scrapes::latest(&state), now());
+    let scrapes = scrapes::latest(&state);
+    let now = now();
     let checks = registered.iter().flat_map(|it| checks_of(it, &scrapes, now));
     Ok(axum::Json(checks.map(|check| (check.check_id.clone(), check)).collect()))
 }

@@ -293,7 +293,8 @@ pub(super) fn service(
         [] => drop(labels.remove(TAGS)),
         tags => drop(labels.insert(TAGS.to_owned(), tags.join(","))),
     }
-    let (kind, target) = (Kind::Target, name.clone());
+    let kind = Kind::Target;
+    let target = name.clone();
     let mut put = Put::new(Declared { kind, name, labels, spec: json!(spec) });
     if existing.is_none() {
         // If another registration has just taken that name, it keeps it.

@@ -91,7 +91,8 @@ pub(super) fn latest(state: &AppState) -> Arc<ScrapeResults> {
 
 /// Brings [`latest`] up to date.
 pub(super) async fn refresh(state: AppState) -> Result<(), Problem> {
-    let (cache, deps) = (state.cache::<Cache>(), state.deps()?.clone());
+    let cache = state.cache::<Cache>();
+    let deps = state.deps()?.clone();
     // Blocking queries keep this running all the time, and its cost grows with the number of targets.
     let targets = deps.unconfined_state().of(Kind::Target).count() as u64;
     let fresh = Duration::from_millis((2_000 + targets).min(60_000));

@@ -118,7 +118,8 @@ pub(super) fn instances(
         let Ok(target) = object.parse_spec::<Target>() else { continue };
         let mut meta = target.labels.clone();
         meta.extend(state.project_labels(&target.project));
-        let (id, tags) = (id_of(object), object.labels.get(TAGS));
+        let id = id_of(object);
+        let tags = object.labels.get(TAGS);
         let tags = tags.into_iter().flat_map(|tags| tags.split(',')).filter(|tag| !tag.is_empty());
         let tags: Vec<String> = tags.map(str::to_owned).collect();
         let own = checks.get(object.name.as_str()).into_iter().flatten();

@@ -84,12 +84,14 @@ async fn job_status(
     identity: Identity,
     Path(name): Path<String>,
 ) -> Result<Json<JobStatus>, Problem> {
-    let (visible, whole) = (deps.state(), deps.unconfined_state());
+    let visible = deps.state();
+    let whole = deps.unconfined_state();
     let job = visible.get(Kind::Job, &name).ok_or_else(|| Problem::missing("job of this name"))?;
     let state = JobState::read(&deps.store, job)?;
     let state = state
         .ok_or_else(|| Problem::internal(format!("the schedule of {} is invalid", job.key())))?;
-    let (portal, sender) = (portal(&whole, deps.node).unwrap_or_default(), is_sender(&job.spec));
+    let portal = portal(&whole, deps.node).unwrap_or_default();
+    let sender = is_sender(&job.spec);
     let key = may_touch(&whole, &job.key(), &identity).is_ok().then(|| key(&deps, job));
     let address = |key: &String| {
         if sender { format!("{portal}/push") } else { format!("{portal}/ping/{key}") }
@@ -130,8 +132,8 @@ fn find<'s>(deps: &Deps, state: &'s DeclaredState, wanted: &str) -> Option<&'s R
 /// A job's secret key, in the form of a UUID, which Healthchecks' clients expect. It is derived, so it is in no export
 /// or history, and survives a restore. It depends on the project, so a job that moves to another one gets a new key.
 fn key(deps: &Deps, job: &Resource) -> String {
-    let (project, generation) =
-        (&job.spec["project"], job.spec["generation"].as_u64().unwrap_or(0));
+    let project = &job.spec["project"];
+    let generation = job.spec["generation"].as_u64().unwrap_or(0);
     let bytes = deps.data_key.derive(&format!("job/{project}/{}/{generation}", job.name));
     let mut text = String::new();
     for (at, byte) in bytes.expose().iter().take(16).enumerate() {

@@ -117,7 +117,8 @@ async fn post_ping_event(
 
 /// The report counts even if its body is too long or breaks off.
 async fn output(body: Body) -> String {
-    let (mut chunks, mut kept) = (body.into_data_stream(), Vec::new());
+    let mut chunks = body.into_data_stream();
+    let mut kept = Vec::new();
     while let Some(Ok(chunk)) = chunks.next().await {
         kept.extend(chunk.iter().take(MAX_OUTPUT_BYTES - kept.len()));
     }

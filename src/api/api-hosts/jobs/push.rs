@@ -84,7 +84,8 @@ async fn remote_write(
     headers: HeaderMap,
     body: Body,
 ) -> Result<StatusCode, Problem> {
-    let (sender, receiver) = (authenticate(&deps, &headers)?, state.cache::<Receiver>());
+    let sender = authenticate(&deps, &headers)?;
+    let receiver = state.cache::<Receiver>();
     let body = read(body, MAX_WRITE_BODY_BYTES).await;
     let body =
         body.inspect_err(|it| receiver.note_refusal(&deps.store, &sender, it)).map_err(problem)?;
@@ -103,7 +104,8 @@ async fn push_group(
     (method, uri, headers): (Method, Uri, HeaderMap),
     body: Body,
 ) -> Result<StatusCode, Problem> {
-    let (sender, receiver) = (authenticate(&deps, &headers)?, state.cache::<Receiver>());
+    let sender = authenticate(&deps, &headers)?;
+    let receiver = state.cache::<Receiver>();
     state.cache::<RateLimit>().count(sender.name(), GROUP_PUSHES_A_MINUTE, now())?;
     let body = read(body, MAX_GROUP_BODY_BYTES).await;
     let body =

@@ -34,8 +34,8 @@ mod tests {
 
     #[test]
     fn a_job_that_floods_is_refused_until_the_next_minute_and_no_other() {
-        let (limit, [loud, quiet]) =
-            (RateLimit::default(), ["loud", "quiet"].map(|it| it.parse().unwrap()));
+        let limit = RateLimit::default();
+        let [loud, quiet] = ["loud", "quiet"].map(|it| it.parse().unwrap());
         let accepted = (0..500).filter(|n| limit.count(&loud, 120, UnixMs(*n)).is_ok()).count();
         assert_eq!(accepted, 120);
         assert!(

@@ -132,7 +132,8 @@ async fn change_monitors(
 }
 
 fn prepare(deps: &Deps, author: &Author, body: &MonitorChange) -> Result<Prepared, Problem> {
-    let (state, offered) = (deps.unconfined_state(), OfferedPacks::read(&deps.store)?);
+    let state = deps.unconfined_state();
+    let offered = OfferedPacks::read(&deps.store)?;
     let all = monitor::all(&state);
     let visible: BTreeMap<_, _> = all
         .iter()

@@ -7,7 +7,8 @@ use watchkeep_pack::{FieldKind, FormChange, InputValue, PACK, Pack, Packs, SERVI
 use watchkeep_web::error::Problem;
 
 pub(super) fn move_to(draft: &mut Draft<'_>, packs: &Packs, project: &str) -> Result<(), Problem> {
-    let (state, services) = (draft.before, services(draft.before));
+    let state = draft.before;
+    let services = services(draft.before);
     for (source, monitors) in draft.sources() {
         let monitor = monitors[0];
         if monitors.iter().all(|it| it.project() == project) {

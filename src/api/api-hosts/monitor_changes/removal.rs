@@ -18,7 +18,8 @@ use watchkeep_web::error::Problem;
 
 /// Returns the rows to write with it.
 pub(super) fn remove(draft: &mut Draft<'_>, packs: &Packs) -> Result<Vec<Change>, Problem> {
-    let (state, services) = (draft.before, services(draft.before));
+    let state = draft.before;
+    let services = services(draft.before);
     let mut by_pack: BTreeMap<&str, (&Monitor, BTreeSet<Key>)> = BTreeMap::new();
     // Hosts come first, and take their exporters along.
     for (source, monitors) in draft.sources() {
@@ -57,7 +58,8 @@ pub(super) fn remove(draft: &mut Draft<'_>, packs: &Packs) -> Result<Vec<Change>
 
 /// What works without the host's agent stays, unless it is selected, too.
 fn retire(draft: &mut Draft<'_>, host: &Resource, monitor: &Monitor) {
-    let (state, identity) = (draft.after.clone(), draft.identity);
+    let state = draft.after.clone();
+    let identity = draft.identity;
     draft.delete(host.key(), monitor);
     let names_host = |it: &Exporter| it.hosts.iter().any(|name| name == host.name.as_str());
     // `removals` reads every object.

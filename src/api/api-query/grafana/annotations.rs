@@ -22,7 +22,8 @@ pub(super) async fn list(State(state): State<AppState>, call: Call) -> Result<Re
         let params = params::read("the address", query.as_bytes())
             .map_err(|refused| Problem::bad_query(refused.to_string()))?;
         let mut dashboards = params.iter().filter(|(name, _)| name == "dashboardUID");
-        let (first, second) = (dashboards.next(), dashboards.next());
+        let first = dashboards.next();
+        let second = dashboards.next();
         if second.is_some() || !first.is_some_and(|(_, uid)| visible.has(uid)) {
             let detail = "annotations are shown with the dashboard that they belong to";
             return Err(Problem::forbidden(detail));

@@ -95,7 +95,8 @@ pub(super) fn is_page(parts: &Parts) -> bool {
 
 /// A problem in the JSON that Grafana's pages show, or as plain text in `page_language` for a page load.
 fn error_response(problem: &Problem, page_language: Option<Language>) -> Response {
-    let (status, code) = (problem.status, problem.code);
+    let status = problem.status;
+    let code = problem.code;
     match &problem.log {
         Some(cause) => tracing::error!(code, %cause, "a request to Grafana failed"),
         None => tracing::debug!(code, detail = %problem.detail, "a request to Grafana was refused"),

@@ -31,7 +31,8 @@ mod tests {
 
     #[test]
     fn grafana_reads_the_header_that_is_sent() {
-        let (key, other) = (DataKey::mint().unwrap(), DataKey::mint().unwrap());
+        let key = DataKey::mint().unwrap();
+        let other = DataKey::mint().unwrap();
         let [(_, sealing), (file, header)] = files(&key);
         assert_eq!(
             (file, header.expose().as_str()),

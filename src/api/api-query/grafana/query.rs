@@ -43,7 +43,8 @@ async fn run(state: &AppState, request: Request) -> Result<Response, Problem> {
     identity.must_be_somewhere(RoleName::Viewer, "a query")?;
     let seen = policy::visible_projects(Policy::Within(RoleName::Viewer), &identity.access);
     let deps = state.deps()?.clone().confined(seen);
-    let (uri, method) = (request.uri().clone(), request.method().clone());
+    let uri = request.uri().clone();
+    let method = request.method().clone();
     let headers = request.headers().clone();
     let Raw(body) = Raw::from_request(request, state).await?;
     let proxied = ProxyRequest { path: uri.path(), query: uri.query(), method, headers, body };

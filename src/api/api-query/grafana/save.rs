@@ -107,7 +107,8 @@ pub(super) async fn resource(
     let annotations = resource.metadata.get("annotations").and_then(Value::as_object);
     let annotations =
         |name: &str| annotations.map(|annotations| text(annotations, name)).unwrap_or_default();
-    let (folder, why) = (annotations(FOLDER), annotations(MESSAGE));
+    let folder = annotations(FOLDER);
+    let why = annotations(MESSAGE);
     let uid = if path.uid.is_empty() { text(&resource.metadata, "name") } else { path.uid };
     let dashboard = json!({
         "kind": "Dashboard",
@@ -121,7 +122,8 @@ pub(super) async fn resource(
         .metadata
         .retain(|field, _| !["generateName", "resourceVersion"].contains(&field.as_str()));
     resource.metadata.insert("name".to_owned(), uid.as_str().into());
-    let (body, method) = (json_body(&resource)?, &call.parts.method);
+    let body = json_body(&resource)?;
+    let method = &call.parts.method;
     let response = call.send(&state, method, call.target(), body.clone()).await?;
     if *method == Method::POST && response.status() == StatusCode::CONFLICT {
         // Grafana has already provisioned it from the rendered file.

@@ -39,7 +39,8 @@ impl Visibility {
         if visibility.sees_all(Kind::Dashboard) {
             return Self::All;
         }
-        let (whole, state) = (deps.unconfined_state(), visibility.state_for(Kind::Dashboard));
+        let whole = deps.unconfined_state();
+        let state = visibility.state_for(Kind::Dashboard);
         let declared = uids(whole.of(Kind::Dashboard));
         let built_in_uids = built_in::all().iter().map(|it| of_built_in(it.name));
         let built_in_uids =
@@ -95,7 +96,8 @@ impl Visibility {
         for item in list.iter_mut().filter_map(Value::as_object_mut) {
             item.retain(|field, _| !["explain", "score"].contains(&field.as_str()));
         }
-        let (n_all, tags) = (list.len(), page.counts_tags.then(|| count_tags(list)));
+        let n_all = list.len();
+        let tags = page.counts_tags.then(|| count_tags(list));
         *list = std::mem::take(list).into_iter().skip(page.skip).take(page.take).collect();
         if let Some(fields) = response.as_object_mut().filter(|it| it.contains_key("hits")) {
             fields.insert("totalHits".to_owned(), n_all.into());

@@ -169,9 +169,12 @@ async fn availability(
         department, project, owner, environment, day, machines, monitors, ..
     } = query;
     let scope = Scope { department, project, owner, environment };
-    let (observation, declared, replicas) =
-        (observe(&state, &deps).await?, deps.unconfined_state(), deps.replicas());
-    let (of, store, whole) = (observation.clone(), deps.store.clone(), declared.clone());
+    let observation = observe(&state, &deps).await?;
+    let declared = deps.unconfined_state();
+    let replicas = deps.replicas();
+    let of = observation.clone();
+    let store = deps.store.clone();
+    let whole = declared.clone();
     let past = off_runtime(move || of.of_removed(&store, &whole, period.start)).await??;
     let [current, removed] =
         [&observation, &past].map(|it| visible(&deps, &scope, it.statuses(None, now())));
@@ -277,7 +280,8 @@ async fn loads(
 ) -> Result<Vec<MachineLoad>, Problem> {
     let loads = history.load(statuses, period).await.map_err(super::metrics_problem)?;
     let machines = statuses.iter().zip(loads).filter_map(|(status, load)| {
-        let (monitor, Load { average, peak }) = (&status.entry.monitor, load?);
+        let monitor = &status.entry.monitor;
+        let Load { average, peak } = load?;
         Some(MachineLoad {
             id: monitor.id.clone(),
             name: monitor.name.clone(),

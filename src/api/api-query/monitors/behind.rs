@@ -18,7 +18,8 @@ impl<'o> Behind<'o> {
             statuses.iter().filter(|it| matches!(it.state(), State::Down | State::Unknown));
         let failing: HashMap<&str, &Status<'o>> =
             failing.map(|it| (it.entry.monitor.id.as_str(), it)).collect();
-        let (graph, mut behind) = (Graph::of(state), Self::default());
+        let graph = Graph::of(state);
+        let mut behind = Self::default();
         let mut parents = if failing.is_empty() { Vec::new() } else { graph.parents() };
         // A parent covers more than any parent behind it.
         parents.sort_by_key(|it| std::cmp::Reverse(it.inhibited.len()));

@@ -54,7 +54,8 @@ async fn check_monitor(
     headers: HeaderMap,
     Path(id): Path<String>,
 ) -> Result<Json<MonitorCheckResult>, Problem> {
-    let (requested, deadline) = (now(), Instant::now() + TIMEOUT);
+    let requested = now();
+    let deadline = Instant::now() + TIMEOUT;
     let mut fresh = false;
     loop {
         let observation = match fresh {

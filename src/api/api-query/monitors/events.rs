@@ -82,10 +82,12 @@ async fn monitor_events(
     headers: HeaderMap,
     Path(id): Path<String>,
 ) -> Result<Json<MonitorEvents>, Problem> {
-    let (observation, now, language) =
-        (observe(&state, &deps).await?, now(), language::of_response(&headers));
+    let observation = observe(&state, &deps).await?;
+    let now = now();
+    let language = language::of_response(&headers);
     let status = find(&deps, observation.statuses(None, now), &id)?;
-    let (declared, replicas) = (deps.unconfined_state(), deps.replicas());
+    let declared = deps.unconfined_state();
+    let replicas = deps.replicas();
     let period = Window { start: UnixMs(now.0.saturating_sub(PERIOD_MS)), end: now };
     let history = History { replicas: &replicas, state: &declared, catalog: &observation.catalog };
     let uptime =
@@ -93,10 +95,12 @@ async fn monitor_events(
     // The record follows the monitor to another address or project, and its series do not.
     let month = Box::pin(history.availability(&deps.store, &[&status], &[period])).await;
     let month = month.map_err(super::metrics_problem)?.uptimes.remove(0).remove(0);
-    let (store, monitor) = (deps.store.clone(), status.entry.monitor.clone());
+    let store = deps.store.clone();
+    let monitor = status.entry.monitor.clone();
     let read = move || (firings(&store, &monitor, period.start), pauses(&store, &monitor, period));
     let (firings, pauses) = off_runtime(read).await?;
-    let (firings, pauses) = (firings?, pauses?);
+    let firings = firings?;
+    let pauses = pauses?;
     let rules = Rules::of(declared.clone()).reporting_down(&status);
     let reports_down = |name: &str| {
         [dependency::ALERT, "JobFailed"].contains(&name)

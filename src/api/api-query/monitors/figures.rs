@@ -51,7 +51,8 @@ impl Figures {
             return Box::pin(Self::query(deps, observation, statuses, measure)).await.map(Arc::new);
         }
         let staleness = Staleness::bounded(FRESH, &deps.unconfined_state());
-        let (deps, observation) = (deps.clone(), observation.clone());
+        let deps = deps.clone();
+        let observation = observation.clone();
         let query = async move {
             let all = observation.statuses(None, now());
             Box::pin(Self::query(&deps, &observation, &all, measure)).await
@@ -70,7 +71,8 @@ impl Figures {
         statuses: &[Status<'_>],
         measure: Measure,
     ) -> Result<Self, Problem> {
-        let (state, replicas) = (deps.unconfined_state(), deps.replicas());
+        let state = deps.unconfined_state();
+        let replicas = deps.replicas();
         let history = History { replicas: &replicas, state: &state, catalog: &observation.catalog };
         let statuses: Vec<&Status<'_>> = statuses.iter().collect();
         let figures: Vec<Figure> = match measure {

@@ -70,7 +70,8 @@ async fn list_monitors(
     let strong = query.consistency.as_deref() == Some("strong");
     let (observation, alerts) =
         tokio::join!(observe(&state, &deps), alerts::all_alerts(&state, &deps, strong));
-    let (observation, alerts) = (observation?, alerts.ok());
+    let observation = observation?;
+    let alerts = alerts.ok();
     let scope = query.scope();
     let alerts = alerts.as_ref().map(|all| &all.alerts[..]);
     let statuses = visible(&deps, &scope, observation.statuses(alerts, now()));
@@ -84,8 +85,8 @@ async fn list_monitors(
     };
     let statuses = order.sorted(statuses, figures.as_deref(), window.0.saturating_add(window.1));
     let Page { items: listed, total, next, .. } = Page::cut(statuses, window);
-    let (known, language) =
-        ((alerts.unwrap_or_default(), &behind), language::of_response(&headers));
+    let known = (alerts.unwrap_or_default(), &behind);
+    let language = language::of_response(&headers);
     let mut items = response::monitors(&deps, &observation, &listed, known, language).await;
     // The page's own figures are newer, and could contradict its order.
     if let Some(figures) = figures {
@@ -109,13 +110,14 @@ async fn get_monitor(
 ) -> Result<Json<Monitor>, Problem> {
     let (observation, alerts) =
         tokio::join!(observe(&state, &deps), alerts::all_alerts(&state, &deps, false));
-    let (observation, alerts) = (observation?, alerts.ok());
+    let observation = observation?;
+    let alerts = alerts.ok();
     let alerts = alerts.as_ref().map(|all| &all.alerts[..]);
     let mut statuses = visible(&deps, &Scope::default(), observation.statuses(alerts, now()));
     let behind = Behind::among(&statuses, &deps.unconfined_state());
     statuses.retain(|status| status.entry.monitor.id == id);
-    let (known, language) =
-        ((alerts.unwrap_or_default(), &behind), language::of_response(&headers));
+    let known = (alerts.unwrap_or_default(), &behind);
+    let language = language::of_response(&headers);
     let mut found = response::monitors(&deps, &observation, &statuses, known, language).await;
     found.pop().map(Json).ok_or_else(|| Problem::missing(format!("monitor {id}")))
 }
@@ -139,9 +141,11 @@ fn filter<'o>(
     let is_among = |wanted: Option<&str>, value: &str| {
         wanted.is_none_or(|wanted| wanted.is_empty() || wanted.split(',').any(|it| it == value))
     };
-    let (mut states, mut types) = (BTreeMap::new(), BTreeMap::new());
+    let mut states = BTreeMap::new();
+    let mut types = BTreeMap::new();
     all.retain(|status| {
-        let (state, monitor_type) = (status.state().as_str(), status.monitor_type().as_str());
+        let state = status.state().as_str();
+        let monitor_type = status.monitor_type().as_str();
         let in_state = is_among(query.state.as_deref(), state);
         let of_type = is_among(query.monitor_type.as_deref(), monitor_type);
         *states.entry(state).or_default() += usize::from(of_type);

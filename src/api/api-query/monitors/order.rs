@@ -75,7 +75,8 @@ impl Order {
         };
         let mut rows: Vec<Row<'o>> = statuses.into_iter().map(row).collect();
         let compare = |(a, left): &Row<'o>, (b, right): &Row<'o>| {
-            let (first, second) = (&a.entry.monitor, &b.entry.monitor);
+            let first = &a.entry.monitor;
+            let second = &b.entry.monitor;
             let order = match self.column {
                 Column::State => a.state().cmp(&b.state()),
                 Column::Name => Ordering::Equal,

@@ -84,20 +84,24 @@ async fn list_outages(
     let strong = query.consistency.as_deref() == Some("strong");
     let (observation, alerts) =
         tokio::join!(observe(&state, &deps), alerts::all_alerts(&state, &deps, strong));
-    let (observation, alerts) = (observation?, alerts.ok());
+    let observation = observation?;
+    let alerts = alerts.ok();
     let alerts = alerts.as_ref().map(|all| &all.alerts[..]);
     let statuses = visible(&deps, &query.scope(), observation.statuses(alerts, now()));
-    let (declared, replicas) = (deps.unconfined_state(), deps.replicas());
+    let declared = deps.unconfined_state();
+    let replicas = deps.replicas();
     let behind = Behind::among(&statuses, &declared);
     let page = Page::cut(down_in_turns(statuses, &behind), window);
 
     let history = History { replicas: &replicas, state: &declared, catalog: &observation.catalog };
     let starts = optional(Box::pin(history.down_since(&page.items, now()))).await;
     let handlers = handlers(&deps, &page.items)?;
-    let (texts, language) = (AlertTexts::of(&declared), language::of_response(&headers));
+    let texts = AlertTexts::of(&declared);
+    let language = language::of_response(&headers);
     let page = page.map(|status| {
         let ranked = acknowledged_first(&status.alerts, |it| handlers.contains_key(it));
-        let (monitor, alert) = (&status.entry.monitor, worst_alert(&ranked));
+        let monitor = &status.entry.monitor;
+        let alert = worst_alert(&ranked);
         let measured = starts.get(&monitor.id).map(ToString::to_string);
         CurrentOutage {
             id: monitor.id.clone(),

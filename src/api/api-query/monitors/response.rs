@@ -204,7 +204,8 @@ pub(super) async fn monitors(
     (alerts, behind): (&[KnownAlert], &Behind<'_>),
     language: Language,
 ) -> Vec<Monitor> {
-    let (state, replicas) = (deps.unconfined_state(), deps.replicas());
+    let state = deps.unconfined_state();
+    let replicas = deps.replicas();
     let history = History { replicas: &replicas, state: &state, catalog: &observation.catalog };
     // They only order the alerts, so the states are sent without them too.
     let handlers = handlers(deps, statuses).unwrap_or_default();
@@ -213,11 +214,14 @@ pub(super) async fn monitors(
         optional(history.day(&deps.store, &statuses, now())),
         optional(history.usage(&statuses))
     );
-    let (mut days, mut usage) = (days.into_iter(), usage.into_iter());
+    let mut days = days.into_iter();
+    let mut usage = usage.into_iter();
     let tree = routing::tree(&state).ok();
     let matching = tree.as_ref().and_then(|tree| Matching::of(tree).ok());
-    let (seen, parents) = (deps.state(), ParentAlerts::among(alerts));
-    let (rules, texts) = (Rules::of(state.clone()), AlertTexts::of(&state));
+    let seen = deps.state();
+    let parents = ParentAlerts::among(alerts);
+    let rules = Rules::of(state.clone());
+    let texts = AlertTexts::of(&state);
     let offers = watchkeep_pack::OfferedAlerts::of(&state);
     let item = |status: &Status<'_>| {
         let past = (days.next().unwrap_or_default(), usage.next().flatten());
@@ -262,7 +266,8 @@ pub(super) fn reason(
     let text = status.reason_text(language);
     let quoted = status.alerts.iter().find(|it| it.annotations.get("summary") == Some(&text));
     let text = quoted.map_or(text, |it| alert(it, texts, language).summary);
-    let (state, monitor) = (deps.unconfined_state(), &*status.entry.monitor);
+    let state = deps.unconfined_state();
+    let monitor = &*status.entry.monitor;
     let live_nodes = || deps.replicas().live_nodes();
     let detail = match status.reason {
         Reason::ProbeFailed(failure) => {
@@ -308,7 +313,8 @@ fn monitor(
     status: &Status<'_>,
     (day, usage): (Day, Option<Usage>),
 ) -> Monitor {
-    let (monitor, labels) = (&status.entry.monitor, status.labels());
+    let monitor = &status.entry.monitor;
+    let labels = status.labels();
     let source = state.get(monitor.source.kind, monitor.source.name.as_str());
     let matcher = |name: &str| Some(Matcher::new(name, Op::Equal, labels.get(name)?).to_string());
     let buckets = day.buckets.iter().map(|bucket| MonitorBucket {

@@ -138,7 +138,8 @@ fn build(
 ) -> Result<Overview, Problem> {
     let Snapshot { inputs, declared, counts, elsewhere } = snapshot;
     let state = deps.unconfined_state();
-    let (scope, is_unconfined) = (query.scope(), deps.visible.is_all());
+    let scope = query.scope();
+    let is_unconfined = deps.visible.is_all();
     let responded = Responders {
         prometheus: inputs.monitors.scrapes.as_of.is_some(),
         alertmanager: inputs.alerts.is_some(),
@@ -270,7 +271,8 @@ fn was_notified(notify: &dyn notifier::Notify, alert: Fingerprint) -> bool {
 }
 
 async fn past(deps: &Deps) -> Result<History, Problem> {
-    let (notify, log) = (Arc::clone(notifier::of(deps)), AlertLog::new(deps.store.clone()));
+    let notify = Arc::clone(notifier::of(deps));
+    let log = AlertLog::new(deps.store.clone());
     let read = move || -> Result<History, Problem> {
         let now = now();
         let tally = notify.tally(UnixMs(now.0.saturating_sub(NOTIFIED_PERIOD_MS)));

@@ -31,7 +31,9 @@ pub(super) fn health(
     is_unconfined: bool,
 ) -> ProjectHealth {
     let silences = if is_unconfined { counts.silences } else { counts.own_silences };
-    let (targets, alerts, rules) = (counts.targets, counts.alerts, counts.rules);
+    let targets = counts.targets;
+    let alerts = counts.alerts;
+    let rules = counts.rules;
     let (state, findings) =
         decide(ProjectFacts { targets, alerts, rules, prometheus, alertmanager });
     ProjectHealth {

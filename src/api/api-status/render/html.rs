@@ -100,7 +100,9 @@ fn maintenance(page: &Page, language: Language) -> String {
 }
 
 fn heading(name: &str, state: State, label: &str) -> String {
-    let (name, class, icon) = (escape(name), state.as_str(), icon(state));
+    let name = escape(name);
+    let class = state.as_str();
+    let icon = icon(state);
     format!(
         r#"<div class="row"><h3>{name}</h3><span class="state {class}">{icon}{label}</span></div>"#
     )

@@ -14,8 +14,10 @@ async fn the_portal_gets_chinese_and_programs_get_english() {
         }
         send(&site.router, request.body(Body::empty()).unwrap()).await
     };
-    let (missing, list) = ("/api/v1/targets/none", "/api/v1/codes");
-    let (en, zh) = (read(missing, None).await.json(), read(missing, Some("zh")).await.json());
+    let missing = "/api/v1/targets/none";
+    let list = "/api/v1/codes";
+    let en = read(missing, None).await.json();
+    let zh = read(missing, Some("zh")).await.json();
     assert_eq!((&en["title"], &zh["title"]), (&"No such object".into(), &"对象不存在".into()));
     assert_ne!(en["hint"], zh["hint"]);
     assert_eq!((&en["code"], &en["detail"]), (&zh["code"], &zh["detail"]));

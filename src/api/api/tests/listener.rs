@@ -25,7 +25,8 @@ const NO_TIMEOUTS: Timeouts =
 
 async fn start(router: Router, limits: Limits, timeouts: Timeouts) -> (SocketAddr, Shutdown) {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
-    let (address, shutdown) = (listener.local_addr().unwrap(), Shutdown::new());
+    let address = listener.local_addr().unwrap();
+    let shutdown = Shutdown::new();
     let limits_and_timeouts = ListenerLimits { limits, timeouts, proxies: Proxies::default() };
     tokio::spawn(serve(listener, PublicTls::Off, router, limits_and_timeouts, shutdown.clone()));
     (address, shutdown)

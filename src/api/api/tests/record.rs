@@ -85,7 +85,8 @@ impl Pair {
 
     /// The project, observed seconds and downtime of each monitor in the hour.
     async fn report(&self) -> Value {
-        let (from, to) = (self.hour, UnixMs(self.hour.0 + HOUR_MS));
+        let from = self.hour;
+        let to = UnixMs(self.hour.0 + HOUR_MS);
         let path = format!("/api/v1/availability?monitors=true&from={from}&to={to}");
         let cookie = self.site.cookie("vera").await;
         let report = self.site.call(&cookie, "GET", &path, Value::Null).await.json();
@@ -150,9 +151,9 @@ async fn an_outage_that_only_one_of_two_restarted_replicas_saw_is_reported_befor
     for node in pair.site.cluster.nodes.lock().unwrap().iter_mut() {
         node.status.components[0].since = now();
     }
-    pair.respond("query_range", json!({"result": [pair.series("down:up", 11..=12, "0")]}));
+    pair.respond("query_range", json!({"result": [pair.series("down:up", 600..720, "0")]}));
     assert_eq!(pair.report().await[0][2], 0);
-    let failed = json!({"data": {"result": [pair.series("down:up", 60..=60, "0")]}});
+    let failed = json!({"data": {"result": [pair.series("down:up", 3_595..3_600, "0")]}});
     pair.site.cluster.set_response(2, "prometheus", "/api/v1/query", &failed);
     assert!(pair.report().await[0][2].as_u64() > Some(0));
 }

@@ -168,7 +168,8 @@ async fn withdrawals_do_not_wait_for_the_publisher() {
 async fn a_developer_publishes_only_valid_pages_of_their_own_monitors() {
     let (site, token) = seeded().await;
     let put = async |spec: Value| site.bearer(&token, "PUT", OBJECT, json!({"spec": spec})).await;
-    let (foreign, missing) = (put(page(&["vault"])).await, put(page(&["typo"])).await);
+    let foreign = put(page(&["vault"])).await;
+    let missing = put(page(&["typo"])).await;
     assert_eq!(foreign.status, 422);
     assert_eq!(foreign.json()["errors"], missing.json()["errors"]);
     assert_eq!(put(page(&["web", "web"])).await.status, 422);

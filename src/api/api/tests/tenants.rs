@@ -31,7 +31,8 @@ impl Tenants {
             }
         }
         let both = format!("{CANARY}-both");
-        let (mine, theirs) = (named(Kind::RuleGroup, "of-shop"), named(Kind::RuleGroup, CANARY));
+        let mine = named(Kind::RuleGroup, "of-shop");
+        let theirs = named(Kind::RuleGroup, CANARY);
         let test = json!({"rule_groups": [mine, theirs], "tests": [{}]});
         site.put(Kind::RuleTest, &both, test).await;
         // A tenant may know who is notified of its alerts, even if a hidden policy decides that.

@@ -61,7 +61,8 @@ pub fn read_json(value: Value) -> (Request, Vec<FieldError>) {
         Value::Array(items) => items,
         one => vec![one],
     };
-    let (mut batch, mut errors) = (Request::default(), Vec::new());
+    let mut batch = Request::default();
+    let mut errors = Vec::new();
     for item in items {
         match read(item) {
             Ok(Item::Put(put)) => batch.puts.push(*put),

@@ -92,8 +92,10 @@ mod tests {
             }
             own_origin(&parts).is_ok()
         };
-        let (plain, tls) = (("origin", "http://mon1:8420"), ("origin", "https://mon1:8420"));
-        let (http, https) = (Some(Scheme::Http), Some(Scheme::Https));
+        let plain = ("origin", "http://mon1:8420");
+        let tls = ("origin", "https://mon1:8420");
+        let http = Some(Scheme::Http);
+        let https = Some(Scheme::Https);
         assert!(own(http, &[plain]) && own(https, &[tls]));
         assert!(!own(http, &[tls]) && !own(https, &[plain]));
         assert!(own(None, &[plain]) && own(None, &[tls]));

@@ -66,7 +66,8 @@ async fn add_choices(deps: &Deps, mut request: Request) -> Result<Request, Probl
         return Ok(request);
     }
     deps.store.barrier(WRITE_DEADLINE).await?;
-    let (state, visible) = (deps.unconfined_state(), deps.visible.clone());
+    let state = deps.unconfined_state();
+    let visible = deps.visible.clone();
     let add = move || recipients::add_choices(&state, &visible, &mut request).map(|()| request);
     off_runtime(add).await?.map_err(|error| refused(&[error]))
 }

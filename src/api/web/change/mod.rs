@@ -100,7 +100,8 @@ pub fn confine_errors(deps: &Deps, own: &BTreeSet<String>, errors: &mut [FieldEr
     let visible = deps.state();
     for error in errors {
         let mut parts = error.path.splitn(3, '/');
-        let (kind, name) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
+        let kind = parts.next().unwrap_or_default();
+        let name = parts.next().unwrap_or_default();
         let is_visible = |kind: Kind| visible.get(kind, name).is_some();
         // Errors in the document itself name no object.
         let sent = kind == "document" || own.contains(&format!("{kind}/{name}"));

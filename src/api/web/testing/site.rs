@@ -165,7 +165,8 @@ pub async fn site_with(
     let hash = watchkeep_access::password::hash(&Secret::new(PASSWORD.to_owned())).unwrap();
     let mut changes = Vec::new();
     for (user, role) in accounts {
-        let (name, spec) = (user.parse().unwrap(), serde_json::json!({ "role": role }));
+        let name = user.parse().unwrap();
+        let spec = serde_json::json!({ "role": role });
         changes.push(Change::Put { kind: Kind::User, name, labels: Labels::new(), spec });
         changes.push(Change::PutRow(Space::Credential, user.into(), hash.clone().into()));
     }

@@ -94,7 +94,8 @@ fn ranked_v4(trie: &str, route: &str, is_card: &dyn Fn(&str) -> bool) -> Vec<IpA
 
 /// The lines before `/32 host LOCAL` name the machine's own addresses.
 fn local_v4(trie: &str) -> Vec<Ipv4Addr> {
-    let (mut found, mut last) = (BTreeMap::new(), None);
+    let mut found = BTreeMap::new();
+    let mut last = None;
     for line in trie.lines().map(str::trim) {
         if let Some(address) = line.strip_prefix("|-- ") {
             last = address.parse::<Ipv4Addr>().ok();

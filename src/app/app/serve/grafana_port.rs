@@ -110,7 +110,8 @@ mod tests {
     async fn a_taken_port_is_reported_with_its_holder_until_it_is_free() {
         let taken = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = taken.local_addr().unwrap();
-        let (reports, taken) = (Mutex::new(Vec::new()), Mutex::new(Some(taken)));
+        let reports = Mutex::new(Vec::new());
+        let taken = Mutex::new(Some(taken));
         let report = |text: Option<String>| {
             reports.lock().unwrap().push(text);
             taken.lock().unwrap().take();

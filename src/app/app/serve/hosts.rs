@@ -47,7 +47,8 @@ impl Node {
 
     /// The routes by which this node's Prometheus scrapes them.
     pub(super) fn outbound_hosts(&self, peer: &PeerServer) -> axum::Router {
-        let (store, me) = (self.store.clone(), self.me.id);
+        let store = self.store.clone();
+        let me = self.me.id;
         let others = move || {
             let state = store.state();
             state.members.values().filter(|it| it.id != me && !it.gone).map(|it| it.id).collect()
@@ -81,7 +82,8 @@ impl Node {
 
     /// Stops the exporters that run on this node.
     pub(super) async fn end_exporters(&self) {
-        let (own, secrets) = (&self.data.path, central_secrets(&self.data.path));
+        let own = &self.data.path;
+        let secrets = central_secrets(&self.data.path);
         if let Err(error) = service::end_central(self.me.id, own, &secrets).await {
             tracing::warn!(error = format!("{error:#}"), "exporters of this node still run");
         }

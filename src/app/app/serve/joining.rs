@@ -31,7 +31,8 @@ impl Node {
 
     /// Waits until this node has the cluster's state. Returns `Some` if it has to stop before that.
     pub(super) async fn wait_until_admitted(&self) -> Option<EndReason> {
-        let (name, me) = (&self.formed.record.cluster_name, self.me.id);
+        let name = &self.formed.record.cluster_name;
+        let me = self.me.id;
         let is_member = || self.store.state().members.contains_key(&me);
         let waiting = async {
             while !is_member() {

@@ -46,7 +46,8 @@ impl Node {
         let store = self.store.clone();
         let first_members: Vec<NodeId> =
             self.formed.record.members.iter().map(|member| member.id).collect();
-        let (blobs, binaries) = (self.data.join("blobs"), self.binaries.clone());
+        let blobs = self.data.join("blobs");
+        let binaries = self.binaries.clone();
         let find_blob = move |sha256: &str| {
             let binary = binaries.path(sha256);
             Some(if binary.exists() { binary } else { blobs.join(sha256) })
@@ -63,7 +64,8 @@ impl Node {
         self.formation.set_gatekeeper(Arc::clone(&gate));
         let listener = JoinListener::new(&self.formed.identity, Arc::clone(&gate))?;
         peer.set_join(Some(Arc::new(listener)));
-        let (known, formed) = (self.store.clone(), self.formed.record.clone());
+        let known = self.store.clone();
+        let formed = self.formed.record.clone();
         peer.set_addresses(Arc::new(move |address| {
             let now = known.state();
             let mut members = now.members.values().chain(&formed.members);
@@ -99,7 +101,8 @@ impl Node {
     }
 
     pub(super) fn replacer(&self) -> anyhow::Result<Replacer> {
-        let (board, facts) = (self.board.clone(), self.facts.clone());
+        let board = self.board.clone();
+        let facts = self.facts.clone();
         Ok(Replacer {
             store: self.store.clone(),
             transport: Arc::clone(&self.transport),
@@ -116,7 +119,9 @@ impl Node {
 
     /// Corrects a guessed own address to the one at which a joining node reached this one, and stores it.
     fn reached_at(&self) -> ReachedAt {
-        let (me, client, data_dir) = (self.me.clone(), self.client.clone(), self.data.path.clone());
+        let me = self.me.clone();
+        let client = self.client.clone();
+        let data_dir = self.data.path.clone();
         let store = self.store.clone();
         Arc::new(move |at| {
             let kept = Place::kept(&data_dir)?;

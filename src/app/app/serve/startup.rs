@@ -23,7 +23,9 @@ impl Node {
         facts: watch::Receiver<Option<Arc<NodeFacts>>>,
         ports: PersistentListeners,
     ) -> anyhow::Result<()> {
-        let (store, data_dir, shutdown) = (&self.store, &self.data.path, &self.shutdown);
+        let store = &self.store;
+        let data_dir = &self.data.path;
+        let shutdown = &self.shutdown;
         let first_settings = self.options.first_options();
         let admin = first::admin(first_settings.conf);
         if boot::ensure_first_rows(store, &self.formed, first_settings, data_dir, shutdown).await? {
@@ -60,7 +62,8 @@ impl Node {
         admission: &Admission,
         facts: watch::Receiver<Option<Arc<NodeFacts>>>,
     ) {
-        let (dir, store) = (&self.data.path, &self.store);
+        let dir = &self.data.path;
+        let store = &self.store;
         let declared =
             first::declare(first_settings, dir, store, admission, facts, &self.shutdown).await;
         if let Err(error) = declared {

@@ -76,7 +76,8 @@ impl Node {
         (local, routes): (TcpListener, axum::Router),
         certificates: CertificateUsers,
     ) {
-        let (runner, store) = (&self.runner, || self.store.clone());
+        let runner = &self.runner;
+        let store = || self.store.clone();
         self.reconciler_runner.spawn(every_node("reconciler").vital(), reconciler);
         listeners::serve(runner, "local-port", local, move |listener, stop| {
             local_port::serve(listener, routes.clone(), stop)
@@ -85,7 +86,8 @@ impl Node {
         runner.serve(every_node("node-exporters"), move |stop| exporters.clone().run(stop));
         runner
             .spawn(every_node("certificates").round_limit(LONG_ROUND), self.renewal(certificates));
-        let (programs, components) = (self.supervisor.statuses(), self.data.join("components"));
+        let programs = self.supervisor.statuses();
+        let components = self.data.join("components");
         let report = self.notes.reporter("grafana/database", "WK-3041");
         runner.serve(every_node("grafana-database"), move |stop| {
             database::run(programs.clone(), components.clone(), report.clone(), stop)
@@ -119,9 +121,13 @@ impl Node {
         source: &StatusSource,
         peer: &PeerServer,
     ) -> anyhow::Result<()> {
-        let (runner, store, me) = (&self.runner, || self.store.clone(), self.me.id);
-        let (board, view) = (|| self.board.clone(), || Arc::new(self.view()));
-        let (transport, source) = (Arc::clone(&self.transport), source.watch());
+        let runner = &self.runner;
+        let store = || self.store.clone();
+        let me = self.me.id;
+        let board = || self.board.clone();
+        let view = || Arc::new(self.view());
+        let transport = Arc::clone(&self.transport);
+        let source = source.watch();
         runner.spawn(
             every_node("status").vital(),
             StatusBroadcast { board: board(), store: store(), transport, source },
@@ -141,8 +147,8 @@ impl Node {
         runner.spawn(leader("shards"), ShardTransition { store: store(), fleet: view() });
         runner.spawn(leader("feature-level"), LevelRaiser::new(store(), members::levels(board())));
         runner.spawn(leader("upgrade-plan"), Coordinator { store: store(), cluster: view() });
-        let (key, report_fault) =
-            (self.formed.data_key.clone(), Arc::new(self.notes.reporter("garage", "WK-3040")));
+        let key = self.formed.data_key.clone();
+        let report_fault = Arc::new(self.notes.reporter("garage", "WK-3040"));
         runner.spawn(
             leader("garage"),
             watchkeep_garage::LayoutSync { store: store(), cluster: view(), key, report_fault },
@@ -191,9 +197,12 @@ impl Node {
 
     /// Alerts, rules and targets.
     pub(super) fn start_monitoring_tasks(&self, deps: &Deps, checkers: Checkers) {
-        let (runner, store) = (&self.runner, || self.store.clone());
-        let (admission, view) = (|| deps.admission.clone(), || Arc::new(self.view()));
-        let (prometheus, pushes) = (|| Arc::new(self.replicas()), || self.notify.pushes.clone());
+        let runner = &self.runner;
+        let store = || self.store.clone();
+        let admission = || deps.admission.clone();
+        let view = || Arc::new(self.view());
+        let prometheus = || Arc::new(self.replicas());
+        let pushes = || self.notify.pushes.clone();
         let firings = FiringTracker {
             node: self.me.id,
             store: store(),
@@ -251,7 +260,8 @@ impl Node {
             self.notes.reporter("component/grafana", watchkeep_render::grafana::FAILS_CHECK),
         );
         runner.spawn(every_node("grafana-check"), GrafanaCheck { deps: deps.clone(), report });
-        let (secrets, lookup) = (self.notify.secrets.source(), notifier::lookup());
+        let secrets = self.notify.secrets.source();
+        let lookup = notifier::lookup();
         runner.spawn(
             leader("sources"),
             Puller { store: store(), admission: admission(), secrets, lookup },
@@ -280,7 +290,8 @@ impl Node {
 
     /// Availability, sessions, the audit and backups.
     pub(super) fn start_record_tasks(&self, deps: Deps) {
-        let (runner, store) = (&self.runner, || self.store.clone());
+        let runner = &self.runner;
+        let store = || self.store.clone();
         runner.spawn(
             leader("availability").round_limit(LONG_ROUND),
             Recorder { store: store(), observer: self.state.cache(), replicas: self.replicas() },
@@ -316,7 +327,8 @@ impl Node {
 
 /// These need the facts of the machine, which exist once the bundles are unpacked.
 pub(super) fn start_when_unpacked(runner: &Runner, share: Share, leases: Leases) {
-    let (store, facts) = (|| share.store.clone(), share.facts.clone());
+    let store = || share.store.clone();
+    let facts = share.facts.clone();
     runner
         .spawn(every_node("muted-parents"), MutedParents { store: store(), facts: facts.clone() });
     runner.spawn(

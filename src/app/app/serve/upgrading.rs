@@ -13,7 +13,8 @@ impl Node {
         if let Err(error) = self.binaries.sweep() {
             tracing::warn!(%error, "half a binary is still there");
         }
-        let (own, store) = (self.trust.clone(), self.store.clone());
+        let own = self.trust.clone();
+        let store = self.store.clone();
         let current_trust = move || {
             let mut trust = own.clone();
             trust.keys.extend(sources::cluster_keys(&store.state()));

@@ -117,8 +117,10 @@ impl Task for VirtualCertificate {
     async fn round(&mut self, is_outdated: &mut bool) -> RoundResult {
         *is_outdated |= self.public.set_virtual_address(virtual_ip::address(&self.store.state()));
         if *is_outdated {
-            let (public, current) = (Arc::clone(&self.public), self.current.borrow().clone());
-            let (data_dir, me) = (self.data_dir.clone(), self.me.clone());
+            let public = Arc::clone(&self.public);
+            let current = self.current.borrow().clone();
+            let data_dir = self.data_dir.clone();
+            let me = self.me.clone();
             tokio::task::spawn_blocking(move || public.adopt(&current.authority, &data_dir, &me))
                 .await??;
             *is_outdated = false;

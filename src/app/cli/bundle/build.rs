@@ -85,7 +85,8 @@ impl DownloadFlags {
         let mirror = mirror.filter(|url| !url.is_empty()).map(ServerUrl::try_from).transpose();
         let mirror = mirror.map_err(|error| Stop::Usage(format!("the mirror: {error}")))?;
         let cache = self.cache.clone().map_or_else(default_cache, Ok)?.join("downloads");
-        let (network, catalogue) = (Network { mirror, proxy: None }, self.catalogue.clone());
+        let network = Network { mirror, proxy: None };
+        let catalogue = self.catalogue.clone();
         let packs = catalogue.as_deref().map(crate::pack::sources).transpose()?.unwrap_or_default();
         Ok(Request { origin, only: Vec::new(), arch, out, cache, network, catalogue, packs })
     }

@@ -83,7 +83,8 @@ impl DataFlags {
     /// Opens the library of an existing data directory; a mistyped one must not be created. It trusts the keys in the
     /// flags, and those that the running node trusts.
     fn library(&self) -> Result<Library, Stop> {
-        let (dir, mut trust) = (existing(&self.data_dir)?, self.trust.trust()?);
+        let dir = existing(&self.data_dir)?;
+        let mut trust = self.trust.trust()?;
         trust.keys.extend(cluster_keys(dir));
         Ok(Library::open(dir, trust)?)
     }

@@ -100,7 +100,8 @@ fn signers(signatures: &str) -> String {
 }
 
 pub(super) fn diff(common: &Common, args: &DiffArgs) -> Outcome {
-    let (old, new) = (items(&args.old)?, items(&args.new)?);
+    let old = items(&args.old)?;
+    let new = items(&args.new)?;
     let mut rows = Vec::new();
     for key in old.keys().chain(new.keys().filter(|key| !old.contains_key(*key))) {
         let version = |side: &BTreeMap<_, Item>| {

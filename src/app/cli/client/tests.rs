@@ -56,7 +56,8 @@ async fn tls_listener(site: &Site, authority: &Authority, shutdown: &Shutdown) -
     let (_, configs) = watch::channel(Arc::new(config));
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
-    let (router, shutdown) = (site.router.clone(), shutdown.clone());
+    let router = site.router.clone();
+    let shutdown = shutdown.clone();
     tokio::spawn(listener::serve(
         listener,
         PublicTls::On(configs),
@@ -129,7 +130,8 @@ async fn a_list_of_many_pages_is_read_as_a_whole() {
 
 #[tokio::test]
 async fn a_token_finds_its_cluster_over_tls_and_passes_over_nodes_that_are_gone() {
-    let (site, shutdown) = (site().await, Shutdown::new());
+    let site = site().await;
+    let shutdown = Shutdown::new();
     let authority = Authority::create("aabbcc").unwrap();
     let address = tls_listener(&site, &authority, &shutdown).await;
     let gone = "127.0.0.1:1";
@@ -143,12 +145,14 @@ async fn a_token_finds_its_cluster_over_tls_and_passes_over_nodes_that_are_gone(
 
 #[tokio::test]
 async fn a_node_that_is_only_starting_is_passed_over() {
-    let (site, shutdown) = (site().await, Shutdown::new());
+    let site = site().await;
+    let shutdown = Shutdown::new();
     let mut servers = Vec::new();
     for router in [service(&closed()), site.router.clone()] {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         servers.push(format!("http://{}", listener.local_addr().unwrap()));
-        let (limits, end) = (ListenerLimits::default(), shutdown.clone());
+        let limits = ListenerLimits::default();
+        let end = shutdown.clone();
         tokio::spawn(listener::serve(listener, PublicTls::Off, router, limits, end));
     }
     let token = token(&site, "aa").await;
@@ -162,8 +166,10 @@ async fn a_node_that_is_only_starting_is_passed_over() {
 
 #[tokio::test]
 async fn a_token_is_not_sent_to_a_server_of_another_ca() {
-    let (site, shutdown) = (site().await, Shutdown::new());
-    let (own, other) = (Authority::create("aa").unwrap(), Authority::create("bb").unwrap());
+    let site = site().await;
+    let shutdown = Shutdown::new();
+    let own = Authority::create("aa").unwrap();
+    let other = Authority::create("bb").unwrap();
     let address = tls_listener(&site, &other, &shutdown).await;
     let token = token(&site, &cert::ca_hash(own.der()).unwrap()).await;
     let client = Client::new(&common(&[format!("https://{address}")], None, Some(&token)));
@@ -175,7 +181,8 @@ async fn a_token_is_not_sent_to_a_server_of_another_ca() {
 
 #[tokio::test]
 async fn plain_http_on_the_tls_port_is_sent_to_https() {
-    let (site, shutdown) = (site().await, Shutdown::new());
+    let site = site().await;
+    let shutdown = Shutdown::new();
     let authority = Authority::create("aa").unwrap();
     let address = tls_listener(&site, &authority, &shutdown).await;
     let mut stream = TcpStream::connect(address).await.unwrap();
@@ -193,7 +200,8 @@ async fn plain_http_on_the_tls_port_is_sent_to_https() {
 
 #[tokio::test]
 async fn login_sees_the_hash_of_the_ca_before_it_sends_anything() {
-    let (site, shutdown) = (site().await, Shutdown::new());
+    let site = site().await;
+    let shutdown = Shutdown::new();
     let authority = Authority::create("aa").unwrap();
     let address = tls_listener(&site, &authority, &shutdown).await;
     let (pin, seen) = Pin::capturing();

@@ -69,7 +69,8 @@ impl Installation {
     async fn steps(&self, target: &Target) -> Result<String, String> {
         let mut shell = self.logins.root_shell(&Route::to(target).await?).await?;
         self.binary.provide(&mut shell, || ()).await?;
-        let (token, servers) = (quoted(self.token.expose()), quoted(&self.servers));
+        let token = quoted(self.token.expose());
+        let servers = quoted(&self.servers);
         // `printf` is built into the shell, so the token is no argument of a process.
         let install = format!(
             r#"printf '%s\n' {token} | "$program" agent install --server {servers} --token-file /dev/stdin{}"#,

@@ -8,7 +8,8 @@ const INTERVAL: Duration = Duration::from_secs(5);
 
 /// Waits for `work`, and writes `activity` with the time so far to standard error at every interval.
 pub(super) async fn report<T>(activity: &str, work: impl Future<Output = T>) -> T {
-    let (started, mut work) = (Instant::now(), pin!(work));
+    let started = Instant::now();
+    let mut work = pin!(work);
     loop {
         if let Ok(result) = timeout(INTERVAL, &mut work).await {
             return result;

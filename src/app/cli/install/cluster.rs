@@ -49,7 +49,8 @@ async fn machines(args: &InstallArgs) -> Result<Vec<Machine>, Stop> {
         let name = rustix::system::uname().nodename().to_string_lossy().into_owned();
         return all(vec![Machine::local(name)], UNCHANGED);
     }
-    let (targets, logins) = (targets::all(&args.ssh, None)?, Logins::new(args.accept_new_keys));
+    let targets = targets::all(&args.ssh, None)?;
+    let logins = Logins::new(args.accept_new_keys);
     all(join_all(targets.iter().map(|it| Machine::at(it, &logins))).await, UNCHANGED)
 }
 
@@ -285,7 +286,9 @@ async fn wait_until_ready(nodes: &[Node<'_>], is_complete: bool) -> Result<Vec<N
 }
 
 async fn print_result(common: &Common, states: &[NodeState], first: &Inspection) -> Outcome {
-    let (mut url, mut password, admin) = ("", None, &first.admin);
+    let mut url = "";
+    let mut password = None;
+    let admin = &first.admin;
     for state in states {
         if let NodeState::Serving { portal, first_password, .. } = state {
             (url, password) = (portal, password.or(first_password.as_deref()));

@@ -222,7 +222,8 @@ mod tests {
         change(&mut status);
         let status = api::sample(status);
         let state = NodeState::Serving { status, portal: String::new(), first_password: None };
-        let (address, programs) = (Some([10, 0, 0, 1].into()), vec!["prometheus".into()]);
+        let address = Some([10, 0, 0, 1].into());
+        let programs = vec!["prometheus".into()];
         of(&state, &Inspection { address, programs, ..Inspection::default() })
     }
 

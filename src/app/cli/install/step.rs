@@ -150,7 +150,8 @@ async fn service_state() -> anyhow::Result<String> {
 async fn install(setup: &Setup, token: Option<String>, is_member: bool) -> Result<(), Stop> {
     let is_packaged =
         std::env::current_exe().is_ok_and(|own| own == Path::new("/usr/bin/watchkeep"));
-    let (root, mut parts) = (Path::new("/"), parts(Layout::Machine));
+    let root = Path::new("/");
+    let mut parts = parts(Layout::Machine);
     let installed = root.join(PROGRAM);
     let adds_programs = is_member && adds_programs(&installed)?;
     if adds_programs || !(system::has_service() && (is_member || is_packaged)) {

@@ -87,7 +87,8 @@ impl<'a> Reporter<'a> {
         let deadline = Instant::now() + RETRY_TIMEOUT;
         let mut backoff = Backoff::new(Duration::from_millis(250), Duration::from_secs(2));
         loop {
-            let (result, wait) = (self.attempt(event, body, deadline).await, backoff.next_wait());
+            let result = self.attempt(event, body, deadline).await;
+            let wait = backoff.next_wait();
             if !result.as_ref().is_err_and(|it| it.is_temporary)
                 || Instant::now() + wait >= deadline
             {
@@ -114,7 +115,8 @@ impl<'a> Reporter<'a> {
 
 /// Version 4, as Healthchecks requires of a run id.
 fn uuid() -> String {
-    let (high, low) = (random::next_u64(), random::next_u64());
+    let high = random::next_u64();
+    let low = random::next_u64();
     let hex = format!("{:016x}{:016x}", (high & !0xf000) | 0x4000, (low >> 2) | (1 << 63));
     [&hex[..8], &hex[8..12], &hex[12..16], &hex[16..20], &hex[20..]].join("-")
 }

@@ -78,8 +78,8 @@ pub(crate) fn run(common: &Common, args: &RunArgs) -> Outcome {
 
 /// Once the command has run, these signals no longer end this process by themselves.
 async fn interrupted() -> io::Result<()> {
-    let (mut terminate, mut interrupt) =
-        (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
+    let mut terminate = signal(SignalKind::terminate())?;
+    let mut interrupt = signal(SignalKind::interrupt())?;
     tokio::select! {
         _ = terminate.recv() => Ok(()),
         _ = interrupt.recv() => Ok(()),
@@ -92,7 +92,8 @@ async fn execute(command: &[OsString], tail: &RefCell<VecDeque<u8>>) -> io::Resu
     let mut process = tokio::process::Command::new(&command[0]);
     let mut child =
         process.args(&command[1..]).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
-    let (mut stdout, mut stderr) = (child.stdout.take(), child.stderr.take());
+    let mut stdout = child.stdout.take();
+    let mut stderr = child.stderr.take();
     let code = {
         let mut copying = std::pin::pin!(async {
             // If both outputs are ready, standard error is copied last, since messages show the last line as the reason.
@@ -127,8 +128,8 @@ fn hand_over(pipe: Option<impl TryInto<Stdio>>, to: Stdio) {
 
 /// Passes signals on, so that the command ends and its end is reported.
 async fn wait(child: &mut Child) -> io::Result<u8> {
-    let (mut terminate, mut interrupt) =
-        (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
+    let mut terminate = signal(SignalKind::terminate())?;
+    let mut interrupt = signal(SignalKind::interrupt())?;
     loop {
         let received = tokio::select! {
             status = child.wait() => {

@@ -37,7 +37,8 @@ pub(super) fn run(common: &Common, args: &CheckArgs) -> Outcome {
     if files.is_empty() {
         return Err(anyhow!("{} has no .yaml file", args.path.display()).into());
     }
-    let (mut problems, mut passed) = (Vec::new(), 0);
+    let mut problems = Vec::new();
+    let mut passed = 0;
     for file in &files {
         match read(file)? {
             Err(errors) => problems.extend(errors),

@@ -69,7 +69,8 @@ pub(super) fn run(common: &Common, args: &PackArgs) -> Outcome {
         PackCommand::Check(args) => check::run(common, args),
         PackCommand::Install { file, dry_run } => {
             let definition = check::valid_definition(file)?;
-            let (kind, name) = (definition.kind, &definition.name);
+            let kind = definition.kind;
+            let name = &definition.name;
             let body = json!([{"kind": kind, "name": name, "spec": definition.spec}]);
             let done = format!("the pack is installed: `watchkeep monitor {name}` uses it");
             change(common, "/api/v1/apply", Some(&body), *dry_run, &done)

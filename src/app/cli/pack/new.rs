@@ -36,7 +36,8 @@ pub(super) fn run(args: &NewArgs) -> Outcome {
     std::fs::create_dir(&dir).with_context(|| format!("creating {}", dir.display()))?;
     let entry = args.exporter.then(|| (format!("{name}_exporter.toml"), ENTRY));
     for (file, template) in [(format!("{name}.yaml"), PACK)].into_iter().chain(entry) {
-        let (path, text) = (dir.join(file), filled(template, name, args.exporter));
+        let path = dir.join(file);
+        let text = filled(template, name, args.exporter);
         let written = atomic_file::write(&path, text.as_bytes(), 0o644);
         written.with_context(|| format!("writing {}", path.display()))?;
         output::line(&path.display().to_string())?;

@@ -49,7 +49,9 @@ impl Logins {
         flags.extend(self.accepts_new_keys.then_some("-oStrictHostKeyChecking=ask"));
         let line = route.command(&flags, &format!("exec sh -c '{SHELL}'"));
         let mut shell = Session::start(&line, &askpass.env())?;
-        let (pid, mut attempt, mut has_locked_key) = (shell.pid(), self.secrets.attempt(), false);
+        let pid = shell.pid();
+        let mut attempt = self.secrets.attempt();
+        let mut has_locked_key = false;
         let greeting = loop {
             let (prompt, mut stream) = tokio::select! {
                 greeting = shell.output() => break greeting,

@@ -104,7 +104,8 @@ mod tests {
 
     #[test]
     fn machines_share_a_password_but_not_with_their_jump_host() {
-        let (direct, behind) = (route("user ops"), route("user ops\nproxyjump gate"));
+        let direct = route("user ops");
+        let behind = route("user ops\nproxyjump gate");
         let shared = Some(direct.login_purpose());
         assert_eq!(direct.purpose_of("Password: "), shared);
         assert_eq!(behind.purpose_of("ops@db1's password: "), shared);

@@ -48,7 +48,8 @@ impl Attempt<'_> {
         if was_refused {
             output::note("That was not accepted.");
         }
-        let (ask, copy) = (secrets.ask, |it: &Secret<String>| Secret::new(it.expose().clone()));
+        let ask = secrets.ask;
+        let copy = |it: &Secret<String>| Secret::new(it.expose().clone());
         let secret = match purposes.iter().find_map(|it| accepted.get(it)) {
             Some(known) if !was_refused => copy(known),
             _ => tokio::task::spawn_blocking(move || ask(&prompt)).await.ok()?.ok()?,

@@ -143,7 +143,8 @@ async fn send_all(client: &Client, report: &Report) -> Result<(), Stop> {
     for (n, step) in steps.iter().enumerate() {
         let mut progress = |bytes: u64| {
             sent += bytes;
-            let (sent, total) = (super::size(sent), super::size(total));
+            let sent = super::size(sent);
+            let total = super::size(total);
             output::note(&format!("block {} of {}: {sent} of {total} sent", n + 1, steps.len()));
         };
         send(client, step, &report.destination.owners, &mut progress).await.inspect_err(|_| {
@@ -168,7 +169,8 @@ async fn send(
     let url = format!("{PATH}/{}", block.meta.ulid);
     let mut meta = block.meta.clone();
     for file in &mut meta.thanos.files {
-        let (path, source_bytes) = (block.dir.join(&file.rel_path), file.size_bytes);
+        let path = block.dir.join(&file.rel_path);
+        let source_bytes = file.size_bytes;
         let shown = || format!("cannot read {}", path.display());
         let query = [("file", file.rel_path.as_str())];
         let prepare = |request: RequestBuilder| {

@@ -79,7 +79,8 @@ pub(super) fn mount_points() -> anyhow::Result<Vec<PathBuf>> {
 /// Returns the mount points and linked folders that are kept.
 pub(super) fn purge(data_dir: &Path, mount_points: &[PathBuf]) -> anyhow::Result<Vec<PathBuf>> {
     let Ok(real) = data_dir.canonicalize() else { return Ok(Vec::new()) };
-    let (mut content, mut kept) = (content(&real)?, Vec::new());
+    let mut content = content(&real)?;
+    let mut kept = Vec::new();
     content.sort_by_key(|it| is_marker(it));
     content.iter().try_for_each(|it| remove_tree(it, mount_points, &mut kept))?;
     // This fails for a mount point and for a link, which stay.

@@ -66,7 +66,8 @@ impl Task for RepeatDetector {
     }
 
     async fn round(&mut self, _: &mut ()) -> RoundResult {
-        let (store, after) = (self.store.clone(), self.last_seq);
+        let store = self.store.clone();
+        let after = self.last_seq;
         let (records, head) =
             tokio::task::spawn_blocking(move || records_after(&store, after)).await??;
         self.last_seq = head;

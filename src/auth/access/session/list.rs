@@ -92,7 +92,9 @@ impl Selection<'_> {
 
 /// The valid sessions, most recently used first.
 pub fn all(store: &Store, selection: Selection<'_>) -> Result<Vec<SessionView>, StoreError> {
-    let (at, mut sessions, mut start) = (now(), Vec::new(), Vec::new());
+    let at = now();
+    let mut sessions = Vec::new();
+    let mut start = Vec::new();
     let state = store.state();
     loop {
         let rows = store.rows(Space::Session, &start, BATCH_SIZE)?;
@@ -132,7 +134,8 @@ mod tests {
     }
 
     async fn declare(store: &Store, hours: u32) {
-        let (name, spec) = ("default".parse().unwrap(), settings(hours));
+        let name = "default".parse().unwrap();
+        let spec = settings(hours);
         let change = Change::Put { kind: Kind::Settings, name, labels: Labels::new(), spec };
         write(store, "test", "settings", Vec::new(), vec![change]).await.unwrap();
     }

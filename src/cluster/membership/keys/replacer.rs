@@ -86,9 +86,10 @@ impl Replacer {
     /// `complete` holds a step, and the time since when all nodes have completed it.
     async fn check(&self, complete: &mut Option<(u64, Instant)>) -> anyhow::Result<()> {
         let (revision, keys) = stored(&self.store)?;
-        let (step, stage) = (keys.replacement.step, keys.replacement.stage);
-        let (is_leader, is_requested) =
-            (self.store.raft().borrow().is_leader, is_requested(&self.store)?);
+        let step = keys.replacement.step;
+        let stage = keys.replacement.stage;
+        let is_leader = self.store.raft().borrow().is_leader;
+        let is_requested = is_requested(&self.store)?;
         // First, since it is the way out if the new data key was lost with the node that made it.
         if is_leader && is_requested && keys.can_begin() {
             return self.begin(revision, &keys).await;
@@ -120,7 +121,8 @@ impl Replacer {
     }
 
     async fn begin(&self, revision: Option<Revision>, keys: &Keys) -> anyhow::Result<()> {
-        let (new_key, current) = (DataKey::mint()?, self.current.borrow().clone());
+        let new_key = DataKey::mint()?;
+        let current = self.current.borrow().clone();
         self.add_key(new_key.clone()).await?;
         let next = keys.begin(&current.authority, &new_key, now())?;
         let clear_request = Change::DeleteRow(Space::Cluster, Bytes::from_static(REQUEST));
@@ -128,13 +130,15 @@ impl Replacer {
     }
 
     async fn follow(&self, keys: &Keys) -> anyhow::Result<()> {
-        let (step, me) = (keys.replacement.step, self.dir.node_id());
+        let step = keys.replacement.step;
+        let me = self.dir.node_id();
         let current = self.current.borrow().clone();
         if step > current.record.replacement.step {
             if keys.open(&current.record.cluster_id, &self.data_key).is_err() {
                 self.fetch(keys).await?;
             }
-            let (own, keys) = (self.clone(), keys.clone());
+            let own = self.clone();
+            let keys = keys.clone();
             let next = spawn_blocking(move || current.with_keys(keys, &own.dir, &own.data_key));
             self.current.send_replace(Arc::new(next.await??));
         }
@@ -179,7 +183,8 @@ impl Replacer {
                 let rows = self.store.rows(*space, &start, BATCH)?;
                 let Some((last, ..)) = rows.last() else { break };
                 start = [&last[..], &[0]].concat();
-                let (mut unchanged, mut changes) = (Vec::new(), Vec::new());
+                let mut unchanged = Vec::new();
+                let mut changes = Vec::new();
                 for (key, revision, row) in rows {
                     let Some(row) = reseal(&self.data_key, &key, &row)? else { continue };
                     unchanged.push(Precondition::Row(*space, key.clone(), Some(revision)));

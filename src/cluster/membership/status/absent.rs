@@ -65,7 +65,8 @@ impl Task for AbsenceLog {
 }
 
 fn log_transition(member: &Member, transition: Option<Transition>) {
-    let (name, address) = (&member.name, member.address);
+    let name = &member.name;
+    let address = member.address;
     match transition {
         Some(Transition::Gone) => tracing::warn!(%address, "{name} does not answer any more"),
         Some(Transition::Back(away)) => {
@@ -95,7 +96,8 @@ mod tests {
 
     #[test]
     fn one_line_when_it_goes_and_one_when_it_is_back() {
-        let (mut absent, node) = (Absent::default(), NodeId(7));
+        let mut absent = Absent::default();
+        let node = NodeId(7);
         let seconds = Duration::from_secs;
         assert_eq!(absent.update(node, seconds(3)), None);
         assert_eq!(absent.update(node, seconds(10)), Some(Transition::Gone));

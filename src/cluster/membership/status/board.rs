@@ -167,7 +167,8 @@ impl<S: OwnStatus> Task for StatusBroadcast<S> {
 
     async fn round(&mut self, _: &mut ()) -> RoundResult {
         let status = self.source.current();
-        let (me, state) = (status.id, self.store.state());
+        let me = status.id;
+        let state = self.store.state();
         self.board.retain(|node| node == me || state.members.contains_key(&node));
         send(&self.board, &state, &*self.transport, status).await;
         Ok(())

@@ -54,7 +54,8 @@ impl Notes {
         object: &str,
         code: &'static str,
     ) -> impl Fn(Option<String>) + Clone + use<> {
-        let (notes, object) = (self.clone(), object.to_owned());
+        let notes = self.clone();
+        let object = object.to_owned();
         move |message| notes.set(&object, message.map(|message| (code, message)))
     }
 

@@ -55,7 +55,8 @@ fn closed_twice(now: &[Listener], before: &[Listener]) -> Vec<String> {
 
 impl PortCheck {
     fn listening(&self) -> Vec<(Member, Vec<Listener>)> {
-        let (state, reports) = (self.store.state(), self.board.all());
+        let state = self.store.state();
+        let reports = self.board.all();
         // These have a fault already.
         let own = reports.iter().filter(|it| it.status.id == self.me);
         let unreached: Vec<NodeId> =
@@ -96,7 +97,8 @@ impl Task for PortCheck {
             let ports = closed_twice(&listeners, &before);
             state.extend(listeners);
             let Some(first) = ports.first() else { continue };
-            let (name, ports) = (member.name, ports.join(", "));
+            let name = member.name;
+            let ports = ports.join(", ");
             let object = format!("{PREFIX}{name}:{first}");
             let message =
                 format!("cannot be reached, although {name} runs: open {ports} in its firewall");

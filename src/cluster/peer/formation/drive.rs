@@ -46,7 +46,8 @@ pub(super) async fn to_commit(
             backoff.reset();
         }
         let decision = {
-            let (own, phase) = (negotiation.hello(), negotiation.phase());
+            let own = negotiation.hello();
+            let phase = negotiation.phase();
             decide(&Situation { own: &own, phase: &phase, views: &views })
         };
         let decision = wait_for_clock(decision, now());

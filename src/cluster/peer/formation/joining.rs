@@ -22,7 +22,8 @@ pub(super) async fn to_member(
 ) -> Result<Record, FormationError> {
     let client = JoinClient::new(token.clone())?;
     let mut backoff = Backoff::new(Duration::from_millis(200), Duration::from_secs(3));
-    let (mut waiting, mut logged) = (Waiting::default(), LoggedStatus::default());
+    let mut waiting = Waiting::default();
+    let mut logged = LoggedStatus::default();
     loop {
         let mut problems = Vec::new();
         for entry in others(negotiation) {

@@ -42,7 +42,8 @@ impl FormationListener for Listener {
         stream: server::TlsStream<TcpStream>,
         from: SocketAddr,
     ) -> BoxFuture<'static, ()> {
-        let (negotiation, secure) = (Arc::clone(&self.negotiation), Arc::clone(&self.secure));
+        let negotiation = Arc::clone(&self.negotiation);
+        let secure = Arc::clone(&self.secure);
         Box::pin(async move {
             let served = timeout(SERVE_TIMEOUT, serve(&negotiation, &secure, stream, from)).await;
             match served {

@@ -374,7 +374,8 @@ async fn a_man_in_the_middle_gains_nothing_by_passing_proofs_on() {
     let token = machines[0].token.clone().unwrap();
     let secure = |token| Secure::new(token).unwrap();
     // Both TLS handshakes succeed, since any certificate is accepted. The proof is relayed unchanged.
-    let (near, far) = (secure(token.clone()), secure(FormationToken::mint().unwrap()));
+    let near = secure(token.clone());
+    let far = secure(FormationToken::mint().unwrap());
     let (client_end, middle_end) = tokio::io::duplex(1 << 16);
     let name = || rustls_pki_types::ServerName::try_from("x").unwrap();
     let client = async {

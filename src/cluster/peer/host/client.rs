@@ -83,7 +83,8 @@ impl HostClient {
         let tls = identity.client_config_by(verifier, HOST_ALPN)?;
         let mut tunnel_tls = tls.clone();
         tunnel_tls.alpn_protocols = vec![TUNNEL_ALPN.to_vec()];
-        let (tls, tunnel_tls) = (Arc::new(tls), Arc::new(tunnel_tls));
+        let tls = Arc::new(tls);
+        let tunnel_tls = Arc::new(tunnel_tls);
         Ok(Self { tls, tunnel_tls, nodes, proxy: None, current: Mutex::default() })
     }
 

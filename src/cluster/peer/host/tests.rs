@@ -65,7 +65,8 @@ async fn a_certificate_with_wrong_dates_is_marked_and_refused_400_days_after_its
 
 #[tokio::test]
 async fn a_certificate_with_the_id_of_another_key_is_not_served() {
-    let (authority, end) = (Arc::new(authority()), Shutdown::new());
+    let authority = Arc::new(authority());
+    let end = Shutdown::new();
     let node = serve_hosts(&authority, 1, Router::new(), &end).await;
     let role = crate::ca::Role::Host {
         id: HostKey::mint().unwrap().id(),
@@ -81,8 +82,9 @@ async fn a_certificate_with_the_id_of_another_key_is_not_served() {
 #[tokio::test]
 async fn a_tunnel_passes_metrics_and_a_refused_login_but_no_redirect() {
     use tower::ServiceExt as _;
-    let (host, tunnels, (near, far)) =
-        (HostKey::mint().unwrap().id(), super::Tunnels::default(), tokio::io::duplex(4096));
+    let host = HostKey::mint().unwrap().id();
+    let tunnels = super::Tunnels::default();
+    let (near, far) = tokio::io::duplex(4096);
     let respond = async |axum::extract::Path(status): axum::extract::Path<u16>| {
         (http::StatusCode::from_u16(status).unwrap(), [("location", "/elsewhere")])
     };

@@ -95,7 +95,8 @@ fn lower_bound(index: usize) -> u64 {
     if index < 4 {
         return index;
     }
-    let (magnitude, part) = ((index - 4) / 4 + 2, (index - 4) % 4);
+    let magnitude = (index - 4) / 4 + 2;
+    let part = (index - 4) % 4;
     (4 + part) << (magnitude - 2)
 }
 

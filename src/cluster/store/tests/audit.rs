@@ -83,7 +83,8 @@ async fn auditing_starts_at_feature_level_two() {
     assert!(prune.to_string().contains("the cluster is at 1"), "{prune}");
 
     let spec = serde_json::json!({"base": "viewer", "change": []});
-    let (kind, labels) = (watchkeep_model::Kind::Role, Default::default());
+    let kind = watchkeep_model::Kind::Role;
+    let labels = Default::default();
     let role = Change::Put { kind, name: name("reader"), labels, spec };
     let too_new = store.write(command(vec![role.clone()]), DEADLINE).await.unwrap_err();
     assert!(matches!(too_new, WriteError::TooNew { needs: 2, level: 1, .. }), "{too_new}");

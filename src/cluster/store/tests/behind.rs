@@ -36,7 +36,8 @@ struct Disks {
 
 impl Disks {
     fn open(&self, snapshots: &Path) -> Storage {
-        let (state, log) = (file(self.state.clone()), file(self.log.clone()));
+        let state = file(self.state.clone());
+        let log = file(self.log.clone());
         Storage::over(state, log, snapshots.to_owned(), Work::Threads).unwrap()
     }
 }
@@ -93,7 +94,8 @@ async fn assert_serves_and_catches_up_a_new_node(storage: Storage, dir: &Path) {
     let joiner = member(dir, JOINER, &network).await;
     store.add_learner(JOINER).await.unwrap();
     assert!(joiner.wait_applied(index, PATIENCE).await, "the new node catches up");
-    let (leader_state, joiner_state) = (store.state(), joiner.state());
+    let leader_state = store.state();
+    let joiner_state = joiner.state();
     assert_eq!(leader_state.resources, joiner_state.resources);
     joiner.close().await.unwrap();
     store.close().await.unwrap();
@@ -104,7 +106,8 @@ async fn stopped_node(
     logged: (u64, Range<u64>),
     applied: &[(u64, Range<u64>)],
 ) -> (Disks, TempDir) {
-    let (disks, dir) = (Disks::default(), tempfile::tempdir().unwrap());
+    let disks = Disks::default();
+    let dir = tempfile::tempdir().unwrap();
     let mut storage = disks.open(dir.path());
     let term = applied.iter().map(|(term, _)| *term).max().unwrap();
     storage.log.save_vote(&Vote::new(term, 1)).await.unwrap();

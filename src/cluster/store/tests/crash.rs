@@ -259,8 +259,10 @@ async fn after_a_power_cut_the_state_has_only_whole_batches_and_all_synced_ones(
 
 #[tokio::test]
 async fn a_node_whose_log_cannot_be_written_reports_the_failure_and_refuses_writes() {
-    let (disk, dir) = (Disk::default(), tempfile::tempdir().unwrap());
-    let (state, log) = (file(Disk::default()), file(disk.clone()));
+    let disk = Disk::default();
+    let dir = tempfile::tempdir().unwrap();
+    let state = file(Disk::default());
+    let log = file(disk.clone());
     let storage = Storage::over(state, log, dir.path().to_owned(), Work::Threads).unwrap();
     let transport = MemoryNetwork::default().transport(NODE);
     let inner = open::start(NODE, storage, transport, Profile::Fast.into()).await.unwrap();
@@ -283,7 +285,8 @@ async fn a_node_whose_log_cannot_be_written_reports_the_failure_and_refuses_writ
 /// Runs two rounds of writes, then replaces the file `name` with its copy from after the first round and reopens.
 async fn with_outdated_file(name: &str) -> (tempfile::TempDir, Store) {
     let dir = tempfile::tempdir().unwrap();
-    let (path, copy_path) = (dir.path().join(name), dir.path().join("aside"));
+    let path = dir.path().join(name);
+    let copy_path = dir.path().join("aside");
     for round in ["first", "second"] {
         let store = single(dir.path()).await;
         for n in 0..20 {

@@ -24,7 +24,8 @@ fn ids(ids: &[u64]) -> BTreeSet<NodeId> {
 impl Group {
     /// Nodes 1 to n, all of them open, of which the first `voters` have formed the group.
     async fn start(n: u64, voters: u64) -> Self {
-        let (dir, network) = (tempfile::tempdir().unwrap(), MemoryNetwork::default());
+        let dir = tempfile::tempdir().unwrap();
+        let network = MemoryNetwork::default();
         let mut stores = Vec::new();
         for id in 1..=n {
             stores.push(member(dir.path(), NodeId(id), &network).await);
@@ -181,7 +182,8 @@ async fn the_next_leader_finishes_a_change_that_a_killed_leader_began() {
     for node in [4, 5] {
         group.add_learner_and_wait(leader, node).await;
     }
-    let (old_leader, membership) = (group.store(leader).clone(), group.store(leader).membership());
+    let old_leader = group.store(leader).clone();
+    let membership = group.store(leader).membership();
     let change = VoterChange { add: ids(&[4, 5]), ..VoterChange::default() };
     let changing =
         tokio::spawn(async move { old_leader.change_voters(&membership, &change).await });
@@ -206,7 +208,8 @@ async fn writes_continue_during_repeated_leadership_transfers() {
     let stop = tokio_util::sync::CancellationToken::new();
     let writers: Vec<_> = (1..=3)
         .map(|via| {
-            let (store, stop) = (group.store(via).clone(), stop.clone());
+            let store = group.store(via).clone();
+            let stop = stop.clone();
             tokio::spawn(async move {
                 let mut n = 0_u64;
                 while !stop.is_cancelled() {
@@ -244,7 +247,8 @@ async fn a_removal_by_an_isolated_leader_never_takes_effect() {
     let cut_off = group.leader(&[1, 2, 3]).await;
     let others: Vec<u64> = (1..=3).filter(|id| *id != cut_off).collect();
     group.network.isolate(NodeId(cut_off), &[NodeId(others[0]), NodeId(others[1])]);
-    let (store, membership) = (group.store(cut_off).clone(), group.store(cut_off).membership());
+    let store = group.store(cut_off).clone();
+    let membership = group.store(cut_off).membership();
     let change = VoterChange { remove: ids(&others[..1]), ..VoterChange::default() };
     let removing = tokio::spawn(async move { store.change_voters(&membership, &change).await });
     group.leader(&others).await;
@@ -272,7 +276,8 @@ async fn a_removal_that_loses_its_quorum_midway_waits_for_it_and_is_then_finishe
     let leader = group.leader(&[1, 2, 3]).await;
     group.write(leader, "before").await;
     let dead: Vec<u64> = (1..=3).filter(|id| *id != leader).collect();
-    let (store, membership) = (group.store(leader).clone(), group.store(leader).membership());
+    let store = group.store(leader).clone();
+    let membership = group.store(leader).membership();
     let change = VoterChange { remove: ids(&dead[..1]), ..VoterChange::default() };
     let removing = tokio::spawn(async move { store.change_voters(&membership, &change).await });
     for id in &dead {

@@ -271,7 +271,8 @@ async fn opening_explains_a_locked_foreign_or_missing_file() {
     let (_, reason) = open(2).await;
     assert!(reason.contains("belongs to node 1, this is node 2"), "{reason}");
     for missing in ["raft-log.redb", "state.redb"] {
-        let (path, moved_to) = (dir.path().join(missing), dir.path().join("aside"));
+        let path = dir.path().join(missing);
+        let moved_to = dir.path().join("aside");
         std::fs::rename(&path, &moved_to).unwrap();
         let (file, reason) = open(1).await;
         assert_eq!(file, missing);

@@ -186,7 +186,8 @@ proptest! {
 #[tokio::test]
 async fn a_damaged_or_foreign_snapshot_is_refused() {
     let dir = tempfile::tempdir().unwrap();
-    let (source, target) = (storage(&dir.path().join("s")), storage(&dir.path().join("t")));
+    let source = storage(&dir.path().join("s"));
+    let target = storage(&dir.path().join("t"));
     let meta_row = |id: &str| {
         let meta = serde_json::json!({"cluster_id": id, "name": "n", "feature_level": 1,
             "formed": "2026-01-01T00:00:00Z"});

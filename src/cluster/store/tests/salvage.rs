@@ -56,7 +56,8 @@ async fn the_uncommitted_tail_is_kept_or_dropped_without_changing_the_original_f
 
 #[tokio::test]
 async fn missing_files_and_those_of_another_node_are_refused() {
-    let (dir, scratch) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let dir = tempfile::tempdir().unwrap();
+    let scratch = tempfile::tempdir().unwrap();
     let missing = salvage(dir.path(), scratch.path(), NODE, Tail::Kept).await.unwrap_err();
     assert!(missing.to_string().contains("state.redb"), "{missing}");
     create_stopped_node(dir.path()).await;

@@ -22,7 +22,8 @@ struct Cluster {
 impl Cluster {
     /// Opens and initializes the first `n` of three voters.
     async fn start(n: usize) -> Self {
-        let (dir, network) = (tempfile::tempdir().unwrap(), MemoryNetwork::default());
+        let dir = tempfile::tempdir().unwrap();
+        let network = MemoryNetwork::default();
         let mut stores = Vec::new();
         for id in &IDS[..n] {
             stores.push(member(dir.path(), *id, &network).await);
@@ -292,7 +293,8 @@ async fn an_empty_member_catches_up_from_a_snapshot_and_its_subscriber_gets_a_re
 
 /// Asserts that the events skip no write unless a resync event covers it.
 async fn assert_no_silent_gap(events: &mut Receiver<Event>, written: &BTreeSet<u64>) {
-    let (mut at, mut resyncs) = (0, 0);
+    let mut at = 0;
+    let mut resyncs = 0;
     while at < *written.last().unwrap() {
         match timeout(PATIENCE, events.recv()).await.unwrap().unwrap() {
             Event::Changed { index, .. } => {
@@ -318,7 +320,8 @@ impl Cluster {
 
     /// Copies the files of a stopped node.
     fn snapshot(&self, n: usize) -> TempDir {
-        let (copy, name) = (tempfile::tempdir().unwrap(), format!("node-{}", IDS[n]));
+        let copy = tempfile::tempdir().unwrap();
+        let name = format!("node-{}", IDS[n]);
         std::fs::create_dir(copy.path().join(&name)).unwrap();
         for file in ["state.redb", "raft-log.redb"].map(|it| Path::new(&name).join(it)) {
             std::fs::copy(self.dir.path().join(&file), copy.path().join(&file)).unwrap();
@@ -329,7 +332,8 @@ impl Cluster {
     /// Takes a snapshot of a follower, and then writes through it.
     async fn write_after_snapshot(&mut self, n: usize) -> (TempDir, TempDir, u64) {
         self.stop(n).await;
-        let (snapshot, current) = (self.snapshot(n), self.snapshot(n));
+        let snapshot = self.snapshot(n);
+        let current = self.snapshot(n);
         self.start_from(n, current.path()).await;
         let written = self.stores[n].write(command(vec![put("a", "new")]), DEADLINE).await.unwrap();
         (snapshot, current, written.index)
@@ -351,14 +355,16 @@ async fn a_follower_that_was_rolled_back_catches_up() {
 async fn a_node_that_was_rolled_back_elects_no_leader_that_lacks_what_it_acknowledged() {
     let mut cluster = Cluster::start(3).await;
     let leader = cluster.leader(None).await;
-    let (rolled_back, behind) = ((leader + 1) % 3, (leader + 2) % 3);
+    let rolled_back = (leader + 1) % 3;
+    let behind = (leader + 2) % 3;
     cluster.stop(behind).await;
     let (snapshot, _current, index) = cluster.write_after_snapshot(rolled_back).await;
     cluster.stop(rolled_back).await;
     cluster.stop(leader).await;
 
     // The node that has the write responds, but its own calls get nowhere, so it cannot win a race.
-    let (of_leader, of_behind) = (cluster.snapshot(leader), cluster.snapshot(behind));
+    let of_leader = cluster.snapshot(leader);
+    let of_behind = cluster.snapshot(behind);
     let mute = member(of_leader.path(), IDS[leader], &MemoryNetwork::default()).await;
     cluster.network.serve(IDS[leader], mute.service());
     let n_calls = cluster.network.calls("raft/vote");

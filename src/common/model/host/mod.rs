@@ -308,7 +308,8 @@ mod tests {
         assert!(is_significant(|now| now.trouble = Some("no space".into())));
         assert!(is_significant(|now| {
             let address = [127, 0, 0, 1].into();
-            let (process, package) = ("mysqld".into(), None);
+            let process = "mysqld".into();
+            let package = None;
             now.listening.push(Listening { port: 3306, address, process, package });
         }));
     }

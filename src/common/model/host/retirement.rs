@@ -71,7 +71,8 @@ fn unused<'s>(state: &'s DeclaredState, removals: &[Removal<'_>]) -> Vec<&'s Res
     let objects = Kind::ALL.iter().flat_map(|kind| state.of(*kind));
     let (deleted, mut others): (Vec<&Resource>, Vec<&Resource>) =
         objects.partition(|it| keys.contains(&it.key()));
-    let (released, used) = (referenced(&deleted), referenced(&others));
+    let released = referenced(&deleted);
+    let used = referenced(&others);
     let ended = &services(&deleted) - &services(&others);
     others.retain(|it| {
         let belongs = it.kind == Kind::Secret && released.contains(&it.key())

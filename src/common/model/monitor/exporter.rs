@@ -9,7 +9,8 @@ pub(super) fn monitors(
     exporter: &Exporter,
     state: &DeclaredState,
 ) -> Vec<Monitor> {
-    let (name, choice) = (object.name.as_str(), Choice::of(exporter));
+    let name = object.name.as_str();
+    let choice = Choice::of(exporter);
     // `None` stands for the nodes.
     let hosts = state.of(Kind::Host).filter(|host| choice.takes(host)).map(Some);
     let places: Vec<_> = hosts.chain(exporter.central.then_some(None)).collect();

@@ -160,8 +160,10 @@ mod tests {
 
     fn any_labels() -> impl Strategy<Value = Labels> {
         let one = |values: &'static [&'static str]| proptest::sample::select(values);
-        let (project, job) = (one(&["", "shop"]), one(&["", "node", "a|b"]));
-        let (instance, exporter) = (one(&["a.b", "axb", "c"]), one(&["", "redis"]));
+        let project = one(&["", "shop"]);
+        let job = one(&["", "node", "a|b"]);
+        let instance = one(&["a.b", "axb", "c"]);
+        let exporter = one(&["", "redis"]);
         (project, job, instance, exporter).prop_map(|(project, job, instance, exporter)| {
             let pairs = IDENTITY.into_iter().zip([project, job, instance, exporter]);
             let present = pairs.filter(|(_, value)| !value.is_empty());

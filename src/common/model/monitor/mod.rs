@@ -310,7 +310,8 @@ fn own_title(object: &Resource) -> Option<&str> {
 /// The name that was typed into a pack's form. One that was derived from the address begins with the pack's name.
 #[must_use]
 pub fn chosen_name(object_labels: &Labels) -> Option<&str> {
-    let (pack, service) = (object_labels.get("pack")?, object_labels.get("service")?);
+    let pack = object_labels.get("pack")?;
+    let service = object_labels.get("service")?;
     let is_derived =
         service.strip_prefix(pack).is_some_and(|it| it.is_empty() || it.starts_with('-'));
     (!is_derived).then_some(service)

@@ -94,7 +94,8 @@ fn a_title_is_shown_and_selects_nothing() {
             [("pack", "http"), ("service", name)].map(|(a, b)| (a.to_owned(), b.to_owned()));
         let spec =
             serde_json::json!({"title": title, "job": "j", "project": "p", "targets": addresses});
-        let (name, labels) = (name.parse().unwrap(), labels.into());
+        let name = name.parse().unwrap();
+        let labels = labels.into();
         state.suppose(&crate::resource::Declared { kind: Kind::Target, name, labels, spec });
     };
     declare("a", "My Shop 商店", &["http://a/"]);
@@ -119,7 +120,8 @@ fn an_alert_is_about_the_first_duplicate_that_is_not_paused() {
         put(&mut state, Kind::Target, name, spec);
     }
     let all = all(&state);
-    let (first, second) = (all.at(0), all.at(1));
+    let first = all.at(0);
+    let second = all.at(1);
     assert_eq!(all.of_alert(&first.labels, &Paused::of(&state)), Some(first));
     for (paused, expected) in [(first, second), (second, first)] {
         put(&mut state, Kind::Pause, paused.source.name.as_str(), json!(paused.pause()));

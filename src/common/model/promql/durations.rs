@@ -6,7 +6,8 @@ const LONGEST: f64 = 9.2e9;
 
 /// The first time that is too long, with its byte offset.
 pub(super) fn too_long<'a>(text: &'a str, tokens: &[(usize, usize)]) -> Option<(usize, &'a str)> {
-    let (mut in_brackets, mut after_offset) = (false, false);
+    let mut in_brackets = false;
+    let mut after_offset = false;
     for &(start, end) in tokens {
         let token = &text[start..end];
         let is_time = in_brackets || after_offset;

@@ -41,8 +41,10 @@ fn begin(translator: &mut Translator<'_>, translated: &str) {
 
 /// Returns the flags in the syntax of the `regex` crate, each at most once, and whether they open a group.
 fn flags(reader: &mut Reader<'_>) -> Option<(String, bool)> {
-    let (mut on, mut off) = (String::new(), String::new());
-    let (mut negative, mut seen) = (false, false);
+    let mut on = String::new();
+    let mut off = String::new();
+    let mut negative = false;
+    let mut seen = false;
     loop {
         match reader.next()? {
             flag @ ('i' | 'm' | 's' | 'U') => {

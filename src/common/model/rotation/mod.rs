@@ -173,10 +173,8 @@ fn window(
         Some(time) if (last, time) > (first, from_time) => (last, time),
         Some(_) => return Err(("to_time", "must be after the start")),
     };
-    let (start, end) = (
-        wall_clock::to_instant(zone, first, from_time),
-        wall_clock::to_instant(zone, end.0, end.1),
-    );
+    let start = wall_clock::to_instant(zone, first, from_time);
+    let end = wall_clock::to_instant(zone, end.0, end.1);
     Ok(Window { start, end })
 }
 
@@ -262,8 +260,10 @@ impl Rotation {
     pub fn days(&self, first: Date, count: usize) -> impl Iterator<Item = Day<'_>> {
         let dates = std::iter::successors(Some(first), |date| date.tomorrow().ok());
         let days = dates.take(count).filter_map(move |date| {
-            let (from, until) = (self.begins(date), self.begins(date.tomorrow().ok()?));
-            let (contact, regular) = (self.contact(from), self.regular(date));
+            let from = self.begins(date);
+            let until = self.begins(date.tomorrow().ok()?);
+            let contact = self.contact(from);
+            let regular = self.regular(date);
             Some(Day { date, from, until, contact, regular })
         });
         days.filter(|day| day.from < day.until)

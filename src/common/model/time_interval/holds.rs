@@ -33,7 +33,8 @@ impl Interval {
 fn on_day(range: &Range, local: &Zoned) -> bool {
     let days = i32::from(local.days_in_month());
     let of_month = |day: i32| if day < 0 { days + day + 1 } else { day };
-    let (first, last) = (of_month(range.first), of_month(range.last));
+    let first = of_month(range.first);
+    let last = of_month(range.last);
     let day = i32::from(local.day());
     first <= days && first <= day && day <= last.min(days)
 }

@@ -23,7 +23,8 @@ fn filter(
 #[test]
 fn only_visible_time_intervals_are_named_in_muted_by() {
     let of = |muted: Value| json!({"labels": {"project": "a"}, "status": {"mutedBy": muted}});
-    let (original, shown) = (of(json!(["mine", CANARY])), of(json!(["mine"])));
+    let original = of(json!(["mine", CANARY]));
+    let shown = of(json!(["mine"]));
     assert_eq!(filtered(ResponseFilter::Received, &json!([original]), &scope()), json!([shown]));
     let group =
         |alert: Value| json!([{"labels": {}, "receiver": {"name": "x"}, "alerts": [alert]}]);

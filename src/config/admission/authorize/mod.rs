@@ -208,7 +208,8 @@ impl<'a> Batch<'a> {
 
     /// Returns the fields that the author may not declare.
     fn check_put(&self, put: &mut Put) -> Result<Vec<ProblemItem>, Denial> {
-        let (key, identity) = (put.key(), self.identity);
+        let key = put.key();
+        let identity = self.identity;
         let stored = self.state.get(key.kind, key.name.as_str());
         let is_default_project = plain_jobs::is_default_project(self.state, &put.declared)
             && !is_confined(Kind::Target, identity);

@@ -85,7 +85,8 @@ pub(super) fn find(
             users.entry(job.to_owned()).or_default().push(put.key());
         }
     }
-    let (mut allowed, mut refused) = (BTreeSet::new(), Vec::new());
+    let mut allowed = BTreeSet::new();
+    let mut refused = Vec::new();
     for put in puts.iter_mut().filter(|put| put.declared.kind == Kind::ScrapeJob) {
         let key = put.key();
         let targets = users.get(key.name.as_str()).filter(|_| is_plain(&put.declared.spec));

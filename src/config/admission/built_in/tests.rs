@@ -77,7 +77,8 @@ impl Site {
     }
 
     async fn declare(&mut self, rules: &Value) {
-        let (kind, name) = (Kind::RuleGroup, GROUP.parse().unwrap());
+        let kind = Kind::RuleGroup;
+        let name = GROUP.parse().unwrap();
         let spec = json!({"project": "", "rules": rules});
         self.write(Change::Put { kind, name, labels: BTreeMap::new(), spec }).await;
     }
@@ -241,7 +242,8 @@ async fn a_pack_of_an_earlier_release_is_updated_once_and_keeps_what_was_changed
     ]});
     for (name, label) in [("node", "pack"), ("copy", "from")] {
         let labels = BTreeMap::from([(label.to_owned(), "node".to_owned())]);
-        let (kind, name) = (Kind::RuleGroup, name.parse().unwrap());
+        let kind = Kind::RuleGroup;
+        let name = name.parse().unwrap();
         site.write(Change::Put { kind, name, labels, spec: old.clone() }).await;
     }
     site.delivered(7, &json!([])).await;
@@ -269,7 +271,8 @@ fn stored_rules_of_packs_keep_to_their_project_after_an_upgrade_even_if_they_wer
     let query = |matchers: &str, values: &str| {
         format!("Mine: {{{{ printf `watchkeep_check_text{{{matchers}}}` {values} | query }}}}")
     };
-    let (matchers, values) = ("instance=%q,exporter=%q", "$labels.instance $labels.exporter");
+    let matchers = "instance=%q,exporter=%q";
+    let values = "$labels.instance $labels.exporter";
     let scoped = query(&format!("project=%q,{matchers}"), &format!("$labels.project {values}"));
     let join = |labels: &str| format!("mongodb_up == 7 unless on ({labels}) mongodb_ss_uptime");
     for (pack, old, new) in [

@@ -94,7 +94,8 @@ impl Keeper {
         if !puts.iter().any(|put| put.declared.kind == Kind::RuleGroup) {
             return self.write(Record::Offered.put(pack)).await;
         }
-        let (at, why) = (now(), format!("alerts for the first monitor of the pack {}", pack.name));
+        let at = now();
+        let why = format!("alerts for the first monitor of the pack {}", pack.name);
         let note = Note { why: why.clone(), ..Note::done(at, ACTOR, Verb::Change) };
         let request = Request {
             puts,

@@ -84,7 +84,8 @@ fn key(pack: &Pack) -> Bytes {
 /// # Errors
 /// The store cannot be read.
 pub fn withhold(store: &Store, pack: &Pack, puts: &mut Vec<Put>) -> Result<bool, StoreError> {
-    let (record, state) = (Record::read(store, pack)?, store.state());
+    let record = Record::read(store, pack)?;
+    let state = store.state();
     let has_monitors = || PacksInUse::of(&state).0.contains_key(pack.name.as_str());
     let is_withheld = !pack.is_single()
         && pack.rule_groups(&state).next().is_none()

@@ -23,7 +23,8 @@ pub(super) fn command(
     selected: &Selection<'_>,
     objects: &[ObjectPlan],
 ) -> Option<Command> {
-    let (puts, deletes) = (&selected.puts, &selected.deletes);
+    let puts = &selected.puts;
+    let deletes = &selected.deletes;
     let changed: BTreeSet<&Key> = objects
         .iter()
         .filter(|object| object.action != Action::Unchanged)

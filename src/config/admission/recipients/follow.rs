@@ -73,7 +73,8 @@ pub fn detached(before: &DeclaredState, plan: &Plan) -> Vec<String> {
 }
 
 fn warning(before: &DeclaredState, after: &DeclaredState, subject: &Subject) -> Option<String> {
-    let (policy, id) = (subject.name(), subject.id());
+    let policy = subject.name();
+    let id = subject.id();
     if read(before, subject) == Stored::Custom {
         return None;
     }
@@ -122,7 +123,8 @@ fn updated(
         let (kind, name) = recipient.split_once('/')?;
         after.get(kind.parse().ok()?, name)?;
     }
-    let (old, new) = (subject.scope(before)?, successor.scope(after)?);
+    let old = subject.scope(before)?;
+    let new = successor.scope(after)?;
     // One project's developer may have chosen, and must not get the alerts of hosts that other projects add.
     if old.project().is_some() && new.projects.len() > 1 {
         return None;

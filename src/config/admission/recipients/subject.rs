@@ -94,7 +94,8 @@ impl Subject {
     }
 
     fn stem(&self) -> String {
-        let (kind, name) = (self.key.kind, self.key.name.as_str());
+        let kind = self.key.kind;
+        let name = self.key.name.as_str();
         if self.alert.is_empty() && name.len() <= MAX_NAME_BYTES {
             return format!("{kind}.{name}");
         }
@@ -105,7 +106,8 @@ impl Subject {
     /// `None` if there is no such subject.
     #[must_use]
     pub fn scope(&self, state: &DeclaredState) -> Option<Scope> {
-        let (kind, name) = (self.key.kind, self.key.name.as_str());
+        let kind = self.key.kind;
+        let name = self.key.name.as_str();
         if self.is_default() {
             return (name == "default").then(Scope::default);
         }
@@ -159,7 +161,8 @@ impl Scope {
     }
 
     fn of_monitors(state: &DeclaredState, object: &Resource) -> Option<Self> {
-        let (all, name) = (monitor::all(state), object.name.as_str());
+        let all = monitor::all(state);
+        let name = object.name.as_str();
         let monitors = declared_by(all.shared(), &object.key());
         let matchers = match object.kind {
             // Hosts come and go without a change of the exporter.

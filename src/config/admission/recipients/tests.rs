@@ -280,9 +280,10 @@ fn the_routes_and_the_usage_agree_with_the_tree() {
         site.write(request(&[("route/all", route)])).unwrap();
         assert_eq!(site.notified("target/web", "Down"), expected);
 
-        let (tree, subject) = (routing::tree(&site.0).unwrap(), Subject::of(key("project/shop")));
-        let (matching, labels) =
-            (Matching::of(&tree).unwrap(), subject.scope(&site.0).unwrap().labels);
+        let tree = routing::tree(&site.0).unwrap();
+        let subject = Subject::of(key("project/shop"));
+        let matching = Matching::of(&tree).unwrap();
+        let labels = subject.scope(&site.0).unwrap().labels;
         let routes = Routes::new(&site.0, &matching, Kind::Project, Some(&subject), &labels);
         let receivers = routes.current().into_iter().filter_map(|it| it.leaf.receiver.clone());
         let titles: Vec<_> = receivers.map(|it| title(&site.0, Kind::Receiver, &it)).collect();

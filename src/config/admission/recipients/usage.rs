@@ -17,7 +17,8 @@ pub struct InUse(BTreeSet<(Kind, String)>);
 #[must_use]
 pub fn in_use(state: &DeclaredState) -> Arc<InUse> {
     state.cached(Kind::ALL, |_| {
-        let (mut used, tree) = (InUse::default(), routing::tree(state).unwrap_or_default());
+        let mut used = InUse::default();
+        let tree = routing::tree(state).unwrap_or_default();
         let Ok(matching) = Matching::of(&tree) else { return used };
         let tops =
             tree.children.iter().filter(|it| is_overridden(state, &matching, it) != Some(true));

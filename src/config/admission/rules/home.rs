@@ -54,6 +54,7 @@ pub fn is_alike(stored: &Resource, home: &str, group: &Group) -> bool {
         })
         .collect()
     };
-    let (old, new) = (names(&stored.spec["rules"]), names(&group.spec["rules"]));
+    let old = names(&stored.spec["rules"]);
+    let new = names(&group.spec["rules"]);
     old.is_empty() || new.is_empty() || !old.is_disjoint(&new)
 }

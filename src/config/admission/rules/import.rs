@@ -137,7 +137,8 @@ fn file(reader: &mut Reader, documents: Vec<Raw>) -> Vec<Group> {
     let mut read = Vec::new();
     for (position, raw) in groups.into_iter().enumerate() {
         let group = group(reader, &format!("groups/{position}"), raw);
-        let (path, place) = (format!("{}/name", group.path), group.place);
+        let path = format!("{}/name", group.path);
+        let place = group.place;
         if group.name.is_empty() {
             reader.error(&path, Code::BadName, "a group needs a name", place);
         } else if !seen.insert(group.name.clone()) {

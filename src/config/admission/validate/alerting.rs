@@ -58,7 +58,8 @@ fn matches_nothing(matcher: &SilenceMatcher) -> bool {
 }
 
 fn times(silence: &Silence, findings: &mut Findings) {
-    let (start, end) = (instant(&silence.starts_at), instant(&silence.ends_at));
+    let start = instant(&silence.starts_at);
+    let end = instant(&silence.ends_at);
     if let (Ok(start), Ok(end)) = (&start, &end)
         && end <= start
     {

@@ -68,7 +68,8 @@ fn of_example(
     let errors = plan(&empty, &Request { puts, ..Request::default() }).errors;
     let problem = |error: crate::FieldError| {
         let mut parts = error.path.splitn(3, '/');
-        let (kind, name) = (parts.next().and_then(|it| it.parse().ok()), parts.next());
+        let kind = parts.next().and_then(|it| it.parse().ok());
+        let name = parts.next();
         let place = kind.zip(name).and_then(|(kind, name)| pack.path_of(kind, name, EXAMPLE));
         let Some(place) = place else {
             return (String::new(), format!("{}: {}", error.path, error.message));

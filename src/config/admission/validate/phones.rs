@@ -75,7 +75,8 @@ mod tests {
         let mut state = fixture::empty();
         fixture::put(&mut state, Kind::Channel, "sms", json!({"to": ["49301234567"]}));
         let to = json!(["49301234567", "6465550123", "0086 138-0000-0000", 8_613_800_000_009_u64]);
-        let (name, spec) = ("sms".parse().unwrap(), json!({"type": "twilio-sms", "to": to}));
+        let name = "sms".parse().unwrap();
+        let spec = json!({"type": "twilio-sms", "to": to});
         let mut declared = Declared { kind: Kind::Channel, name, labels: Labels::new(), spec };
         let errors = normalize_phones(&state, &mut declared);
         let paths: Vec<_> = errors.iter().map(|it| it.path.as_str()).collect();

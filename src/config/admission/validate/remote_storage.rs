@@ -136,7 +136,8 @@ fn queue(it: &RemoteQueue, findings: &mut Findings) {
         ("max_samples_per_send", it.max_samples_per_send, SAMPLES),
     ] {
         if let Some(value) = value.filter(|value| !allowed.contains(value)) {
-            let (min, max) = (allowed.start(), allowed.end());
+            let min = allowed.start();
+            let max = allowed.end();
             let message = format!("{value} is not between {min} and {max}");
             findings.spec(format_args!("queue_config/{field}"), Code::BadValue, message);
         }

@@ -100,7 +100,8 @@ fn intervals(job: &Map<String, Value>, state: &DeclaredState, findings: &mut Fin
         let text = job.get(field).and_then(Value::as_str);
         duration::check(findings, field, text, min).map(|duration| (duration, true))
     };
-    let (interval, timeout) = (own("scrape_interval"), own("scrape_timeout"));
+    let interval = own("scrape_interval");
+    let timeout = own("scrape_timeout");
     let settings = state.settings();
     let global = |text: &str| parse_duration(text).ok().map(|duration| (duration, false));
     let interval = interval.or_else(|| global(&settings.prometheus.scrape_interval));

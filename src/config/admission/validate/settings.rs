@@ -94,7 +94,8 @@ fn monitored(names: &[String], state: &DeclaredState, findings: &mut Findings) {
 }
 
 fn numbers(settings: &Settings, findings: &mut Findings) {
-    let (safety, audit) = (&settings.safety, &settings.audit);
+    let safety = &settings.safety;
+    let audit = &settings.audit;
     for (field, value, allowed) in [
         ("safety/drop_percent", safety.drop_percent, 1..=100),
         ("safety/drop_targets", safety.drop_targets, 1..=u32::MAX),
@@ -103,7 +104,8 @@ fn numbers(settings: &Settings, findings: &mut Findings) {
         ("audit/records", audit.records, 1_000..=2_000_000),
     ] {
         if !allowed.contains(&value) {
-            let (min, max) = (allowed.start(), allowed.end());
+            let min = allowed.start();
+            let max = allowed.end();
             let message = format!("{value} is not between {min} and {max}");
             findings.spec(field, Code::BadValue, message);
         }

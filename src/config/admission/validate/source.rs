@@ -15,7 +15,8 @@ const MIN_INTERVAL: Duration = Duration::from_secs(5);
 
 pub(super) fn check(it: &Source, findings: &mut Findings) {
     let is = |types: &[SourceType]| types.contains(&it.system);
-    let (consul, dns) = (is(&[SourceType::Consul]), is(&[SourceType::Dns]));
+    let consul = is(&[SourceType::Consul]);
+    let dns = is(&[SourceType::Dns]);
     for (field, is_set, has_effect) in [
         ("url", it.url.is_some(), !dns),
         ("datacenter", it.datacenter.is_some(), consul),

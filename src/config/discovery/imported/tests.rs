@@ -42,7 +42,8 @@ fn import_job(fields: &str, options: &ImportOptions, state: &DeclaredState) -> D
 /// The list, and the address and labels of each target, which admission must accept.
 fn pull(state: &DeclaredState, groups: &Value) -> (List, Value) {
     let stored = state.get(Kind::Source, "listed").unwrap();
-    let (source, known) = (stored.parse_spec::<Source>().unwrap(), BTreeMap::new());
+    let source = stored.parse_spec::<Source>().unwrap();
+    let known = BTreeMap::new();
     let response = FetchResponse { bytes: groups.to_string().into_bytes(), index: None };
     let list =
         list::read(&stored.name, &source, &response, &known, &Guard::of(state), state).unwrap();

@@ -137,7 +137,8 @@ pub(super) fn mail(
             reader.bad(path, message);
         }
     }
-    let (to, from) = (to?, from?);
+    let to = to?;
+    let from = from?;
     let (host, port) = server(reader, path, &smarthost?)?;
     if to.contains("{{") {
         reader.left_out(path, "recipients from a template are not supported: name them");

@@ -84,7 +84,8 @@ impl Intervals {
 
     /// An interval that always matches, to mute routes that should notify nobody.
     pub(super) fn always(&mut self) -> String {
-        let (names, puts) = (&mut self.names, &mut self.puts);
+        let names = &mut self.names;
+        let puts = &mut self.puts;
         let name = self.always.get_or_insert_with(|| {
             let name = names.allocate("always", "always");
             let spec = json!({"title": "Always", "time_intervals": [{}]});

@@ -34,7 +34,8 @@ fn classic(text: &str) -> Result<Vec<Matcher>, String> {
 
 /// Splits at commas outside of quotes.
 fn split(text: &str) -> Vec<&str> {
-    let (mut quoted, mut escaped) = (false, false);
+    let mut quoted = false;
+    let mut escaped = false;
     let is_separator = |c: char| {
         quoted ^= c == '"' && !escaped;
         escaped = c == '\\' && !escaped;
@@ -48,7 +49,8 @@ fn parse_classic_matcher(text: &str) -> Result<Matcher, String> {
     let trimmed = text.trim();
     let letters = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == ':';
     let end = trimmed.find(|c| !letters(c)).ok_or_else(bad)?;
-    let (name, rest) = (&trimmed[..end], trimmed[end..].trim_start());
+    let name = &trimmed[..end];
+    let rest = trimmed[end..].trim_start();
     if name.is_empty() || name.starts_with(|c: char| c.is_ascii_digit()) {
         return Err(bad());
     }
@@ -112,7 +114,8 @@ fn token(text: &str) -> Option<(String, &str)> {
         let end = text.find(reserved).unwrap_or(text.len());
         return (end > 0).then(|| (text[..end].to_owned(), &text[end..]));
     };
-    let (mut value, mut chars) = (String::new(), quoted.chars());
+    let mut value = String::new();
+    let mut chars = quoted.chars();
     loop {
         match chars.next()? {
             '"' => return Some((value, chars.as_str())),

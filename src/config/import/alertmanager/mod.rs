@@ -74,7 +74,8 @@ pub(super) fn alertmanager(
     let global = channels::global(&mut reader, fields.get("global"));
     let receivers = receivers::read(&mut reader, fields.get("receivers"), &global);
     let inhibitions = inhibitions::read(&mut reader, fields.get("inhibit_rules"));
-    let (mut probe, mut puts) = (None, Vec::new());
+    let mut probe = None;
+    let mut puts = Vec::new();
     let tree = Tree::read(&mut reader, fields.get("route"), &receivers, &intervals);
     if let Some(mut tree) = tree
         && reader.errors.is_empty()

@@ -24,8 +24,11 @@ pub(super) fn child_path(path: &str, step: impl std::fmt::Display) -> String {
 
 impl Reader {
     pub(super) fn new(places: Positions, set_up: &SetUp, state: &DeclaredState) -> Self {
-        let (left_out, to_do, values) = (Vec::new(), Vec::new(), Vec::new());
-        let (set_up, state) = (set_up.clone(), state.clone());
+        let left_out = Vec::new();
+        let to_do = Vec::new();
+        let values = Vec::new();
+        let set_up = set_up.clone();
+        let state = state.clone();
         Self { places, set_up, state, errors: Vec::new(), left_out, to_do, values }
     }
 

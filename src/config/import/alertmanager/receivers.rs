@@ -160,7 +160,8 @@ impl Receivers {
             for (n, item) in reader.list(&path, fields.get(list)).iter().enumerate() {
                 let path = child_path(&path, n);
                 let Some(fields) = reader.map(&path, Some(item)) else { continue };
-                let (at, omissions) = ((path.as_str(), receiver), reader.left_out.len());
+                let at = (path.as_str(), receiver);
+                let omissions = reader.left_out.len();
                 let spec = match service {
                     Some(service) => services::channel(service, reader, at, fields, global, self),
                     None if list == "email_configs" => {

@@ -22,8 +22,8 @@ pub(super) fn convert(
     intervals: &mut Intervals,
     state: &DeclaredState,
 ) -> Vec<Put> {
-    let (names, is_confined) =
-        (reader.names(&[Kind::Route, Kind::Policy]), !reader.set_up.projects.is_empty());
+    let names = reader.names(&[Kind::Route, Kind::Policy]);
+    let is_confined = !reader.set_up.projects.is_empty();
     let timing = root.timing.or(&Timing {
         group_by: Some(Vec::new()),
         group_wait: Some("30s".to_owned()),
@@ -96,7 +96,8 @@ impl Converter<'_> {
 
     /// The root of a confined tree. Alerts that a branch with `continue` has taken must not reach its receiver.
     fn rest(&mut self, root: &Tree, timing: &Timing) {
-        let (mut unless, mut lines) = (Vec::new(), Vec::new());
+        let mut unless = Vec::new();
+        let mut lines = Vec::new();
         for branch in root.children.iter().filter(|it| it.continue_ && !it.inexpressible) {
             match &branch.matchers[..] {
                 [] => return,

@@ -143,7 +143,8 @@ pub(super) fn channel(
     let resolved =
         reader.boolean(&child_path(path, "send_resolved"), resolved, service.send_resolved);
     spec["send_resolved"] = json!(resolved);
-    let (kind, title) = (service.kind, service.title);
+    let kind = service.kind;
+    let title = service.title;
     let value = secret.as_deref().filter(|text| !is_hidden(text));
     let request = ChannelSecret {
         identity: value.unwrap_or(if is_common { common } else { path }).to_owned(),
@@ -245,7 +246,9 @@ impl Entry<'_> {
             let text = self.text(field, "").unwrap_or_default();
             text.split('|').map(str::trim).filter(|it| !it.is_empty()).map(str::to_owned).collect()
         };
-        let (users, departments, tags) = (parts("to_user"), parts("to_party"), parts("to_tag"));
+        let users = parts("to_user");
+        let departments = parts("to_party");
+        let tags = parts("to_tag");
         if [&users, &departments, &tags].into_iter().flatten().any(|it| it.contains("{{")) {
             return Err("recipients from a template are not supported: name them");
         }
@@ -254,7 +257,8 @@ impl Entry<'_> {
             let numbers = texts.iter().map(|text| text.parse::<u32>());
             numbers.collect::<Result<_, _>>().map_err(|_| "`to_party` and `to_tag` must be numbers")
         };
-        let (departments, tags) = (numbers(&departments)?, numbers(&tags)?);
+        let departments = numbers(&departments)?;
+        let tags = numbers(&tags)?;
         if users.is_empty() && departments.is_empty() && tags.is_empty() {
             return Err("it names nobody: `to_user`, `to_party` or `to_tag` is needed");
         }
@@ -275,7 +279,8 @@ impl Entry<'_> {
 
     /// Reports the fields that were not imported.
     fn report_other_fields(&mut self, kind: &str) {
-        let (mut wording, is_pager) = (Vec::new(), kind == "pagerduty");
+        let mut wording = Vec::new();
+        let is_pager = kind == "pagerduty";
         for (field, value) in
             self.fields.iter().filter(|it| is_set(it.1) && !self.imported.contains(it.0))
         {

@@ -111,7 +111,8 @@ impl Tree {
             let names = reader.texts(&path, fields.get(field));
             intervals.resolve(reader, &path, &names)
         };
-        let (mute, active) = (names("mute_time_intervals"), names("active_time_intervals"));
+        let mute = names("mute_time_intervals");
+        let active = names("active_time_intervals");
         let mut children = Vec::new();
         let routes_path = child_path(path, "routes");
         for (n, child) in reader.list(&routes_path, fields.get("routes")).iter().enumerate() {

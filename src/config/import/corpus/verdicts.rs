@@ -102,7 +102,8 @@ pub(super) fn assert_folders_match_tool(kind: &str, program: &str, arguments: &[
 /// The accepted files, and the number of files checked. Both programs write
 /// `Checking FILE`, then `SUCCESS` or `FAILED` (promtool to the other stream).
 fn accepted(stdout: &str) -> (BTreeSet<String>, usize) {
-    let (mut accepted, mut n_files) = (BTreeSet::new(), 0);
+    let mut accepted = BTreeSet::new();
+    let mut n_files = 0;
     let mut file = String::new();
     for line in stdout.lines() {
         if let Some(rest) = line.strip_prefix("Checking ") {

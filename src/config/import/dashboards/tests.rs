@@ -64,7 +64,8 @@ fn dashboards_are_found_within_other_files() {
              {name}.json: |\n      {model}\n"
         )
     };
-    let (first, second) = (map("a", &one_panel), map("b", &none));
+    let first = map("a", &one_panel);
+    let second = map("b", &none);
     let list = format!("apiVersion: v1\nkind: ConfigMapList\nitems:\n{first}{second}");
     let resource = "apiVersion: dashboard.grafana.app/v1\nkind: Dashboard\nmetadata: {name: \
                     n}\nspec:\n  title: Node\n  panels: []\n  refresh: 1m\n  version: 3\n  \
@@ -100,7 +101,8 @@ fn the_project_comes_from_the_file_or_the_options() {
         let put = file.puts.first().map(|put| put.declared.spec["project"].clone());
         put.ok_or_else(|| file.problems[0].message.clone())
     };
-    let (none, named) = (ImportOptions::default(), titled("A", None));
+    let none = ImportOptions::default();
+    let named = titled("A", None);
     let everybody = ImportOptions { may_share: true, ..ImportOptions::default() };
     assert_eq!(
         project_of(&none, named.clone(), &state),

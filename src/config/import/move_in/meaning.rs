@@ -47,7 +47,8 @@ alerting: {alertmanagers: [{static_configs: [{targets: ['old:81']}]}]}";
 
 #[test]
 fn one_configuration_counts_and_two_equal_ones_are_a_problem() {
-    let (used, other) = (config("", ""), config("", "project: Web Shop"));
+    let used = config("", "");
+    let other = config("", "project: Web Shop");
     let import = Import::of(&[("a.yml", &other), ("prometheus.yml", &used)]);
     assert!(!ScrapeJob::sets_target_project(import.spec(Kind::ScrapeJob, "a")));
     let import = Import::of(&[("a.yml", &other), ("b.yml", &used)]);

@@ -67,7 +67,8 @@ impl Reader<'_> {
     /// Declares a source for each system that a job has its targets from. Returns one of them, and labels that a
     /// target of it could have.
     pub(super) fn sources(&mut self, job: &Job, meta: &MetaLabels) -> Option<(Name, Labels)> {
-        let (mut sources, job_name) = (Vec::new(), &job.job_name);
+        let mut sources = Vec::new();
+        let job_name = &job.job_name;
         for (key, value) in job.discovery.iter().filter(|(_, it)| !items(it).is_empty()) {
             let kind = key.trim_end_matches("_sd_configs");
             let mut not_compared =
@@ -125,13 +126,17 @@ impl Reader<'_> {
     }
 
     fn source(&mut self, name: Name, system: &str, job: &Job, config: Raw) -> Option<Name> {
-        let (place, job_name) = (config.place, job.job_name.as_str());
+        let place = config.place;
+        let job_name = job.job_name.as_str();
         let RawValue::Map(pairs) = config.value else { return None };
-        let (mut spec, mut places) = (Map::new(), Positions::default());
+        let mut spec = Map::new();
+        let mut places = Positions::default();
         places.set("", place);
-        let (mut scheme, mut server) = ("http".to_owned(), "localhost:8500".to_owned());
+        let mut scheme = "http".to_owned();
+        let mut server = "localhost:8500".to_owned();
         for (key, value) in pairs {
-            let (place, value_text) = (value.place, text(&value).unwrap_or_default());
+            let place = value.place;
+            let value_text = text(&value).unwrap_or_default();
             let (key, value) = match (system, key.as_str()) {
                 ("consul", "scheme") => {
                     scheme = value_text;

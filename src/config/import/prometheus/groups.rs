@@ -48,7 +48,8 @@ impl Reader<'_> {
         }
         let mut used = BTreeSet::new();
         for entry in list(job, "file_sd_configs").iter().flat_map(|it| list(it, "files")) {
-            let (line, pattern) = (entry.place.0, text(entry).unwrap_or_default());
+            let line = entry.place.0;
+            let pattern = text(entry).unwrap_or_default();
             let named = self.options.upload.named_by(&pattern, Form::Targets);
             if named.is_empty() {
                 self.report_unmatched_list(line, job_name, &pattern);

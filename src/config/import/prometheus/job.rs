@@ -46,7 +46,8 @@ impl Reader<'_> {
     }
 
     fn job(&mut self, raw: &Raw, job_name: String) {
-        let (set_up, usual) = (&self.options.upload.set_up, default_name(&job_name));
+        let set_up = &self.options.upload.set_up;
+        let usual = default_name(&job_name);
         let own = format!("{}-{usual}", set_up.home.as_deref().unwrap_or("imported"));
         // Going back to the usual name would scrape its targets in both jobs.
         let has_own = self.state.get(Kind::ScrapeJob, &own).is_some_and(|it| {
@@ -210,7 +211,8 @@ impl Reader<'_> {
         name: &Name,
         job_name: &str,
     ) -> (Map<String, Value>, Positions) {
-        let (mut spec, mut positions) = (Map::new(), Positions::default());
+        let mut spec = Map::new();
+        let mut positions = Positions::default();
         positions.set("", job.place);
         let holder = Holder { kind: Kind::ScrapeJob, name, original_name: job_name };
         for (key, value) in settings_of(job) {

@@ -157,7 +157,8 @@ impl Reader<'_> {
             .flatten()
             .find(|it| it.kind == Kind::Secret && (it.path == KEY_FIELD) == is_key);
         let stored = stored.and_then(|reference| reference.key()).map(|key| key.name);
-        let (line, is_new) = (place.0, stored.is_none());
+        let line = place.0;
+        let is_new = stored.is_none();
         let (title, default_name) = holder.secret();
         let name = stored.unwrap_or_else(|| {
             let is_free = |text: &str| self.options.is_free(&self.state, Kind::Secret, text);

@@ -123,8 +123,8 @@ impl Reader<'_> {
             used.insert(&of_job);
         }
         let mut modules = BTreeMap::new();
-        let (scrape_ms, level) =
-            (self.globals.timeout_ms(&job.spec), self.state.meta.feature_level);
+        let scrape_ms = self.globals.timeout_ms(&job.spec);
+        let level = self.state.meta.feature_level;
         for name in used {
             modules.insert(
                 name.clone(),

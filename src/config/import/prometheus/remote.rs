@@ -57,7 +57,8 @@ impl Reader<'_> {
         let holder =
             Holder { kind: Kind::RemoteStorage, name: &name, original_name: &original_name };
         let RawValue::Map(pairs) = write.value else { return None };
-        let (mut spec, mut places) = (Map::new(), Positions::default());
+        let mut spec = Map::new();
+        let mut places = Positions::default();
         places.set("", write.place);
         spec.insert("url".to_owned(), json!(url));
         if let Some((user, password)) = login {
@@ -134,7 +135,8 @@ impl Reader<'_> {
         let RawValue::Map(pairs) = value.value else { return plain(&value) };
         let mut tls = Map::new();
         for (field, value) in pairs {
-            let (line, value_text) = (value.place.0, text(&value).unwrap_or_default());
+            let line = value.place.0;
+            let value_text = text(&value).unwrap_or_default();
             match field.as_str() {
                 "server_name" => drop(tls.insert(field, json!(value_text))),
                 "insecure_skip_verify" if value_text == "false" => {}

@@ -41,7 +41,8 @@ impl Reader<'_> {
     }
 
     fn has_unadapted_series(&self, name: &str) -> bool {
-        let (state, set_up) = (&self.state, &self.options.upload.set_up);
+        let state = &self.state;
+        let set_up = &self.options.upload.set_up;
         let Some(stored) = state.get(Kind::ScrapeJob, name) else { return false };
         let steps = stored.spec[METRIC_STEPS].to_string();
         let is_adapted = stored.spec[NAME_SCHEME] == "legacy"
@@ -124,7 +125,8 @@ fn with_old_bound(mut step: Value, label: &str) -> Vec<Value> {
 /// Steps that give a metric's own `project` the name that the targets' has. As before, the target's wins unless the job
 /// has `honor_labels`.
 fn move_own_project(honours: bool, home: &str) -> Vec<Value> {
-    let (own, new) = (ScrapeJob::OWN_PROJECT, of_target(PROJECT));
+    let own = ScrapeJob::OWN_PROJECT;
+    let new = of_target(PROJECT);
     let old = if honours { PROJECT.to_owned() } else { exported(PROJECT) };
     let first = match honours {
         true => set(&[&old], &format!("{}|(.+)", re2::quote(home)), own, "$1"),

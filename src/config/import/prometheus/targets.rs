@@ -31,7 +31,8 @@ impl Reader<'_> {
             separate_logins(&mut groups);
         }
         let stored = StoredTargets::of(&self.state, job, &self.options.upload);
-        let (mut names, mut numbers) = (Vec::new(), names::Numbers::default());
+        let mut names = Vec::new();
+        let mut numbers = names::Numbers::default();
         for group in groups.into_iter().filter(|group| !group.targets.is_empty()) {
             let TargetGroup { mut targets, mut labels, line, check } = group;
             for (old, new) in self.options.upload.set_up.renamed_in_targets() {
@@ -49,7 +50,8 @@ impl Reader<'_> {
             labels.retain(|name, value| of_project.get(name) != Some(value));
             let mut seen = HashSet::new();
             targets.retain(|address| seen.insert(address.clone()));
-            let (job, project) = (job.to_string(), project.to_string());
+            let job = job.to_string();
+            let project = project.to_string();
             let mut target = Target { job, project, targets, labels, check, ..Target::default() };
             let name = match stored.counterpart(&target, &self.declared_targets) {
                 Some((name, same)) => {

@@ -88,7 +88,8 @@ pub(super) fn for_prometheus_3(node: &mut Expr, recorded: &BTreeSet<String>) {
     }
     let matchers = selector_mut(node).into_iter().flat_map(|it| &mut it.matchers.matchers);
     for matcher in matchers.filter(|it| ["le", "quantile"].contains(&it.name.as_str())) {
-        let (name, value) = (&matcher.name, &matcher.value);
+        let name = &matcher.name;
+        let value = &matcher.value;
         let pattern = match matcher.op {
             MatchOp::Re(_) | MatchOp::NotRe(_) => {
                 Some(format!(r"(?:{value})(\.0)?")).filter(|_| !value.is_empty())

@@ -26,7 +26,8 @@ impl OldTargets {
         let mut effect = Change::ReadOldSystem;
         promql::visit(&mut tree, &mut |node| {
             let function = if let Expr::Call(call) = node { call.func.name } else { "" };
-            let (is_absent, is_old) = (function.starts_with("absent"), self.is_all_of(node));
+            let is_absent = function.starts_with("absent");
+            let is_old = self.is_all_of(node);
             let combines = is_absent || matches!(node, Expr::Aggregate(_));
             if (is_absent && is_old) || (function == "vector" && is_all_old) {
                 effect = Change::Disabled;

@@ -44,7 +44,9 @@ fn replace(
     prefixes: &[&str],
     new: &dyn Fn(&str, &str) -> Option<String>,
 ) -> bool {
-    let (mut result, mut rest, mut is_in_action) = (String::new(), text.as_str(), false);
+    let mut result = String::new();
+    let mut rest = text.as_str();
+    let mut is_in_action = false;
     while let Some(first) = rest.chars().next() {
         is_in_action = rest.starts_with("{{") || (is_in_action && !rest.starts_with("}}"));
         let found = prefixes.iter().filter(|_| is_in_action).find_map(|prefix| {

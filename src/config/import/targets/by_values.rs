@@ -133,12 +133,14 @@ pub(super) fn infer_columns(table: &mut Table) {
     let of = |wanted: &[Column]| -> Vec<usize> {
         (0..table.columns.len()).filter(|at| wanted.contains(&table.columns[*at])).collect()
     };
-    let (ips, named) = (of(&[Column::Ip]), of(&[Column::Address, Column::Host, Column::Name]));
+    let ips = of(&[Column::Ip]);
+    let named = of(&[Column::Address, Column::Host, Column::Name]);
     let has_address_column = !of(&[Column::Address, Column::Host]).is_empty();
     if let [first, second, ..] = ips[..]
         && table.rows.iter().any(|row| has(row, first) && has(row, second))
     {
-        let (first, second) = (column_title(table, first), column_title(table, second));
+        let first = column_title(table, first);
+        let second = column_title(table, second);
         let message = format!("{first} and {second} both contain addresses: the first is scraped");
         table.notes.push((table.line, message));
     }
@@ -169,7 +171,8 @@ pub(super) fn infer_columns(table: &mut Table) {
             table.columns[at] = Column::Ip;
         }
         [first, second, ..] => {
-            let (first, second) = (column_title(table, first), column_title(table, second));
+            let first = column_title(table, first);
+            let second = column_title(table, second);
             let both = format!("{first} and {second} both contain addresses");
             if has_address_column {
                 let message = format!("{both}: hosts are scraped by name; name the right one `ip`");
@@ -219,7 +222,8 @@ fn note_merged_cells(table: &mut Table) {
         table.rows.iter().filter(|row| !has(row, 0)).map(|row| row.line).collect();
     let begins = table.rows.first().is_some_and(|row| has(row, 0));
     if let (true, Some(line)) = (begins && empty.len() * 2 >= table.rows.len(), empty.first()) {
-        let (n_empty, n_rows) = (empty.len(), table.rows.len());
+        let n_empty = empty.len();
+        let n_rows = table.rows.len();
         let message = format!(
             "{} is empty in {n_empty} of {n_rows} rows: if cells were merged, write the value into \
              each of them",

@@ -82,7 +82,8 @@ fn without_space_before_quotes(text: &str, delimiter: char) -> Cow<'_, str> {
     }
     let mut output = String::with_capacity(text.len());
     // The number of spaces so far, while the cell has had nothing else.
-    let (mut blanks, mut is_quoted) = (Some(0), false);
+    let mut blanks = Some(0);
+    let mut is_quoted = false;
     let mut chars_left = text.chars().peekable();
     while let Some(c) = chars_left.next() {
         if is_quoted {

@@ -139,7 +139,8 @@ impl<'a> Declarer<'a> {
         // Errors in the line itself take precedence over a missing project.
         let project = project?;
         for (targets, labels) in found {
-            let (job, project) = (job.to_string(), project.to_string());
+            let job = job.to_string();
+            let project = project.to_string();
             let spec = Target { job, project, targets, labels, ..Target::default() };
             self.put(spec, entry.name.as_deref(), entry.line);
         }
@@ -298,7 +299,8 @@ impl<'a> Declarer<'a> {
         let stored = &stored.spec;
         let has_labels =
             new.labels.iter().all(|(name, value)| stored.labels.get(name) == Some(value));
-        let (first, is_from_this_list) = (&new.targets[0], self.declared_names.contains(name));
+        let first = &new.targets[0];
+        let is_from_this_list = self.declared_names.contains(name);
         if has_all && has_labels {
             if is_from_this_list {
                 self.file.note(line, format!("{first} is already in this list"));
@@ -350,7 +352,9 @@ impl<'a> Declarer<'a> {
                 format!("{}-{slug}", draft.job),
             ]);
         }
-        let (options, state, declared_names) = (self.options, self.state, &self.declared_names);
+        let options = self.options;
+        let state = self.state;
+        let declared_names = &self.declared_names;
         self.numbers.free(&candidates, |text| {
             options.is_free(state, Kind::Target, text) && !declared_names.contains(text)
         })

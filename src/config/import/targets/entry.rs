@@ -104,13 +104,16 @@ fn label_names(table: &Table, notes: &mut Vec<(u32, String)>) -> Vec<String> {
 fn of_row(table: &Table, names: &[String], row: &Row, by_name: bool) -> Entry {
     let mut entry = Entry { line: row.line, ..Entry::default() };
     if table.is_aligned && row.cells.len() != table.columns.len() {
-        let (has, wants) = (row.cells.len(), table.columns.len());
+        let has = row.cells.len();
+        let wants = table.columns.len();
         entry.fault = Some(format!(
             "{has} cells under {wants} headings: with spaces between columns, an empty cell cannot \
              be recognised; use commas"
         ));
     }
-    let (mut address, mut ip, mut host) = (None, None, None);
+    let mut address = None;
+    let mut ip = None;
+    let mut host = None;
     for (at, cell) in row.cells.iter().enumerate().filter(|(_, cell)| !is_empty_cell(cell)) {
         let name = names.get(at).cloned().unwrap_or_default();
         let slot = match table.columns.get(at) {

@@ -114,7 +114,8 @@ fn lines(text: &str, notes: &mut Notes) -> Vec<Line> {
             notes.push((number, reason));
         } else {
             let is_setting = LineKind::of(whole, &words) == LineKind::Setting;
-            let (is_list, group) = (is_list(&text), section.group());
+            let is_list = is_list(&text);
+            let group = section.group();
             lines.push(Line { number, words, is_list, group, is_setting });
         }
     }
@@ -202,7 +203,8 @@ type HostPorts = (String, Vec<u16>);
 
 fn of_line(line: &Line, notes: &mut Notes) -> Vec<Entry> {
     let mut all = Entry { line: line.number, ..Entry::default() };
-    let (mut addresses, mut hosts) = (Vec::<HostPorts>::new(), Vec::<HostPorts>::new());
+    let mut addresses = Vec::<HostPorts>::new();
+    let mut hosts = Vec::<HostPorts>::new();
     // In the order of the line, for a port behind a name.
     let mut last_is_host = false;
     for text in &line.words {

@@ -29,7 +29,8 @@ pub(super) fn devices(document: &Raw, by_name: bool) -> Option<List> {
     if devices.is_empty() || !devices.iter().all(is_device) {
         return None;
     }
-    let (mut entries, mut notes) = (Vec::new(), Vec::new());
+    let mut entries = Vec::new();
+    let mut notes = Vec::new();
     for device in devices {
         match entry(device, by_name) {
             Ok(entry) => entries.push(entry),
@@ -40,7 +41,8 @@ pub(super) fn devices(document: &Raw, by_name: bool) -> Option<List> {
         }
     }
     if get(document, "next").is_some() {
-        let (page, all) = (devices.len(), get(document, "count").unwrap_or_default());
+        let page = devices.len();
+        let all = get(document, "count").unwrap_or_default();
         let fault = format!(
             "this is one page, with {page} of {all} devices: request all of them with `?limit=0`"
         );

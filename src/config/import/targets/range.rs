@@ -56,7 +56,8 @@ pub(super) fn ip_range(text: &str) -> Option<Result<Vec<Endpoint>, String>> {
         Some(port) => Some(port_of(port)?),
         None => None,
     };
-    let (from, to) = (u64::from(u32::from(low)), u64::from(u32::from(high)));
+    let from = u64::from(u32::from(low));
+    let to = u64::from(u32::from(high));
     if to < from {
         return Some(Err(format!("`{text}` ends before it begins")));
     }

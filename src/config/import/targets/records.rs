@@ -24,7 +24,8 @@ pub(super) fn read(text: &str) -> Option<Table> {
 /// `define host { … }` of Nagios, `object Host "web01" { … }` of Icinga.
 fn objects(text: &str) -> Option<Vec<Record>> {
     let mut records = Vec::new();
-    let (mut current, mut depth) = (None::<Record>, 0_usize);
+    let mut current = None::<Record>;
+    let mut depth = 0_usize;
     for (line, number) in text.lines().map(str::trim).zip(1_u32..) {
         if let Some(name) = object_start(line) {
             current = Some(Record { line: number, fields: vec![field("hostname", name)] });
@@ -95,7 +96,8 @@ fn fields(text: &str) -> Option<Vec<Record>> {
         }
         let (key, value) = line.split_once([':', '：'])?;
         let is_apart = value.is_empty() || value.starts_with([' ', '\t']) || line.contains('：');
-        let (key, value) = (key.trim(), value.trim());
+        let key = key.trim();
+        let value = value.trim();
         if !is_apart || key.is_empty() || looks_like_address(key) || value.contains(": ") {
             return None;
         }

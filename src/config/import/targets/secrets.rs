@@ -78,7 +78,8 @@ pub(super) fn remove_from_labels(entries: &mut [Entry], notes: &mut Notes) {
 /// Removes the values of passwords and of Ansible's own variables from a line, and turns single quotes into
 /// double ones. Otherwise a password that is split at spaces, commas or brackets would pass for hosts.
 pub(super) fn without_values(line: &str) -> String {
-    let (mut kept, mut rest) = (String::new(), line);
+    let mut kept = String::new();
+    let mut rest = line;
     while let Some((before, after)) = rest.split_once('=') {
         let head = before.trim_end_matches(|c: char| c.is_alphanumeric() || c == '_');
         let name = &before[head.len()..];
@@ -101,7 +102,8 @@ pub(super) fn without_values(line: &str) -> String {
 
 /// A value ends at the first blank outside of quotes and braces; in a list also at a separator.
 fn value_length(text: &str, is_list: bool) -> usize {
-    let (mut closing, mut is_escaped) = (None, false);
+    let mut closing = None;
+    let mut is_escaped = false;
     for (at, c) in text.char_indices() {
         match (closing, c) {
             _ if std::mem::take(&mut is_escaped) => {}

@@ -90,7 +90,8 @@ fn of_list(items: &[Raw], by_name: bool) -> Option<List> {
         if !likeness::is_list_of_hosts(&texts.join("\n")) {
             return None;
         }
-        let (mut entries, mut notes) = (Vec::new(), Vec::new());
+        let mut entries = Vec::new();
+        let mut notes = Vec::new();
         for (item, text) in items.iter().zip(texts) {
             let (found, line_notes) = lines::read(&text);
             entries.extend(found.into_iter().map(|it| Entry { line: item.place.0, ..it }));

@@ -69,7 +69,8 @@ struct Importer<'i, 'a> {
 
 impl Importer<'_, '_> {
     fn monitor(&mut self, monitor: &Raw) {
-        let (line, title) = (monitor.place.0, get(monitor, "name").unwrap_or_default());
+        let line = monitor.place.0;
+        let title = get(monitor, "name").unwrap_or_default();
         if get(monitor, "type").as_deref() == Some("group") {
             return;
         }
@@ -119,8 +120,10 @@ impl Importer<'_, '_> {
 
     /// The name that an earlier import gave to this monitor, or one that is free for its secrets, too.
     fn name(&mut self, wanted: String, job: &str, address: &str) -> Name {
-        let (state, options) = (self.declarer.state, self.declarer.options);
-        let (project, declared) = (self.project.as_str(), &self.declared);
+        let state = self.declarer.state;
+        let options = self.declarer.options;
+        let project = self.project.as_str();
+        let declared = &self.declared;
         self.numbers.free(&[wanted], |name| {
             let is_same = state.get(Kind::Target, name).is_some_and(|it| {
                 it.spec["job"] == job

@@ -32,7 +32,9 @@ pub(super) struct Watched<'a> {
 
 impl<'a> Watched<'a> {
     pub(super) fn of(state: &'a DeclaredState) -> Self {
-        let (first, further, known) = (HashMap::new(), HashMap::new(), HashMap::new());
+        let first = HashMap::new();
+        let further = HashMap::new();
+        let known = HashMap::new();
         let mut watched = Self { state, first, further, known, n_imported: 0 };
         for target in state.of(Kind::Target) {
             let addresses = target.spec["targets"].as_array().into_iter().flatten();

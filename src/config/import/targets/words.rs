@@ -81,7 +81,8 @@ fn parts(text: &str) -> Vec<String> {
 /// The text outside of round brackets, and the content of each pair.
 fn brackets(text: &str) -> (String, Vec<String>) {
     let mut depth = 0_u32;
-    let (mut outside, mut inside) = (String::new(), Vec::<String>::new());
+    let mut outside = String::new();
+    let mut inside = Vec::<String>::new();
     for c in text.chars() {
         match (c, depth) {
             ('(' | '（', _) => {

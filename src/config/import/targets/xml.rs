@@ -37,7 +37,8 @@ impl Element {
 pub(super) fn zabbix_export(text: &str) -> Result<Raw, (u32, &'static str)> {
     let mut reader = Reader::from_str(text);
     let mut open: Vec<Element> = Vec::new();
-    let (mut line, mut counted) = (1_u32, 0);
+    let mut line = 1_u32;
+    let mut counted = 0;
     loop {
         let position = usize::try_from(reader.buffer_position()).unwrap_or(text.len());
         let passed = text.get(counted..position).unwrap_or_default().matches('\n').count();

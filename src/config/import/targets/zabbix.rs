@@ -14,9 +14,11 @@ pub(super) fn hosts(export: &Raw, by_name: bool) -> List {
         return (Vec::new(), vec![(0, message.to_owned())]);
     };
     let message = "of hosts from Zabbix, the name, the address and the first group are imported";
-    let (mut entries, mut notes) = (Vec::new(), vec![(first.place.0, message.to_owned())]);
+    let mut entries = Vec::new();
+    let mut notes = vec![(first.place.0, message.to_owned())];
     for host in hosts {
-        let (line, name) = (host.place.0, get(host, "host").unwrap_or_default());
+        let line = host.place.0;
+        let name = get(host, "host").unwrap_or_default();
         let interface = list(host, "interfaces").iter().min_by_key(|interface| {
             (!is_agent(interface), is_one_of(interface, "default", ["0", "NO"]))
         });

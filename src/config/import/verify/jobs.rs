@@ -258,9 +258,12 @@ pub(super) async fn compare(
         Ok(rendered) => rendered,
         Err(why) => return Section::not_compared(format!("targets: {why}")),
     };
-    let (mut section, mut runs, mut planned) = (Section::default(), Vec::new(), Vec::new());
+    let mut section = Section::default();
+    let mut runs = Vec::new();
+    let mut planned = Vec::new();
     for (file, job) in jobs {
-        let (before, after) = (job.runs_before(), job.runs_after(&pools, &global));
+        let before = job.runs_before();
+        let after = job.runs_after(&pools, &global);
         if runs.len() + before.len() + after.len() > MAX_RUNS {
             section
                 .not_compared

@@ -40,7 +40,8 @@ pub async fn compare(probe: &RouteProbe, after: &DeclaredState, tools: &Tools<'_
     let effects: Vec<_> = probe.routes.iter().map(|it| effect_on(it.alert.as_ref()?)).collect();
     // A variant often ends at another route, whose difference is reported there.
     let mut reported: BTreeSet<String> = effects.iter().flatten().cloned().collect();
-    let (mut section, mut untried) = (Section::default(), Vec::new());
+    let mut section = Section::default();
+    let mut untried = Vec::new();
     for (route, own) in probe.routes.iter().zip(effects) {
         let Some(alert) = route.alert.as_ref().filter(|alert| before.contains_key(alert)) else {
             untried.push(route);

@@ -34,7 +34,9 @@ pub(super) async fn compare(
     tools: &Tools<'_>,
     intended: &mut BTreeSet<String>,
 ) -> Section {
-    let (mut section, mut compared, mut counts) = (Section::default(), Vec::new(), Vec::new());
+    let mut section = Section::default();
+    let mut compared = Vec::new();
+    let mut counts = Vec::new();
     let files = files.iter().enumerate();
     for (at, file, baseline) in
         files.flat_map(|(at, file)| file.baseline.rule_files.iter().map(move |it| (at, file, it)))
@@ -103,7 +105,8 @@ fn compare_file(
             "rules read only series with {matcher}, and alerts get the labels project and cluster"
         ));
         for (at, (rule, (name, changes))) in rules.iter().zip(changes).enumerate() {
-            let (old, new) = (&expected["rules"][at], &stored.spec["rules"][at]);
+            let old = &expected["rules"][at];
+            let new = &stored.spec["rules"][at];
             let fields = [old, new].into_iter().filter_map(Value::as_object).flat_map(Map::keys);
             match fields.into_iter().find(|key| !is_same(key, &old[*key], &new[*key])) {
                 // Notes name the rules of these two kinds.

@@ -88,7 +88,8 @@ mod tests {
 
     #[test]
     fn nodes_with_one_program_from_different_bundles_announce_it_once_each() {
-        let (signed, unsigned) = (accepted(Some("k1")), accepted(None));
+        let signed = accepted(Some("k1"));
+        let unsigned = accepted(None);
         let mut elsewhere = signed.clone();
         elsewhere.item.licence = "MIT".into();
         let nodes = [[signed.clone()], [unsigned], [elsewhere]];
@@ -104,7 +105,8 @@ mod tests {
 
     #[test]
     fn announcements_of_old_and_new_binaries_converge() {
-        let (signed, unsigned) = (accepted(Some("k1")), accepted(None));
+        let signed = accepted(Some("k1"));
+        let unsigned = accepted(None);
         for [old, new] in [[&signed, &unsigned], [&unsigned, &signed]] {
             let mut rows = Rows::new();
             for _ in 0..3 {

@@ -78,7 +78,8 @@ mod tests {
         if let Some(program) = exporter {
             fixture::put(&mut state, Kind::Exporter, "one", json!({"program": program}));
         }
-        let (own, nothing) = (Arch::Amd64, fixture::empty());
+        let own = Arch::Amd64;
+        let nothing = fixture::empty();
         let always = programs(&nothing, &Settings::default(), own, &BTreeSet::new());
         assert_eq!(always.len(), 5);
         let all = programs(&state, state.settings(), own, &hosts.iter().copied().collect());

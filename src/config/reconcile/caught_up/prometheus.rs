@@ -104,7 +104,8 @@ mod tests {
             serde_json::json!({"data": {"activeTargets": targets}}).to_string()
         };
         let all_scraped = |response: &str, discovered| all_scraped(response, discovered, UnixMs(0));
-        let (never, now) = ("0001-01-01T00:00:00Z", "2026-12-01T10:00:00.1Z");
+        let never = "0001-01-01T00:00:00Z";
+        let now = "2026-12-01T10:00:00.1Z";
         assert!(
             !all_scraped(&targets_json(&[]), false)
                 && !all_scraped(&targets_json(&[now, never]), true)

@@ -172,9 +172,11 @@ impl ComponentTask {
         self.is_unverified = false;
         self.live_spec = Some(component.process.clone());
         let failed = self.failed.clone().filter(|failed| failed.process != version.process);
-        let (version, spec) = (version.clone(), component.process.clone());
+        let version = version.clone();
+        let spec = component.process.clone();
         let entry = Entry { version, spec, index, refused_since: self.refused_since, failed };
-        let (ledger, name) = (self.deps.ledger.clone(), component.name.clone());
+        let ledger = self.deps.ledger.clone();
+        let name = component.name.clone();
         let noted = tokio::task::spawn_blocking(move || ledger.set(&name, Some(entry))).await;
         if let Ok(Err(error)) = noted {
             tracing::warn!(component = component.name, %error, "cannot note what is live");
@@ -199,7 +201,8 @@ impl ComponentTask {
             self.missing_secrets.clear();
             return;
         }
-        let (files, component) = (self.deps.secret_files.clone(), component.clone());
+        let files = self.deps.secret_files.clone();
+        let component = component.clone();
         let before = std::mem::take(&mut self.missing_secrets);
         let fill = move || files.fill(&component, &before);
         self.missing_secrets = tokio::task::spawn_blocking(fill).await.unwrap_or_default();

@@ -13,7 +13,8 @@ const LOG_LINES: usize = 20;
 
 /// Makes the generation `hash` the live one.
 pub(super) async fn swap(component: &Component, hash: &str) -> Result<(), Refusal> {
-    let (config_dir, hash) = (component.config_dir.clone(), hash.to_owned());
+    let config_dir = component.config_dir.clone();
+    let hash = hash.to_owned();
     let files = component.files.clone();
     let work = move || {
         if hash == tree::hash(&files) {

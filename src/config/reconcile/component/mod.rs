@@ -266,7 +266,8 @@ impl ComponentTask {
             return;
         }
         self.refused_since = since;
-        let (ledger, component) = (self.deps.ledger.clone(), name.to_owned());
+        let ledger = self.deps.ledger.clone();
+        let component = name.to_owned();
         let noted = tokio::task::spawn_blocking(move || ledger.set_refused(&component, since));
         if let Ok(Err(error)) = noted.await {
             tracing::warn!(component = name, %error, "cannot note since when it is refused");

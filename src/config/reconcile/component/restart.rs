@@ -55,7 +55,8 @@ impl Restart {
         if !matches!(self, Self::Idle) {
             return;
         }
-        let (others, leases) = (deps.others.clone(), deps.leases.clone());
+        let others = deps.others.clone();
+        let leases = deps.leases.clone();
         let has_state = component.state.is_some();
         let (component, version) = (component.name.clone(), component.version.clone());
         *self = Self::Waiting(AbortOnDropHandle::new(tokio::spawn(async move {

@@ -84,7 +84,8 @@ fn added_texts(entry: &HistoryEntry) -> BTreeSet<String> {
         }
         found
     };
-    let (before, after) = (texts(&entry.before), texts(&entry.after));
+    let before = texts(&entry.before);
+    let after = texts(&entry.after);
     after.difference(&before).cloned().collect()
 }
 

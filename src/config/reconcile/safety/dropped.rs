@@ -275,7 +275,8 @@ impl Watch {
         settings: &SafetySettings,
         context: &CheckContext,
     ) -> Option<ObservedDrop> {
-        let (mut worst, mut unaffected) = (None::<(Shard, Fallen)>, BTreeSet::new());
+        let mut worst = None::<(Shard, Fallen)>;
+        let mut unaffected = BTreeSet::new();
         for replica in &context.replicas {
             let Some((at, baseline)) = self.before.get(replica) else { continue };
             let (node, shard) = *replica;

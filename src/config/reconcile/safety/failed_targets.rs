@@ -94,7 +94,8 @@ pub fn is_node_failure(
 }
 
 fn enough(n_lost: usize, n_before: usize, safety: &SafetySettings) -> bool {
-    let (percent, targets) = (safety.drop_percent as usize, safety.drop_targets as usize);
+    let percent = safety.drop_percent as usize;
+    let targets = safety.drop_targets as usize;
     n_lost >= targets.max(1) && n_lost * 100 >= n_before * percent
 }
 

@@ -94,7 +94,8 @@ pub(super) mod tests {
             fixture::put(state, kind, name, spec);
         }
         let after = get(state);
-        let (revision, actor) = (Revision(state.index), actor.to_owned());
+        let revision = Revision(state.index);
+        let actor = actor.to_owned();
         HistoryEntry { revision, at: UnixMs(at), actor, why: String::new(), key, before, after }
     }
 
@@ -113,7 +114,8 @@ pub(super) mod tests {
             state.get(Kind::ScrapeJob, "web").map(|job| (*job.spec).clone())
         };
         let pairs: Vec<_> = changes.iter().map(|it| (spec(&it.before), spec(&it.after))).collect();
-        let (one, two) = (Some(json!({"a": 1})), Some(json!({"a": 2})));
+        let one = Some(json!({"a": 1}));
+        let two = Some(json!({"a": 2}));
         assert_eq!(pairs, [(two.clone(), None), (one.clone(), two), (None, one)]);
         assert_eq!(spec(&changes[2].before), spec(&empty));
     }

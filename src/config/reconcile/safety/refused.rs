@@ -109,7 +109,8 @@ impl Case {
         facts: NodeFacts,
     ) -> Option<Change> {
         let node = self.node;
-        let (config, since) = (self.config.clone(), Revision(self.refusal.since_index));
+        let config = self.config.clone();
+        let since = Revision(self.refusal.since_index);
         let search = move || to_blame(&state, entries, &config, since, node, &facts);
         tokio::task::spawn_blocking(search).await.ok().flatten()
     }

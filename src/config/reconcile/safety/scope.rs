@@ -37,7 +37,8 @@ impl Scope {
     pub fn of(change: &Change) -> Self {
         let mut scope = Self::default();
         for entry in &change.entries {
-            let (before, after) = (entry.before.as_deref(), entry.after.as_deref());
+            let before = entry.before.as_deref();
+            let after = entry.after.as_deref();
             match entry.key.kind {
                 Kind::ScrapeJob if before.is_some() => scope.add_job(entry.key.name.as_str()),
                 Kind::Target => scope.target(before, after),
@@ -79,7 +80,8 @@ impl Scope {
             let pairs = target.map(|it| it.targets.into_iter().map(move |a| (it.job.clone(), a)));
             pairs.into_iter().flatten().collect()
         };
-        let (before, after) = (pairs(before), pairs(after));
+        let before = pairs(before);
+        let after = pairs(after);
         for (job, address) in before.intersection(&after) {
             self.add_targets(job, [address.clone()]);
         }
@@ -123,7 +125,8 @@ fn scrape_timing_differs(before: Option<&Resource>, after: Option<&Resource>) ->
             .map(|it| it.prometheus.clone())
             .unwrap_or_default()
     };
-    let (before, after) = (settings(before), settings(after));
+    let before = settings(before);
+    let after = settings(after);
     before.scrape_interval != after.scrape_interval || before.scrape_timeout != after.scrape_timeout
 }
 

@@ -33,7 +33,8 @@ impl Safety {
         if entries.is_empty() {
             return Ok(Undone::Nothing);
         }
-        let (revision, actor) = (change.revision, &change.actor);
+        let revision = change.revision;
+        let actor = &change.actor;
         let what = format!("revision {revision} by {actor}");
         let faults = faults(&entries, &format!("{what} was undone on all nodes: {reason}"), true);
         let named = Request {

@@ -66,8 +66,11 @@ mod tests {
     #[test]
     fn an_address_belongs_to_the_interface_of_its_network() {
         let hex = |address: [u8; 4]| format!("{:08X}", u32::from_ne_bytes(address));
-        let (none, all, wide) = (hex([0; 4]), hex([255, 255, 255, 0]), hex([255, 248, 0, 0]));
-        let (tunnelled, own) = (hex([10, 0, 0, 0]), hex([10, 1, 2, 0]));
+        let none = hex([0; 4]);
+        let all = hex([255, 255, 255, 0]);
+        let wide = hex([255, 248, 0, 0]);
+        let tunnelled = hex([10, 0, 0, 0]);
+        let own = hex([10, 1, 2, 0]);
         let routes = format!(
             "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\n\
              eth0\t{none}\t{}\t0003\t0\t0\t0\t{none}\n\

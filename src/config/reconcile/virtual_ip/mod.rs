@@ -174,7 +174,8 @@ impl AddressHolder {
 
     /// Completes when the store or Raft's state has changed since this call; never once the store is closed.
     fn changed(&self) -> impl Future<Output = ()> + use<> {
-        let (mut changes, mut raft) = (self.store.changes(), self.store.raft());
+        let mut changes = self.store.changes();
+        let mut raft = self.store.raft();
         async move {
             let is_open = tokio::select! {
                 changed = changes.changed() => changed.is_ok(),

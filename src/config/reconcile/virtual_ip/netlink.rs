@@ -126,7 +126,8 @@ fn request<T: NetlinkDeserializable>(
     let socket = socket_with(AddressFamily::NETLINK, SocketType::RAW, SocketFlags::CLOEXEC, None)?;
     sendto(&socket, &bytes, SendFlags::empty(), &SocketAddrNetlink::new(0, 0))?;
 
-    let (mut responses, mut buffer) = (Vec::new(), vec![0; 32 << 10]);
+    let mut responses = Vec::new();
+    let mut buffer = vec![0; 32 << 10];
     loop {
         let (length, _) = recv(&socket, &mut buffer[..], RecvFlags::empty())?;
         let mut rest = &buffer[..length];

@@ -140,7 +140,8 @@ impl File {
             let mut words = command.into_iter();
             let program =
                 absolute("the first word of `command`", words.next().unwrap_or_default().into())?;
-            let (format, user) = (self.format.take().unwrap_or(Format::Nagios), self.user.take());
+            let format = self.format.take().unwrap_or(Format::Nagios);
+            let user = self.user.take();
             return Ok(Source::Command(Command {
                 program,
                 arguments: words.collect(),

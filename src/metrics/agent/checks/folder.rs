@@ -21,8 +21,8 @@ pub(super) fn read(folder: &Folder) -> Result<Outcome, String> {
     files.sort();
     let mut outcome = Outcome::of_metrics(Exposition::default());
     for path in files {
-        let (name, known) =
-            (path.file_name().unwrap_or_default().to_string_lossy(), outcome.metrics.samples.len());
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        let known = outcome.metrics.samples.len();
         match read_file(&path, &mut outcome.metrics) {
             Ok(age) => {
                 outcome.metrics.add(
@@ -50,7 +50,8 @@ pub(super) fn read(folder: &Folder) -> Result<Outcome, String> {
 /// Returns its age.
 fn read_file(path: &Path, metrics: &mut Exposition) -> Result<Duration, String> {
     let read = || {
-        let (file, mut bytes) = (trust::open_plain(path)?, Vec::new());
+        let file = trust::open_plain(path)?;
+        let mut bytes = Vec::new();
         (&file).take(MAX_FILE_BYTES as u64 + 1).read_to_end(&mut bytes)?;
         if bytes.len() > MAX_FILE_BYTES {
             return Err(std::io::Error::other("it is larger than 1 MiB"));

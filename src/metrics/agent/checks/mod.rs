@@ -171,7 +171,8 @@ async fn repeat(
     let mut memory = blocking(move || Ok(Memory::load(&file))).await.unwrap_or_default();
     let mut shown = None::<(State, String, Instant)>;
     loop {
-        let (started, file) = (Instant::now(), check.clone());
+        let started = Instant::now();
+        let file = check.clone();
         let definition = blocking(move || Definition::read(Path::new(FOLDER), &file)).await;
         let (interval, timeout) =
             definition.as_ref().map_or((RETRY, RETRY), |it| (it.interval, it.timeout));

@@ -59,7 +59,8 @@ fn items(mut data: &str) -> impl Iterator<Item = (String, &str)> {
 fn value(text: &str) -> Option<(&'static str, f64)> {
     let text = text.split(';').next()?;
     let number = text.trim_end_matches(|c: char| c.is_alphabetic() || c == '%');
-    let (unit, number) = (&text[number.len()..], number.parse::<f64>().ok()?);
+    let unit = &text[number.len()..];
+    let number = number.parse::<f64>().ok()?;
     // The plugins' own KB and MB are binary, too.
     let power = ["B", "KB", "MB", "GB", "TB"]
         .iter()

@@ -73,7 +73,8 @@ mod tests {
 
     #[tokio::test]
     async fn nothing_is_labelled_where_selinux_is_off() {
-        let (root, data) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        let root = tempfile::tempdir().unwrap();
+        let data = tempfile::tempdir().unwrap();
         let machine = Machine::at(root.path());
         assert!(!machine.label(data.path()).await.unwrap());
         assert!(!data.path().join(bundle::PROGRAMS).exists());

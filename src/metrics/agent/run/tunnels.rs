@@ -40,7 +40,8 @@ impl Tunnels {
         let mut last_error = None;
         loop {
             // Read anew each time: the certificate may have been renewed.
-            let (client, port) = (self.client.borrow().clone(), self.port.borrow().clone());
+            let client = self.client.borrow().clone();
+            let port = self.port.borrow().clone();
             let Some((client, port)) = client.zip(port) else { return };
             let began = Instant::now();
             let served = client.serve_tunnel(node, port.router(), &self.shutdown).await;

@@ -158,7 +158,8 @@ impl Central {
     /// Records the inputs of the latest plan in `tried`.
     async fn work(&self, tried: &mut CentralPlan) -> anyhow::Result<Infallible> {
         let mut events = self.store.subscribe(self.store.state().index);
-        let (folder, mut items) = (self.data_dir.join(FOLDER), self.programs.clone());
+        let folder = self.data_dir.join(FOLDER);
+        let mut items = self.programs.clone();
         while self.assignments().is_empty() && !folder.exists() {
             tokio::select! {
                 input_changed = input_changed(&mut events) => input_changed?,
@@ -170,7 +171,8 @@ impl Central {
         if let Some(folder) = self.secrets_dir.parent() {
             tokio::fs::create_dir_all(folder).await?;
         }
-        let (own, secrets) = (self.data_dir.clone(), self.secrets_dir.clone());
+        let own = self.data_dir.clone();
+        let secrets = self.secrets_dir.clone();
         let programs =
             Programs::of_node(&owner(self.node), own, folder.clone(), secrets, self.run_as).await?;
         let ports = fs::read(folder.join(PORTS)).unwrap_or_default();
@@ -278,7 +280,8 @@ impl Central {
             known.and_then(|(_, row)| serde_json::from_slice(&row).ok());
         let version = env!("CARGO_PKG_VERSION").to_owned();
         let report = Report { version, exporters, ..Report::default() };
-        let (from, now) = (IpAddr::V4(Ipv4Addr::LOCALHOST), UnixMs(now_unix_ms()));
+        let from = IpAddr::V4(Ipv4Addr::LOCALHOST);
+        let now = UnixMs(now_unix_ms());
         if let Some(stored) = StoredHost::after(known.as_ref(), report, from, now) {
             let put = Change::PutRow(Space::Host, key.into(), serde_json::to_vec(&stored)?.into());
             let actor = format!("node/{}", self.node);

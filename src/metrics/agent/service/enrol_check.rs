@@ -95,7 +95,8 @@ mod tests {
         let enrolled = serde_json::json!({"agent": HostId(7).to_string(), "address": "10.0.0.7"});
         fixture::put(&mut state, Kind::Host, "db-1", enrolled);
         assert!(state.get(Kind::Host, "db-1").is_some_and(|it: &Resource| it.kind == Kind::Host));
-        let (host, now) = (HostId(host), UnixMs(now));
+        let host = HostId(host);
+        let now = UnixMs(now);
         let from = [10, 0, 0, 8].into();
         check(&Facts { request, from, host, presented: ("t", secret), token, state: &state, now })
     }
@@ -109,7 +110,8 @@ mod tests {
 
     #[test]
     fn a_token_is_limited_by_uses_and_expiry() {
-        let (request, token) = (request("db-2"), token());
+        let request = request("db-2");
+        let token = token();
         let Verdict::Admit(name, after) = verdict_for(&request, 8, Some(&token), "h", 99) else {
             panic!()
         };

@@ -65,7 +65,8 @@ pub(super) async fn follow(
     {
         return Ok(Location::Declared);
     }
-    let (store, state) = (&service.store, service.store.state());
+    let store = &service.store;
+    let state = service.store.state();
     let Some((resource, host, old)) = declared(&state, id) else { return Ok(Location::Declared) };
     if service.client.probe_host(id, old).await.is_ok() {
         // Behind NAT a host does not have its declared address either.
@@ -93,7 +94,8 @@ pub(super) async fn follow(
         };
         first_obstacle.get_or_insert(obstacle);
     }
-    let (old, obstacle) = (old.ip(), first_obstacle.unwrap_or_default());
+    let old = old.ip();
+    let obstacle = first_obstacle.unwrap_or_default();
     Ok(Location::Lost(format!("it has moved from {old} to {from}, but {obstacle}")))
 }
 
@@ -123,8 +125,8 @@ async fn move_to(
     host: &Host,
     address: IpAddr,
 ) -> anyhow::Result<()> {
-    let (name, why) =
-        (resource.name.clone(), format!("has moved from {} to {address}", host.address));
+    let name = resource.name.clone();
+    let why = format!("has moved from {} to {address}", host.address);
     let actor = format!("host/{name}");
     let note = Note { why: why.clone(), ..Note::done(now(), actor.clone(), Verb::Change) };
     let spec = serde_json::to_value(Host { address: address.to_string(), ..host.clone() })?;

@@ -113,10 +113,12 @@ async fn plan(
 ) -> Response {
     let known = headers.get(header::IF_NONE_MATCH).and_then(|tag| tag.to_str().ok());
     let until = Instant::now() + HOLD;
-    let (mut host_table, mut programs) = (service.host_table.clone(), service.programs.clone());
+    let mut host_table = service.host_table.clone();
+    let mut programs = service.programs.clone();
     let mut keys = service.registry.current.clone();
     keys.mark_unchanged();
-    let (mut checked, no_versions) = (None, BTreeMap::new());
+    let mut checked = None;
+    let no_versions = BTreeMap::new();
     loop {
         let wanted = host_table.borrow_and_update().get(&host).cloned();
         // A change to one host wakes the polls of all, and nearly all of them find nothing new.

@@ -101,7 +101,8 @@ async fn advance_all(
     take_back: &TakeBack,
     now: UnixMs,
 ) -> anyhow::Result<()> {
-    let (own, take_back) = (store.clone(), Arc::clone(take_back));
+    let own = store.clone();
+    let take_back = Arc::clone(take_back);
     // Reads the reports of a wave's hosts.
     let steps = tokio::task::spawn_blocking(move || steps(&own, &items, &take_back, now));
     for step in steps.await?? {
@@ -150,7 +151,8 @@ impl Program<'_> {
         let row = self.store.row(Space::Renewal, self.name.as_bytes())?;
         let known =
             row.as_ref().and_then(|(_, row)| serde_json::from_slice::<VersionRollout>(row).ok());
-        let (mut versions, mut machines) = (Vec::new(), Vec::new());
+        let mut versions = Vec::new();
+        let mut machines = Vec::new();
         for item in items.iter().filter(|item| item.name.as_str() == self.name) {
             // A version that was just rolled back may still be listed.
             if self.store.row(Space::Bundle, rollback::key(&item.sha256).as_bytes())?.is_none() {

@@ -33,7 +33,8 @@ fn report_row_on(arch: &str, n: u8, version: &str, state: ExporterState, at: Uni
     let error = (state == ExporterState::Failing).then(|| "no such flag".to_owned());
     let version = version.into();
     let x = ExporterReport { state, version, error, ..ExporterReport::default() };
-    let (arch, exporters) = (arch.to_owned(), [("x".to_owned(), x)].into());
+    let arch = arch.to_owned();
+    let exporters = [("x".to_owned(), x)].into();
     let report = Report { arch, exporters, ..Report::default() };
     let stored = StoredHost::after(None, report, [10, 0, 0, n].into(), at).unwrap();
     let row = serde_json::to_vec(&stored).unwrap();

@@ -59,8 +59,8 @@ async fn accept(
     match location::follow(service, host, from, &report.addresses).await? {
         Location::Declared => store_report(store, host, from, report).await,
         Location::Clone => {
-            let (twin, now) =
-                (|at| Some(Life { life: report.life, from, at }), UnixMs(now_unix_ms()));
+            let twin = |at| Some(Life { life: report.life, from, at });
+            let now = UnixMs(now_unix_ms());
             let is_due = |known: &StoredHost| {
                 known.twin.as_ref().is_none_or(|it| now.since(it.at) >= 60 * MIN_INTERVAL_MS)
             };
@@ -83,7 +83,8 @@ async fn store_report(
     from: IpAddr,
     report: Report,
 ) -> anyhow::Result<StatusCode> {
-    let (known, now) = (stored(store, host)?, UnixMs(now_unix_ms()));
+    let known = stored(store, host)?;
+    let now = UnixMs(now_unix_ms());
     if known.as_ref().is_some_and(|known| now.0.abs_diff(known.at.0) < MIN_INTERVAL_MS) {
         return Ok(StatusCode::TOO_MANY_REQUESTS);
     }
@@ -147,7 +148,8 @@ mod tests {
     async fn a_report_is_kept_until_its_host_is_gone() {
         let dir = tempfile::tempdir().unwrap();
         let store = testing::single(dir.path()).await;
-        let (one, other) = (HostId(1), HostId(2));
+        let one = HostId(1);
+        let other = HostId(2);
         let report = Report { os: "Debian".into(), ..Report::default() };
         for host in [one, other] {
             let from = [10, 0, 0, 1].into();

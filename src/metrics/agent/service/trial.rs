@@ -135,7 +135,8 @@ impl Trials {
         if let Some(parent) = self.secrets_dir.parent() {
             tokio::fs::create_dir_all(parent).await?;
         }
-        let (owner, folder) = (self.owner(), self.data_dir.join(FOLDER));
+        let owner = self.owner();
+        let folder = self.data_dir.join(FOLDER);
         let mut programs =
             Programs::of_node(&owner, self.data_dir, folder.clone(), self.secrets_dir, self.run_as)
                 .await?;

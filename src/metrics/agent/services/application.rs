@@ -81,7 +81,9 @@ async fn fetch(url: &str) -> Result<String, String> {
 }
 
 fn join(service: &str, replicas: Vec<Replica>) -> String {
-    let (count, mut text, mut errors) = (replicas.len(), String::new(), Vec::new());
+    let count = replicas.len();
+    let mut text = String::new();
+    let mut errors = Vec::new();
     for (number, body) in replicas {
         match body.and_then(|body| labelled(&body, service, number)) {
             Ok(metrics) => text.push_str(&metrics.to_string()),
@@ -89,8 +91,9 @@ fn join(service: &str, replicas: Vec<Replica>) -> String {
             Err(reason) => errors.push(reason),
         }
     }
-    let (mut own, label, is_up) =
-        (Exposition::default(), (SERVICE_LABEL, service), errors.len() < count);
+    let mut own = Exposition::default();
+    let label = (SERVICE_LABEL, service);
+    let is_up = errors.len() < count;
     // As for checks: OK, warning, critical.
     let state = u8::from(!errors.is_empty()) + u8::from(!is_up);
     own.add("watchkeep_check_state", [label], f64::from(state));

@@ -116,10 +116,12 @@ impl Services {
 
     /// Applications are read at each scrape, since the rates of stored results would jump.
     pub(crate) fn exporters(&self) -> InnerExporters {
-        let (services, runtime) = (self.clone(), Handle::current());
+        let services = self.clone();
+        let runtime = Handle::current();
         Arc::new(move |name: &str| {
             let service = services.subject(name).filter(|it| it.is_application)?.service;
-            let (services, (sender, receiver)) = (services.clone(), oneshot::channel());
+            let services = services.clone();
+            let (sender, receiver) = oneshot::channel();
             runtime
                 .spawn(async move { sender.send(application::scrape(&services, &service).await) });
             receiver.blocking_recv().ok()
@@ -132,7 +134,8 @@ impl Services {
         loop {
             let definition =
                 spawn_blocking(|| Definition::read(Path::new(FOLDER), permission::CHECK)).await;
-            let (mut pause, mut must_run) = (INTERVAL, None);
+            let mut pause = INTERVAL;
+            let mut must_run = None;
             if !permission::is_granted(Path::new(FOLDER)) {
                 *self.inventory() = Inventory::default();
             } else if let Ok(Ok(Definition {

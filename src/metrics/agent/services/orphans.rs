@@ -101,7 +101,8 @@ impl Orphans {
     }
 
     async fn save(&self) {
-        let (file, bytes) = (self.file.clone(), serde_json::to_vec(&self.seen).unwrap_or_default());
+        let file = self.file.clone();
+        let bytes = serde_json::to_vec(&self.seen).unwrap_or_default();
         if let Ok(Err(error)) =
             spawn_blocking(move || atomic_file::write(&file, &bytes, 0o600)).await
         {

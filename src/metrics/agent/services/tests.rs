@@ -111,7 +111,8 @@ async fn replicas_are_one_application_that_cannot_pose_as_another() {
 
 #[tokio::test]
 async fn labels_lead_only_to_a_limited_response_of_the_container() {
-    let (host, port) = (Host::new(), server("127.0.0.2", 0, "orders 7").await);
+    let host = Host::new();
+    let port = server("127.0.0.2", 0, "orders 7").await;
     for (label, value, reason) in [
         ("prometheus.io/path", "/moved", "redirects are not followed"),
         ("prometheus.io/path", "/many", "more than 10000 series"),
@@ -135,8 +136,10 @@ async fn labels_lead_only_to_a_limited_response_of_the_container() {
 #[tokio::test]
 async fn a_shared_network_needs_an_entry_of_root() {
     for (mode, address) in [("host", "127.0.0.1"), ("container:vpn", "127.0.0.2")] {
-        let (host, port) = (Host::new(), server(address, 0, "orders 7").await);
-        let (mut web, mut vpn) = (replica(1, "", port), replica(1, "127.0.0.2", port));
+        let host = Host::new();
+        let port = server(address, 0, "orders 7").await;
+        let mut web = replica(1, "", port);
+        let mut vpn = replica(1, "127.0.0.2", port);
         web["HostConfig"] = json!({"NetworkMode": mode});
         vpn["Name"] = json!("/vpn");
         vpn["Config"] = json!({});
@@ -149,7 +152,8 @@ async fn a_shared_network_needs_an_entry_of_root() {
 
 #[tokio::test]
 async fn an_exporter_keeps_its_address_through_a_deployment_and_never_reaches_a_former_one() {
-    let (host, port) = (Host::new(), server("127.0.0.4", 0, "old").await);
+    let host = Host::new();
+    let port = server("127.0.0.4", 0, "old").await;
     server("127.0.0.5", port, "new").await;
     let plan = plan(&[("web", &format!("http://shop-web.container:{port}/metrics"))]);
     let mut relays = Relays::default();
@@ -171,7 +175,8 @@ async fn an_exporter_keeps_its_address_through_a_deployment_and_never_reaches_a_
 #[tokio::test]
 async fn only_relayed_exporters_are_scraped_to_reconnect() {
     let plan = plan(&[("relayed", "shop-db.container:5432"), ("direct", "127.0.0.1:5432")]);
-    let (scraped, mut ports) = (watch::Sender::new(Vec::<&str>::new()), BTreeMap::new());
+    let scraped = watch::Sender::new(Vec::<&str>::new());
+    let mut ports = BTreeMap::new();
     for name in ["relayed", "direct"] {
         let scraped = scraped.clone();
         let record = move || {
@@ -189,7 +194,8 @@ async fn only_relayed_exporters_are_scraped_to_reconnect() {
 
 #[tokio::test]
 async fn only_a_container_that_was_there_and_stays_removed_orphans_its_exporter() {
-    let (host, start) = (Host::new(), Instant::now());
+    let host = Host::new();
+    let start = Instant::now();
     host.services.follow(&plan(&[("web", "shop-web.container:80"), ("typo", "wbe.container:80")]));
     let mut stopped = replica(1, "", 80);
     stopped["State"]["Status"] = json!("exited");
@@ -208,7 +214,8 @@ async fn only_a_container_that_was_there_and_stays_removed_orphans_its_exporter(
 
 #[tokio::test]
 async fn a_container_that_does_not_return_from_a_reboot_keeps_its_exporter() {
-    let (host, start) = (Host::new(), Instant::now());
+    let host = Host::new();
+    let start = Instant::now();
     host.services.follow(&plan(&[("web", "shop-web.container:80")]));
     let web = [replica(1, "", 80)];
     let mut orphans = Orphans::load(host.dir.path().join("seen")).await;
@@ -247,7 +254,8 @@ async fn neither_the_labels_of_an_image_nor_an_equal_name_take_over_a_service() 
 #[tokio::test]
 async fn the_file_of_an_earlier_check_allows_no_connections_until_root_agrees() {
     let dir = tempfile::tempdir().unwrap();
-    let (file, text) = (dir.path().join("containers.toml"), "containers = '/own.sock'");
+    let file = dir.path().join("containers.toml");
+    let text = "containers = '/own.sock'";
     watchkeep_base::atomic_file::write(&file, text.as_bytes(), 0o644).unwrap();
     assert!(!permission::is_granted(dir.path()));
     permission::grant_in(dir.path(), None).await.unwrap();

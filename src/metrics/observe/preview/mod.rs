@@ -241,7 +241,8 @@ fn summary(all: &[Series], evaluated: &[EvaluatedSeries], grid: Grid) -> Preview
     }
     let length = |firing: &Firing| firing.span.to_s.unwrap_or(grid.to_s) - firing.span.from_s;
     let state = |wanted| evaluated.iter().filter(|evaluated| evaluated.state == wanted).count();
-    let (n_firings, longest_s) = (firings.len(), firings.iter().map(length).max().unwrap_or(0));
+    let n_firings = firings.len();
+    let longest_s = firings.iter().map(length).max().unwrap_or(0);
     firings.sort_by(|a, b| b.span.from_s.cmp(&a.span.from_s).then(a.labels.cmp(&b.labels)));
     firings.truncate(MAX_FIRINGS);
     Preview {

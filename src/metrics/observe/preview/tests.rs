@@ -35,7 +35,8 @@ async fn run(
     n_now: usize,
     response: &[Value],
 ) -> Result<Preview, PreviewError> {
-    let (count, body) = (vector(n_now), matrix(response));
+    let count = vector(n_now);
+    let body = matrix(response);
     let prometheus = Scripted::new(&[1], move |_, query| {
         let range = query.path.ends_with("query_range");
         Ok((200, if range { body.clone() } else { count.clone() }))
@@ -97,7 +98,8 @@ async fn thousands_of_firings_are_counted_and_the_newest_listed() {
 
 #[tokio::test]
 async fn too_many_series_are_refused_before_their_samples_are_fetched() {
-    let (count, body) = (vector(MAX_SERIES + 1), matrix(&[]));
+    let count = vector(MAX_SERIES + 1);
+    let body = matrix(&[]);
     let prometheus = Scripted::new(&[1], move |_, query| {
         let range = query.path.ends_with("query_range");
         Ok((200, if range { body.clone() } else { count.clone() }))

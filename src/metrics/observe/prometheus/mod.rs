@@ -289,7 +289,8 @@ mod tests {
             ready_since: None,
             has_caught_up: false,
         };
-        let (first, second) = (replica(1, "prometheus"), replica(1, "prometheus_1"));
+        let first = replica(1, "prometheus");
+        let second = replica(1, "prometheus_1");
         let partner = replica(2, "prometheus");
         assert!(all_shards_responded::<(), ()>(&[(first, Ok(())), (partner, Err(()))]));
         assert!(!all_shards_responded::<(), ()>(&[

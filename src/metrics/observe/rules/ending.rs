@@ -204,7 +204,8 @@ impl Evidence<'_> {
         fingerprint: Fingerprint,
         alert: &TrackedAlert,
     ) -> Option<Evaluations<'_>> {
-        let (mut found, mut failing) = (Vec::new(), Vec::new());
+        let mut found = Vec::new();
+        let mut failing = Vec::new();
         for replica in self.replicas {
             match replica.state(fingerprint, alert) {
                 RuleState::Active => return None,
@@ -306,7 +307,8 @@ fn succeeds(
     monitor: Option<&Monitor>,
     rules: &[&SeenRule],
 ) -> bool {
-    let (old, new) = (&alert.labels, &other.labels);
+    let old = &alert.labels;
+    let new = &other.labels;
     let is_newer = other.active_at > alert.since;
     let is_rule_changed = is_newer && !rules.iter().any(|rule| fits(rule, old));
     let is_explained = |(name, value): (&String, &String)| {

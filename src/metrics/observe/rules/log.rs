@@ -136,7 +136,8 @@ impl AlertLog {
         days: usize,
     ) -> Result<BTreeMap<String, Vec<u64>>, StoreError> {
         let first = (day(now) + 1).saturating_sub(days as u64);
-        let (mut start, state) = (count_prefix(first), self.store.state());
+        let mut start = count_prefix(first);
+        let state = self.store.state();
         let mut daily: BTreeMap<String, Vec<u64>> = BTreeMap::new();
         loop {
             let rows = self.store.rows(Space::AlertState, &start, STRIDE)?;
@@ -249,7 +250,8 @@ impl AlertLog {
 
     /// Key of the row after the `n` newest.
     fn nth(&self, n: u64) -> Result<Option<Vec<u8>>, StoreError> {
-        let (mut start, mut left) = (Vec::new(), usize::try_from(n).unwrap_or(usize::MAX));
+        let mut start = Vec::new();
+        let mut left = usize::try_from(n).unwrap_or(usize::MAX);
         while left > 0 {
             let rows = self.store.rows(Space::AlertLog, &start, STRIDE.min(left))?;
             let Some((last, ..)) = rows.last() else { return Ok(None) };

@@ -196,7 +196,8 @@ pub async fn alerts(
     timeout: Duration,
 ) -> (BTreeMap<Fingerprint, SeenAlert>, Vec<NodeId>) {
     let request = QueryRequest::get("/api/v1/alerts");
-    let (mut seen, mut responders) = (BTreeMap::new(), Vec::new());
+    let mut seen = BTreeMap::new();
+    let mut responders = Vec::new();
     let responses = each::<Alerts>(prometheus, &request, timeout).await;
     let complete = all_shards_responded(&responses);
     for (replica, response) in responses {
@@ -329,8 +330,8 @@ pub(super) fn merge(
             seen.insert(fingerprint, alert);
         }
         Some(known) => {
-            let (earliest, is_kept) =
-                (known.active_at.min(alert.active_at), known.is_kept && alert.is_kept);
+            let earliest = known.active_at.min(alert.active_at);
+            let is_kept = known.is_kept && alert.is_kept;
             if alert.state > known.state {
                 *known = alert;
             }

@@ -109,7 +109,8 @@ impl Search {
     pub(super) fn request(self, instances: Option<&BTreeSet<String>>) -> QueryRequest {
         let Self { since, now, lag_ms, .. } = self;
         let selector = instances.map(instance_matcher).unwrap_or_default();
-        let (up, at) = (format!("up{{sender=\"\", {selector}}}"), UnixSeconds(since));
+        let up = format!("up{{sender=\"\", {selector}}}");
+        let at = UnixSeconds(since);
         let range = now.since(since).saturating_sub(lag_ms).max(1);
         let query = format!(
             "(timestamp({up} offset {lag_ms}ms) or timestamp({up} @ {at})) and {up} @ {at} \
@@ -214,9 +215,11 @@ mod tests {
 
     #[test]
     fn an_orphan_that_is_added_again_stays_one_until_it_is_scraped() {
-        let (started, now) = (UnixMs(10_000), UnixMs(65_000));
+        let started = UnixMs(10_000);
+        let now = UnixMs(65_000);
         let search = Search { started, since: started, now, lag_ms: 16_000, interval_ms: 15_000 };
-        let (backup, mut suspects) = (labels("backup", &[]), Suspects::default());
+        let backup = labels("backup", &[]);
+        let mut suspects = Suspects::default();
         let mut is_orphan = |is_listed: bool, last_scrape: u64| {
             let target = Target {
                 labels: backup.clone(),
@@ -236,7 +239,8 @@ mod tests {
 
     #[test]
     fn an_alert_is_an_orphans_only_if_no_listed_target_fits_as_well() {
-        let (started, now) = (UnixMs(1_000), UnixMs(121_000));
+        let started = UnixMs(1_000);
+        let now = UnixMs(121_000);
         let search = Search { started, since: started, now, lag_ms: 0, interval_ms: 15_000 };
         let unscraped = [
             (labels("removed", &["job"]), 0),

@@ -111,7 +111,8 @@ impl<'a> RoundQueries<'a> {
     }
 
     pub(super) async fn snapshot(&self, mut replicas: Vec<Replica>, gaps: &mut Gaps) -> Snapshot {
-        let (at, request) = (now(), QueryRequest::get("/api/v1/alerts"));
+        let at = now();
+        let request = QueryRequest::get("/api/v1/alerts");
         let read = async |replica: Replica| {
             // A dead machine would hold up every round for the time-out.
             replica.ready_since?;

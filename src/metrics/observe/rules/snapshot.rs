@@ -56,7 +56,8 @@ impl Snapshot {
         responses: Vec<(Replica, Option<Alerts>)>,
         gaps: &mut Gaps,
     ) -> Self {
-        let (mut replicas, mut responding) = (Vec::new(), BTreeSet::new());
+        let mut replicas = Vec::new();
+        let mut responding = BTreeSet::new();
         gaps.0.retain(|_, end| at.since(*end) < LOOKBACK_MS);
         for (replica, alerts) in &responses {
             responding.extend(alerts.as_ref().map(|_| replica.component));
@@ -74,8 +75,9 @@ impl Snapshot {
             false => Coverage::Missing,
         };
 
-        let (mut alerts, mut trusted, mut doubtful) =
-            (Alerts::new(), BTreeSet::new(), BTreeSet::new());
+        let mut alerts = Alerts::new();
+        let mut trusted = BTreeSet::new();
+        let mut doubtful = BTreeSet::new();
         for (replica, response) in responses {
             let gap = gaps.end(&replica);
             // A rule that looks back can fire because of a gap in the data. A twin with an older gap, or none, knows better.
@@ -140,8 +142,9 @@ mod tests {
             let all = [&[(1, "a", true, Some(None))], &second[..]].concat();
             take(100, &mut Gaps::default(), &all).coverage
         };
-        let (ready, fresh, down) =
-            ((2, "b", true, Some(None)), (3, "b", false, Some(None)), (4, "b", true, None));
+        let ready = (2, "b", true, Some(None));
+        let fresh = (3, "b", false, Some(None));
+        let down = (4, "b", true, None);
         assert_eq!(coverage([ready, (3, "b", true, Some(None))]), Coverage::Steady);
         assert_eq!(coverage([ready, down]), Coverage::Complete);
         assert_eq!(coverage([fresh, down]), Coverage::CatchingUp);

@@ -174,10 +174,11 @@ pub fn departures<'a>(
             let evaluation = evaluations.iter().find(|(it, _)| it.replica == replica.replica);
             let Some(&(_, at)) = evaluation else { continue };
             let Some((group, rules)) = replica.origin(known) else { continue };
-            let (last_seen, relabelled) =
-                (known.last_seen_or(evidence.watched), evidence.relabelled(known));
+            let last_seen = known.last_seen_or(evidence.watched);
+            let relabelled = evidence.relabelled(known);
             let key = (group, &rules[0].name, &rules[0].labels, at, last_seen, relabelled.clone());
-            let (interval_ms, firings) = (replica.rules.groups[group].interval_ms, Vec::new());
+            let interval_ms = replica.rules.groups[group].interval_ms;
+            let firings = Vec::new();
             let new = Departures { group, interval_ms, rules, at, last_seen, relabelled, firings };
             by_rule.entry(key).or_insert(new).firings.push((*fingerprint, known));
         }
@@ -189,8 +190,8 @@ pub fn departures<'a>(
 #[must_use]
 pub fn changes(table: &Active, evidence: &Evidence<'_>, adopt: bool) -> Vec<AlertChange> {
     let snapshot = evidence.snapshot;
-    let (source_rules, successors) =
-        (source_rules(evidence.replicas), LazyCell::new(|| Successors::new(evidence)));
+    let source_rules = source_rules(evidence.replicas);
+    let successors = LazyCell::new(|| Successors::new(evidence));
     let mut changes = Vec::new();
     if snapshot.coverage >= Coverage::Complete {
         for (fingerprint, known) in table.iter().filter(|(it, _)| !snapshot.alerts.contains_key(it))

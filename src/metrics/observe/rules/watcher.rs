@@ -150,7 +150,8 @@ impl FiringTracker {
             }
         };
         let state = self.store.state();
-        let (external, watched) = (ExternalLabels::of(&state), log.head.watched);
+        let external = ExternalLabels::of(&state);
+        let watched = log.head.watched;
         term.removed.update(&state, now());
         let listed = self.prometheus.replicas();
         let queries =
@@ -172,7 +173,8 @@ impl FiringTracker {
             });
         let findings = term.readings.values().flat_map(Readings::findings);
         let known = findings.filter(|(_, it)| it.has_history).map(|it| it.0).collect();
-        let (mut previous, mut reads) = (std::mem::take(&mut term.readings), Vec::new());
+        let mut previous = std::mem::take(&mut term.readings);
+        let mut reads = Vec::new();
         for (&ReplicaRules { replica, .. }, departures) in replicas.iter().zip(departures) {
             let previous = previous.remove(&(replica.node, replica.component)).unwrap_or_default();
             reads.push(previous.renew(Reader { queries: &queries, replica }, departures, &known));

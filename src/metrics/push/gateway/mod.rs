@@ -53,7 +53,8 @@ pub(crate) struct Row {
 /// The sender's groups, including expired ones.
 pub(crate) fn groups(store: &Store, sender: &Sender) -> Result<Vec<Row>, StoreError> {
     let prefix = row_key(sender.name.as_str(), "group/").into_bytes();
-    let (mut rows, mut start) = (Vec::new(), prefix.clone());
+    let mut rows = Vec::new();
+    let mut start = prefix.clone();
     loop {
         let page = store.rows(Space::Job, &start, PAGE)?;
         let page: Vec<_> = page.into_iter().filter(|(key, ..)| key.starts_with(&prefix)).collect();
@@ -106,8 +107,11 @@ fn command(
     pushed: &Exposition,
 ) -> Result<Command, PushError> {
     let now = now();
-    let (mut conditions, mut changes) = (Vec::new(), Vec::new());
-    let (mut own, mut series, mut bytes) = (None, 0, 0);
+    let mut conditions = Vec::new();
+    let mut changes = Vec::new();
+    let mut own = None;
+    let mut series = 0;
+    let mut bytes = 0;
     for row in groups(store, sender)? {
         if row.key == key {
             own = Some(row);

@@ -91,7 +91,8 @@ pub(super) enum ReadError {
 }
 
 pub(super) fn read(mut bytes: &[u8]) -> Result<Exposition, ReadError> {
-    let (mut metrics, mut label_bytes) = (Exposition::default(), 0);
+    let mut metrics = Exposition::default();
+    let mut label_bytes = 0;
     while !bytes.is_empty() {
         let family = Family::decode_length_delimited(&mut bytes)?;
         if let Some(kind) = TYPES.get(family.kind as usize).filter(|_| is_metric_name(&family.name))

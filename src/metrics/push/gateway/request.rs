@@ -106,8 +106,8 @@ impl GroupRequest<'_> {
         if self.content_type.starts_with("application/vnd.google.protobuf") {
             return protobuf::read(&bytes).map_err(|it| invalid(&it));
         }
-        let (mut metrics, text) =
-            (Exposition::default(), text_file::decode(bytes).map_err(|it| invalid(&it))?);
+        let mut metrics = Exposition::default();
+        let text = text_file::decode(bytes).map_err(|it| invalid(&it))?;
         metrics.read(&text, MAX_SAMPLES).map_err(|it| invalid(&it))?;
         Ok(metrics)
     }
@@ -158,7 +158,8 @@ mod tests {
 
         #[test]
         fn any_value_arrives_in_both_encodings(value in ".{1,30}") {
-            let (percent, base64) = (utf8_percent_encode(&value, NON_ALPHANUMERIC), data_encoding::BASE64URL.encode(value.as_bytes()));
+            let percent = utf8_percent_encode(&value, NON_ALPHANUMERIC);
+            let base64 = data_encoding::BASE64URL.encode(value.as_bytes());
             let labels = grouping(&format!("job/{percent}/path@base64/{base64}")).unwrap();
             prop_assert_eq!([&labels["job"], &labels["path"]], [&value; 2]);
         }

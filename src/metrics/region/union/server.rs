@@ -55,7 +55,9 @@ async fn store(State(union): State<Union>, Path(method): Path<String>, request: 
 }
 
 async fn labels(method: Method, mut items: Items) -> LabelsResponse {
-    let (mut texts, mut warnings, mut n_bytes) = (BTreeSet::<Bytes>::new(), Vec::new(), 0);
+    let mut texts = BTreeSet::<Bytes>::new();
+    let mut warnings = Vec::new();
+    let mut n_bytes = 0;
     while let Some(item) = items.next().await {
         match item {
             Item::Text(text) if !texts.contains(&text) => {

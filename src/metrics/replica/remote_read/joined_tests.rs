@@ -129,7 +129,8 @@ proptest! {
         is_streamed in any::<bool>(),
     ) {
         let format = if is_streamed { Format::Streamed } else { Format::Sampled };
-        let (mut down, mut at) = ([Vec::new(), Vec::new()], BEGIN);
+        let mut down = [Vec::new(), Vec::new()];
+        let mut at = BEGIN;
         for (replica, n_up, n_down) in outages {
             let from = at + n_up * INTERVAL;
             at = from + n_down * INTERVAL;
@@ -138,7 +139,9 @@ proptest! {
         let scraped = [scraping(BEGIN, &down[0]), scraping(BEGIN + phase, &down[1])];
         let spans = spans([&scraped[0], &scraped[1]], [BEGIN, END]);
 
-        let (mut expected, mut responses, mut next) = (Series::new(), Vec::new(), BEGIN);
+        let mut expected = Series::new();
+        let mut responses = Vec::new();
+        let mut next = BEGIN;
         for span in &spans {
             let [from, to] = span.times;
             prop_assert_eq!(from, next, "{:?}", &spans);

@@ -135,9 +135,10 @@ fn a_label_of_the_same_name_is_kept_as_exported() {
 
 #[test]
 fn series_that_become_equal_are_joined_unless_they_overlap() {
-    let (without, with) =
-        (labels(&[("job", "web")]), labels(&[("job", "web"), ("project", "shop")]));
-    let (early, late) = (chunk(1, 5, 80), chunk(6, 9, 8));
+    let without = labels(&[("job", "web")]);
+    let with = labels(&[("job", "web"), ("project", "shop")]);
+    let early = chunk(1, 5, 80);
+    let late = chunk(6, 9, 8);
     let mut content = Content::from([(without, vec![early]), (with.clone(), vec![late])]);
     let joined = Content::from([(with.clone(), vec![early, late])]);
     assert_eq!(decode(&for_shop(&content).unwrap().bytes), joined);

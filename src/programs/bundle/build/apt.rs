@@ -76,7 +76,8 @@ fn one_line(line: &str) -> Option<AptSource> {
         None => ("", rest),
     };
     let mut words = rest.split_whitespace();
-    let (uri, suite) = (words.next()?, words.next()?);
+    let uri = words.next()?;
+    let suite = words.next()?;
     let signed_by = options.split_whitespace().find_map(|option| option.strip_prefix("signed-by="));
     Some(AptSource {
         uris: vec![uri.to_owned()],
@@ -96,7 +97,9 @@ fn deb822(text: &str) -> Vec<AptSource> {
         let enabled = stanza.get("enabled").is_none_or(|value| value.trim() != "no");
         if enabled && words("types").iter().any(|kind| kind == "deb") {
             let signed_by = stanza.get("signed-by").cloned().unwrap_or_default();
-            let (uris, suites, components) = (words("uris"), words("suites"), words("components"));
+            let uris = words("uris");
+            let suites = words("suites");
+            let components = words("components");
             sources.push(AptSource { uris, suites, components, signed_by });
         }
     }

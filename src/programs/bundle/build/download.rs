@@ -134,7 +134,8 @@ impl Downloads {
         let found = sum_of(&partial).map_err(io_error("read", &partial))?;
         if found != sha256 {
             let _ = fs::remove_file(&partial);
-            let (what, expected) = (without_login(url), sha256.to_owned());
+            let what = without_login(url);
+            let expected = sha256.to_owned();
             return Err(BundleError::WrongSum { what, expected, found });
         }
         fs::rename(&partial, &path).map_err(io_error("keep", &path))?;
@@ -150,7 +151,8 @@ impl Downloads {
         on_progress: OnProgress<'_>,
     ) -> Result<()> {
         let length = |file: &File| file.metadata().map_or(0, |meta| meta.len());
-        let (mut retries, mut furthest) = (Retries::new(url), length(file));
+        let mut retries = Retries::new(url);
+        let mut furthest = length(file);
         loop {
             let Err(failure) = self.append(url, file, size.unwrap_or(MAX_BYTES), on_progress).await
             else {

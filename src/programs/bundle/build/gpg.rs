@@ -20,7 +20,8 @@ pub(super) async fn signed_text(
     in_release: &[u8],
     keyring: &str,
 ) -> Result<String> {
-    let (signed, text) = (context.work.path("InRelease"), context.work.path("Release"));
+    let signed = context.work.path("InRelease");
+    let text = context.work.path("Release");
     let _ = fs::remove_file(&text);
     atomic_file::write(&signed, in_release, 0o600).map_err(io_error("write", &signed))?;
     let mut args = Vec::new();

@@ -98,7 +98,8 @@ fn loose_files(entry: &Entry, dir: &Path) -> Result<Option<BTreeMap<String, Pack
 fn collect(dir: &Path, prefix: &str, into: &mut BTreeMap<String, PackFile>) -> Result<()> {
     for entry in fs::read_dir(dir).map_err(io_error("read", dir))? {
         let entry = entry.map_err(io_error("read", dir))?;
-        let (from, name) = (entry.path(), entry.file_name());
+        let from = entry.path();
+        let name = entry.file_name();
         let path = format!("{prefix}{}", name.to_string_lossy());
         let meta = fs::symlink_metadata(&from).map_err(io_error("read", &from))?;
         if meta.is_dir() {

@@ -49,7 +49,9 @@ impl Release {
 /// ` <sum> <bytes> <path>`
 fn listed(line: &str) -> Option<(String, (String, u64))> {
     let mut words = line.split_whitespace();
-    let (sha256, bytes, path) = (words.next()?, words.next()?.parse().ok()?, words.next()?);
+    let sha256 = words.next()?;
+    let bytes = words.next()?.parse().ok()?;
+    let path = words.next()?;
     sum::is_sum(sha256).then(|| (path.to_owned(), (sha256.to_owned(), bytes)))
 }
 

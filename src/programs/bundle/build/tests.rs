@@ -52,7 +52,8 @@ impl Site {
         }
         let file = site.files.lock().unwrap().get(path.rsplit('/').next().unwrap()).cloned();
         let rest = file.ok_or(StatusCode::NOT_FOUND)?.split_off(from);
-        let (length, sent) = (rest.len(), rest.len().min(site.cut_after.unwrap_or(usize::MAX)));
+        let length = rest.len();
+        let sent = rest.len().min(site.cut_after.unwrap_or(usize::MAX));
         // Yield before the error, so that the bytes before it are flushed.
         let cut = stream::iter((sent < length).then_some(())).then(async |()| {
             tokio::task::yield_now().await;
@@ -126,7 +127,8 @@ impl Fixture {
     }
 
     fn request(&self, entry: Entry) -> DownloadRequest {
-        let (cache, network) = (self.dir.path().join("cache"), Network::default());
+        let cache = self.dir.path().join("cache");
+        let network = Network::default();
         DownloadRequest { entry, arch: Arch::current(), recorded: Vec::new(), cache, network }
     }
 
@@ -209,7 +211,8 @@ async fn a_server_without_ranges_is_given_up_and_a_later_run_continues() {
 
 #[tokio::test]
 async fn the_sum_of_an_entry_without_one_comes_from_upstream_and_never_from_the_mirror() {
-    let (upstream, mirror) = (Fixture::open(0).await, Fixture::open(0).await);
+    let upstream = Fixture::open(0).await;
+    let mirror = Fixture::open(0).await;
     let library = mirror.library();
     let mut request = mirror.request(entry(&upstream.base, "unverified = true"));
     let with_login = mirror.base.replace("://", "://ann:horse@");

@@ -19,7 +19,8 @@ pub(super) async fn build(
     entries: &[Entry],
     versions: &BTreeMap<String, String>,
 ) -> Result<Vec<Built>> {
-    let (mut items, mut errors) = (Vec::new(), Vec::new());
+    let mut items = Vec::new();
+    let mut errors = Vec::new();
     for entry in entries {
         let version = versions.get(entry.name.as_str()).map(String::as_str);
         let label = format!("{} {}", entry.name, version.unwrap_or(&entry.upstream.version));
@@ -138,7 +139,8 @@ mod tests {
 
     #[test]
     fn sums_are_found_by_the_exact_file_name_and_must_agree() {
-        let (a, b) = ("a".repeat(64), "b".repeat(64));
+        let a = "a".repeat(64);
+        let b = "b".repeat(64);
         let sums = format!("{b}  other-x.tar.gz\n{a} *x.tar.gz\n{b}  x.tar.gz.sig\n");
         assert_eq!(released_sum(&sums, "x.tar.gz", "u", None).unwrap(), a);
         assert_eq!(released_sum(&sums, "x.tar.gz", "u", Some(&a)).unwrap(), a);

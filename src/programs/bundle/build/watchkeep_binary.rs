@@ -61,7 +61,8 @@ mod tests {
     #[tokio::test]
     async fn the_binary_is_an_item_when_it_is_asked_for_and_never_a_component() {
         let dir = tempfile::tempdir().unwrap();
-        let (disk, out) = (dir.path().join("disk"), dir.path().join("release.wkb"));
+        let disk = dir.path().join("disk");
+        let out = dir.path().join("release.wkb");
         std::fs::create_dir(&disk).unwrap();
         atomic_file::write(&disk.join(NAME), b"\x7fELF", 0o755).unwrap();
         let request = |only: &[&str], versions: &[(&str, &str)]| {

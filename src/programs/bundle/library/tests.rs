@@ -144,7 +144,8 @@ fn rows_under_a_key_that_is_no_longer_trusted_are_not_offered() {
 #[test]
 fn a_peer_without_bundles_gets_blobs_and_a_wrong_one_is_refused() {
     let sample = Sample::new();
-    let (here, there) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let here = tempfile::tempdir().unwrap();
+    let there = tempfile::tempdir().unwrap();
     let sender = Library::open(here.path(), trusting(&sample.key)).unwrap();
     sender.import(&sample.signed, false).unwrap();
     let receiver = Library::open(there.path(), trusting(&sample.key)).unwrap();

@@ -124,7 +124,8 @@ fn links_to_files_of_the_archive_become_those_files() {
         Raw::link(EntryType::Symlink, "top/folder", "lib"),
         Raw::link(EntryType::Symlink, "top/circle", "circle"),
     ];
-    let (bytes, dir) = (archive(&members), tempfile::tempdir().unwrap());
+    let bytes = archive(&members);
+    let dir = tempfile::tempdir().unwrap();
     let into = Dir::open_ambient_dir(dir.path(), ambient_authority()).unwrap();
     tar_gz("a", &mut &bytes[..], bytes.len() as u64, 1, Some(&into), Limits::default()).unwrap();
     for path in ["bin/early", "lib/late", "hard", "long"] {

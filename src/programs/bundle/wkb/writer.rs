@@ -37,7 +37,8 @@ pub fn write(to: &Path, manifest: &Manifest, files: &BTreeMap<String, PathBuf>) 
             let (found, _) = sum::copy(&mut file, writer)
                 .map_err(|error| io_error("write", to)(error.into()))?;
             if found != **blob {
-                let (what, expected) = (path.display().to_string(), (*blob).to_owned());
+                let what = path.display().to_string();
+                let expected = (*blob).to_owned();
                 return Err(BundleError::WrongSum { what, expected, found });
             }
         }

@@ -17,7 +17,8 @@ fn conversion_never_panics_and_is_idempotent() {
         let export = Value::Object(fields);
         let Ok(first) = convert(export.clone()) else { continue };
         let model = Value::Object(first.model);
-        let (n_panels, n_reported) = (panels(&model).len(), report(&model).len());
+        let n_panels = panels(&model).len();
+        let n_reported = report(&model).len();
         assert_eq!(n_panels, n_reported, "seed {seed}: {export}");
         let again = convert(model.clone()).map(|again| Value::Object(again.model));
         assert_eq!(again, Ok(model), "seed {seed}: {export}");

@@ -108,7 +108,8 @@ pub(crate) fn branch(branch: &routing::Branch) -> Branch<'_> {
 }
 
 fn with_inherited_timing<'a>(branch: &'a routing::Branch, inherited: &Timing) -> Branch<'a> {
-    let (own, timing) = (&branch.timing, branch.timing.or(inherited));
+    let own = &branch.timing;
+    let timing = branch.timing.or(inherited);
     let has_intervals = own.group_interval.is_some() || own.repeat_interval.is_some();
     Branch {
         receiver: branch.receiver.as_deref().unwrap_or(NOBODY),

@@ -184,7 +184,8 @@ impl Builder<'_> {
             let Team { title, receiver, .. } = spec(team).cloned()?;
             let is_usable = |name: &String| may_notify(self.state, &Owner::Shared, name);
             let Some(receiver) = receiver.filter(is_usable) else { continue };
-            let (name, project) = (team.name.clone(), resource.name.clone());
+            let name = team.name.clone();
+            let project = resource.name.clone();
             branches.push(Branch {
                 matchers: vec![format!("project=\"{project}\"")],
                 source: Source::Team { name, title, project },

@@ -143,7 +143,8 @@ pub fn matched_routes<'a>(
 
 fn matched_route<'a>(state: &DeclaredState, path: Vec<&'a Branch>, at: UnixMs) -> MatchedRoute<'a> {
     let timing = path.iter().fold(Timing::default(), |parent, branch| branch.timing.or(&parent));
-    let (mut muted_by, mut outside) = (Vec::new(), Vec::new());
+    let mut muted_by = Vec::new();
+    let mut outside = Vec::new();
     if let Some(branch) = path.last() {
         let holding = |name: &&String| holds(state, name, at);
         muted_by = branch.mute_time_intervals.iter().filter(holding).cloned().collect();

@@ -72,7 +72,8 @@ pub fn shifts(before: &DeclaredState, after: &DeclaredState) -> Result<Vec<Shift
     if before.shares(after, &ROUTING_KINDS) {
         return Ok(Vec::new());
     }
-    let (old, new) = (tree(before)?, tree(after)?);
+    let old = tree(before)?;
+    let new = tree(after)?;
     // It fails only on invalid matchers, which admission refuses.
     Ok(compare(&Side::of(before, &old), &Side::of(after, &new)).unwrap_or_default())
 }
@@ -87,7 +88,8 @@ struct Side<'a> {
 }
 
 fn compare(before: &Side<'_>, after: &Side<'_>) -> Result<Vec<Shift>, MatcherError> {
-    let (old, new) = (Matching::of(before.tree)?, Matching::of(after.tree)?);
+    let old = Matching::of(before.tree)?;
+    let new = Matching::of(after.tree)?;
     let severities = severities([before.tree, after.tree])?;
     let further = further(before.tree, after.tree)?;
     let projects = after.state.of(Kind::Project).map(|project| project.name.as_str());
@@ -255,9 +257,11 @@ fn severities(trees: [&Branch; 2]) -> Result<Vec<String>, MatcherError> {
 /// The distinct sets of matchers, beside severity and dimensions, of the branches that differ between the trees.
 fn further(old: &Branch, new: &Branch) -> Result<Vec<Vec<ParsedMatcher>>, MatcherError> {
     let head = old.children.iter().zip(&new.children).take_while(|(old, new)| old == new).count();
-    let (old, new) = (&old.children[head..], &new.children[head..]);
+    let old = &old.children[head..];
+    let new = &new.children[head..];
     let tail = old.iter().rev().zip(new.iter().rev()).take_while(|(old, new)| old == new).count();
-    let (old, new) = (&old[..old.len() - tail], &new[..new.len() - tail]);
+    let old = &old[..old.len() - tail];
+    let new = &new[..new.len() - tail];
     let mut found: Vec<Vec<ParsedMatcher>> = Vec::new();
     for branch in old.iter().chain(new) {
         let own = required_matchers(branch)?;

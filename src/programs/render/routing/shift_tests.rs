@@ -40,7 +40,8 @@ fn words(shift: &Shift) -> String {
         [] => String::new(),
         matchers => format!(" [{}]", matchers.join(",")),
     };
-    let (projects, severities) = (shift.projects.join("+"), shift.severities.join("+"));
+    let projects = shift.projects.join("+");
+    let severities = shift.severities.join("+");
     format!("{projects} {severities}{matchers}: {} → {}", side(&shift.before), side(&shift.after))
 }
 

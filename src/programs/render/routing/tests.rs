@@ -129,7 +129,8 @@ fn what_holds_an_alert_back_is_named() {
 #[test]
 fn an_edit_of_a_silence_applies_at_once() {
     let mut state = site();
-    let (alert, at) = (labels(&[("host", "db-1")]), UnixMs::parse("2026-01-01T10:00:00Z").unwrap());
+    let alert = labels(&[("host", "db-1")]);
+    let at = UnixMs::parse("2026-01-01T10:00:00Z").unwrap();
     for (pattern, hour, expected) in
         [("db-.*", 11, true), ("web-.*", 11, false), ("db-.*", 10, false)]
     {

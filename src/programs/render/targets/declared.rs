@@ -39,7 +39,8 @@ struct Lines {
 
 /// One file for each pool, also without targets.
 pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, RenderError> {
-    let (state, prober) = (context.state, context.facts.builds.get(BLACKBOX_EXPORTER.build));
+    let state = context.state;
+    let prober = context.facts.builds.get(BLACKBOX_EXPORTER.build);
     let has_same_prober = |lists: &Lists| lists.prober.as_ref() == prober;
     let render = |outdated: Option<&Lists>| {
         let mut projects = Projects::of(state);

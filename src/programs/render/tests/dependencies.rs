@@ -145,7 +145,8 @@ fn a_parent_inhibits_its_own_alerts_and_all_behind_it_within_its_project() {
             r#"job="blackbox-http",instance="https://shop.example/",project="{project}""#
         ))
     };
-    let (core, database) = (parent_alert(CORE), parent_alert(DATABASE));
+    let core = parent_alert(CORE);
+    let database = parent_alert(DATABASE);
     for target in [&labels(CORE), &labels(DATABASE), &database, &website("shop")] {
         assert!(inhibits(&core, target), "{target:?}");
     }

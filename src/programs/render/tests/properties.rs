@@ -92,7 +92,8 @@ proptest! {
         changes in prop::collection::vec((0..10_usize, 0..2_usize, 0..5_usize, 0..12_u8), 20..60),
     ) {
         let mut state = fixture::cluster(1);
-        let (mut facts, other) = (fixture::facts(), fixture::with_thanos());
+        let mut facts = fixture::facts();
+        let other = fixture::with_thanos();
         for (which, n, form, machine) in changes {
             match object(which, n, form) {
                 (kind, name, Some(spec)) => fixture::put(&mut state, kind, &name, spec),

@@ -59,7 +59,8 @@ pub(super) fn serve(
     respond: impl Fn(&str) -> (String, &'static str) + Send + 'static,
 ) -> (SocketAddr, mpsc::Receiver<String>) {
     let listener = TcpListener::bind(SocketAddr::from((ip, 0))).unwrap();
-    let (address, (sender, requests)) = (listener.local_addr().unwrap(), mpsc::channel());
+    let address = listener.local_addr().unwrap();
+    let (sender, requests) = mpsc::channel();
     thread::spawn(move || {
         for stream in listener.incoming() {
             let mut stream = BufReader::new(stream.unwrap());

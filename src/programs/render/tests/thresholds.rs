@@ -138,8 +138,8 @@ pub(super) fn promtool_test(state: &DeclaredState, input: &[Value], expected: &[
 }
 
 fn random_series(random: &mut Random) -> (Vec<Series>, Vec<Value>) {
-    let (mut all, mut input) =
-        (Vec::new(), vec![json!({"series": "one{job=\"node\"}", "values": "1"})]);
+    let mut all = Vec::new();
+    let mut input = vec![json!({"series": "one{job=\"node\"}", "values": "1"})];
     for project in PROJECTS {
         for (instance, mount) in
             INSTANCES.into_iter().flat_map(|it| MOUNTS.map(|mount| (it, mount)))
@@ -159,9 +159,12 @@ fn random_series(random: &mut Random) -> (Vec<Series>, Vec<Value>) {
 #[test]
 #[ignore = "needs the real programs: run scripts/test"]
 fn a_series_fires_exactly_if_it_passes_the_first_threshold_that_matches_it() {
-    let (mut random, mut state) = (Random(28), site());
+    let mut random = Random(28);
+    let mut state = site();
     let (series, input) = random_series(&mut random);
-    let (mut rules, mut expected, mut n_changed) = (Vec::new(), Vec::new(), 0);
+    let mut rules = Vec::new();
+    let mut expected = Vec::new();
+    let mut n_changed = 0;
     for (case, (expr, passes)) in RULES.iter().cycle().take(240).enumerate() {
         let alert = format!("Case{case}");
         rules.push(json!({"alert": alert, "expr": expr}));

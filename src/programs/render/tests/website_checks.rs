@@ -89,7 +89,8 @@ fn page(request: &str, elsewhere: SocketAddr) -> (String, &'static str) {
 fn intranet(home: &Path) -> (Program, String) {
     let key = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
     let tls = json!({"tls_server_config": {"cert": key.cert.pem(), "key": key.signing_key.serialize_pem()}});
-    let (web, config) = (home.join("intranet-web.yml"), home.join("intranet.yml"));
+    let web = home.join("intranet-web.yml");
+    let config = home.join("intranet.yml");
     save(&web, &tls.to_string());
     save(&config, "modules: {}");
     let args = [
@@ -145,7 +146,8 @@ fn a_site_is_up_as_its_check_says_and_a_login_follows_no_redirect() {
         "https" => format!("https://{}/", intranet.address),
         path => format!("http://{server}{path}"),
     };
-    let (mut state, cases) = (site(), cases(&ca));
+    let mut state = site();
+    let cases = cases(&ca);
     for (n, (path, check, _)) in cases.iter().enumerate() {
         put_check(&mut state, &format!("site-{n}"), &url(path), check);
     }
@@ -167,7 +169,8 @@ fn a_site_is_up_as_its_check_says_and_a_login_follows_no_redirect() {
 #[test]
 #[ignore = "needs the real programs: run scripts/test"]
 fn a_check_is_scraped_in_its_job_and_nothing_else_can_name_its_module() {
-    let (home, mut state) = (tempfile::tempdir().unwrap(), site());
+    let home = tempfile::tempdir().unwrap();
+    let mut state = site();
     put_check(&mut state, "own", "http://own/", &json!({"interval": "5s"}));
     for (name, project, url, labels) in [
         ("plain", "bank", "http://own/", json!({})),

@@ -261,8 +261,8 @@ mod tests {
 
     #[test]
     fn without_thanos_nothing_changes_and_it_is_reported_missing() {
-        let (kept, missing) =
-            (rendered(&with_storage(), &facts()), rendered(&cluster(3), &facts()));
+        let kept = rendered(&with_storage(), &facts());
+        let missing = rendered(&cluster(3), &facts());
         assert_eq!(kept.components, missing.components);
         assert_eq!(kept.missing.iter().map(|it| &*it.name).collect::<Vec<_>>(), [STORE]);
         assert!(missing.missing.is_empty());
@@ -271,8 +271,8 @@ mod tests {
     #[test]
     fn another_storage_gets_its_own_list_of_uploads() {
         let list = |storage: Value| list_of_uploaded(&serde_json::from_value(storage).unwrap());
-        let (mut bucket, first) =
-            (with_bucket()["storage"].clone(), list(with_bucket()["storage"].clone()));
+        let mut bucket = with_bucket()["storage"].clone();
+        let first = list(with_bucket()["storage"].clone());
         bucket["place"]["region"] = json!("eu-central-1");
         assert_eq!(list(bucket.clone()), first);
         bucket["place"]["prefix"] = json!("site-b");

@@ -57,7 +57,8 @@ pub(crate) fn external_labels(
         labels.insert(SHARD, shard.number().to_string());
     }
     if bucket::of(context).is_some() {
-        let (cluster, node) = (&context.state.meta.cluster_id, context.member.id);
+        let cluster = &context.state.meta.cluster_id;
+        let node = context.member.id;
         labels.insert(ORIGIN, format!("{cluster}/{node}"));
     }
     labels

@@ -175,7 +175,8 @@ mod tests {
     #[test]
     fn every_prometheus_of_several_shards_has_its_own_labels_and_endpoint() {
         let state = two_shards();
-        let (mut labels, mut addresses) = (BTreeSet::new(), BTreeSet::new());
+        let mut labels = BTreeSet::new();
+        let mut addresses = BTreeSet::new();
         for (node, member) in &state.members {
             let rendered = render(&state, *node, &with_thanos()).unwrap().components;
             for (shard, replica) in Placement::of(&state).on(*node) {

@@ -96,7 +96,8 @@ fn arguments(
     replica: Replica,
     listen: &str,
 ) -> Vec<String> {
-    let (member, settings) = (context.member, &context.settings.prometheus);
+    let member = context.member;
+    let settings = &context.settings.prometheus;
     let query = json!([{
         "http_config": {"bearer_token_file": context.facts.local_token_file},
         "path_prefix": QUERY_PREFIX,

@@ -49,7 +49,8 @@ fn component(
     frame: &Frame<'_>,
     shard: Shard,
 ) -> Result<Component, RenderError> {
-    let (member, ports) = (context.member, shard.ports(&context.member.ports));
+    let member = context.member;
+    let ports = shard.ports(&context.member.ports);
     let listen = socket(member.loopback, ports.sidecar);
     let mut args = vec![
         "sidecar".to_owned(),

@@ -108,7 +108,8 @@ fn sides(expr: &mut Expr) -> Option<(&mut Expr, Op, &mut Expr)> {
         T_LTE => (Op::LessEqual, Op::GreaterEqual),
         _ => return None,
     };
-    let (lhs, rhs) = (&mut **lhs, &mut **rhs);
+    let lhs = &mut **lhs;
+    let rhs = &mut **rhs;
     Some(if lhs.value_type() == ValueType::Vector { (lhs, op, rhs) } else { (rhs, mirrored, lhs) })
 }
 
@@ -137,7 +138,8 @@ fn constant(expr: &Expr) -> Option<f64> {
         Expr::Paren(paren) => constant(&paren.expr),
         Expr::Unary(unary) => constant(&unary.expr).map(|value| -value),
         Expr::Binary(binary) => {
-            let (left, right) = (constant(&binary.lhs)?, constant(&binary.rhs)?);
+            let left = constant(&binary.lhs)?;
+            let right = constant(&binary.rhs)?;
             match binary.op.id() {
                 T_ADD => Some(left + right),
                 T_SUB => Some(left - right),

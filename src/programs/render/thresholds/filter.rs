@@ -67,7 +67,8 @@ fn push(expr: &mut Expr, label: &str, text: &str) -> bool {
 fn push_binary(binary: &mut BinaryExpr, label: &str, text: &str) -> bool {
     let is_joined = joins_on(binary, label);
     let BinaryExpr { op, lhs, rhs, modifier } = binary;
-    let (lhs, rhs) = (&mut **lhs, &mut **rhs);
+    let lhs = &mut **lhs;
+    let rhs = &mut **rhs;
     if !is_series(lhs) || !is_series(rhs) {
         return push(if is_series(lhs) { lhs } else { rhs }, label, text);
     }

@@ -43,7 +43,8 @@ pub fn without_thresholds(text: &str) -> Cow<'_, str> {
     if !text.contains(START) && !text.contains(TOPK[0]) {
         return Cow::Borrowed(text);
     }
-    let (mut result, mut rest) = (String::new(), text);
+    let mut result = String::new();
+    let mut rest = text;
     while let Some(range) = expression_in(rest) {
         let rendered = &rest[range.clone()];
         let original = rendered.split_once(START).and_then(|(_, rest)| rest.split_once(END));

@@ -38,13 +38,15 @@ impl Thresholds {
 
     /// Returns the copies. `None` leaves the rule as it is.
     fn rewrite(&self, parsed: &AlertRule, rule: &mut Rule) -> Option<Vec<Rule>> {
-        let (layers, delays) = (self.layers(parsed), self.delayed(parsed));
+        let layers = self.layers(parsed);
+        let delays = self.delayed(parsed);
         if layers.is_empty() && delays.is_empty() {
             return None;
         }
         let candidates = comparison::candidates(&parsed.tree);
         let expr = with_layers(parsed, link::mark(&promql::print(&parsed.tree).ok()?), &layers)?;
-        let (mut copies, mut rest) = (Vec::new(), expr.clone());
+        let mut copies = Vec::new();
+        let mut rest = expr.clone();
         for (delay, selectors) in delays {
             let sites = filter::print(&candidates, &merge(&selectors))?;
             let mut copy = Rule { expr: format!("({expr}) and ({sites})"), ..rule.clone() };

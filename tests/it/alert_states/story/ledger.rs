@@ -24,7 +24,8 @@ pub struct Ledger {
 
 impl Ledger {
     pub fn read(messages: &[Message]) -> Self {
-        let (mut ledger, mut seen) = (Self::default(), BTreeSet::new());
+        let mut ledger = Self::default();
+        let mut seen = BTreeSet::new();
         for message in messages {
             if !seen.insert(&message.headers["webhook-id"]) {
                 ledger.duplicates += 1;

@@ -55,7 +55,8 @@ impl Values {
     /// Lets the values go up and down until `end`, and leaves them down. Returns the times of each one's changes.
     pub fn flap(&self, mut rng: Rng, end: Instant) -> JoinHandle<Vec<Episodes>> {
         let all = (0..N_VALUES).map(|n| {
-            let (levels, mut rng) = (self.levels.clone(), Rng::new(rng.next()));
+            let levels = self.levels.clone();
+            let mut rng = Rng::new(rng.next());
             async move {
                 let mut changes = Episodes::new();
                 tokio::time::sleep(rng.millis(0..HOLD.start)).await;

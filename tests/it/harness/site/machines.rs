@@ -114,8 +114,11 @@ fn link_program(own: &Path) {
 
 impl MachineSite {
     pub(super) async fn start(builder: &Builder) -> Self {
-        let (wire, dir, n_nodes) = (Wire::lay(), home(), builder.n_nodes);
-        let (programs, machines) = (dir.path().join("bin"), dir.path().join("machines"));
+        let wire = Wire::lay();
+        let dir = home();
+        let n_nodes = builder.n_nodes;
+        let programs = dir.path().join("bin");
+        let machines = dir.path().join("machines");
         fs::create_dir(&programs).unwrap();
         fs::create_dir(&machines).unwrap();
         link_program(&programs.join("watchkeep"));
@@ -137,7 +140,8 @@ impl MachineSite {
             let conf = node.home.join("watchkeep.toml");
             let off = switched_off(&builder.programs);
             fs::write(&conf, format!("[components]\noff = {off:?}\n")).unwrap();
-            let (bundle, conf) = (bundle(), conf.display());
+            let bundle = bundle();
+            let conf = conf.display();
             let up = format!("watchkeep up --conf {conf} --advertise {address}");
             let from = format!("--bundle {} --allow-unsigned", bundle.display());
             let line =
@@ -146,7 +150,8 @@ impl MachineSite {
         };
         let running = Mutex::new(nodes.iter().zip(&all).map(start).collect());
         let node = nodes.remove(0);
-        let (client, networks) = (node.client(), Mutex::default());
+        let client = node.client();
+        let networks = Mutex::default();
         let site = Self { wire, node, others: nodes, programs, client, running, networks, dir };
         site.nodes().into_iter().for_each(|node| site.end_with_the_site(node));
         eventually("the node to respond", TIMEOUT, || async {

@@ -154,7 +154,8 @@ impl Site {
 
     /// Starts one more node, which joins the cluster and gets its programs from there.
     pub fn add_node(&mut self) {
-        let (n, first) = (self.nodes.len() + 1, &self.nodes[0].config);
+        let n = self.nodes.len() + 1;
+        let first = &self.nodes[0].config;
         let mut config =
             NodeConfig::new(&self.dir().join(format!("n{n}")), &format!("{}.{n}", self.net));
         let token = self.cli(&["token", "new", "--role", "node"]).unwrap();

@@ -261,7 +261,8 @@ impl Week<'_> {
 
     /// Tests the states that were notified for each fault. Panics at an unwanted message.
     fn each_fault(&self, is_expected: impl Fn(&[&str]) -> bool) -> Result<(), String> {
-        let (inbox, mut states) = (self.inbox(), vec![Vec::new(); FAULTS.len()]);
+        let inbox = self.inbox();
+        let mut states = vec![Vec::new(); FAULTS.len()];
         for line in &inbox {
             let fault =
                 FAULTS.iter().position(|(alert, text)| line.contains(alert) && line.contains(text));

@@ -98,7 +98,8 @@ fn an_outage_needs_both_messages_in_time() {
 fn a_short_outage_may_be_notified_or_not_and_a_message_may_come_twice() {
     let short = [(100, Fail(SITE)), (110, Recover(SITE))];
     assert_eq!(faults(&short, &[]), []);
-    let (begin, end) = (firing(112, SITE), ended(115, SITE, Recovered));
+    let begin = firing(112, SITE);
+    let end = ended(115, SITE, Recovered);
     assert_eq!(faults(&short, &[begin.clone(), begin, end.clone(), end]), []);
 }
 
@@ -112,7 +113,8 @@ fn a_recovery_in_a_maintenance_does_not_swallow_the_next_outage() {
         (300, Unsuppress(SITE, Maintenance)),
         (400, Recover(SITE)),
     ];
-    let (first, last) = (firing(110, SITE), ended(405, SITE, Recovered));
+    let first = firing(110, SITE);
+    let last = ended(405, SITE, Recovered);
     assert_eq!(faults(&story, &[first.clone(), last.clone()]), [NoEnd, NotNotified]);
     for end in [135, 305] {
         let inbox = [first.clone(), ended(end, SITE, Recovered), firing(306, SITE), last.clone()];
@@ -185,13 +187,15 @@ fn new_labels_replace_a_firing_by_a_new_one() {
 #[test]
 fn a_step_follows_unless_this_outage_is_acknowledged_or_over() {
     let step = |message| Message { receiver: Receiver::Escalation(Project::Shop), ..message };
-    let (fail, acknowledge) = ((100, Fail(ESCALATING)), (120, Acknowledge(ESCALATING)));
+    let fail = (100, Fail(ESCALATING));
+    let acknowledge = (120, Acknowledge(ESCALATING));
     let first = firing(110, ESCALATING);
     assert_eq!(faults(&[fail], &[first.clone(), step(firing(160, ESCALATING))]), []);
     assert_eq!(faults(&[fail], std::slice::from_ref(&first)), [NotNotified]);
     assert_eq!(faults(&[fail, acknowledge], std::slice::from_ref(&first)), []);
 
-    let (recover, end) = ((130, Recover(ESCALATING)), ended(135, ESCALATING, Recovered));
+    let recover = (130, Recover(ESCALATING));
+    let end = ended(135, ESCALATING, Recovered);
     let late = [first.clone(), end.clone(), step(firing(160, ESCALATING))];
     assert_eq!(faults(&[fail, recover], &late), [FalseAlarm, NoEnd]);
     let again = [fail, acknowledge, recover, (200, Fail(ESCALATING))];

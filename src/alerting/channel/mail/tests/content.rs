@@ -32,7 +32,9 @@ fn the_same_delivery_has_the_same_message_id_and_one_thread_with_its_end() {
     resolved.data.status = Status::Resolved;
     resolved.data.alerts[0].status = Status::Resolved;
     resolved.data.alerts[0].ends_at = Some(UnixMs(1_800_000_000_000));
-    let (one, again, end) = (written(&firing), written(&firing), written(&resolved));
+    let one = written(&firing);
+    let again = written(&firing);
+    let end = written(&resolved);
     assert_eq!(header(&one, "Message-ID"), ["<msg_1@example.org>"]);
     assert_eq!(header(&one, "Message-ID"), header(&again, "Message-ID"));
     assert_ne!(header(&one, "Message-ID"), header(&end, "Message-ID"));
@@ -116,7 +118,8 @@ fn a_long_subject_in_ascii_is_not_encoded_and_a_name_is() {
     let title = "The backup of the orders has ended, and so has that of the stock, and that of all customers";
     let mut message = message("ops@example.org");
     message.data.alerts = vec![pushed(title, "done")];
-    let (from, to) = ("监控 <alerts@example.org>", "\"Ops, night\" <ops@example.org>");
+    let from = "监控 <alerts@example.org>";
+    let to = "\"Ops, night\" <ops@example.org>";
     let mail = mail(&message, &from.parse().unwrap(), &to.parse().unwrap(), Language::En);
     let mail = String::from_utf8(mail).unwrap();
     assert_eq!(

@@ -101,7 +101,8 @@ impl Exim {
         let dir = tempfile::tempdir().unwrap();
         // A private loopback address, so that no other test takes the ports before the daemon binds them.
         let own = own_loopback();
-        let (one, two) = (free(own), free(own));
+        let one = free(own);
+        let two = free(own);
         let address = one.local_addr().unwrap();
         let implicit_tls = two.local_addr().unwrap();
         drop((one, two));

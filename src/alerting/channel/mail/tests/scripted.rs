@@ -117,7 +117,8 @@ impl Scripted {
         let address = listener.local_addr().unwrap();
         let received = Arc::new(Mutex::new(Vec::new()));
         let hangs = Arc::new(AtomicBool::new(false));
-        let (log, hung) = (received.clone(), hangs.clone());
+        let log = received.clone();
+        let hung = hangs.clone();
         let task = tokio::spawn(async move {
             let mut open = tokio::task::JoinSet::new();
             loop {

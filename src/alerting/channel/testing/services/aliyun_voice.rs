@@ -36,7 +36,8 @@ fn handle(request: &FakeRequest, called: &mut BTreeSet<String>) -> Reply {
     if param("TtsCode") != TEMPLATE {
         return refuse("isv.TTS_TEMPLATE_ILLEGAL", "no");
     }
-    let (number, times) = (param("CalledNumber"), param("PlayTimes"));
+    let number = param("CalledNumber");
+    let times = param("PlayTimes");
     if number.len() != 11 || !number.bytes().all(|b| b.is_ascii_digit()) {
         return refuse("isv.MOBILE_NUMBER_ILLEGAL", "no");
     }

@@ -102,7 +102,8 @@ impl Company {
         if let Some(refusal) = self.check_old_token(request) {
             return refusal;
         }
-        let (body, message) = (&request.body, &request.body["msg"]);
+        let body = &request.body;
+        let message = &request.body["msg"];
         if body["agent_id"] != AGENT {
             return refuse(40_035, "invalid agent_id");
         }

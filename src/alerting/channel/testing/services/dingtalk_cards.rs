@@ -118,7 +118,8 @@ impl Cards {
 /// The data of a new card, if its surface, data and components are complete and refer to each other.
 fn card_data(messages: &[Value], body: &Value) -> Option<Value> {
     let [surface, data, parts] = messages else { return None };
-    let (surface, data) = (&surface["createSurface"], &data["updateDataModel"]);
+    let surface = &surface["createSurface"];
+    let data = &data["updateDataModel"];
     let parts = &parts["updateComponents"];
     let id = surface["surfaceId"].as_str().filter(|id| !id.is_empty())?;
     let is_of_it = data["surfaceId"] == id && parts["surfaceId"] == id && data["path"] == "/";

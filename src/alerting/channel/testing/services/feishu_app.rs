@@ -14,7 +14,8 @@ pub const PERSON: &str = "li.na@corp.example";
 /// Also returns the tokens that it issues.
 pub async fn start() -> (StandIn, Tokens) {
     let tokens = Tokens::default();
-    let (given, mut known) = (tokens.clone(), BTreeSet::new());
+    let given = tokens.clone();
+    let mut known = BTreeSet::new();
     let rules = move |request: &FakeRequest| match (request.method.as_str(), request.path.as_str())
     {
         ("POST", "/open-apis/auth/v3/tenant_access_token/internal") => token(request, &given),

@@ -12,7 +12,8 @@ impl Form {
     pub(super) fn of(request: &FakeRequest) -> Option<Self> {
         let kind = request.headers.get("content-type")?.to_str().ok()?;
         let boundary = format!("--{}", kind.strip_prefix("multipart/form-data; boundary=")?);
-        let (mut parts, mut rest) = (BTreeMap::new(), &request.raw[..]);
+        let mut parts = BTreeMap::new();
+        let mut rest = &request.raw[..];
         loop {
             rest = rest.strip_prefix(boundary.as_bytes())?;
             if rest == b"--\r\n" {

@@ -167,8 +167,11 @@ async fn handle(State(state): State<Arc<Mutex<ServerState>>>, request: Request) 
     let is_json = head.headers.get("content-type").is_some_and(|it| it == "application/json");
     let body =
         if is_json { serde_json::from_slice(&bytes).unwrap_or_default() } else { Value::Null };
-    let (path, headers) = (head.uri.path().to_owned(), head.headers);
-    let (method, size, raw) = (head.method.to_string(), bytes.len(), bytes.to_vec());
+    let path = head.uri.path().to_owned();
+    let headers = head.headers;
+    let method = head.method.to_string();
+    let size = bytes.len();
+    let raw = bytes.to_vec();
     let request = FakeRequest { path, query, headers, method, size, raw, body, n_recent };
     let reply = (state.rules)(&request);
     if reply.shown {

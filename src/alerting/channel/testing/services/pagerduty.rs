@@ -24,7 +24,8 @@ fn handle(request: &FakeRequest) -> Reply {
             json!({"status": "throttle exceeded", "message": "slow down"}),
         );
     }
-    let (body, payload) = (&request.body, &request.body["payload"]);
+    let body = &request.body;
+    let payload = &request.body["payload"];
     let chars = |text: &serde_json::Value| text.as_str().map_or(0, |text| text.chars().count());
     if body["routing_key"] != KEY {
         return refuse("Invalid routing key");

@@ -34,7 +34,8 @@ impl Server {
     /// Starts a UDP server.
     pub async fn udp() -> Self {
         let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
-        let (addr, kept) = (socket.local_addr().unwrap(), Kept::default());
+        let addr = socket.local_addr().unwrap();
+        let kept = Kept::default();
         let keeps = kept.clone();
         let task = tokio::spawn(async move {
             let mut datagram = [0; 2_048];
@@ -49,7 +50,8 @@ impl Server {
     /// Starts a TCP server, with TLS if `tls` is given.
     pub async fn tcp(tls: Option<TlsAcceptor>) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let (addr, kept) = (listener.local_addr().unwrap(), Kept::default());
+        let addr = listener.local_addr().unwrap();
+        let kept = Kept::default();
         let keeps = kept.clone();
         let task = tokio::spawn(async move {
             loop {
@@ -71,7 +73,8 @@ impl Server {
     /// Accepts a connection, and drops it without reading.
     pub async fn dying() -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let (addr, kept) = (listener.local_addr().unwrap(), Kept::default());
+        let addr = listener.local_addr().unwrap();
+        let kept = Kept::default();
         let task = tokio::spawn(async move {
             let (stream, _) = listener.accept().await.unwrap();
             stream.readable().await.unwrap();
@@ -176,7 +179,8 @@ fn structured(text: &str) -> Result<(Map<String, Value>, &str), String> {
 
 /// Parses a value up to its closing quote; returns it and the rest of the text.
 fn quoted(text: &str) -> Result<(String, &str), String> {
-    let (mut value, mut chars) = (String::new(), text.char_indices());
+    let mut value = String::new();
+    let mut chars = text.char_indices();
     while let Some((at, c)) = chars.next() {
         match c {
             '"' => return Ok((value, &text[at + 1..])),

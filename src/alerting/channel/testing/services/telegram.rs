@@ -114,7 +114,9 @@ fn is_button(button: &Value) -> bool {
 
 /// The text without its tags.
 fn parsed(html: &str) -> Result<String, String> {
-    let (mut plain, mut open, mut rest) = (String::new(), Vec::new(), html);
+    let mut plain = String::new();
+    let mut open = Vec::new();
+    let mut rest = html;
     while let Some(at) = rest.find(['<', '&']) {
         plain.push_str(&rest[..at]);
         rest = &rest[at..];

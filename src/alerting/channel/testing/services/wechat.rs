@@ -16,7 +16,8 @@ const FIELDS: [(&str, usize); 3] = [("thing1", 20), ("time2", 20), ("character_s
 /// Also returns the tokens that it issues.
 pub async fn start() -> (StandIn, Tokens) {
     let tokens = Tokens::default();
-    let (given, mut known) = (tokens.clone(), BTreeSet::new());
+    let given = tokens.clone();
+    let mut known = BTreeSet::new();
     let rules = move |request: &FakeRequest| match request.path.as_str() {
         "/cgi-bin/stable_token" => token(request, &given),
         "/cgi-bin/message/template/send" => send(request, &given, &mut known),

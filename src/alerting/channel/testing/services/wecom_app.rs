@@ -13,7 +13,9 @@ pub const MEMBERS: [&str; 2] = ["zhang.san", "li.na"];
 /// Also returns the tokens that it issues.
 pub async fn start() -> (StandIn, Tokens) {
     let tokens = Tokens::default();
-    let (given, mut known, mut codes) = (tokens.clone(), BTreeSet::new(), vec![CODE]);
+    let given = tokens.clone();
+    let mut known = BTreeSet::new();
+    let mut codes = vec![CODE];
     let rules = move |request: &FakeRequest| match (request.method.as_str(), request.path.as_str())
     {
         ("GET", "/cgi-bin/gettoken") => token(request, &given),
@@ -60,7 +62,8 @@ fn change(request: &FakeRequest, tokens: &Tokens, codes: &mut Vec<&str>) -> Repl
     if let Some(refusal) = check_token(request, tokens) {
         return refusal;
     }
-    let (body, n_codes) = (&request.body, codes.len());
+    let body = &request.body;
+    let n_codes = codes.len();
     codes.retain(|code| body["response_code"] != *code);
     if codes.len() == n_codes || body["agentid"] != AGENT || body["atall"] != 1 {
         return refuse(40_058, "invalid response_code");

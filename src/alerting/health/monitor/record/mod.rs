@@ -224,7 +224,8 @@ impl History<'_> {
         )];
         // Only imported history is older than the cluster.
         let mut start = self.state.meta.formed.min(period.end);
-        let (mut searched, mut is_complete) = (period.start, true);
+        let mut searched = period.start;
+        let mut is_complete = true;
         while searched < start {
             searched = start.min(UnixMs(searched.0 + SEARCH_MS));
             let samples = self.query(&parts, Evaluation::At(searched)).await?;

@@ -36,8 +36,8 @@ mod tests {
 
     #[test]
     fn a_past_follows_moves_and_undos_but_not_a_reused_name() {
-        let ([shop, bank, other], [first, again]) =
-            ([[1; 24], [2; 24], [3; 24]], [1, 2].map(UnixMs));
+        let [shop, bank, other] = [[1; 24], [2; 24], [3; 24]];
+        let [first, again] = [1, 2].map(UnixMs);
         let moved = updated(&updated(&[], first, &[], shop), first, &[], bank);
         assert_eq!(updated(&moved, first, &[], bank), moved);
         assert_eq!(former(&moved, first, &[], other), [shop, bank]);

@@ -78,7 +78,8 @@ impl Page {
 }
 
 fn write(spans: &[Span], recorded: Window) -> Vec<u8> {
-    let (mut row, mut end) = (Vec::new(), recorded.start);
+    let mut row = Vec::new();
+    let mut end = recorded.start;
     for span in spans {
         put(&mut row, span.window.start.since(end) / SECOND_MS);
         end = span.window.end;

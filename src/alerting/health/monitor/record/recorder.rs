@@ -69,8 +69,8 @@ impl Task for Recorder {
         if !has_level(&state) || !self.readiness(&state).contains(&true) {
             return Ok(());
         }
-        let (watermark, imported) =
-            (Mark::read(&self.store, WATERMARK)?, Mark::read(&self.store, IMPORTED)?);
+        let watermark = Mark::read(&self.store, WATERMARK)?;
+        let imported = Mark::read(&self.store, IMPORTED)?;
         // The demo has its history before its monitors.
         if watermark.at.is_none() && watchkeep_model::monitor::all(&state).shared().is_empty() {
             return Ok(());
@@ -172,7 +172,8 @@ impl Recorder {
             if name == RESCAN && !is_complete {
                 return Ok(());
             }
-            let (store, midnight) = (self.store.clone(), midnight.clone());
+            let store = self.store.clone();
+            let midnight = midnight.clone();
             let catalog = Arc::clone(&current.catalog);
             let changes = spawn_blocking(move || {
                 let mut changes = rows::extend(
@@ -218,7 +219,8 @@ impl Recorder {
         {
             return Err(MetricsError::Incomplete);
         }
-        let (store, state) = (self.store.clone(), Arc::clone(state));
+        let store = self.store.clone();
+        let state = Arc::clone(state);
         let both = spawn_blocking(move || {
             current.of_removed(&store, &state, since).map(|removed| (current, removed))
         });
@@ -254,7 +256,8 @@ async fn measure(
     statuses: &[Status<'_>],
     slice: Window,
 ) -> Result<(BTreeMap<Bytes, Vec<Span>>, bool), MetricsError> {
-    let (mut measured, mut is_complete) = (BTreeMap::new(), true);
+    let mut measured = BTreeMap::new();
+    let mut is_complete = true;
     let mut by_lookback: BTreeMap<Option<u64>, Vec<&Status<'_>>> = BTreeMap::new();
     for status in statuses {
         by_lookback.entry(lookback_ms(history.state, &[status])).or_default().push(status);

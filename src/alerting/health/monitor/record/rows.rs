@@ -107,7 +107,8 @@ pub(super) fn note_owners(
     watermark: UnixMs,
     prunes: bool,
 ) -> Result<Vec<Change>, StoreError> {
-    let (mut stored, mut changes) = (starting_with(store, b"o")?, Vec::new());
+    let mut stored = starting_with(store, b"o")?;
+    let mut changes = Vec::new();
     let mut lineage = Lineage::new(store, watermark);
     for entry in current {
         let recent = owners_of(&lineage.versions(entry)?);
@@ -125,7 +126,8 @@ pub(super) fn note_owners(
 }
 
 fn starting_with(store: &Store, prefix: &[u8]) -> Result<BTreeMap<Bytes, Bytes>, StoreError> {
-    let (mut found, mut start) = (BTreeMap::new(), prefix.to_vec());
+    let mut found = BTreeMap::new();
+    let mut start = prefix.to_vec();
     loop {
         let limit = found.len() + 2;
         let mut rows = store.rows(SPACE, &start, limit)?;
@@ -147,7 +149,8 @@ pub(super) fn spans(
     recorded: Window,
     watermark: UnixMs,
 ) -> Result<Vec<Span>, StoreError> {
-    let (mut all, current) = (Vec::new(), owner(monitor));
+    let mut all = Vec::new();
+    let current = owner(monitor);
     for page in Page::all(recorded) {
         let own = key(page, current);
         // As in Prometheus, it continues the same series of an object with another name, unless it has a twin.

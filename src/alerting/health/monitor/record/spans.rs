@@ -98,7 +98,8 @@ pub(super) fn uptime<'w>(
             spans[first..].iter().map_while(|it| it.within(gap))
         {
             let outage = (down_ms > 0).then(|| Outage::during(window, down_ms));
-            let (data_from, outages) = (Some(window.start), outage.into_iter().collect());
+            let data_from = Some(window.start);
+            let outages = outage.into_iter().collect();
             sum.append(Uptime { observed_ms, down_ms, maintenance_ms: 0, data_from, outages });
         }
     }

@@ -63,7 +63,8 @@ async fn record(store: &Store, hour: u64, measured: &[(&Monitor, Span)]) -> usiz
 async fn only_changes_of_state_are_written_and_a_past_stays_in_its_project() {
     let dir = tempfile::tempdir().unwrap();
     let store = watchkeep_store::testing::single(dir.path()).await;
-    let (web, renamed) = (target("web", "shop"), target("www", "shop"));
+    let web = target("web", "shop");
+    let renamed = target("www", "shop");
     assert_eq!(record(&store, 0, &[(&*web, up(0, 60))]).await, 1);
     assert_eq!(record(&store, 1, &[(&*web, up(60, 120))]).await, 0);
     assert_eq!(record(&store, 2, &[]).await, 1, "it is paused or gone");
@@ -83,7 +84,8 @@ async fn only_changes_of_state_are_written_and_a_past_stays_in_its_project() {
 #[test]
 fn the_encoding_does_not_change() {
     let spans = vec![up(1, 2), Span { down_ms: 15_000, ..up(2, 3) }, down(3, 60)];
-    let (row, watermark) = ([60, 240, 1, 0, 242, 1, 60, 15, 0, 1], minutes(0, 60).end);
+    let row = [60, 240, 1, 0, 242, 1, 60, 15, 0, 1];
+    let watermark = minutes(0, 60).end;
     assert_eq!(PAGE.decode(&row, watermark), spans);
     assert_eq!(PAGE.encode(spans, watermark, midnights("").unwrap()), row);
 }
@@ -91,7 +93,9 @@ fn the_encoding_does_not_change() {
 #[test]
 fn a_flapping_monitor_fits_its_row_and_keeps_the_sums_of_local_days() {
     for zone in ["Europe/Berlin", "Asia/Kathmandu"] {
-        let (midnight, mut row, mut exact) = (midnights(zone).unwrap(), Vec::new(), Vec::new());
+        let midnight = midnights(zone).unwrap();
+        let mut row = Vec::new();
+        let mut exact = Vec::new();
         for start in (0..32 * 24).map(|hour| hour * 60) {
             let flap = |at: u64| [up(at, at + 1 + at % 3), down(at + 1 + at % 3, at + 4)];
             let new: Vec<_> = (start..start + 60).step_by(5).flat_map(flap).collect();

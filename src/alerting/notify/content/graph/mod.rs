@@ -90,7 +90,8 @@ impl Graphs {
 
     /// The cache entry for `subject`, which may still be empty. `None` during the cooldown or over the rate limit.
     fn find(&self, subject: Subject) -> Option<Arc<CachedChart>> {
-        let (now, clock) = (Instant::now(), UnixMs(now_unix_ms()));
+        let now = Instant::now();
+        let clock = UnixMs(now_unix_ms());
         let mut latest = self.latest();
         latest.drawn.retain(|drawn| now.duration_since(drawn.since) < CACHE_TTL);
         let is_cooling_down = latest.cooldown_until.is_some_and(|until| now < until);
@@ -101,7 +102,8 @@ impl Graphs {
             return None;
         }
         latest.sent.add(clock);
-        let (chart, pictures) = (OnceCell::new(), Mutex::default());
+        let chart = OnceCell::new();
+        let pictures = Mutex::default();
         let drawn = Arc::new(CachedChart { subject, since: now, chart, pictures });
         latest.drawn.push(drawn.clone());
         Some(drawn)

@@ -104,7 +104,8 @@ async fn a_message_waits_a_second_at_most_and_the_next_ones_not_at_all() {
     let began = Instant::now();
     assert_eq!(picture(&graphs, firing("db-1"), UTC).await, None);
     assert!(began.elapsed() <= DEADLINE + Duration::from_millis(10), "{:?}", began.elapsed());
-    let (asked, began) = (prometheus.0.load(Ordering::SeqCst), Instant::now());
+    let asked = prometheus.0.load(Ordering::SeqCst);
+    let began = Instant::now();
     for instance in ["db-1", "db-2"] {
         assert_eq!(picture(&graphs, firing(instance), UTC).await, None);
     }

@@ -16,7 +16,8 @@ fn resolved(starts: u64, ends: u64) -> Assertion {
 
 /// Applies them in order. Returns all spans, and after each webhook the latest number and whether it is open.
 fn run(assertions: &[(Assertion, u64)]) -> (Vec<Span>, Vec<(u32, bool)>) {
-    let (mut spans, mut states) = (Vec::<Span>::new(), Vec::new());
+    let mut spans = Vec::<Span>::new();
+    let mut states = Vec::new();
     for ((starts_at, ends_at), received) in assertions {
         let merged = merge(spans.last(), *starts_at, *ends_at, UnixMs(*received), LIMITS);
         for span in merged.expired.into_iter().chain([merged.span]) {
@@ -110,10 +111,12 @@ proptest! {
     fn one_firing_is_one_episode_however_its_webhooks_are_reordered_doubled_and_skewed(
         (skews, order) in webhooks()
     ) {
-        let (start, end) = (1_000_000, 1_060_000);
+        let start = 1_000_000;
+        let end = 1_060_000;
         let mut all: Vec<Assertion> = Vec::new();
         for (late_start, late_end) in &skews {
-            let (starts, ends) = (start + late_start, end + late_end);
+            let starts = start + late_start;
+            let ends = end + late_end;
             all.extend([firing(starts), resolved(starts, ends)]);
         }
         // Every one at least once, then doubles, in an order drawn from the random keys.
@@ -144,7 +147,8 @@ proptest! {
         let mut posts = Vec::new();
         let mut now = 1_000_000;
         for (n, (fires, rests)) in gaps.iter().enumerate() {
-            let (start, end) = (now, now + fires);
+            let start = now;
+            let end = now + fires;
             for copy in 0..=doubles[n % doubles.len()] {
                 posts.push((firing(start + skew * copy as u64 / 3), start + skew + 1));
             }

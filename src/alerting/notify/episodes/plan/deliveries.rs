@@ -40,7 +40,8 @@ impl Planner<'_, '_> {
 
     /// One delivery for each destination, or several where its messages cannot name so many alerts: the worst first.
     fn queue(&mut self, kind: NotificationKind, audience: Audience, entries: &[&Entry<'_>]) {
-        let (PlanInput { submission, destinations, .. }, now) = (self.input, self.now());
+        let PlanInput { submission, destinations, .. } = self.input;
+        let now = self.now();
         let mut items: Vec<_> =
             entries.iter().map(|it| (Severity::of(&it.alert.labels), it.item)).collect();
         items.sort_unstable();

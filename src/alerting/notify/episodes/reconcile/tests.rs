@@ -47,7 +47,8 @@ impl Case {
         row: Option<(Status, u64)>,
         end: Option<(u64, Option<EndReason>)>,
     ) -> Vec<Delivery> {
-        let (cluster, now) = (&*self.decisions.0, at(minute));
+        let cluster = &*self.decisions.0;
+        let now = at(minute);
         let row = row.map(|(status, since)| (x(), status, at(since)));
         let round = Some(round(now, self.coverage, row.as_slice()).into());
         let table = Table { round, has_outside_alertmanager: self.has_outside_alertmanager };
@@ -116,7 +117,8 @@ async fn an_end_waits_for_the_muted_hours_of_its_route() {
 
 #[tokio::test]
 async fn open_episodes_of_an_older_release_are_closed_and_only_a_recent_end_is_sent() {
-    let (confirmed, pending) = (Some((Status::Confirmed, 20)), Some((Status::Pending, 20)));
+    let confirmed = Some((Status::Confirmed, 20));
+    let pending = Some((Status::Pending, 20));
     for (minute, row, end, n_sent, is_open) in [
         (30, None, Some((5, None)), 1, false),
         (300, None, Some((5, None)), 0, false),
@@ -190,7 +192,8 @@ async fn an_outside_alertmanager_has_to_report_the_end_too() {
     case.has_outside_alertmanager = true;
     let end = Some((5, Some(EndReason::Recovered)));
     assert_eq!(case.round(6, None, end).await, []);
-    let (cluster, mut episodes) = (&*case.decisions.0, EpisodeBatch::default());
+    let cluster = &*case.decisions.0;
+    let mut episodes = EpisodeBatch::default();
     episodes.load(cluster, x()).unwrap();
     episodes.update(x(), |it| it.alert.status = AlertStatus::Resolved);
     let (conditions, changes) = episodes.changes();

@@ -239,7 +239,9 @@ fn with_subscribers() -> Decisions {
 #[tokio::test]
 async fn subscribers_get_the_start_and_end_of_what_they_may_see() {
     use NotificationKind::{Firing, Resolved};
-    let (decisions, ann, bo) = (with_subscribers(), "subscriber/ann", "subscriber/bo");
+    let decisions = with_subscribers();
+    let ann = "subscriber/ann";
+    let bo = "subscriber/bo";
     for minute in [1, 10] {
         decisions.post_to(SUBSCRIBERS, "firing", 0, minute).await;
         assert_eq!(decisions.escalate_at(minute).await, expected(&[(ann, Firing)]));

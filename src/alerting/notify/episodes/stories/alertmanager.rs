@@ -36,7 +36,8 @@ impl Alertmanager {
     pub(super) fn receive(&mut self, world: &World<'_>, mut alert: Alert, now: u64) {
         let monitor = monitor_of(&alert.labels);
         let Monitor { project, escalates, is_slow, .. } = world.story.monitors[monitor];
-        let (alert_name, slow) = (world.rule(monitor).0, is_slow.then_some(monitor));
+        let alert_name = world.rule(monitor).0;
+        let slow = is_slow.then_some(monitor);
         let key = GroupKey { project, alert_name, escalates, slow };
         let group = self.0.entry(key).or_default();
         if group.alerts.is_empty() {

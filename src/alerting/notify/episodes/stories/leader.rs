@@ -86,7 +86,9 @@ impl Leader {
     }
 
     pub(super) async fn round(&mut self, world: &World<'_>, prometheus: &[Prometheus], now: u64) {
-        let (state, at, watched) = (self.cluster.state(), clock(now), self.watched);
+        let state = self.cluster.state();
+        let at = clock(now);
+        let watched = self.watched;
         let responses = prometheus.iter().map(|it| (it.replica(), it.alerts())).collect();
         let snapshot = &Snapshot::new(at, &["prometheus"], responses, &mut self.term.gaps);
         let names = track::needed_rules(&self.active, snapshot, watched);

@@ -148,7 +148,8 @@ async fn every_outage_is_notified_and_every_end_is_true() {
         long_suppression: None,
         features,
     };
-    let (mut demanded, mut failures) = (0, Vec::new());
+    let mut demanded = 0;
+    let mut failures = Vec::new();
     for seed in first..first + n_stories {
         let story = generate(seed, &options);
         let inbox = play(&story, seed).await;

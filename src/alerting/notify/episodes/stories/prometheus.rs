@@ -74,7 +74,8 @@ impl Prometheus {
     /// Returns what it sends to the Alertmanagers.
     pub(super) fn tick(&mut self, world: &World<'_>, now: u64) -> Vec<Alert> {
         let Some(started) = self.started else { return Vec::new() };
-        let (phase, has_discovered) = (now % INTERVAL / TICK, now >= started + DISCOVERY);
+        let phase = now % INTERVAL / TICK;
+        let has_discovered = now >= started + DISCOVERY;
         if phase == self.phases.0 && has_discovered {
             for (monitor, state) in
                 world.monitors.iter().enumerate().filter(|(_, it)| !it.is_removed)
@@ -145,7 +146,8 @@ impl Prometheus {
     }
 
     pub(super) fn replica(&self) -> Replica {
-        let (node, ready_since) = (NodeId(self.node), self.started.map(clock));
+        let node = NodeId(self.node);
+        let ready_since = self.started.map(clock);
         Replica {
             node,
             component: "prometheus",
@@ -157,8 +159,9 @@ impl Prometheus {
     pub(super) fn alerts(&self) -> Option<Alerts> {
         let seen = |alert: &ActiveAlert| {
             let state = if alert.fired_at.is_some() { State::Firing } else { State::Pending };
-            let (labels, annotations, active_at) =
-                (alert.labels.clone(), BTreeMap::new(), clock(alert.active_at));
+            let labels = alert.labels.clone();
+            let annotations = BTreeMap::new();
+            let active_at = clock(alert.active_at);
             (
                 Fingerprint::of(&labels),
                 SeenAlert { is_kept: false, labels, annotations, state, active_at, value: None },

@@ -88,7 +88,8 @@ impl<'s> World<'s> {
     fn declare_routing(&self) {
         let mut declared = self.shared.declared.lock().unwrap();
         for project in Project::ALL {
-            let (team, receiver) = (Receiver::Team(project).name(), self.receiver(project).name());
+            let team = Receiver::Team(project).name();
+            let receiver = self.receiver(project).name();
             let channel = if self.swapped.contains(&project) {
                 Receiver::SecondChannel(project)
             } else {
@@ -160,7 +161,8 @@ impl<'s> World<'s> {
     /// Declares or removes the monitor's target, threshold and silence to match its state. Every suppression is
     /// declared as a silence, including a maintenance window, which the product turns into a silence too.
     fn declare(&self, monitor: usize) {
-        let (state, name) = (&self.monitors[monitor], format!("m{monitor}"));
+        let state = &self.monitors[monitor];
+        let name = format!("m{monitor}");
         let labels = self.labels(monitor, state.revision);
         let mut declared = self.shared.declared.lock().unwrap();
         let mut set = |kind, exists: bool, spec: Value| match exists {

@@ -91,7 +91,8 @@ mod tests {
 
     #[test]
     fn ids_are_ordered_by_time_and_receipt_keys_the_other_way_round() {
-        let (old, new) = (DeliveryId::mint(UnixMs(1_000)), DeliveryId::mint(UnixMs(1_001)));
+        let old = DeliveryId::mint(UnixMs(1_000));
+        let new = DeliveryId::mint(UnixMs(1_001));
         assert!(old < new && old.key() < new.key() && old.receipt_key() > new.receipt_key());
         assert_eq!(DeliveryId::from_key(&old.key()), Some(old));
         assert_eq!(old.to_string().parse(), Ok(old));

@@ -61,7 +61,8 @@ fn a_fault_is_there_for_as_long_as_the_template_is() {
     let shared = Shared::new(declared);
     let memory = Memory::node(&shared, 1);
     let failed = failed(Kind::Receiver, "ops");
-    let (template, message) = (failed.template.clone(), failed.message());
+    let template = failed.template.clone();
+    let message = failed.message();
     let row = Row { v: 1, template, message, since: UnixMs(7) };
     let key = Bytes::from_static(b"notify/template/receiver/ops");
     shared.put(Change::PutRow(Space::Lease, key.clone(), encode(&row)));

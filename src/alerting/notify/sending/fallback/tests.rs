@@ -70,7 +70,8 @@ fn follows(shared: &Arc<Shared>, failed: &Delivery, episodes: &[Episode]) -> Vec
 
 #[tokio::test]
 async fn messages_that_fail_together_read_the_others_once() {
-    let (shared, episodes) = (ops(), firing(&["X"]));
+    let shared = ops();
+    let episodes = firing(&["X"]);
     let people = ["ann", "bob", "eve"].map(|name| format!("{name}@corp.example"));
     let [ann, bob, eve] = people.each_ref().map(|to| message("mail", to, &episodes));
     for delivery in [&ann, &bob, &eve] {
@@ -78,7 +79,8 @@ async fn messages_that_fail_together_read_the_others_once() {
     }
     let failover = FailoverLock::default();
     let mut first = failover.lock().await;
-    let (mut second, mut third) = (Box::pin(failover.lock()), Box::pin(failover.lock()));
+    let mut second = Box::pin(failover.lock());
+    let mut third = Box::pin(failover.lock());
     for waits in [&mut second, &mut third] {
         assert!(tokio::time::timeout(Duration::ZERO, waits).await.is_err(), "not its turn");
     }
@@ -109,7 +111,8 @@ fn an_alert_that_one_of_several_recipients_got_needs_no_fallback() {
 
 #[test]
 fn a_resolution_skips_channels_that_send_no_resolutions() {
-    let (shared, episodes) = (ops(), firing(&["X"]));
+    let shared = ops();
+    let episodes = firing(&["X"]);
     let chat = json!({"type": "webhook", "url": "http://chat.example/", "send_resolved": false});
     shared.declared.lock().unwrap().put(Kind::Channel, "chat", chat);
     let begun = message("mail", "", &episodes);
@@ -120,7 +123,8 @@ fn a_resolution_skips_channels_that_send_no_resolutions() {
 
 #[test]
 fn an_update_about_an_action_has_no_fallback() {
-    let (shared, mut episodes) = (ops(), firing(&["X", "ANN is handling X"]));
+    let shared = ops();
+    let mut episodes = firing(&["X", "ANN is handling X"]);
     // Updates and messages of programs are stored as closed episodes.
     episodes[1].span.closed_at = Some(now());
     let line = episodes[1].item();
@@ -136,7 +140,8 @@ fn an_update_about_an_action_has_no_fallback() {
 
 #[test]
 fn alerts_that_were_split_differently_go_over_the_fallback_once() {
-    let (shared, episodes) = (ops(), firing(&["X", "Y", "Z"]));
+    let shared = ops();
+    let episodes = firing(&["X", "Y", "Z"]);
     let first = follows(&shared, &message("mail", "", &episodes[..2]), &episodes[..2]);
     assert_eq!(first.len(), 1);
     shared.put(queued(&first[0]));

@@ -91,7 +91,8 @@ impl Queue {
     /// `id`, or first a delivery with an earlier episode of one of its alerts, due or not. That gets one attempt, so a
     /// message that the service refuses holds up no new outage. `None` while it has to wait for a message in flight.
     fn in_order(&mut self, key: &LaneKey, id: DeliveryId) -> Option<DeliveryId> {
-        let (lane, entry) = (self.lanes.get(key)?, self.entries.get(&id)?);
+        let lane = self.lanes.get(key)?;
+        let entry = self.entries.get(&id)?;
         let earlier = entry.delivery.items.iter().flat_map(|it| lane.before(*it));
         let untried = earlier.filter(|(_, it)| *it != id && !entry.yielded_to.contains(it));
         let Some((_, first)) = untried.min() else { return Some(id) };

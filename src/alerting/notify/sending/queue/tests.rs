@@ -73,7 +73,8 @@ fn limit_blocks_its_lane_also_when_read_back_from_the_row() {
 
 #[test]
 fn a_gathering_message_takes_along_only_its_like_and_delays_no_other() {
-    let (mut queue, tuning) = (Queue::default(), Tuning::default());
+    let mut queue = Queue::default();
+    let tuning = Tuning::default();
     let resolved = Delivery { about: NotificationKind::Resolved, ..delivery(3, "a", &[3]) };
     let all = [delivery(1, "a", &[1]), delivery(2, "a", &[2]), resolved, delivery(4, "a", &[4])];
     for delivery in all {
@@ -97,7 +98,8 @@ fn followed(id: u64, receiver: &str) -> Delivery {
 
 #[test]
 fn a_delivery_with_a_fallback_does_not_wait_for_a_long_limit() {
-    let (mut queue, tuning) = (Queue::default(), Tuning::default());
+    let mut queue = Queue::default();
+    let tuning = Tuning::default();
     let mut limited = delivery(1, "a", &[1]);
     limited.begin(UnixMs(0), NodeId(1), 1);
     limited.end(Outcome::new(Class::Limited, ""));
@@ -277,7 +279,8 @@ fn the_counters_match_the_entries() {
 
 #[test]
 fn an_earlier_episode_gets_one_attempt_before_a_later_one() {
-    let (tuning, mut queue) = (Tuning::default(), Queue::default());
+    let tuning = Tuning::default();
+    let mut queue = Queue::default();
     let end = Delivery {
         about: NotificationKind::Resolved,
         next_at: UnixMs(600_000),

@@ -125,7 +125,8 @@ async fn no_update_is_sent_for_a_resolved_alert_or_at_an_older_feature_level() {
 #[tokio::test]
 async fn a_message_whose_alert_was_taken_in_flight_is_edited_at_once() {
     let decisions = notified_alert().await;
-    let (rows, state) = (&*decisions.0, decisions.0.state());
+    let rows = &*decisions.0;
+    let state = decisions.0.state();
     let sent = sent_receipts(rows, Item { fingerprint: x(), episode: 1 }, at(0)).unwrap();
     let chat = sent.iter().find(|receipt| receipt.channel == "chat").unwrap();
     let episode = latest_episode(rows, x()).unwrap().unwrap();

@@ -162,7 +162,9 @@ impl Sink {
                 try_join_all(copies).await.map(drop).map_err(SinkError::replica)
             }
             Self::Directory(directory) => {
-                let (id, path, source) = (id.to_owned(), path.to_owned(), file.path.clone());
+                let id = id.to_owned();
+                let path = path.to_owned();
+                let source = file.path.clone();
                 in_folder(directory, move |folder| folder.put(&id, &path, &mut File::open(source)?))
                     .await
             }

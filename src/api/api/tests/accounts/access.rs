@@ -48,7 +48,8 @@ async fn wrong_password_and_unknown_user_get_the_same_response() {
 #[tokio::test]
 async fn a_new_password_ends_all_sessions_and_renews_the_one_that_set_it() {
     let site = site().await;
-    let (one, other) = (site.cookie("vera").await, site.cookie("vera").await);
+    let one = site.cookie("vera").await;
+    let other = site.cookie("vera").await;
     let path = "/api/v1/users/vera/password";
     let wrong = json!({"password": "a new long password", "current": "wrong"});
     let refused = site.call(&one, "POST", path, wrong).await;
@@ -250,7 +251,8 @@ async fn the_sweep_removes_only_ended_sessions_and_counters() {
     use watchkeep_store::command::Space;
     let site = site().await;
     let rows = |space| site.store.rows(space, b"", 100).unwrap().len();
-    let (_vera, admin) = (site.cookie("vera").await, site.cookie("admin").await);
+    let _vera = site.cookie("vera").await;
+    let admin = site.cookie("admin").await;
     let wrong = site.sign_in("olga", "not the password", "10.0.3.1").await;
     assert_eq!(wrong.status, StatusCode::UNAUTHORIZED);
     assert_eq!((rows(Space::Session), rows(Space::Login)), (2, 3), "two sources, one account");
@@ -274,7 +276,8 @@ async fn the_sweep_removes_only_ended_sessions_and_counters() {
 #[tokio::test]
 async fn an_account_that_is_enabled_again_does_not_get_its_old_sessions_back() {
     let site = site().await;
-    let (admin, vera) = (site.cookie("admin").await, site.cookie("vera").await);
+    let admin = site.cookie("admin").await;
+    let vera = site.cookie("vera").await;
     let path = "/api/v1/users/vera";
     let me =
         async |cookie: &str| site.call(cookie, "GET", "/api/v1/session", Value::Null).await.status;

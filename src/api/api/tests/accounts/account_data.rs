@@ -26,7 +26,8 @@ async fn recreate(site: &Site, user: &str) {
 #[tokio::test]
 async fn the_language_is_stored_per_account() {
     let site = site().await;
-    let (vera, olga) = (site.cookie("vera").await, site.cookie("olga").await);
+    let vera = site.cookie("vera").await;
+    let olga = site.cookie("olga").await;
     assert_eq!(language(&site, &vera).await, Value::Null);
     let set = site.call(&vera, "PUT", LANGUAGE, json!({"language": "zh"})).await;
     assert_eq!(set.status, StatusCode::NO_CONTENT, "{}", String::from_utf8_lossy(&set.body));
@@ -45,7 +46,8 @@ async fn the_language_is_stored_per_account() {
 #[tokio::test]
 async fn cross_site_requests_and_tokens_cannot_write_account_data() {
     let site = site().await;
-    let (vera, admin) = (site.cookie("vera").await, site.cookie("admin").await);
+    let vera = site.cookie("vera").await;
+    let admin = site.cookie("admin").await;
     let foreign = Request::put(LANGUAGE)
         .header("host", "mon1:8420")
         .header("origin", "http://evil.example")
@@ -71,7 +73,8 @@ async fn cross_site_requests_and_tokens_cannot_write_account_data() {
 #[tokio::test]
 async fn a_draft_is_private_one_per_kind_and_can_be_deleted() {
     let site = site().await;
-    let (vera, olga) = (site.cookie("vera").await, site.cookie("olga").await);
+    let vera = site.cookie("vera").await;
+    let olga = site.cookie("olga").await;
     let none = site.call(&vera, "GET", DRAFT, Value::Null).await;
     assert_eq!((none.status, none.body.len()), (StatusCode::NO_CONTENT, 0));
     for expr in ["up ==", "up == 0"] {
@@ -109,7 +112,8 @@ async fn a_draft_needs_a_known_kind_and_has_a_size_limit() {
 #[tokio::test]
 async fn a_recreated_account_starts_empty_and_old_rows_are_swept() {
     let site = site().await;
-    let (vera, olga) = (site.cookie("vera").await, site.cookie("olga").await);
+    let vera = site.cookie("vera").await;
+    let olga = site.cookie("olga").await;
     for cookie in [&vera, &olga] {
         site.call(cookie, "PUT", DRAFT, json!({"content": 1})).await;
         site.call(cookie, "PUT", LANGUAGE, json!({"language": "zh"})).await;

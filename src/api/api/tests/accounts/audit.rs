@@ -181,7 +181,8 @@ async fn the_chain_is_verified_exported_and_its_head_is_shown() {
     let end = walk.end();
     assert_eq!(status["cluster"]["audit_head"], format!("{}:{}", end.seq, hex(&end.hash)));
     // Pages follow one another without a gap.
-    let (mut seen, mut cursor) = (Vec::new(), String::new());
+    let mut seen = Vec::new();
+    let mut cursor = String::new();
     loop {
         let path = format!("/api/v1/audit?limit=5{cursor}");
         let page = site.call(&admin, "GET", &path, Value::Null).await.json();

@@ -23,7 +23,8 @@ struct PendingSignIn {
 }
 
 async fn case() -> Case {
-    let (site, provider) = (site().await, Provider::start().await);
+    let site = site().await;
+    let provider = Provider::start().await;
     site.put(Kind::Project, "shop", json!({})).await;
     site.put(Kind::Project, "bank", json!({})).await;
     let case = Case { site, provider };

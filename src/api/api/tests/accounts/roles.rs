@@ -24,7 +24,8 @@ async fn put(site: &Site, cookie: &str, path: &str, spec: Value) -> TestResponse
 #[tokio::test]
 async fn a_role_is_validated_assigned_and_cannot_be_deleted_while_in_use() {
     let site = site().await;
-    let (admin, olga) = (site.cookie("admin").await, site.cookie("olga").await);
+    let admin = site.cookie("admin").await;
+    let olga = site.cookie("olga").await;
     let role = json!({"title": "Night shift", "base": "viewer", "write": ["silence"]});
     assert_eq!(put(&site, &olga, "roles/night", role.clone()).await.status, 403);
     assert_eq!(put(&site, &admin, "roles/night", role).await.status, 201);

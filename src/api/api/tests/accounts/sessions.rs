@@ -19,7 +19,8 @@ async fn is_valid(site: &Site, cookie: &str) -> bool {
 #[tokio::test]
 async fn users_list_and_end_only_their_own_sessions() {
     let site = site().await;
-    let (current_cookie, other_cookie) = (site.cookie("vera").await, site.cookie("vera").await);
+    let current_cookie = site.cookie("vera").await;
+    let other_cookie = site.cookie("vera").await;
     let olga = site.cookie("olga").await;
     let own_sessions = sessions(&site, &current_cookie, "").await;
     assert_eq!(own_sessions.len(), 2);
@@ -63,8 +64,9 @@ async fn signing_out_everywhere_keeps_the_current_session() {
 #[tokio::test]
 async fn admins_list_and_end_all_sessions_and_a_new_password_ends_the_old_ones() {
     let site = site().await;
-    let (admin, vera, olga) =
-        (site.cookie("admin").await, site.cookie("vera").await, site.cookie("olga").await);
+    let admin = site.cookie("admin").await;
+    let vera = site.cookie("vera").await;
+    let olga = site.cookie("olga").await;
     assert_eq!(sessions(&site, &admin, "?user=*").await.len(), 3);
     assert_eq!(sessions(&site, &admin, "?user=vera").await.len(), 1);
     let id = sessions(&site, &admin, "?user=olga").await[0]["id"].as_str().unwrap().to_owned();

@@ -17,7 +17,8 @@ struct Case {
 }
 
 async fn case() -> Case {
-    let (site, provider) = (site().await, Provider::start().await);
+    let site = site().await;
+    let provider = Provider::start().await;
     let allow = json!({"outgoing": {"allow": [provider.address.to_string()]}});
     site.put(Kind::Settings, "default", allow).await;
     let admin = site.cookie("admin").await;

@@ -146,7 +146,8 @@ async fn a_link_cannot_show_more_than_its_creator_may_share() {
 async fn a_link_is_listed_with_its_last_use_and_deleted_by_its_creator_or_an_admin() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
-    let (admin, olga) = (site.cookie("admin").await, site.cookie("olga").await);
+    let admin = site.cookie("admin").await;
+    let olga = site.cookie("olga").await;
     let (name, token) = create(site, &olga, new("overview", &[])).await;
     let list = async |cookie: &str| site.call(cookie, "GET", LINKS, Value::Null).await.json();
     let line = list(&olga).await["items"][0].clone();
@@ -213,7 +214,8 @@ async fn a_link_ends_when_it_expires_or_the_token_that_created_it_is_revoked() {
     let program = create_token(&site, "ci", RoleName::Developer, &[]).await;
     let response = site.bearer(&program, "POST", LINKS, new("overview", &[])).await;
     let text = |field: &str| response.json()[field].as_str().unwrap().to_owned();
-    let (name, token) = (text("name"), text("token"));
+    let name = text("name");
+    let token = text("token");
     assert_eq!(projects(&site, &token).await, Some(1));
     let stored = site.state.deps().unwrap().unconfined_state();
     let spec: &Token = stored.spec(&name).unwrap();

@@ -39,7 +39,8 @@ async fn act(site: &Site, cookie: &str, alert: &str, action: &str, form: Value) 
 #[tokio::test]
 async fn an_alert_is_acknowledged_assigned_commented_and_released_and_all_users_see_it() {
     let site = firing().await;
-    let (olga, admin) = (site.cookie("olga").await, site.cookie("admin").await);
+    let olga = site.cookie("olga").await;
+    let admin = site.cookie("admin").await;
     let vera = site.cookie("vera").await;
     let acknowledged = act(&site, &olga, BANK, "acknowledge", json!({"comment": "on it"})).await;
     assert_eq!(

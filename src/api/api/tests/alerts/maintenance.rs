@@ -35,7 +35,8 @@ fn weekly(project: Option<&str>) -> Value {
 #[tokio::test]
 async fn a_maintenance_is_in_effect_once_alertmanager_has_it_and_recurs_after_an_early_end() {
     let site = seeded().await;
-    let (olga, vera) = (site.cookie("olga").await, site.cookie("vera").await);
+    let olga = site.cookie("olga").await;
+    let vera = site.cookie("vera").await;
     site.put(Kind::Maintenance, "patch", weekly(Some("shop"))).await;
     let alert = |n: u8, project: &str| {
         json!({"fingerprint": format!("{n:016x}"), "annotations": {}, "receivers": [],
@@ -85,7 +86,8 @@ async fn only_an_operator_for_all_projects_maintains_or_links_across_them() {
     let site = seeded().await;
     let olga = site.cookie("olga").await;
     let developer = create_token(&site, "dev", RoleName::Developer, &[MATCHER]).await;
-    let (preview, draft) = ("/api/v1/maintenances/preview", json!({"spec": weekly(None)}));
+    let preview = "/api/v1/maintenances/preview";
+    let draft = json!({"spec": weekly(None)});
     let wide = site.call(&olga, "POST", preview, draft.clone()).await.json();
     assert_eq!((&wide["project"], &wide["covered"]), (&Value::Null, &json!(2)), "{wide}");
     assert_eq!(wide["windows"].as_array().unwrap().len(), 3);
@@ -178,8 +180,9 @@ async fn a_monitor_reports_why_its_alerts_are_held_back() {
             "startsAt": "2026-01-01T00:00:00Z", "updatedAt": "2026-01-01T00:00:00Z",
             "status": {"state": state, "silencedBy": silences, "inhibitedBy": sources}})
     };
-    let (switch, web, app) =
-        (["bank", "tcp", "switch:22"], ["shop", "node", "web:9100"], ["shop", "tcp", "app:80"]);
+    let switch = ["bank", "tcp", "switch:22"];
+    let web = ["shop", "node", "web:9100"];
+    let app = ["shop", "tcp", "app:80"];
     let alerts = json!([
         alert(1, "DependencyDown", switch, &[], &[]),
         alert(2, "PortDown", switch, &[], &[1]),

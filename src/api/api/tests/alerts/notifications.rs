@@ -39,7 +39,8 @@ async fn a_preview_counts_the_hidden_alerts_and_warns_of_critical_ones_in_other_
     let default_response = Some((200, json!(alerts).to_string()));
     site.cluster.component(1, "alertmanager", ProcessState::Ready, default_response);
     let preview = |matchers: Value| {
-        let (site, vera) = (&site, vera.clone());
+        let site = &site;
+        let vera = vera.clone();
         let body = json!({ "matchers": matchers });
         async move { site.call(&vera, "POST", "/api/v1/silences/preview", body).await }
     };
@@ -100,7 +101,8 @@ async fn silences_show_what_they_hide_and_which_alertmanager_lacks_them() {
 #[tokio::test]
 async fn ending_a_silence_is_a_change_with_an_author_and_happens_once() {
     let site = site().await;
-    let (olga, vera) = (site.cookie("olga").await, site.cookie("vera").await);
+    let olga = site.cookie("olga").await;
+    let vera = site.cookie("vera").await;
     site.put(Kind::Silence, "work", silence("shop", LATER)).await;
     let path = "/api/v1/silences/work/expire";
     let refused = site.call(&vera, "POST", path, Value::Null).await;
@@ -120,7 +122,8 @@ async fn ending_a_silence_is_a_change_with_an_author_and_happens_once() {
 #[tokio::test]
 async fn a_silence_posted_to_the_alertmanager_api_becomes_an_object_and_is_expired_by_its_id() {
     let site = site().await;
-    let (olga, vera) = (site.cookie("olga").await, site.cookie("vera").await);
+    let olga = site.cookie("olga").await;
+    let vera = site.cookie("vera").await;
     let path = "/alertmanager/api/v2/silences";
     let body = json!({"matchers": [{"name": "project", "value": "shop", "isRegex": false}],
                       "startsAt": "2026-01-01T00:00:00Z", "endsAt": LATER,
@@ -163,7 +166,8 @@ async fn a_silence_posted_to_the_alertmanager_api_becomes_an_object_and_is_expir
 #[tokio::test]
 async fn only_operators_test_a_channel_and_get_its_response() {
     let site = site().await;
-    let (olga, vera) = (site.cookie("olga").await, site.cookie("vera").await);
+    let olga = site.cookie("olga").await;
+    let vera = site.cookie("vera").await;
     site.put(Kind::Channel, "mail", json!({"type": "mail"})).await;
     let tested = site.call(&olga, "POST", "/api/v1/channels/mail/test", Value::Null).await;
     let result = tested.json()["results"][0].clone();
@@ -182,7 +186,8 @@ async fn only_operators_test_a_channel_and_get_its_response() {
 #[tokio::test]
 async fn a_secret_is_set_and_never_read_back() {
     let site = site().await;
-    let (olga, vera) = (site.cookie("olga").await, site.cookie("vera").await);
+    let olga = site.cookie("olga").await;
+    let vera = site.cookie("vera").await;
     let path = "/api/v1/secrets/smtp/value";
     let body = json!({"value": "hunter2"});
     let missing = site.call(&olga, "POST", path, body.clone()).await;

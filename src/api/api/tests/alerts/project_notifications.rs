@@ -97,7 +97,8 @@ async fn a_dry_run_reports_who_is_notified_before_and_after() {
     assert_eq!(line["before"][0]["title"], "of-shop title");
     assert_eq!(line["after"][0]["receiver"], "of-shop-own-ops");
     assert_eq!(line["after"][0]["channels"], json!(["of-shop title"]));
-    let (before, after) = (&notified[1]["before"][0], &notified[1]["after"][0]);
+    let before = &notified[1]["before"][0];
+    let after = &notified[1]["after"][0];
     assert_eq!((&before["receiver"], &after["receiver"]), (&json!(shared), &json!(shared)));
     assert_eq!((&before["within"], &after["within"]), (&json!([]), &json!([hours])));
     let default_receiver = json!({"alertmanager": {"default_receiver": shared}});
@@ -150,7 +151,8 @@ async fn a_developer_cannot_change_shared_objects_or_those_of_another_project() 
         let response = tenants.put(&path, spec).await;
         assert_eq!(response.status, 403, "{path}: {}", describe(&response));
     }
-    let (mine, theirs) = (shop(Kind::Secret), format!("{CANARY}-own-smtp"));
+    let mine = shop(Kind::Secret);
+    let theirs = format!("{CANARY}-own-smtp");
     for (path, status) in [
         (format!("secrets/{mine}/value"), 403),
         (format!("secrets/{theirs}/value"), 404),
@@ -343,10 +345,8 @@ async fn an_unscoped_developer_changes_objects_of_projects_but_not_shared_ones()
         let path = format!("/api/v1/{path}");
         site.bearer(&everywhere, "PUT", &path, json!({ "spec": spec })).await
     };
-    let (wide, own) = (
-        json!([{"name": "alertname", "value": "x"}]),
-        json!([{"name": "project", "value": "bank"}]),
-    );
+    let wide = json!([{"name": "alertname", "value": "x"}]);
+    let own = json!([{"name": "project", "value": "bank"}]);
     for (path, spec, status) in [
         ("routes/x", json!({"receiver": "of-shop-ops"}), 403),
         ("routes/x", json!({"project": "bank", "receiver": "of-shop-ops"}), 201),

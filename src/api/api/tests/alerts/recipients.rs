@@ -66,7 +66,8 @@ async fn a_confined_developer_neither_reads_nor_changes_other_choices() {
 #[tokio::test]
 async fn a_website_is_added_and_removed_with_its_recipients() {
     let tenants = Tenants::new().await;
-    let (site, admin) = (&tenants.site, tenants.site.cookie("admin").await);
+    let site = &tenants.site;
+    let admin = tenants.site.cookie("admin").await;
     let form = json!({"name": "front", "values": {"targets": ["https://shop.example.org/"], "project": "shop"},
         "recipients": {"first": ["channel/of-shop-own-hook"]}});
     let added = site.call(&admin, "POST", "/api/v1/packs/http/services", form).await.json();

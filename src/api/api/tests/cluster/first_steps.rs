@@ -54,7 +54,8 @@ async fn choosing_who_is_notified_is_done_only_once_every_monitor_reaches_a_rece
 async fn the_list_is_shared_by_admins_and_hidden_from_others() {
     let site = site().await;
     site.put(Kind::User, "olga", json!({"role": "admin", "disabled": false})).await;
-    let (admin, olga) = (site.cookie("admin").await, site.cookie("olga").await);
+    let admin = site.cookie("admin").await;
+    let olga = site.cookie("olga").await;
     assert_eq!(steps(&site, &olga).await["open"], true);
     site.call(&admin, "POST", PATH, json!({"closed": true})).await;
     assert_eq!(steps(&site, &olga).await["open"], false);

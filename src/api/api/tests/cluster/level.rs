@@ -33,7 +33,8 @@ fn set_node_level(site: &Site, level: u32) {
 #[tokio::test]
 async fn an_admin_raises_the_level_once_every_node_supports_it() {
     let site = upgraded().await;
-    let (admin, vera) = (site.cookie("admin").await, site.cookie("vera").await);
+    let admin = site.cookie("admin").await;
+    let vera = site.cookie("vera").await;
     let confirm = json!({ "level": FIRST_RELEASE + 1 });
 
     set_node_level(&site, FIRST_RELEASE);

@@ -25,8 +25,10 @@ async fn storage() -> String {
 
 #[tokio::test]
 async fn an_empty_request_tests_whether_a_storage_accepts_series() {
-    let (site, address) = (site().await, storage().await);
-    let (admin, olga) = (site.cookie("admin").await, site.cookie("olga").await);
+    let site = site().await;
+    let address = storage().await;
+    let admin = site.cookie("admin").await;
+    let olga = site.cookie("olga").await;
     site.put(Kind::Secret, "push", json!({})).await;
     let value = json!({"value": "hush"});
     let set = site.call(&admin, "POST", "/api/v1/secrets/push/value", value).await;
@@ -61,7 +63,8 @@ async fn an_empty_request_tests_whether_a_storage_accepts_series() {
 #[tokio::test]
 async fn a_user_who_does_not_know_the_password_cannot_change_the_url() {
     let site = site().await;
-    let (admin, olga) = (site.cookie("admin").await, site.cookie("olga").await);
+    let admin = site.cookie("admin").await;
+    let olga = site.cookie("olga").await;
     site.put(Kind::Secret, "push", json!({})).await;
     let value = json!({"value": "hush"});
     site.call(&admin, "POST", "/api/v1/secrets/push/value", value).await;

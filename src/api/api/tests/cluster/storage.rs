@@ -44,7 +44,8 @@ async fn the_status_shows_what_the_programs_report() {
     );
     assert_eq!(status["blocks"]["foreign"], 3, "{status}");
     assert_eq!(status["compact"]["halted"], true);
-    let (gap, overlap) = (&status["blocks"]["gaps"][0], &status["blocks"]["overlaps"][0]);
+    let gap = &status["blocks"]["gaps"][0];
+    let overlap = &status["blocks"]["overlaps"][0];
     assert_eq!(gap["from"], "1970-01-01T02:00:00.000Z", "{status}");
     assert_eq!(overlap["blocks"], json!(["01B", "01C"]));
 }

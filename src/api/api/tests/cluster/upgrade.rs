@@ -23,7 +23,8 @@ async fn upload(site: &Site, cookie: &str, file: &[u8]) -> TestResponse {
 #[tokio::test]
 async fn a_file_that_is_neither_binary_nor_bundle_is_refused_with_the_reason() {
     let site = site().await;
-    let (admin, olga) = (site.cookie("admin").await, site.cookie("olga").await);
+    let admin = site.cookie("admin").await;
+    let olga = site.cookie("olga").await;
     assert_eq!(upload(&site, &olga, b"#!/bin/sh\n").await.status, StatusCode::FORBIDDEN);
     for (file, reason) in [
         (b"#!/bin/sh\n".as_slice(), "neither"),
@@ -31,7 +32,8 @@ async fn a_file_that_is_neither_binary_nor_bundle_is_refused_with_the_reason() {
         (b"PK\x03\x04 and no more", "bundle"),
     ] {
         let refused = upload(&site, &admin, file).await;
-        let (status, problem) = (refused.status, refused.json());
+        let status = refused.status;
+        let problem = refused.json();
         assert_eq!(
             (status, &problem["code"]),
             (StatusCode::UNPROCESSABLE_ENTITY, &"WK-2041".into())
@@ -44,7 +46,8 @@ async fn a_file_that_is_neither_binary_nor_bundle_is_refused_with_the_reason() {
 async fn an_admin_starts_and_stops_an_upgrade_and_viewers_see_it() {
     let site = site().await;
     site.register_member().await;
-    let (admin, vera) = (site.cookie("admin").await, site.cookie("vera").await);
+    let admin = site.cookie("admin").await;
+    let vera = site.cookie("vera").await;
     let none = site.call(&vera, "GET", PATH, Value::Null).await.json();
     assert_eq!(none, json!({"plan": null, "back": null}));
     let unknown = site.call(&admin, "POST", PATH, json!({"sha256": "0".repeat(64)})).await;

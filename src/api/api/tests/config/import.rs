@@ -125,7 +125,8 @@ async fn a_new_secret_value_needs_confirmation_and_is_never_shown() {
             "scrape_configs:\n- job_name: db\n  basic_auth: {{username: u, password: {password}}}\n  static_configs: [{{targets: ['db.example:9104']}}]\n"
         )
     };
-    let (old, new) = (file("hush"), file("whisper"));
+    let old = file("hush");
+    let new = file("whisper");
     let value = || (site.state.deps().unwrap().secret_value)("scrape-db").unwrap().expose().clone();
     assert_eq!(upload(&site, &olga, PATH, old.as_bytes()).await.status, StatusCode::OK);
     let refused = upload(&site, &olga, PATH, new.as_bytes()).await;

@@ -33,7 +33,8 @@ async fn lists_are_paged_filtered_by_scope_searched_and_sorted() {
     let vera = site.cookie("vera").await;
     let get = |query: &str| {
         let path = format!("/api/v1/targets{query}");
-        let (site, vera) = (&site, vera.clone());
+        let site = &site;
+        let vera = vera.clone();
         async move { site.call(&vera, "GET", &path, Value::Null).await }
     };
     let first = get("?limit=5").await;

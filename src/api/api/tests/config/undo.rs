@@ -39,7 +39,8 @@ async fn comparing_two_revisions_shows_the_net_difference() {
         revisions.push(response.json()["revision"].as_str().unwrap().to_owned());
     }
     for (from, against) in [(0, 2), (2, 0)] {
-        let (from, against) = (&revisions[from], &revisions[against]);
+        let from = &revisions[from];
+        let against = &revisions[against];
         let path = format!("/api/v1/history/{from}?against={against}");
         let items = site.call(&olga, "GET", &path, Value::Null).await.json()["items"].clone();
         assert_eq!(items.as_array().unwrap().len(), 1);

@@ -265,7 +265,8 @@ pub(super) async fn apply(
 #[tokio::test]
 async fn roles_are_enforced_in_batches_too() {
     let site = site().await;
-    let (vera, olga) = (site.cookie("vera").await, site.cookie("olga").await);
+    let vera = site.cookie("vera").await;
+    let olga = site.cookie("olga").await;
     assert_eq!(
         put_or_delete(&site, &vera, SHOP, &[], json!({})).await.status,
         StatusCode::FORBIDDEN

@@ -188,7 +188,8 @@ async fn a_check_update_changes_the_health_index_but_not_the_catalogue_index() {
         let response = request(&site, &token, "GET", path, Value::Null).await;
         response.header("x-consul-index").to_owned()
     };
-    let (services, health) = ("/v1/catalog/services", "/v1/health/service/web");
+    let services = "/v1/catalog/services";
+    let health = "/v1/health/service/web";
     let before = (index(services).await, index(health).await);
     for _ in 0..2 {
         let pass = "/v1/agent/check/pass/service:web";

@@ -74,7 +74,8 @@ async fn every_host_is_checked_before_any_is_changed() {
     let planned: Vec<_> = plan["hosts"].as_array().unwrap().iter().collect();
     let waves: Vec<_> = planned.iter().map(|it| (&it["host"], &it["wave"])).collect();
     let [db2, db3, db4, db5] = [2, 3, 4, 5].map(|n| json!(format!("db-{n}")));
-    let (one, two) = (json!(1), json!(2));
+    let one = json!(1);
+    let two = json!(2);
     assert_eq!(waves, [(&db2, &one), (&db3, &two), (&db4, &two), (&db5, &Value::Null)]);
     assert_eq!(planned[3]["obstacles"][0]["what"], "disk");
     assert_eq!((hosts(&site), row(&site)), (json!(["db-1"]), None));

@@ -13,7 +13,8 @@ use watchkeep_web::testing::send;
 #[tokio::test]
 async fn reports_are_stored_for_the_right_address_and_only_writers_learn_it() {
     let site = site().await;
-    let (olga, vera) = (site.cookie("olga").await, site.cookie("vera").await);
+    let olga = site.cookie("olga").await;
+    let vera = site.cookie("vera").await;
     site.put(Kind::Project, "shop", json!({})).await;
     site.put(Kind::Job, "backup", json!({"project": "shop", "schedule": "1d"})).await;
     let status = async |cookie| {

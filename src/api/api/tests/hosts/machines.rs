@@ -23,7 +23,8 @@ pub(super) async fn host(site: &Site, name: &str, id: u128, report: Report) {
     let stored =
         StoredHost::after(None, report, [10, 0, 0, 7].into(), watchkeep_base::clock::now())
             .unwrap();
-    let (key, row) = (HostId(id).to_string(), serde_json::to_vec(&stored).unwrap());
+    let key = HostId(id).to_string();
+    let row = serde_json::to_vec(&stored).unwrap();
     let put = Change::PutRow(Space::Host, key.into(), row.into());
     site.state.deps().unwrap().write("test", "", Vec::new(), vec![put]).await.unwrap();
 }
@@ -137,7 +138,8 @@ async fn a_service_found_on_a_host_is_offered_until_it_is_monitored() {
     };
     let mut listening =
         vec![listens("mysqld", 3307), listens("beam.smp", 5672), listens("sshd", 22)];
-    let (name, version) = ("mariadb-server-core".into(), "11.8.3".into());
+    let name = "mariadb-server-core".into();
+    let version = "11.8.3".into();
     listening[0].package = Some(Package { name, version });
     host(&site, "db-1", 1, Report { listening, ..Report::default() }).await;
     let vera = site.cookie("vera").await;
@@ -220,7 +222,8 @@ async fn each_container_is_offered_once_until_it_is_monitored_by_name_or_publish
         vec![container("cache", "redis"), published, container("x", "redis-ui")],
         &[],
     );
-    let (address, process) = ([127, 0, 0, 1].into(), "docker-proxy".into());
+    let address = [127, 0, 0, 1].into();
+    let process = "docker-proxy".into();
     report.listening.push(Listening { port: 6379, address, process, package: None });
     host(&site, "app", 1, report).await;
     let found = async || {

@@ -97,7 +97,8 @@ async fn one_call_declares_all_objects_of_a_service_and_another_removes_them() {
 async fn an_edit_keeps_the_password_unless_it_sets_one_and_never_shows_it() {
     let site = site().await;
     add_hosts(&site).await;
-    let (olga, vera) = (site.cookie("olga").await, site.cookie("vera").await);
+    let olga = site.cookie("olga").await;
+    let vera = site.cookie("vera").await;
     assert_eq!(site.call(&olga, "POST", SERVICES, form("db-1")).await.status, StatusCode::OK);
     let path = format!("{SERVICES}/mysqld-db-1");
     let password = || site.store.row(Space::Secret, b"mysqld-db-1").unwrap();
@@ -219,7 +220,8 @@ async fn a_host_that_does_not_exist_is_refused_by_name() {
 #[tokio::test]
 async fn the_pack_for_machines_adds_and_removes_its_inhibition() {
     let site = site().await;
-    let (olga, path) = (site.cookie("olga").await, "/api/v1/packs/node/services");
+    let olga = site.cookie("olga").await;
+    let path = "/api/v1/packs/node/services";
     let created = site.call(&olga, "POST", path, json!({})).await;
     assert_eq!(created.status, StatusCode::OK, "{}", text(&created));
     assert_eq!(
@@ -275,7 +277,8 @@ async fn a_monitor_that_moved_to_the_nodes_keeps_the_project_of_its_deleted_host
         spec: json!({"agent": "1".repeat(32), "address": "10.0.0.1"}),
     };
     site.state.deps().unwrap().write("system", "seed", Vec::new(), vec![host]).await.unwrap();
-    let (olga, service) = (site.cookie("olga").await, format!("{SERVICES}/mysqld-db-1"));
+    let olga = site.cookie("olga").await;
+    let service = format!("{SERVICES}/mysqld-db-1");
     for (method, path, body) in [
         ("POST", SERVICES, form("db-1")),
         (
@@ -303,7 +306,8 @@ async fn an_address_that_no_host_has_is_tried_from_the_nodes() {
     let site = site().await;
     site.register_member().await;
     add_hosts(&site).await;
-    let (olga, path) = (site.cookie("olga").await, format!("{SERVICES}?dry_run=true"));
+    let olga = site.cookie("olga").await;
+    let path = format!("{SERVICES}?dry_run=true");
     for (address, password, expected) in [
         ("10.0.0.2:3306", PASSWORD, json!(["mysqld-db-2", null])),
         ("10.0.0.9:3306", PASSWORD, json!(["mysqld-10.0.0.9-3306", "up"])),

@@ -81,7 +81,8 @@ async fn fleet() -> Site {
 #[tokio::test]
 async fn a_rollout_is_shown_by_wave_and_can_be_stopped_and_undone() {
     let site = fleet().await;
-    let (olga, vera) = (site.cookie("olga").await, site.cookie("vera").await);
+    let olga = site.cookie("olga").await;
+    let vera = site.cookie("vera").await;
     let observe = async |cookie: &str| {
         let one = site.call(cookie, "GET", "/api/v1/exporters/mysql", Value::Null).await;
         one.json()["observed"]["renewal"].clone()

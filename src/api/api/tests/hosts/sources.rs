@@ -232,7 +232,8 @@ async fn a_consul_source_sends_its_filters_and_its_token() {
         secrets: Arc::new(|name| Ok(Secret::new(format!("token-of-{name}\n")))),
         lookup: deps.lookup.clone(),
     };
-    let (shutdown, mut events) = (Shutdown::new(), site.store.subscribe(site.store.state().index));
+    let shutdown = Shutdown::new();
+    let mut events = site.store.subscribe(site.store.state().index);
     Runner::new(TaskHealth::default(), shutdown.clone())
         .spawn(TaskSpec::every_node("sources"), puller);
     let found = async {
@@ -271,7 +272,8 @@ async fn an_export_gives_targets_back_to_their_source_and_keeps_manual_changes()
     let export = text(&old.call(&olga, "GET", "/api/v1/export?kind=target", Value::Null).await);
     let export = export.replace("name: copied", "name: copy");
 
-    let (copy, web) = (r#"copy "a:1""#, r#"web "mine:1""#);
+    let copy = r#"copy "a:1""#;
+    let web = r#"web "mine:1""#;
     for (scope, expected) in [
         (vec![], vec![copy, r#"db "a:2""#, web]),
         // A project cannot add to the list of a source for all projects.

@@ -28,7 +28,8 @@ impl Server {
         site.put(Kind::Project, "shop", json!({"department": "retail"})).await;
         site.put(Kind::Project, "bank", json!({"department": "finance"})).await;
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let (address, shutdown) = (listener.local_addr().unwrap(), Shutdown::new());
+        let address = listener.local_addr().unwrap();
+        let shutdown = Shutdown::new();
         let limits = ListenerLimits {
             limits: Limits::default(),
             timeouts: Timeouts::default(),

@@ -61,7 +61,8 @@ async fn developers_change_their_projects_dashboards_and_operators_the_shared_on
         let text = String::from_utf8_lossy(&response.body);
         assert_eq!(response.status, status, "{name}: {text}");
     }
-    let (vera, olga) = (site.cookie("vera").await, site.cookie("olga").await);
+    let vera = site.cookie("vera").await;
+    let olga = site.cookie("olga").await;
     for (cookie, status) in [(&vera, 403), (&olga, 201)] {
         let body = json!({"spec": {"title": "T"}});
         let response = site.call(cookie, "PUT", "/api/v1/dashboards/all", body).await;
@@ -82,7 +83,8 @@ async fn built_in_dashboards_are_read_in_both_languages_and_cannot_be_changed() 
     let get = async |query: &str| {
         site.call(&olga, "GET", &format!("{path}{query}"), Value::Null).await.json()
     };
-    let (en, zh) = (get("?language=en").await, get("?language=zh").await);
+    let en = get("?language=en").await;
+    let zh = get("?language=zh").await;
     assert_eq!((&en["title"], &zh["title"]), (&json!("Machines"), &json!("主机")));
     assert_eq!(en["spec"]["title"], "Machines");
     let chosen = json!({"language": "zh"});

@@ -110,7 +110,8 @@ async fn stars_and_preferences_outlive_the_node_that_grafana_ran_on() {
     let cookie = site.cookie("olga").await;
     let olga = Client::new(&site, "cookie", cookie.clone());
     let star = "/api/user/stars/dashboard/uid/n1";
-    let (stars, preferences) = ("/api/search", "/api/user/preferences");
+    let stars = "/api/search";
+    let preferences = "/api/user/preferences";
     let has =
         |path: &str, response: Value| site.cluster.set_response(1, "grafana", path, &response);
     has(stars, json!([{"uid": "n1", "type": "dash-db"}]));
@@ -169,7 +170,8 @@ async fn a_scoped_user_finds_nothing_of_the_other_tenant() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
     let dev = Client::new(site, "authorization", format!("Bearer {}", tenants.developer));
-    let (mine, theirs) = (named(Kind::Dashboard, "of-shop"), named(Kind::Dashboard, CANARY));
+    let mine = named(Kind::Dashboard, "of-shop");
+    let theirs = named(Kind::Dashboard, CANARY);
     let item = |uid: &str| json!({"type": "dash-db", "uid": uid, "title": uid, "tags": [uid]});
     let folder = |title: &str| json!({"uid": format!("f-{title}"), "title": title});
     for (path, all) in [
@@ -302,7 +304,8 @@ async fn saving_a_library_panel_is_refused_with_advice() {
     let row = json!({"type": "row", "collapsed": true, "panels": [linked]});
     let model = json!({"title": "Web", "uid": "web", "panels": [row]});
     let resource = json!({"metadata": {}, "spec": model});
-    let (copy, unlink) = ("Copy an ordinary panel", "in the menu of `CPU`");
+    let copy = "Copy an ordinary panel";
+    let unlink = "in the menu of `CPU`";
     for (method, path, body, advice) in [
         ("POST", "/api/library-elements".to_owned(), json!({}), copy),
         ("PATCH", "/api/library-elements/cpu".to_owned(), json!({}), copy),

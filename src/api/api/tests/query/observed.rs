@@ -117,7 +117,8 @@ async fn alerts_are_merged_filtered_by_scope_and_name_missing_replicas() {
 #[tokio::test]
 async fn logs_and_receipts_and_intake_reach_their_owners() {
     let site = site().await;
-    let (olga, admin) = (site.cookie("olga").await, site.cookie("admin").await);
+    let olga = site.cookie("olga").await;
+    let admin = site.cookie("admin").await;
     let missing = site.call(&olga, "GET", "/api/v1/logs/9/prometheus", Value::Null).await;
     assert_eq!(missing.status, StatusCode::NOT_FOUND);
     let created = site

@@ -247,12 +247,14 @@ async fn outages_name_their_monitor_and_handler_and_projects_take_turns() {
     let mut down = alert("00000000000000f1", "shop", "critical", 60);
     down["labels"]["instance"] = json!("b:1");
     site.cluster.set_response(1, "alertmanager", "/api/v2/alerts", &json!([down]));
-    let (olga, vera) = (site.cookie("olga").await, site.cookie("vera").await);
+    let olga = site.cookie("olga").await;
+    let vera = site.cookie("vera").await;
     site.call(&olga, "POST", "/api/v1/alerts/00000000000000f1/acknowledge", json!({})).await;
 
     let page = site.call(&vera, "GET", "/api/v1/outages", Value::Null).await.json();
     assert_eq!(names(&page), ["lab", "shop", "lab"]);
-    let (lab, shop) = (&page["items"][0], &page["items"][1]);
+    let lab = &page["items"][0];
+    let shop = &page["items"][1];
     assert_eq!((&shop["title"], &shop["acknowledged"]["by"]), (&json!("b:1"), &json!("olga")));
     assert!(shop["since"].is_string(), "without metrics, that of its alert: {shop}");
     assert_eq!((&lab["since"], &lab["acknowledged"]), (&Value::Null, &Value::Null));
@@ -263,7 +265,8 @@ async fn the_home_page_is_an_account_preference_like_the_language() {
     let site = site().await;
     let vera = site.cookie("vera").await;
     let session = |site: &Site, cookie: &str| {
-        let (router, cookie) = (site.router.clone(), cookie.to_owned());
+        let router = site.router.clone();
+        let cookie = cookie.to_owned();
         async move {
             let request = Request::get("/api/v1/session").header("cookie", cookie);
             send(&router, request.body(Body::empty()).unwrap()).await.json()
@@ -271,7 +274,9 @@ async fn the_home_page_is_an_account_preference_like_the_language() {
     };
     assert_eq!(session(&site, &vera).await["home"], Value::Null);
     let choose = |path: &str, body: Value| {
-        let (site, vera, path) = (&site, vera.clone(), path.to_owned());
+        let site = &site;
+        let vera = vera.clone();
+        let path = path.to_owned();
         async move { site.call(&vera, "PUT", &path, body).await.status }
     };
     let home = "/api/v1/session/home";

@@ -83,7 +83,8 @@ async fn declared_rules_are_listed_worst_first_with_their_state_on_the_replicas(
     assert_eq!(page["replicas"], json!(["1", "2"]));
     let of = |query: &str| {
         let path = format!("/api/v1/observed/rules{query}");
-        let (site, vera) = (&site, vera.clone());
+        let site = &site;
+        let vera = vera.clone();
         async move { names(&get(site, &vera, &path).await, "rule").join(" ") }
     };
     assert_eq!(of("?state=firing,unknown").await, "Down New");
@@ -190,8 +191,8 @@ async fn an_alert_that_was_never_notified_is_served_from_its_transitions() {
 async fn a_resolved_entry_has_the_start_of_its_own_firing() {
     let (site, vera) = seeded().await;
     let minute = |n: u64| NEW_YEAR + n * 60_000;
-    let (fires, ends) =
-        (|n| ("pending", "firing", minute(n)), |n| ("firing", "resolved", minute(n)));
+    let fires = |n| ("pending", "firing", minute(n));
+    let ends = |n| ("firing", "resolved", minute(n));
     log_transitions(&site, "591ed28e137da8b3", &[ends(1), fires(5), ends(9), fires(20), ends(21)])
         .await;
     let page = get(&site, &vera, "/api/v1/alert-history?state=resolved").await;

@@ -32,7 +32,8 @@ fn checks_path(tenants: &Tenants, address: &str) -> String {
 #[tokio::test]
 async fn a_developer_sets_a_threshold_of_a_shared_rule_and_sees_nothing_of_other_tenants() {
     let tenants = tenants().await;
-    let (own, theirs) = ("of-shop:9100", format!("{CANARY}:9100"));
+    let own = "of-shop:9100";
+    let theirs = format!("{CANARY}:9100");
     let both = json!({"alert": "Full", "monitors": [own, theirs], "value": 8});
     tenants.site.put(Kind::Threshold, &format!("{CANARY}-both"), both).await;
     let of_bank = json!({"alert": "Full", "project": "bank", "monitors": [own], "never": true});
@@ -70,7 +71,8 @@ async fn a_threshold_is_previewed_for_the_callers_own_monitors() {
     };
     let own = preview("of-shop:9100").await.json();
     assert_eq!(own["threshold"], json!({"op": "<", "value": 5.0}), "{own}");
-    let (theirs, unknown) = (preview(&format!("{CANARY}:9100")).await, preview("none").await);
+    let theirs = preview(&format!("{CANARY}:9100")).await;
+    let unknown = preview("none").await;
     assert_eq!(theirs.status, StatusCode::UNPROCESSABLE_ENTITY);
     assert_eq!(theirs.json()["errors"], unknown.json()["errors"]);
 }

@@ -59,7 +59,8 @@ impl CompareArgs {
 
     /// Each address with its login file. That of Prometheus goes to no other host, and keeps its TLS.
     fn places(&self, reported: &[Url]) -> Result<Vec<(Url, Option<&Path>)>, Stop> {
-        let (prometheus, mut urls) = (self.url()?, Vec::new());
+        let prometheus = self.url()?;
+        let mut urls = Vec::new();
         for url in reported {
             let mut base = url.clone();
             base.set_path(base_path(url));
@@ -88,7 +89,8 @@ mod tests {
 
     #[test]
     fn the_alertmanager_is_sought_on_the_old_machine_and_the_login_stays_there() {
-        let (compare, compare_login_file) = (Some("https://old".into()), Some("login".into()));
+        let compare = Some("https://old".into());
+        let compare_login_file = Some("login".into());
         let args = CompareArgs { compare, compare_login_file, ..CompareArgs::default() };
         let reported = ["http://localhost:1", "https://am:2/x", "https://am.example"]
             .map(|it| Url::parse(&format!("{it}/api/v2/alerts")).unwrap());

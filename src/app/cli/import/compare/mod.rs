@@ -126,7 +126,8 @@ fn not_comparable(subject: &str, error: Stop) -> Difference {
 async fn scraped(server: &Server) -> Result<Vec<Scraped>, Stop> {
     // How many samples a failing probe has depends on the step at which it fails.
     let query = "probe_success == 0 or scrape_samples_post_metric_relabeling";
-    let (targets, counts) = (server.targets().await?, server.query(query).await?);
+    let targets = server.targets().await?;
+    let counts = server.query(query).await?;
     let labels: Vec<&Labels> = targets.iter().map(|it| &it.labels).collect();
     let pairs = series::pair(&labels, &counts.iter().map(|it| &it.metric).collect::<Vec<_>>());
     Ok(targets
@@ -139,7 +140,8 @@ async fn scraped(server: &Server) -> Result<Vec<Scraped>, Stop> {
 impl Sides<'_> {
     /// Compares again what differs, until only the lasting differences are left.
     async fn confirm(&self, round: &mut Round) -> Result<(), Stop> {
-        let (differences, mut n_rounds) = (&mut round.report.differences, 1);
+        let differences = &mut round.report.differences;
+        let mut n_rounds = 1;
         while differences.iter().any(|it| it.rounds() > n_rounds) {
             let has_series = differences.iter().any(|it| !it.series.is_empty());
             let pause = if has_series { round.interval } else { round.interval.min(SHORT_PAUSE) };
@@ -159,7 +161,8 @@ impl Sides<'_> {
     /// `subjects` limits it to these targets and rules.
     async fn round(&self, subjects: Option<&BTreeSet<String>>) -> Result<Round, Stop> {
         let is_wanted = |subject: &String| subjects.is_none_or(|all| all.contains(subject));
-        let (old, mut round) = (&self.old, Round::default());
+        let old = &self.old;
+        let mut round = Round::default();
         let (mut old_targets, mut new_targets) =
             tokio::try_join!(scraped(old.server), scraped(&self.new))?;
         targets::sort_by_likeness(&old_targets, &mut new_targets);
@@ -173,13 +176,14 @@ impl Sides<'_> {
         round.placement = Placement::new(home, projects, &old_targets, &moved, &self.state);
         round.machine = OldMachine::of(&moved);
 
-        let (mut differences, projects) =
-            (round.placement.misplaced(&moved), &round.placement.projects);
+        let mut differences = round.placement.misplaced(&moved);
+        let projects = &round.placement.projects;
         differences.extend(targets::of_old_system(&old.own_targets, &mut new_targets, projects));
         differences.extend(targets::differences(&old_targets, &new_targets));
         differences.retain(|it| is_wanted(&it.subject));
         let left_out = old.own_targets.iter().map(|it| it.scrape_url.clone()).collect();
-        let (n_targets, n_rules) = (old_targets.len(), old_rules.len());
+        let n_targets = old_targets.len();
+        let n_rules = old_rules.len();
         round.report = Report { n_targets, n_rules, differences, left_out, ..Report::default() };
         let scrapes = old_targets.iter().filter_map(|it| duration_ms(&it.0.scrape_interval));
         let evaluations =
@@ -217,7 +221,8 @@ impl Sides<'_> {
         let differs = |what: &str, cause: &str| {
             vec![Difference::new(old.subject(), what, Some(cause.into()))]
         };
-        let (reliance, projects) = (self.old.reliance(old).await?, &round.placement.projects);
+        let reliance = self.old.reliance(old).await?;
+        let projects = &round.placement.projects;
         round.readers.extend((reliance != Reliance::None).then(|| old.name.clone()));
         let new = match (new, reliance) {
             (Some(new), Reliance::FiresWithout)
@@ -259,7 +264,8 @@ impl Sides<'_> {
         (old, new): (&String, &String),
         series: &mut Vec<Labels>,
     ) -> Result<Vec<Difference>, Stop> {
-        let (server, of_old) = (self.old.server, self.old.excluded_from(old));
+        let server = self.old.server;
+        let of_old = self.old.excluded_from(old);
         let (before, now) = tokio::try_join!(server.count(&of_old), self.new.count(new))?;
         if before.max(now) > MAX_SERIES {
             let part = server.query(&format!("topk by (job, instance) (1, {of_old}\n)")).await?;
@@ -278,7 +284,8 @@ impl Sides<'_> {
             all.iter().map(|it| &it.metric).filter(|it| !self.old.owns(it)).collect::<Vec<_>>()
         });
         series.extend(before.iter().copied().cloned());
-        let (lacks, adds) = (format!("`{old}` lacks"), format!("`{old}` also returns"));
+        let lacks = format!("`{old}` lacks");
+        let adds = format!("`{old}` also returns");
         Ok(rules::of_unpaired(rule, series::unpaired(&before, &now), [&lacks, &adds]))
     }
 }

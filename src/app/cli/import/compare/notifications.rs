@@ -118,7 +118,8 @@ async fn open_maintenances(
     state: &mut DeclaredState,
     placement: &Placement,
 ) -> Result<Vec<Difference>, Stop> {
-    let (now, mut found) = (clock::now(), Vec::new());
+    let now = clock::now();
+    let mut found = Vec::new();
     if DeclaredMaintenance::all(state).any(|it| it.open(now).is_some()) {
         server::load(client, &[Kind::Host, Kind::Target, Kind::Exporter, Kind::Dependency], state)
             .await?;
@@ -202,20 +203,23 @@ fn route_alerts(
     mut added: Vec<(String, Vec<Test>)>,
     report: &mut Report,
 ) -> Result<BTreeMap<String, String>, Stop> {
-    let (tree, placement) = (routing::tree(state)?, &round.placement);
-    let (new_tree, old_tree) =
-        (Matching::of(&tree)?, old.map(|it| Matching::of(&it.tree)).transpose()?);
+    let tree = routing::tree(state)?;
+    let placement = &round.placement;
+    let new_tree = Matching::of(&tree)?;
+    let old_tree = old.map(|it| Matching::of(&it.tree)).transpose()?;
     // A route for another value of a label that the project sets takes no alert of this set-up.
     let is_possible = |sample: &&Labels| {
         let new = placement.alert(sample, state);
         sample.iter().all(|(name, value)| new.get(&placement.name(name)) == Some(value))
     };
     let samples: Vec<&Labels> = old.iter().flat_map(|it| &it.samples).filter(is_possible).collect();
-    let (mut changes, mut channels) = (Changes::new(), BTreeMap::new());
+    let mut changes = Changes::new();
+    let mut channels = BTreeMap::new();
     for rule in &round.alerts {
         let mut seen = HashSet::new();
         for (own, is_sample) in rule.with_samples(&samples) {
-            let (after, mut before) = (placement.alert(&own, state), external.clone());
+            let after = placement.alert(&own, state);
+            let mut before = external.clone();
             // A sample lacks what the old targets had in common with their project.
             if is_sample && let Some(project) = after.get(PROJECT) {
                 let labels = state.project_labels(project).into_iter();

@@ -81,7 +81,8 @@ impl<'a> Old<'a> {
         let targets = server.targets().await?;
         // A proxy or a compatible server may lack these. The verdict then says what is missing.
         let get = async |path: &str| server.get(path).await.unwrap_or_default();
-        let (listed, status) = (get("alertmanagers").await, get("status/config").await);
+        let listed = get("alertmanagers").await;
+        let status = get("status/config").await;
         let listed = listed["activeAlertmanagers"].as_array().into_iter().flatten();
         let alertmanagers: Vec<Url> =
             listed.filter_map(|it| it["url"].as_str()?.parse().ok()).collect();

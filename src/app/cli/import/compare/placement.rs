@@ -36,7 +36,8 @@ impl Placement {
     ) -> Self {
         let home = home.map(str::to_owned).or_else(|| projects.first().cloned());
         projects.extend(home.clone());
-        let (home, mut renamed) = (home.unwrap_or_default(), Labels::new());
+        let home = home.unwrap_or_default();
+        let mut renamed = Labels::new();
         let mut jobs =
             state.of(Kind::ScrapeJob).filter(|it| it.labels.get(IMPORTED_FOR) == Some(&home));
         // An import renames the label on all targets or on none. A source may rename it on some.
@@ -60,7 +61,8 @@ impl Placement {
         let cause = "a source places targets only in the projects of static ones: move one target of that project to \
                      `static_configs`, and import again";
         let differs = |[old, new]: &[&Target; 2]| {
-            let (before, now) = (old.labels.get(PROJECT)?, new.labels.get(PROJECT)?);
+            let before = old.labels.get(PROJECT)?;
+            let now = new.labels.get(PROJECT)?;
             (before != now && !self.renamed.contains_key(PROJECT)).then(|| {
                 let what =
                     format!("is in project {now}, so rules and routes for {before:?} miss it");

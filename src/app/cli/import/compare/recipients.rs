@@ -57,7 +57,9 @@ pub(super) fn reached<'a>(routes: &[&'a Branch], state: &'a DeclaredState) -> Ve
             (Kind::Rotation, spec.rotation.as_slice()),
         ] {
             for object in names.iter().filter_map(|it| state.get(kind, it)) {
-                let (name, spec, hours) = (object.name.as_str(), &*object.spec, hours.clone());
+                let name = object.name.as_str();
+                let spec = &*object.spec;
+                let hours = hours.clone();
                 found.push(Recipient { kind, name, receiver, receiver_title, spec, hours });
             }
         }
@@ -71,7 +73,9 @@ pub(super) fn change(
     routes: &[&Branch],
     now: &[Recipient<'_>],
 ) -> Option<(String, bool)> {
-    let (mut lost, mut shifted, mut kept) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+    let mut lost = BTreeSet::new();
+    let mut shifted = BTreeSet::new();
+    let mut kept = BTreeSet::new();
     let mut settings = BTreeSet::<&str>::new();
     for route in routes {
         let receiver = route.receiver.as_deref().unwrap_or_default();

@@ -21,7 +21,8 @@ pub(super) fn pair(old: &[&Labels], new: &[&Labels]) -> Vec<Option<usize>> {
     // Those with more labels go first, since their counterparts would also fit those with fewer.
     let mut groups: Vec<_> = by_names.into_iter().collect();
     groups.sort_by_key(|(names, _)| std::cmp::Reverse(names.len()));
-    let (mut pairs, mut is_used) = (vec![None; old.len()], vec![false; new.len()]);
+    let mut pairs = vec![None; old.len()];
+    let mut is_used = vec![false; new.len()];
     for (names, positions) in groups {
         let mut candidates: HashMap<Vec<Cow<'_, str>>, Vec<usize>> = HashMap::new();
         for (position, labels) in new.iter().enumerate().rev().filter(|(it, _)| !is_used[*it]) {
@@ -98,14 +99,16 @@ pub(super) mod tests {
         let old = ["job=a", "job=a rack=1", "job=b", "job=c project=own"].map(labels);
         let new =
             ["job=a rack=1 project=x", "job=a project=x", "job=c project=x", "job=d"].map(labels);
-        let (old, new) = (old.each_ref(), new.each_ref());
+        let old = old.each_ref();
+        let new = new.each_ref();
         assert_eq!(pair(&old, &new), [Some(1), Some(0), None, None]);
         assert_eq!(unpaired(&old, &new), (old[2..].to_vec(), new[2..].to_vec()));
         let (own, moved) =
             (labels("project=own le=1"), labels("project=x exported_project=own le=1.0"));
         assert_eq!(pair(&[&own], &[&moved]), [Some(0)]);
         // An aggregate that the label `project` has split.
-        let (sum, parts) = (labels(""), ["project=x", "project=y"].map(labels));
+        let sum = labels("");
+        let parts = ["project=x", "project=y"].map(labels);
         assert_eq!(unpaired(&[&sum], &parts.each_ref()), (vec![], vec![&parts[1]]));
         assert_eq!(examples(&old), r#"{job="a"}, {job="a", rack="1"} and 2 more"#);
     }

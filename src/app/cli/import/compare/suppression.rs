@@ -86,12 +86,13 @@ impl Unmatched {
     ) {
         let new = state.of(Kind::Silence).filter_map(|object| {
             let spec: &Silence = object.spec()?;
-            let (start, end) =
-                (UnixMs::parse(&spec.starts_at).ok()?, UnixMs::parse(&spec.ends_at).ok()?);
+            let start = UnixMs::parse(&spec.starts_at).ok()?;
+            let end = UnixMs::parse(&spec.ends_at).ok()?;
             let matchers = placement.unconfined(spec.matchers.iter().map(of_silence));
             (end > now).then_some((&object.name, matchers, start, end))
         });
-        let (new, mut known) = (new.collect::<Vec<_>>(), BTreeSet::new());
+        let new = new.collect::<Vec<_>>();
+        let mut known = BTreeSet::new();
         let is_near = |a: UnixMs, b: UnixMs| a.max(now).0.abs_diff(b.max(now).0) <= TOLERANCE_MS;
         for old in old.iter().filter(|it| it.ends_at > now) {
             let matchers = old.new_matchers(placement, external);
@@ -171,7 +172,8 @@ mod tests {
         let old = json!({"id": "1", "matchers": matchers, "createdBy": "ann", "comment": "",
             "startsAt": "2026-01-01T00:00:00.000Z", "endsAt": "2026-01-02T01:00:00.000+01:00"});
         let old: OldSilence = serde_json::from_str(&old.to_string()).unwrap();
-        let (projects, renamed) = (["shop".to_owned()].into(), labels("project=exported_project"));
+        let projects = ["shop".to_owned()].into();
+        let renamed = labels("project=exported_project");
         let placement = Placement { home: "shop".into(), projects, renamed };
         let spec = old.spec(&old.new_matchers(&placement, &labels("dc=north")), &placement);
         let spec: Silence = serde_json::from_value(spec).unwrap();

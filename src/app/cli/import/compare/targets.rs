@@ -106,7 +106,8 @@ fn of_same(
     (old, old_samples): &Scraped,
     (new, new_samples): &Scraped,
 ) -> Option<(String, Option<String>)> {
-    let (before, now) = (&old.scrape_interval, &new.scrape_interval);
+    let before = &old.scrape_interval;
+    let now = &new.scrape_interval;
     if duration_ms(before).zip(duration_ms(now)).is_some_and(|(before, now)| now > before) {
         return Some((format!("is scraped every {now} instead of {before}"), None));
     }

@@ -133,7 +133,8 @@ impl Client {
     fn command(&mut self, key: &str, preconditions: Vec<Precondition>) -> (String, Command) {
         self.n_writes += 1;
         let value = format!("{}-{}", self.id, self.n_writes);
-        let (kind, labels) = (Kind::Project, Labels::new());
+        let kind = Kind::Project;
+        let labels = Labels::new();
         let spec = serde_json::json!({ "title": value });
         let command = Command {
             request: u128::from(self.rng.next()) << 64 | u128::from(self.rng.next()),

@@ -113,7 +113,9 @@ struct Content {
 
 impl Disk {
     pub(super) fn with(data: Vec<u8>, power: &Power, lies: bool) -> Self {
-        let (current, unsynced, cached) = (data.clone(), Vec::new(), VecDeque::new());
+        let current = data.clone();
+        let unsynced = Vec::new();
+        let cached = VecDeque::new();
         let content = Content { current, synced: data, unsynced, cached, lies };
         Self { power: power.clone(), content: Arc::new(Mutex::new(content)) }
     }

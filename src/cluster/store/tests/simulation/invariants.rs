@@ -78,7 +78,8 @@ impl Invariants {
         }
         let append: AppendWire = decode(body).unwrap();
         let vote = Vote::from(append.vote);
-        let (term, leader) = (vote.leader_id.term, vote.leader_id.node_id);
+        let term = vote.leader_id.term;
+        let leader = vote.leader_id.node_id;
         let led = *self.known().leaders.entry((term, leader)).or_insert(incarnation);
         if leader != from.0 || led != incarnation {
             self.violated(format!(

@@ -132,7 +132,8 @@ fn invariants_hold_under_random_faults() {
 fn the_same_seed_gives_the_same_trace() {
     for seed in [3, 77, 1_000_003] {
         let simulate = || run(Plan { seed, disks_lie: false });
-        let (one, other) = (simulate().trace, simulate().trace);
+        let one = simulate().trace;
+        let other = simulate().trace;
         assert!(one.len() > 1000, "only {} lines", one.len());
         if let Some(n) = one.iter().zip(&other).position(|(one, other)| one != other) {
             let before = one[n.saturating_sub(20)..n].join("\n");

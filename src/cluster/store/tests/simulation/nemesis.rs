@@ -72,7 +72,8 @@ pub(super) async fn network_faults(world: Arc<World>, mut rng: Rng, until: Insta
         let cuts = choose_cuts(&world.ids(), &mut rng);
         if rng.chance(30) {
             count(&counts, "bad weather");
-            let (lost, slow) = (rng.within(0..40), rng.within(0..60));
+            let lost = rng.within(0..40);
+            let slow = rng.within(0..60);
             world.net.set_conditions(Conditions { lost, slow, slow_ms: rng.within(50..600) });
         } else {
             count(&counts, "cut");

@@ -61,7 +61,8 @@ struct Inner {
 
 impl Net {
     pub(super) fn new(rng: Rng, trace: Trace, invariants: Invariants) -> Self {
-        let (endpoints, cuts) = (BTreeMap::new(), BTreeSet::new());
+        let endpoints = BTreeMap::new();
+        let cuts = BTreeSet::new();
         let inner = Inner { rng, endpoints, cuts, conditions: HEALTHY, calls: 0 };
         Self { trace, invariants, inner: Arc::new(Mutex::new(inner)) }
     }
@@ -190,7 +191,8 @@ impl SimTransport {
         };
         self.net.trace.note(format_args!("#{n} {} calls {to} {method}", self.node));
         let response = timeout(limit, call).await.unwrap_or_else(|_| {
-            let (method, millis) = (method.to_owned(), limit.as_millis());
+            let method = method.to_owned();
+            let millis = limit.as_millis();
             Err(CallError::Timeout { to, method, millis })
         });
         let result = response.as_ref().map_or_else(ToString::to_string, |_| "answered".to_owned());

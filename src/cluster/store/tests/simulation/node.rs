@@ -111,7 +111,8 @@ impl Node {
         world.trace.note(format_args!("{} starts its life {n}", self.id()));
         let snapshots = self.snapshots(n);
         fs::create_dir_all(&snapshots).unwrap();
-        let (state, log) = (self.disk(state, &power), self.disk(log, &power));
+        let state = self.disk(state, &power);
+        let log = self.disk(log, &power);
         let mut storage = Storage::over(
             self.file("state.redb", &state),
             self.file("raft-log.redb", &log),
@@ -163,10 +164,8 @@ impl Node {
         incarnation.power.cut();
         world.trace.note(format_args!("{} ends its life {}: {end:?}", self.id(), incarnation.n));
         let mut rng = Xorshift(self.fork().next() | 1);
-        let (state, log) = (
-            incarnation.state.content_after(end, &mut rng),
-            incarnation.log.content_after(end, &mut rng),
-        );
+        let state = incarnation.state.content_after(end, &mut rng);
+        let log = incarnation.log.content_after(end, &mut rng);
         {
             let mut current = self.current.lock().unwrap();
             (current.state, current.log) = (state, log);

@@ -89,7 +89,8 @@ fn pictures_are_on_by_default_where_a_service_takes_them() {
     assert!(with.eq(&kinds));
     let bot = [("token_secret", json!("t")), ("chat", json!("C1"))];
     assert_eq!(pictures(ChannelKind::Slack, &bot), Some(Language::En));
-    let (mail, zh) = (ChannelKind::Mail, ("language", json!("zh")));
+    let mail = ChannelKind::Mail;
+    let zh = ("language", json!("zh"));
     assert_eq!(pictures(mail, std::slice::from_ref(&zh)), Some(Language::Zh));
     assert_eq!(pictures(mail, &[zh, ("picture", json!(false))]), None);
 }

@@ -154,7 +154,8 @@ fn refusing(node: NodeId, good: u64, bad: u64) -> NodeStatus {
 impl Cluster {
     /// Three nodes, of which one refuses the newest change.
     async fn refusing() -> Self {
-        let (dir, network) = (tempfile::tempdir().unwrap(), MemoryNetwork::default());
+        let dir = tempfile::tempdir().unwrap();
+        let network = MemoryNetwork::default();
         let mut stores = Vec::new();
         for id in IDS {
             stores.push(member(dir.path(), id, &network).await);

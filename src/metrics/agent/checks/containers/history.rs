@@ -149,7 +149,8 @@ impl History {
     }
 
     fn apply_state(&mut self, container: &Inspection, has_failed: bool, crashes: u32) {
-        let (state, name) = (&container.state, container.name());
+        let state = &container.state;
+        let name = container.name();
         let record = self.names.entry(name.to_owned()).or_default();
         // The engine's own count covers restarts whose events were lost, and those after exit code 0.
         let count = container.restart_count;
@@ -229,7 +230,8 @@ impl History {
     }
 
     fn has_failed(&self, container: &Inspection) -> bool {
-        let (state, policy) = (&container.state, container.restart_policy());
+        let state = &container.state;
+        let policy = container.restart_policy();
         let is_always = ["always", "unless-stopped"].contains(&policy);
         let has_policy = is_always || policy == "on-failure";
         let has_ended = ["exited", "stopped", "dead"].contains(&state.status.as_str());
@@ -304,12 +306,10 @@ mod tests {
 
     #[test]
     fn only_a_service_that_was_not_stopped_on_purpose_has_failed() {
-        let (plain, always) =
-            (json!({}), json!({"HostConfig": {"RestartPolicy": {"Name": "always"}}}));
-        let (shell, one_off) = (
-            json!({"Config": {"OpenStdin": true}}),
-            json!({"Config": {"Labels": {ONE_OFF_LABEL: "True"}}}),
-        );
+        let plain = json!({});
+        let always = json!({"HostConfig": {"RestartPolicy": {"Name": "always"}}});
+        let shell = json!({"Config": {"OpenStdin": true}});
+        let one_off = json!({"Config": {"Labels": {ONE_OFF_LABEL: "True"}}});
         for (more, (id, status, code), events, has_failed) in [
             (&plain, ("1", "exited", 137), "die:exitCode=137", true),
             (&plain, ("1", "exited", 1), "kill:signal=1 die:exitCode=1", true),

@@ -51,7 +51,8 @@ pub(super) async fn read(
         }
     };
     listed.sort_by_key(|it| it.state != "running");
-    let (has_stats, started) = (AtomicBool::new(true), Instant::now());
+    let has_stats = AtomicBool::new(true);
+    let started = Instant::now();
     let all = stream::iter(listed)
         .enumerate()
         .map(|(at, it)| {
@@ -105,7 +106,8 @@ async fn read_one(
     has_stats: &AtomicBool,
 ) -> Container {
     let inspection = engine.inspect(&listing.id).await;
-    let (mut stats, mut is_unreadable) = (None, inspection.is_err());
+    let mut stats = None;
+    let mut is_unreadable = inspection.is_err();
     let inspection = inspection.ok().flatten();
     if wants_stats && inspection.as_ref().is_some_and(Inspection::is_running) {
         if has_stats.load(Relaxed) {
@@ -259,7 +261,8 @@ mod tests {
     #[tokio::test]
     async fn states_and_figures_of_containers_become_metrics() {
         let dir = tempfile::tempdir().unwrap();
-        let (socket, timeout) = (dir.path().join("engine.sock"), Duration::from_mins(1));
+        let socket = dir.path().join("engine.sock");
+        let timeout = Duration::from_mins(1);
         let check = Containers {
             socket: socket.clone(),
             must_run: vec!["cache".to_owned()],

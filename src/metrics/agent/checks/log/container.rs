@@ -71,7 +71,8 @@ async fn add_matches(
     let mut matches = before.clone();
     for limit in LINE_LIMITS {
         let Some(mut response) = engine.logs(id, seconds.start, limit).await? else { break };
-        let (mut splitter, mut n_lines) = (LineSplitter::default(), 0);
+        let mut splitter = LineSplitter::default();
+        let mut n_lines = 0;
         matches.clone_from(before);
         while let Some(chunk) = response.chunk().await.map_err(describe)? {
             splitter.push(&chunk, |line| {
@@ -134,7 +135,8 @@ mod tests {
     fn lines_are_split_with_and_without_frames() {
         let framed = b"\x01\0\0\0\0\0\0\x0a123456789\n\x02\0\0\0\0\0\0\x03two".as_slice();
         for stream in [framed, b"123456789\ntwo\n".as_slice()] {
-            let (mut splitter, mut lines) = (LineSplitter::default(), Vec::new());
+            let mut splitter = LineSplitter::default();
+            let mut lines = Vec::new();
             for chunk in stream.chunks(3) {
                 splitter.push(chunk, |it| lines.push(String::from_utf8_lossy(it).into_owned()));
             }
@@ -162,12 +164,13 @@ mod tests {
             .route("/containers/1/logs", get(logs))
             .route("/containers/2/logs", get(logs));
         let dir = tempfile::tempdir().unwrap();
-        let (socket, log) = (dir.path().join("engine.sock"), fatal_lines());
+        let socket = dir.path().join("engine.sock");
+        let log = fatal_lines();
         tokio::spawn(
             axum::serve(tokio::net::UnixListener::bind(&socket).unwrap(), routes).into_future(),
         );
-        let (mut tail, timeout) =
-            (Tail { read_until: Some(10), ..Tail::default() }, Duration::from_mins(1));
+        let mut tail = Tail { read_until: Some(10), ..Tail::default() };
+        let timeout = Duration::from_mins(1);
         let missing = tail.read_container(&socket, "web", &log, timeout).await;
         assert_eq!(missing.unwrap_err(), "the log of web: there is no such container");
         for _ in 0..2 {

@@ -131,7 +131,8 @@ fn list_folder(folder: &Path, own: &str, limit: usize) -> io::Result<Vec<LogFile
     let matches = |name: &str| name == own || pattern.as_ref().is_some_and(|it| it.matches(name));
     let names: BTreeSet<String> =
         fs::read_dir(folder)?.filter_map(|it| it.ok()?.file_name().into_string().ok()).collect();
-    let (mut files, mut refusal) = (Vec::new(), None);
+    let mut files = Vec::new();
+    let mut refusal = None;
     for name in names.iter().rev() {
         let copy_of = originals(name).into_iter().find(|it| matches(it));
         // The plain file is removed when its compression has finished.

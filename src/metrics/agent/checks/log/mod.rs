@@ -237,8 +237,8 @@ impl Cursor {
 
     /// Returns whether it has reached the end.
     fn lines(&mut self, file: &LogFile, each: &mut dyn FnMut(&[u8])) -> io::Result<bool> {
-        let (mut text, mut buffer) =
-            (file.text_from(self.position)?.take(MAX_READ_BYTES), vec![0; 32 << 10]);
+        let mut text = file.text_from(self.position)?.take(MAX_READ_BYTES);
+        let mut buffer = vec![0; 32 << 10];
         while let count @ 1.. = text.read(&mut buffer)? {
             self.position += count as u64;
             self.mark.extend(&buffer[count.saturating_sub(MARK_BYTES)..count]);
@@ -259,7 +259,8 @@ impl Cursor {
 }
 
 fn mark(file: &LogFile, position: u64) -> io::Result<Vec<u8>> {
-    let (length, mut mark) = (position.min(MARK_BYTES as u64), Vec::new());
+    let length = position.min(MARK_BYTES as u64);
+    let mut mark = Vec::new();
     file.text_from(position - length)?.take(length).read_to_end(&mut mark)?;
     Ok(mark)
 }

@@ -4,12 +4,14 @@ use std::{fs, io::Write as _, path::Path};
 #[test]
 fn each_new_line_counts_once_through_rotation_and_truncation() {
     let dir = tempfile::tempdir().unwrap();
-    let (path, pattern) = (dir.path().join("app.log"), regex::Regex::new("内存不足$").unwrap());
+    let path = dir.path().join("app.log");
+    let pattern = regex::Regex::new("内存不足$").unwrap();
     let log = Log { pattern, encoding: encoding_rs::GBK, hold: Duration::from_hours(1) };
     let open = || File::options().create(true).append(true).open(&path).unwrap();
     let write =
         |mut file: &File, text: &str| file.write_all(&encoding_rs::GBK.encode(text).0).unwrap();
-    let (mut tail, source) = (Tail::default(), LogFiles { path: path.clone(), olddir: None });
+    let mut tail = Tail::default();
+    let source = LogFiles { path: path.clone(), olddir: None };
     let mut count =
         || tail.read(&source, &log).map(|it| (it.metrics.samples[0].value.to_string(), it.text));
     let first = open();
@@ -43,7 +45,9 @@ pub(super) fn fatal_lines() -> Log {
 /// Returns the number of matches. One living agent and one that is restarted before each read must agree on it.
 fn reader(path: &Path, olddir: Option<&str>) -> impl FnMut() -> u32 + use<> {
     let source = LogFiles { path: path.to_owned(), olddir: olddir.map(Into::into) };
-    let (log, mut living, mut saved) = (fatal_lines(), Tail::default(), "{}".to_owned());
+    let log = fatal_lines();
+    let mut living = Tail::default();
+    let mut saved = "{}".to_owned();
     move || {
         let mut restarted: Tail = serde_json::from_str(&saved).unwrap();
         restarted.advance(&source, &log).unwrap();
@@ -66,7 +70,8 @@ fn append(path: &Path, text: &str) {
 
 /// `settings` are separated by commas.
 fn logrotate(path: &Path, settings: &str) {
-    let (folder, settings) = (path.parent().unwrap(), settings.replace(',', "\n"));
+    let folder = path.parent().unwrap();
+    let settings = settings.replace(',', "\n");
     let conf = format!("{} {{\nrotate 2\nmissingok\n{settings}\n}}\n", path.display());
     watchkeep_base::atomic_file::write_if_changed(&folder.join("conf"), conf.as_bytes(), 0o600)
         .unwrap();
@@ -82,8 +87,8 @@ fn each_line_counts_once(settings: &str) {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("app.log");
     append(&path, "FATAL before the check\n");
-    let (mut count, mut written) =
-        (reader(&path, settings.contains("attic").then_some("attic")), 0);
+    let mut count = reader(&path, settings.contains("attic").then_some("attic"));
+    let mut written = 0;
     // Count, write and rotate: a log that is empty, read, unread or partly read, with and without a line after it.
     for (at, step) in "crcc rc wcrc wrcc wrwc wrwcc rc".chars().enumerate() {
         match step {
@@ -149,7 +154,8 @@ fn a_log_that_stays_missing_after_its_rotation_is_reported() {
     let source = LogFiles { path: dir.path().join("app.log"), olddir: None };
     let is_ok = |tail: &mut Tail| tail.read(&source, &fatal_lines()).is_ok();
     File::create(&source.path).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
-    let (mut tail, mut added_later) = (Tail::default(), Tail::default());
+    let mut tail = Tail::default();
+    let mut added_later = Tail::default();
     assert!(is_ok(&mut tail));
     fs::rename(&source.path, dir.path().join("app.log.1")).unwrap();
     assert!(is_ok(&mut tail));

@@ -70,8 +70,11 @@ fn strip(node: &mut Expr) -> bool {
             parenthesized(*it.expr.clone())
         }
         Expr::Binary(BinaryExpr { op, lhs, rhs, .. }) if matches!(op.id(), T_LAND | T_LUNLESS) => {
-            let (whole, right, is_restricted) = (selectors(lhs), selectors(rhs), is_condition(lhs));
-            let (is_changed, left) = (strip(lhs), selectors(lhs));
+            let whole = selectors(lhs);
+            let right = selectors(rhs);
+            let is_restricted = is_condition(lhs);
+            let is_changed = strip(lhs);
+            let left = selectors(lhs);
             let is_part = match op.id() {
                 T_LAND => right.iter().any(|it| is_among(&left, it)),
                 _ => right.iter().all(|it| is_among(&whole, it)),

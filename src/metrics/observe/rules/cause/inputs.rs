@@ -120,7 +120,8 @@ impl Inputs {
         let BinaryExpr { op, lhs, rhs, modifier } = binary;
         let usage =
             &Usage { is_compared: usage.is_compared || is_comparison(binary), ..usage.clone() };
-        let (scope, modifier) = (&usage.scope, modifier.as_ref());
+        let scope = &usage.scope;
+        let modifier = modifier.as_ref();
         let matching = modifier.and_then(|it| it.matching.as_ref());
         let matched = matching.map_or_else(|| scope.clone(), |it| scope.below(it));
         let many = |copied: &[String]| usage.within(scope.without(copied));
@@ -161,7 +162,8 @@ mod tests {
         let describe = |(selector, usage): (VectorSelector, Usage)| {
             let labels: Vec<_> =
                 ["a", "b", "le"].into_iter().filter(|it| usage.scope.has(it)).collect();
-            let (window, offset) = (usage.window_ms / 60_000, usage.offset_ms / 60_000);
+            let window = usage.window_ms / 60_000;
+            let offset = usage.offset_ms / 60_000;
             let default = if usage.has_default { " default" } else { "" };
             format!("{}({}) {window} {offset}{default}", selector.name.unwrap(), labels.join(","))
         };

@@ -85,7 +85,8 @@ pub(super) struct Plan<'a> {
 impl Plan<'_> {
     pub(super) fn add(&mut self, inputs: &Inputs, times: Times, path: &RecordingPath) {
         for (selector, usage) in inputs.selectors.iter().cloned() {
-            let (times, path) = (times.map(|it| before(it, usage.offset_ms)), path.clone());
+            let times = times.map(|it| before(it, usage.offset_ms));
+            let path = path.clone();
             let mut input = Input {
                 selector,
                 usage,
@@ -119,8 +120,8 @@ impl Plan<'_> {
                 let Ok(tree) = promql::read(&rule.query) else { continue };
                 input.is_recorded = true;
                 let last = rule.last_evaluation.unwrap_or(input.times.at);
-                let (last, step) =
-                    (before(last, offset_ms(self.state, group)), seen.interval_ms.max(1));
+                let last = before(last, offset_ms(self.state, group));
+                let step = seen.interval_ms.max(1);
                 let times =
                     input.times.map(|it| before(last, last.since(it).next_multiple_of(step)));
                 self.add(&input.through(&tree, &rule.labels), times, &path);
@@ -141,7 +142,8 @@ pub(super) struct InputQueries {
 impl Input {
     /// The inputs of a rule that records this one. Each gets this one's matchers on the labels that it supplies.
     fn through(&self, tree: &Expr, labels: &Labels) -> Inputs {
-        let (scope, matchers) = (&self.usage.scope, &self.selector.matchers.matchers);
+        let scope = &self.usage.scope;
+        let matchers = &self.selector.matchers.matchers;
         let names = || matchers.iter().map(|it| &it.name).filter(|it| !scope.has(it));
         let mut inputs = Inputs::of(
             tree,
@@ -165,7 +167,8 @@ impl Input {
         started: Option<UnixMs>,
         signals: Option<&Signals>,
     ) -> Option<InputQueries> {
-        let (Usage { scope, window_ms, last_within_ms, .. }, times) = (&self.usage, self.times);
+        let Usage { scope, window_ms, last_within_ms, .. } = &self.usage;
+        let times = self.times;
         let instances = if scope.has("instance") { instances_of(firings) } else { String::new() };
         let x = promql::print_with(&Expr::VectorSelector(self.selector.clone()), &|matchers| {
             matchers.iter().map(promql::print_matcher).chain([instances.clone()]).collect()
@@ -184,7 +187,8 @@ impl Input {
 
         // `x @ held` would not do: a stale marker has the time at which the failed scrape began.
         let range = lookback_ms().max(window_ms + last_within_ms) + times.spread_ms;
-        let (held, ignored) = (UnixSeconds(times.held), label_list(relabelled));
+        let held = UnixSeconds(times.held);
+        let ignored = label_list(relabelled);
         let mut lost = format!(
             "last_over_time({x}[{range}ms] @ {held}) unless ignoring ({ignored}) {current}"
         );
@@ -214,7 +218,8 @@ impl Input {
             + self.times.spread_ms
             + 2 * lookback_ms();
         (!jobs.is_empty()).then(|| {
-            let (jobs, held) = (Matcher::any_of("job", &jobs), UnixSeconds(self.times.held));
+            let jobs = Matcher::any_of("job", &jobs);
+            let held = UnixSeconds(self.times.held);
             format!("up{{{jobs}}} == 0 and max_over_time(up{{{jobs}}}[{range}ms] @ {held}) == 1")
         })
     }
@@ -258,8 +263,8 @@ impl Signals {
 
     /// The query for targets without data, checks without a result, and senders whose last push was well before `held`.
     pub(super) fn dead_sources(&self, instances: &str, held: UnixMs) -> String {
-        let (signals, pushed) =
-            (self.down(instances, ""), UnixSeconds(before(held, lookback_ms() / 2)));
+        let signals = self.down(instances, "");
+        let pushed = UnixSeconds(before(held, lookback_ms() / 2));
         format!(
             "up{{{instances}}} == 0 or {signals} or {UNREADABLE}{{{instances}}} \
              or {OVER_LIMIT}{{{instances}}} or watchkeep_check_state{{{instances}}} == 3 \

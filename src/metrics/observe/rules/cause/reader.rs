@@ -54,8 +54,8 @@ impl Reader<'_> {
     /// It may be long after the last round that had them.
     async fn history(&self, departures: &Departures<'_>) -> Result<History, QueryError> {
         let Departures { at, last_seen, interval_ms, group, .. } = *departures;
-        let (until, offset_ms) =
-            (at.min(UnixMs(last_seen.0 + MAX_WAIT_MS)), offset_ms(self.queries.state, group));
+        let until = at.min(UnixMs(last_seen.0 + MAX_WAIT_MS));
+        let offset_ms = offset_ms(self.queries.state, group);
         // Its twin may have had it for longer.
         let range = until.since(last_seen) + interval_ms + lookback_ms() / 5;
         let name = Matcher::new("alertname", Op::Equal, &departures.rules[0].name);
@@ -75,7 +75,9 @@ impl Reader<'_> {
         history: &History,
     ) -> Result<Results, QueryError> {
         let Departures { rules, group, relabelled, .. } = departures;
-        let (state, rule, firings) = (self.queries.state, rules[0], labels_of(departures));
+        let state = self.queries.state;
+        let rule = rules[0];
+        let firings = labels_of(departures);
         let held = history.values().copied().max().unwrap_or(departures.last_seen);
         let spread_ms =
             rule.keep_firing_ms + history.values().min().map_or(0, |it| held.since(*it));
@@ -91,15 +93,18 @@ impl Reader<'_> {
             .without((!firings.iter().all(|it| it.contains_key("replica"))).then_some("replica"));
         let direct = Inputs::of(&tree, &Usage::new(scope.clone(), 0));
 
-        let (planned, signals) = (self.plan(&direct, times, &firings).await?, Signals::of(state));
+        let planned = self.plan(&direct, times, &firings).await?;
+        let signals = Signals::of(state);
         let unread_signals = (!planned.iter().any(|it| signals.is_read_by(it))).then_some(&signals);
-        let (mut inputs, mut has_lost) = (Vec::new(), false);
+        let mut inputs = Vec::new();
+        let mut has_lost = false;
         let paused = Paused::of(state);
         for input in planned {
             let queries =
                 input.queries(&firings, relabelled, self.replica.ready_since, unread_signals);
             let Some(queries) = queries else { continue };
-            let (scope, at) = (&input.usage.scope, input.times.at);
+            let scope = &input.usage.scope;
+            let at = input.times.at;
             let present = self.index(scope, &queries.present, at).await?;
             let lost = self.index(scope, &queries.lost, at).await?;
             let thin = self.optional(scope, queries.thin, at).await?.unwrap_or_default();
@@ -141,7 +146,8 @@ impl Reader<'_> {
         times: Times,
         firings: &[&Labels],
     ) -> Result<Vec<Input>, QueryError> {
-        let (mut names, mut recordings) = (BTreeSet::new(), SeenRules::default());
+        let mut names = BTreeSet::new();
+        let mut recordings = SeenRules::default();
         loop {
             let mut plan = Plan {
                 state: self.queries.state,
@@ -170,7 +176,8 @@ impl Reader<'_> {
         }
         let names = series.iter().flat_map(|it| [it.get("instance"), it.get("sender")]);
         let instances = instance_matcher(&names.flatten().cloned().collect());
-        let (scope, Times { held, at, .. }) = (Scope::NONE.with(["instance"]), input.times);
+        let scope = Scope::NONE.with(["instance"]);
+        let Times { held, at, .. } = input.times;
         // A rate leaves soon after the last push. A gauge that does so was deleted by that push.
         let held = if input.usage.window_ms > 0 {
             at.min(UnixMs(held.0 + lookback_ms() / 2))

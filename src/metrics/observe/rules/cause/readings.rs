@@ -67,7 +67,8 @@ impl Readings {
         mut all: Vec<Departures<'_>>,
         known: &HashSet<Fingerprint>,
     ) -> Self {
-        let (began, mut evaluations) = (Instant::now(), HashMap::new());
+        let began = Instant::now();
+        let mut evaluations = HashMap::new();
         for it in &all {
             evaluations.extend(it.firings.iter().map(|(alert, _)| (*alert, it.at)));
         }
@@ -131,7 +132,8 @@ impl Readings {
                     Some(previous.filter(|it| it.facts.is_none()).map_or(at, |it| it.timeline.held))
                 }
             };
-            let (has_history, held) = (held.is_some(), held.unwrap_or(last_seen));
+            let has_history = held.is_some();
+            let held = held.unwrap_or(last_seen);
             let facts = read.as_ref().ok().map(|(it, _)| it.facts(&row.labels, has_history));
             // A new leader does not know since when a source is back.
             let first = Timeline { held, returned: row.no_data.then_some(at), at, undecided_ms: 0 };

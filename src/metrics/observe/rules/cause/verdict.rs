@@ -91,8 +91,8 @@ impl Facts {
         &self,
         Timeline { held, returned, at, undecided_ms }: Timeline,
     ) -> Verdict {
-        let (waited_ms, is_overdue) =
-            (at.since(returned.unwrap_or(held).max(held)), at.since(held) >= MAX_WAIT_MS);
+        let waited_ms = at.since(returned.unwrap_or(held).max(held));
+        let is_overdue = at.since(held) >= MAX_WAIT_MS;
         let may_wait = waited_ms.max(undecided_ms) < MAX_WAIT_MS;
         let waits = [
             (returned.is_some(), self.refill_ms),

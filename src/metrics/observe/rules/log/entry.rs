@@ -20,7 +20,8 @@ impl EntryId {
     }
 
     pub(super) fn of_key(key: &[u8]) -> Option<Self> {
-        let (at, sequence) = (key.get(..8)?.try_into().ok()?, key.get(8..)?.try_into().ok()?);
+        let at = key.get(..8)?.try_into().ok()?;
+        let sequence = key.get(8..)?.try_into().ok()?;
         Some(Self { at: UnixMs(!u64::from_be_bytes(at)), sequence: !u64::from_be_bytes(sequence) })
     }
 }

@@ -42,7 +42,8 @@ pub fn tracked(
 pub fn table(
     read: impl Fn(Space, &[u8], usize) -> Result<Vec<(Bytes, Revision, Bytes)>, StoreError>,
 ) -> Result<Active, StoreError> {
-    let (mut table, mut start) = (Active::new(), b"s".to_vec());
+    let mut table = Active::new();
+    let mut start = b"s".to_vec();
     loop {
         let rows = read(Space::AlertState, &start, STRIDE)?;
         let Some((last, ..)) = rows.last() else { return Ok(table) };
@@ -60,7 +61,8 @@ pub fn last_ends(
     alerts: &BTreeSet<Fingerprint>,
     since: UnixMs,
 ) -> Result<BTreeMap<Fingerprint, FiringEnd>, StoreError> {
-    let (mut ends, mut start) = (BTreeMap::new(), Vec::new());
+    let mut ends = BTreeMap::new();
+    let mut start = Vec::new();
     loop {
         let rows = read(Space::AlertLog, &start, STRIDE)?;
         let Some((last, ..)) = rows.last() else { return Ok(ends) };
@@ -108,7 +110,8 @@ impl AlertLog {
                 (fingerprint, Firing { fingerprint, labels, from, pending_since, to: None })
             })
             .collect();
-        let (mut found, mut before) = (Vec::new(), None);
+        let mut found = Vec::new();
+        let mut before = None;
         // Firings whose start has not been read yet, since the history is read newest first.
         let mut ended: BTreeMap<Fingerprint, Firing> = BTreeMap::new();
         // Firings that were pending first, until that entry has been read.
@@ -120,7 +123,8 @@ impl AlertLog {
                 if it.at < since && ended.is_empty() && begun.is_empty() {
                     break 'history;
                 }
-                let (fingerprint, at) = (it.fingerprint, it.at);
+                let fingerprint = it.fingerprint;
+                let at = it.at;
                 let pending_since = (it.to == State::Pending).then_some(at);
                 found.extend(
                     begun.remove(&fingerprint).map(|firing| Firing { pending_since, ..firing }),

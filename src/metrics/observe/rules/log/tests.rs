@@ -15,7 +15,8 @@ fn transition(n: u64, alert: &str, from: State, to: State) -> Transition {
     ]
     .into();
     let fingerprint = Fingerprint::of(&labels);
-    let (at, group) = (UnixMs(T0 + n * 1000), "g".to_owned());
+    let at = UnixMs(T0 + n * 1000);
+    let group = "g".to_owned();
     Transition { at, fingerprint, group, labels, from, to, value: Some(2.5), reason: None }
 }
 
@@ -49,7 +50,8 @@ fn full_cycle(alert: &str, from: u64) -> Vec<Transition> {
 
 fn describe(entries: &[Entry]) -> Vec<String> {
     let describe = |entry: &Entry| {
-        let (it, seconds) = (&entry.transition, (entry.transition.at.0 - T0) / 1000);
+        let it = &entry.transition;
+        let seconds = (entry.transition.at.0 - T0) / 1000;
         format!("{seconds} {} {}", it.labels["alertname"], it.to.as_str())
     };
     entries.iter().map(describe).collect()

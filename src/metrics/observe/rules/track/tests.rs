@@ -85,7 +85,8 @@ impl TrackedRule {
         };
         let responses = vec![(replica, Some(seen))];
         let snapshot = &Snapshot::new(at(now), &["prometheus"], responses, &mut Gaps::default());
-        let (state, watched) = (fixture::empty(), at(self.last));
+        let state = fixture::empty();
+        let watched = at(self.last);
         let replicas =
             &[ReplicaRules { replica, rules, findings: found(&labels(), Verdict::Recovered) }];
         let definitions = &Definitions::new(&state);
@@ -96,7 +97,8 @@ impl TrackedRule {
         assert!(found.is_empty() || is_read, "{found:?} without reading a rule");
         for transition in found {
             apply(&mut self.known, &transition);
-            let (from, to) = (transition.from.as_str(), transition.to.as_str());
+            let from = transition.from.as_str();
+            let to = transition.to.as_str();
             self.log.push(format!("{} {from}>{to}", transition.at.0 / 1000));
         }
         if self.has_caught_up {

@@ -137,7 +137,8 @@ fn the_end_of_a_storm_does_not_trickle() {
     let rate_limit = channel::rate_limit("ntfy").unwrap();
     let mut queue = filled("ntfy", 17);
     // One message more than the reserve is left, and every ten seconds another becomes free.
-    let (now, mut sent) = (UnixMs(100_000), SendWindow::default());
+    let now = UnixMs(100_000);
+    let mut sent = SendWindow::default();
     let n_sent = u64::try_from(rate_limit.per_minute - DIGESTS - 1).unwrap();
     (0..n_sent).for_each(|n| sent.add(UnixMs(now.0 - 50_000 + n * 50_000 / n_sent)));
     queue.restore_sent([(("robot".into(), String::new()), (rate_limit, sent))].into(), now);
@@ -152,7 +153,8 @@ fn sharing(kind: &str, per_recipient: bool, lanes: &[(&str, &str)]) -> Vec<(u64,
         queue.set_account(channel, Account { id: "one".into(), per_recipient });
         for _ in 0..15 {
             id += 1;
-            let (kind, to) = (kind.to_owned(), (*to).to_owned());
+            let kind = kind.to_owned();
+            let to = (*to).to_owned();
             queue.put(
                 Delivery { kind, to, ..delivery(id, channel, &[id]) },
                 Revision(1),

@@ -69,7 +69,8 @@ impl Site {
     /// The reason for which the first alert has ended, or its status.
     fn round(&mut self, adopt: bool) -> String {
         let seen = |(labels, state): &(Labels, State)| {
-            let (labels, annotations) = (labels.clone(), BTreeMap::new());
+            let labels = labels.clone();
+            let annotations = BTreeMap::new();
             let alert = SeenAlert {
                 is_kept: false,
                 labels,
@@ -108,7 +109,8 @@ impl Site {
             watched: at(199),
             now: at(201),
         };
-        let (first, mut reason) = (Fingerprint::of(&labels(json!({}))), None);
+        let first = Fingerprint::of(&labels(json!({})));
+        let mut reason = None;
         for AlertChange { fingerprint, transitions, row } in changes(&self.table, &evidence, adopt)
         {
             self.table.remove(&fingerprint);

@@ -35,10 +35,14 @@ proptest! {
         length in 1..3 * INTERVAL_MS,
         pause in 1_000..10_000_usize,
     ) {
-        let (outage, state) = (100_000..100_000 + length, fixture::empty());
-        let (mut table, mut states, mut watched) = (Active::new(), Vec::new(), UnixMs(0));
+        let outage = 100_000..100_000 + length;
+        let state = fixture::empty();
+        let mut table = Active::new();
+        let mut states = Vec::new();
+        let mut watched = UnixMs(0);
         for now in (90_000..250_000).step_by(pause) {
-            let (mut replicas, mut responses) = (Vec::new(), Vec::new());
+            let mut replicas = Vec::new();
+            let mut responses = Vec::new();
             for (node, offsets) in [1, 2].map(NodeId).into_iter().zip(offsets) {
                 let replica = Replica { node, component: "prometheus", ready_since: Some(at(1)), has_caught_up: true };
                 let rule = rule_at(now, offsets, &outage);
