@@ -430,10 +430,10 @@ mod tests {
 
     #[test]
     fn sorted_rules_return_to_their_declared_order() {
-        let rule = |(name, labels, health): (&str, serde_json::Value, &str)| SeenRule {
+        let rule = |(name, labels, error): (&str, serde_json::Value, &str)| SeenRule {
             name: name.to_owned(),
             labels: serde_json::from_value(labels).unwrap(),
-            health: health.to_owned(),
+            last_error: error.to_owned(),
             ..SeenRule::default()
         };
         let sorted = [
@@ -452,7 +452,8 @@ mod tests {
             {"alert": "Slow", "expr": "total > 9", "labels": {"severity": "critical"}},
         ]);
         seen.reorder("g", &serde_json::from_value::<Vec<spec::Rule>>(declared).unwrap());
-        let order: Vec<&str> = seen.groups["g"].rules.iter().map(|it| it.health.as_str()).collect();
+        let order: Vec<&str> =
+            seen.groups["g"].rules.iter().map(|it| it.last_error.as_str()).collect();
         assert_eq!(order, ["first", "", "third", "fourth"]);
     }
 }

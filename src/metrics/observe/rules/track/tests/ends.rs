@@ -89,8 +89,9 @@ impl Site {
             ..SeenRule::default()
         };
         let rules = self.health.map(|it| rule("DiskCritical", it)).into_iter();
-        let rules =
-            rules.chain([rule("DiskWarning", RuleHealth::Ok), rule("Down", "ok")]).collect();
+        let rules = rules
+            .chain([rule("DiskWarning", RuleHealth::Ok), rule("Down", RuleHealth::Ok)])
+            .collect();
         let groups = [("g".to_owned(), SeenGroup { interval_ms: 10_000, rules })].into();
         let replica = Replica {
             node: NodeId(1),
