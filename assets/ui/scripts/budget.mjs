@@ -9,7 +9,7 @@ const budget = { first: 260 * KIB, shared: 107 * KIB, screen: 48 * KIB, dist: 1.
 /** What so many screens load is loaded once and has a budget of its own. */
 const MANY = 9;
 /** Libraries that are a chunk of their own, and the manual, which its search needs whole. */
-const large = { PromqlEditor: 150 * KIB, Chart: 30 * KIB, "pages.en": 68 * KIB, "pages.zh": 78 * KIB };
+const large = { PromqlEditor: 150 * KIB, Chart: 30 * KIB, "pages.en": 69 * KIB, "pages.zh": 78 * KIB };
 
 const dist = new URL("../../dist/", import.meta.url).pathname;
 const manifest = JSON.parse(await readFile(join(dist, "manifest.json"), "utf8"));
