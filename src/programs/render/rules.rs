@@ -127,7 +127,7 @@ pub(super) fn files(
             })?;
         Ok(RuleFiles { inputs: inputs(), thresholds, exemptions, files })
     };
-    let kinds = [&Exemptions::SOURCES[..], &Thresholds::SOURCES].concat();
+    let kinds = [&Exemptions::SOURCES[..], &Thresholds::SOURCES, &[Kind::Settings]].concat();
     let all = state.cached_if(&kinds, |it: &RuleFiles| it.inputs == inputs(), render)?;
     Ok(all.files.iter().filter(|it| it.0 == evaluator).map(|it| it.1.clone()).collect())
 }

@@ -37,8 +37,8 @@ pub(super) fn file_name(job: &str) -> String {
 pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, RenderError> {
     let mut files = declared::files(context)?;
     let is_valid = |it: &HostFiles| it.decodes_twice == blackbox_exporter::decodes_twice(context);
-    let of_hosts =
-        context.state.cached_if(&HostFiles::SOURCES, is_valid, |_| HostFiles::of(context))?;
+    let kinds = [&Paused::SOURCES[..], &[Kind::PackDefinition, Kind::Settings]].concat();
+    let of_hosts = context.state.cached_if(&kinds, is_valid, |_| HostFiles::of(context))?;
     files.extend(of_hosts.files.clone());
     files.extend([write(context, OWN_JOB, own(context))?]);
     let central = central(context, &mut Projects::of(context.state))?;
@@ -61,15 +61,6 @@ struct HostFiles {
 }
 
 impl HostFiles {
-    const SOURCES: [Kind; 6] = [
-        Kind::Host,
-        Kind::Exporter,
-        Kind::Project,
-        Kind::PackDefinition,
-        Kind::Settings,
-        Kind::Pause,
-    ];
-
     fn of(context: &Context<'_>) -> Result<Self, RenderError> {
         let decodes_twice = blackbox_exporter::decodes_twice(context);
         let mut on_hosts = hosts(context)?;

@@ -23,7 +23,7 @@ pub(crate) struct SharedHosts(BTreeMap<String, Vec<Labels>>);
 
 impl SharedHosts {
     pub(crate) fn of(state: &DeclaredState) -> Arc<Self> {
-        state.cached(&[Kind::Host, Kind::Exporter, Kind::Project], |_| {
+        state.cached(&monitor::SOURCES, |_| {
             let mut hosts: BTreeMap<String, Vec<Labels>> = BTreeMap::new();
             let all = monitor::all(state);
             for monitor in all.iter().chain(all.pollers()) {

@@ -71,7 +71,7 @@ pub const SERVER_PARAMETER: &str = "watchkeep_server";
 pub const SERVER_METRIC_PARAMETER: &str = "watchkeep_server_metric";
 
 /// The kinds that monitors are made from.
-pub(crate) const SOURCES: [Kind; 6] =
+pub const SOURCES: [Kind; 6] =
     [Kind::Host, Kind::Target, Kind::Exporter, Kind::Job, Kind::Project, Kind::ScrapeJob];
 
 /// One thing that is watched.

@@ -16,9 +16,6 @@ use watchkeep_model::{
     spec::Target,
 };
 
-const SOURCES: [Kind; 5] =
-    [Kind::Target, Kind::ScrapeJob, Kind::Project, Kind::Settings, Kind::Pause];
-
 struct Lists {
     /// Addresses are encoded for its version.
     prober: Option<Build>,
@@ -59,7 +56,8 @@ pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, Ren
         let targets = Parts::of(state, Kind::Target, outdated, is_valid, make)?;
         Ok(Lists { prober: prober.cloned(), files: join(context, &targets), targets })
     };
-    Ok(state.cached_if(&SOURCES, has_same_prober, render)?.files.clone())
+    let kinds = [&Paused::SOURCES[..], &[Kind::Settings]].concat();
+    Ok(state.cached_if(&kinds, has_same_prober, render)?.files.clone())
 }
 
 fn of_target(
