@@ -86,9 +86,9 @@ impl<'c> Cell<'c> {
 
     async fn record(&self, labels: &Labels) {
         let site = &self.cluster.site;
-        let series = |minutes: std::ops::RangeInclusive<u64>, value: &str| {
+        let series = |seconds: std::ops::RangeInclusive<u64>, value: &str| {
             let values: Value =
-                minutes.map(|it| json!([self.hour.0 / 1_000 + it * 60, value])).collect();
+                seconds.step_by(5).map(|it| json!([self.hour.0 / 1_000 + it, value])).collect();
             let all = ["up", "polled", "probe_success", "watchkeep_job_up", "watchkeep_sender_up"]
                 .map(|metric| {
                     let mut labels = labels.clone();
@@ -97,8 +97,8 @@ impl<'c> Cell<'c> {
                 });
             json!({"result": all})
         };
-        respond(site, "query", &series(60..=60, "20"));
-        respond(site, "query_range", &series(1..=20, "0"));
+        respond(site, "query", &series(3_600..=3_600, "20"));
+        respond(site, "query_range", &series(5..=1_200, "0"));
         self.run_recorder(self.hour).await;
         for path in ["query", "query_range"] {
             respond(site, path, &json!({"result": []}));
