@@ -30,7 +30,7 @@ pub(crate) fn of(store: &Store, sender: &Sender) -> Result<usize, StoreError> {
     let limit = Limits::of(&state).and_then(|it| usize::try_from(it.pushed_series()?).ok());
     let Some(limit) = limit else { return Ok(usize::MAX) };
     let rooms = state.cached_if(
-        &[Kind::Job, Kind::Settings],
+        &[Kind::Job, Kind::Settings, Kind::Dependency],
         |it: &Rooms| it.read_at.elapsed() < MAX_AGE,
         |_| {
             reports(store, &state)
