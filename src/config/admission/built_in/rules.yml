@@ -80,9 +80,8 @@ groups:
             its pack says how to raise that.{{ else }}The exporter repeats a series; the agent's log names it.{{ end }}
 
       - alert: WatchkeepTargetOverLimit
-        # The nodes render a recording rule for each such target. With a default, its end is a recovery. `up * 0` would
-        # read every target in each evaluation.
-        expr: (watchkeep_target_over_limit or last_over_time(watchkeep_target_over_limit[1h]) * 0) > 0
+        # The nodes render a recording rule for each such target. With a default, its end is a recovery.
+        expr: (watchkeep_target_over_limit or scrape_samples_scraped * 0) > 0
         labels: {severity: warning}
         annotations:
           summary: "The metrics of {{ $labels.instance }} are dropped: {{ $labels.usage }}"
@@ -91,7 +90,7 @@ groups:
             series, or an admin has raised the limit.
 
       - alert: WatchkeepTargetNearLimit
-        expr: (watchkeep_target_near_limit or last_over_time(watchkeep_target_near_limit[1h]) * 0) > 0
+        expr: (watchkeep_target_near_limit or scrape_samples_scraped * 0) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is near its limit: {{ $labels.usage }}"

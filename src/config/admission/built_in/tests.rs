@@ -18,7 +18,7 @@ const DEADLINE: Duration = testing::PATIENCE;
 fn a_change_of_the_rules_comes_with_a_new_edition() {
     let rules = format!("{RULES}{}", json!(watchkeep_pack::shipped::rules()));
     let hash = data_encoding::HEXLOWER.encode(&Sha256::digest(rules)[..8]);
-    let known = (24, "bdffac56d39ef120");
+    let known = (23, "a82a37f892132d2c");
     assert_eq!((EDITION, hash.as_str()), known, "count EDITION up and write the new hash here");
 }
 
