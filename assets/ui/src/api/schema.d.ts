@@ -6407,7 +6407,7 @@ export interface components {
             alerts: components["schemas"]["MonitorAlert"][];
             /**
              * Format: double
-             * @description Share of the last day's checks that found it up, without those in maintenance; none without checks.
+             * @description Share of the last day's observed time in which it was up, without maintenance; none without checks.
              */
             availability?: number | null;
             behind?: components["schemas"]["MonitorParent"] | null;
@@ -7216,7 +7216,7 @@ export interface components {
                 alerts: components["schemas"]["MonitorAlert"][];
                 /**
                  * Format: double
-                 * @description Share of the last day's checks that found it up, without those in maintenance; none without checks.
+                 * @description Share of the last day's observed time in which it was up, without maintenance; none without checks.
                  */
                 availability?: number | null;
                 behind?: components["schemas"]["MonitorParent"] | null;
