@@ -43,11 +43,11 @@ describe("the manual", () => {
     }
   });
 
-  it("is listed in the README in the same order", async () => {
+  it("is listed whole in the README, which groups it by reader", async () => {
     const { readFile } = await import("node:fs/promises");
     const readme = await readFile(join(root, "README.md"), "utf8");
     const listed = links(readme).filter((href) => /^assets\/manual\/[\w-]+\.md$/.test(href));
-    expect([...new Set(listed)]).toEqual(topics.map((topic) => `assets/manual/${topic}.md`));
+    expect(new Set(listed)).toEqual(new Set(topics.map((topic) => `assets/manual/${topic}.md`)));
     for (const href of links(readme).filter((each) => !each.startsWith("http"))) {
       expect(existsSync(join(root, href.split("#")[0] ?? "")), href).toBe(true);
     }

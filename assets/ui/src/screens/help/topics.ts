@@ -1,4 +1,4 @@
-/** Pages of the manual, in the order of the README's table. `watchkeep manual` has the same list. */
+/** Pages of the manual, in reading order. `watchkeep manual` has the same list. */
 export const topics = [
   "install",
   "cluster",
