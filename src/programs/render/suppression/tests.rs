@@ -10,7 +10,7 @@ fn site() -> DeclaredState {
         (
             Kind::Maintenance,
             "patches",
-            json!({"project": "shop", "monitors": ["web"], "starts": "2030-01-01T11:00", "duration": "2h"}),
+            json!({"project": "shop", "monitors": ["web:80"], "starts": "2030-01-01T11:00", "duration": "2h"}),
         ),
         (
             Kind::Silence,
