@@ -190,8 +190,8 @@ async function silence(walk: Walk) {
     await submit(walk, form);
   });
   await expect(page.getByText(/The silence for .* is active\./)).toBeVisible();
-  const state = async () => (await (await api.get(`/api/v1/alerts?project=${stem}`)).json()).items[0]?.state;
-  await expect.poll(state).toBe("silenced");
+  const alerts = async () => (await (await api.get(`/api/v1/alerts?project=${stem}`)).json()).items;
+  await expect.poll(alerts).toContainEqual(expect.objectContaining({ name: "NodeLoad1", state: "silenced" }));
 }
 
 async function revert(walk: Walk) {
