@@ -57,7 +57,9 @@ async fn a_stopped_website_and_a_stopped_redis_are_down_everywhere() {
         ["down_seconds", "observed_seconds"].map(|it| report["items"][0][it].as_u64().unwrap());
     assert!(down.abs_diff(12) <= 2 && observed.abs_diff(48) <= 5, "{report}");
     let website = wait_for(&site, &url, "up").await;
-    assert!((0.75..1.0).contains(&website["availability"].as_f64().unwrap()), "{website}");
+    // The list has the same downtime and precision, and has observed it for longer.
+    let lowest = 1.0 - (12.0 + 2.0) / (48.0 - 5.0);
+    assert!((lowest..1.0).contains(&website["availability"].as_f64().unwrap()), "{website}");
 
     let mut firsts = Vec::new();
     for sort in ["uptime", "-uptime"] {
