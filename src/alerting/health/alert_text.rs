@@ -1,5 +1,6 @@
 //! Rewrites an alert's annotations in the reader's language, with the monitor's title in place of its address. Pure.
 
+use crate::monitor::with_detail;
 use std::{collections::BTreeMap, sync::Arc};
 use watchkeep_admission::built_in;
 use watchkeep_channel::message::expression;
@@ -87,6 +88,23 @@ impl AlertTexts {
         } else {
             Some(text.to_owned())
         }
+    }
+
+    /// For an alert that has lost its texts with its data, before anybody was notified: `Shop: Website is down`.
+    pub(crate) fn add_missing_summary(
+        &self,
+        labels: &Labels,
+        annotations: &mut BTreeMap<String, String>,
+        language: Option<Language>,
+    ) {
+        let Some(monitor) = self.monitor(labels).filter(|_| annotations.is_empty()) else { return };
+        let language = language.unwrap_or_default();
+        let condition =
+            self.condition(labels, "", language).or_else(|| labels.get("alertname").cloned());
+        annotations.insert(
+            "summary".to_owned(),
+            with_detail(language, &monitor.title, condition.as_deref()),
+        );
     }
 
     /// `Disk more than 70% full`. The intake has put the threshold that applies into the alert's `link`.

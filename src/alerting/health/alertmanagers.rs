@@ -38,21 +38,13 @@ pub struct AllAlerts {
     pub missing: Vec<NodeId>,
 }
 
-/// Queries all Alertmanagers concurrently.
-///
-/// # Errors
-/// None of them responds.
-pub async fn gather(replicas: &Replicas) -> Result<AllAlerts, QueryError> {
-    fetch_all(replicas, PATH, PATH).await
-}
-
 /// At least the alerts that `matcher` selects.
 pub async fn gather_matching(replicas: &Replicas, matcher: &str) -> Result<AllAlerts, QueryError> {
     let path = filtered(matcher);
     fetch_all(replicas, &path, &path).await
 }
 
-/// As [`gather`], while Prometheus sends `n_firings` alerts. All Alertmanagers get those, so in a storm only the nearest
+/// All alerts, of which Prometheus sends `n_firings`. All Alertmanagers get those, so in a storm only the nearest
 /// lists them, unless it turns out to lack some. The others add what was posted to them from outside.
 pub async fn gather_expecting(
     replicas: &Replicas,
@@ -66,7 +58,7 @@ pub async fn gather_expecting(
             return Ok(found);
         }
     }
-    gather(replicas).await
+    fetch_all(replicas, PATH, PATH).await
 }
 
 fn filtered(matcher: &str) -> String {

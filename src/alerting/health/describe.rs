@@ -61,6 +61,9 @@ impl AlertDescriber {
             let is_firing = alert.status == Status::Firing;
             let AlertView { labels, annotations, extras, generator_url, .. } = alert;
             let stock_language = texts.rewrite(labels, annotations, language);
+            if extras.no_data {
+                texts.add_missing_summary(labels, annotations, language);
+            }
             extras.has_stock_summary = stock_language.is_some();
             let Some(monitor) = texts.monitor(labels) else { continue };
             extras.monitor =
@@ -92,6 +95,9 @@ impl AlertDescriber {
                 .filter(|_| alert.state == AlertState::Resolved);
             let KnownAlert { labels, annotations, no_data, .. } = alert;
             let stock_language = texts.rewrite(labels, annotations, language);
+            if *no_data {
+                texts.add_missing_summary(labels, annotations, language);
+            }
             are_stock.push(stock_language.is_some());
             let Some(language) = stock_language.filter(|_| !*no_data) else { continue };
             if let Some(monitor) = texts.monitor(labels) {

@@ -21,8 +21,8 @@ use watchkeep_base::clock::now;
 use watchkeep_channel::alert::Fingerprint;
 use watchkeep_health::{
     alert::{AlertState, KnownAlert},
-    alertmanagers::{AllAlerts, gather_expecting},
-    firings, past_alert, pending,
+    alertmanagers::AllAlerts,
+    past_alert, pending,
     timeline::{self, timeline},
 };
 use watchkeep_model::{cluster::DeclaredState, label::Labels, spec::RoleName};
@@ -35,7 +35,7 @@ use watchkeep_render::thresholds::{Thresholds, link};
 use watchkeep_silence::DeclaredSilence;
 use watchkeep_web::{
     AppState,
-    deps::{Deps, off_runtime},
+    deps::Deps,
     error::Problem,
     extract::{Path, Query, ScopedDeps},
     lenient,
@@ -44,7 +44,7 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
-use watchkeep_web_alerts::notifier;
+use watchkeep_web_alerts::{alerts::firing, notifier};
 
 /// The most receipts that are returned with a single alert.
 const MAX_RECEIPTS: usize = 50;
@@ -395,25 +395,13 @@ pub async fn all_alerts(
 ) -> Result<Arc<AllAlerts>, Problem> {
     let replicas = deps.replicas();
     let declared = deps.unconfined_state();
-    let store = deps.store.clone();
+    let deps = deps.clone();
     let staleness =
         if strong { Staleness::None } else { Staleness::bounded(Duration::ZERO, &declared) };
     let query = async move {
-        let log = AlertLog::new(store.clone());
-        let table = off_runtime(move || log.active()).await??;
-        let n_sent = table
-            .values()
-            .filter(|it| !it.is_ending() && it.as_firing().is_some_and(|it| it.has_data))
-            .count();
-        let (gathered, pending_alerts) = tokio::join!(
-            gather_expecting(&replicas, &declared.meta.name, n_sent),
-            pending::pending(&replicas, &declared)
-        );
-        let mut all = gathered?;
-        let correct = move || {
-            firings::correct(&mut all.alerts, &table, &store, &declared, now()).map(|()| all)
-        };
-        let mut all = off_runtime(correct).await??;
+        let (all, pending_alerts) =
+            tokio::join!(firing(&deps), pending::pending(&replicas, &declared));
+        let mut all = all?;
         pending::add(&mut all.alerts, pending_alerts);
         Ok(all)
     };

@@ -4,14 +4,11 @@ use super::alerts::{self, Alert, monitor::Monitors};
 use axum::http::HeaderMap;
 use axum::{extract::Request, http::StatusCode};
 use serde::{Deserialize, Serialize};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    time::Duration,
-};
+use std::{collections::BTreeMap, time::Duration};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::{Expect, Put};
 use watchkeep_base::clock::now;
-use watchkeep_health::{alert::KnownAlert, alertmanagers::gather};
+use watchkeep_health::alert::{AlertState, KnownAlert};
 use watchkeep_model::{
     Kind, NodeId, UnixMs,
     matcher::all_hold,
@@ -20,6 +17,7 @@ use watchkeep_model::{
     spec::{self, RoleName, SilenceMatcher},
 };
 use watchkeep_protocol::problem::ProblemItem;
+use watchkeep_render::suppression::Suppression;
 use watchkeep_replica as replica;
 use watchkeep_silence::{DeclaredSilence, RemoteSilence, remote::PATH};
 use watchkeep_web::{
@@ -31,6 +29,7 @@ use watchkeep_web::{
     router::GuardedRouter,
     routes,
 };
+use watchkeep_web_alerts::alerts::firing;
 
 /// An Alertmanager that takes longer counts as not responding.
 const TIMEOUT: Duration = Duration::from_secs(3);
@@ -91,7 +90,7 @@ async fn preview_silence(
             let message = "at least one matcher is required, and patterns must be RE2";
             Problem::invalid(vec![ProblemItem::new("matchers", "WK-1005", message)])
         })?;
-    let all = gather(&deps.replicas()).await?.alerts;
+    let all = firing(&deps).await?.alerts;
     let mut hidden: Vec<KnownAlert> = all
         .into_iter()
         .filter(|alert| deps.visible.holds_labels(&alert.labels))
@@ -163,11 +162,10 @@ pub struct SilenceState {
 #[utoipa::path(get, path = "/api/v1/observed/silences", tag = "silences",
     responses((status = 200, description = "Declared silences", body = Silences)))]
 async fn observed_silences(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Silences>, Problem> {
-    let replicas = deps.replicas();
-    let (remote, firing) = tokio::join!(fetch_all(&deps), gather(&replicas));
-    let firing = firing.unwrap_or_default().alerts;
+    let (remote, alerts) = tokio::join!(fetch_all(&deps), firing(&deps));
     let state = deps.state();
     let now = now();
+    let n_hidden = count_hidden(&Suppression::at(&state, now), &alerts.unwrap_or_default().alerts);
     let mut all: Vec<DeclaredSilence> = DeclaredSilence::all(&state);
     all.sort_by_key(|silence| match silence.phase(now) {
         Phase::Expired => (Phase::Expired, u64::MAX - silence.ends.0),
@@ -180,11 +178,22 @@ async fn observed_silences(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Si
         .into_iter()
         .map(|silence| {
             let missing = missing(&silence, &remote, now).iter().map(name).collect();
-            observed(silence, &remote, missing, &firing, now)
+            let hides = n_hidden.get(&silence.name).copied().unwrap_or(0);
+            observed(silence, &remote, missing, hides, now)
         })
         .collect();
     let active = items.iter().filter(|item| item.state == Phase::Active.as_str()).count();
     Ok(axum::Json(Silences { items, active }))
+}
+
+/// By the name of the silence.
+fn count_hidden(suppression: &Suppression<'_>, alerts: &[KnownAlert]) -> BTreeMap<String, usize> {
+    let mut counts = BTreeMap::new();
+    let silenced = alerts.iter().filter(|it| it.state == AlertState::Silenced);
+    for silence in silenced.flat_map(|it| suppression.silences(&it.labels)) {
+        *counts.entry(silence.name.clone()).or_default() += 1;
+    }
+    counts
 }
 
 pub(super) type SilencesByNode = BTreeMap<NodeId, Vec<RemoteSilence>>;
@@ -228,14 +237,10 @@ fn observed(
     silence: DeclaredSilence,
     remote: &SilencesByNode,
     missing_on: Vec<String>,
-    firing: &[KnownAlert],
+    hides: usize,
     now: UnixMs,
 ) -> SilenceState {
     let phase = silence.phase(now);
-    let is_ours = |remote: &&RemoteSilence| remote.object() == Some(silence.name.as_str());
-    let ids: BTreeSet<&str> =
-        remote.values().flatten().filter(is_ours).map(|remote| remote.id.as_str()).collect();
-    let hidden = |alert: &&KnownAlert| alert.silenced_by.iter().any(|id| ids.contains(id.as_str()));
     let error = if phase == Phase::Expired {
         None
     } else if remote.is_empty() {
@@ -247,7 +252,7 @@ fn observed(
     };
     SilenceState {
         state: phase.as_str().to_owned(),
-        hides: firing.iter().filter(hidden).count(),
+        hides,
         name: silence.name,
         matchers: silence.matchers,
         starts_at: silence.starts.to_string(),

@@ -3,6 +3,7 @@
 //! It is apart from `web`, so that a change of a channel or of the notifier rebuilds only the routes that use them.
 
 pub mod alert_action;
+pub mod alerts;
 pub mod apply;
 mod blocked;
 pub mod notified;

@@ -5,10 +5,7 @@ use crate::alert_action::PendingAction;
 use watchkeep_admission::{Action, Outcome};
 use watchkeep_base::clock::now;
 use watchkeep_channel::format_time;
-use watchkeep_health::{
-    alert::KnownAlert,
-    alertmanagers::{AllAlerts, gather},
-};
+use watchkeep_health::{alert::KnownAlert, alertmanagers::AllAlerts};
 use watchkeep_model::{
     Kind,
     audit::Verb,
@@ -42,7 +39,7 @@ pub async fn comment_on_alerts(deps: &Deps, author: &Author, outcome: &Outcome) 
     if active.is_empty() {
         return;
     }
-    let Ok(AllAlerts { alerts, .. }) = gather(&deps.replicas()).await else { return };
+    let Ok(AllAlerts { alerts, .. }) = crate::alerts::firing(deps).await else { return };
     let by = crate::alert_action::person(&state, &author.identity.actor);
     let mut comments: Vec<(Act, Vec<&KnownAlert>)> = Vec::new();
     for (silence, matchers) in active {

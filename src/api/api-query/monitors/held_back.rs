@@ -2,7 +2,10 @@
 
 use serde::Serialize;
 use std::collections::{BTreeSet, HashSet};
-use watchkeep_health::{alert::KnownAlert, monitor::Status};
+use watchkeep_health::{
+    alert::{AlertState, KnownAlert},
+    monitor::Status,
+};
 use watchkeep_model::dependency;
 
 /// A kind of thing that holds back notifications.
@@ -28,7 +31,7 @@ impl<'a> ParentAlerts<'a> {
         let mut kinds = BTreeSet::new();
         if status.maintenance.is_some() {
             kinds.insert(HeldBackBy::Maintenance);
-        } else if status.alerts.iter().any(|it| !it.silenced_by.is_empty()) {
+        } else if status.alerts.iter().any(|it| it.state == AlertState::Silenced) {
             kinds.insert(HeldBackBy::Silence);
         }
         // One of its own alerts that replaces the others still reports it.

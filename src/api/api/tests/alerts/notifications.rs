@@ -4,7 +4,7 @@ use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
 use watchkeep_model::{Kind, observed::ProcessState};
-use watchkeep_store::command::Space;
+use watchkeep_store::command::{Change, Space};
 
 fn alert(n: u8, project: &str, severity: &str, silenced_by: &[&str]) -> Value {
     let state = if silenced_by.is_empty() { "active" } else { "suppressed" };
@@ -96,6 +96,33 @@ async fn silences_show_what_they_hide_and_which_alertmanager_lacks_them() {
         (items[1]["missing_on"].clone(), observed["active"].as_u64()),
         (json!(["1"]), Some(2))
     );
+}
+
+#[tokio::test]
+async fn an_alert_without_data_is_silenced_on_every_page_and_names_its_monitor() {
+    let site = site().await;
+    let vera = site.cookie("vera").await;
+    site.put(Kind::Project, "shop", json!({})).await;
+    site.put(Kind::ScrapeJob, "app", json!({})).await;
+    let target = json!({"job": "app", "project": "shop", "targets": ["cart:80"]});
+    site.put(Kind::Target, "cart", target).await;
+    site.put(Kind::Silence, "work", silence("shop", LATER)).await;
+    site.cluster.component(1, "alertmanager", ProcessState::Ready, Some((200, "[]".into())));
+    let labels = json!({"alertname": "EndpointDown", "project": "shop", "job": "app", "instance": "cart:80"});
+    let row = json!({"labels": labels, "group": "endpoint", "state": "firing", "since": 1, "no_data": true});
+    let firing = Change::PutRow(Space::AlertState, "s00000001".into(), row.to_string().into());
+    site.state.deps().unwrap().write("node/1", "test", Vec::new(), vec![firing]).await.unwrap();
+
+    let first =
+        async |path| site.call(&vera, "GET", path, Value::Null).await.json()["items"][0].take();
+    assert_eq!(first("/api/v1/observed/silences").await["hides"], 1);
+    assert_eq!(first("/api/v1/monitors").await["held_back"], json!(["silence"]));
+    assert_eq!(
+        first("/api/v1/alerts").await["annotations"]["summary"],
+        "cart:80: Cannot be scraped"
+    );
+    let form = json!({"matchers": silence("shop", LATER)["matchers"]});
+    assert_eq!(site.call(&vera, "POST", "/api/v1/silences/preview", form).await.json()["total"], 1);
 }
 
 #[tokio::test]
