@@ -109,7 +109,8 @@ async fn an_alert_without_data_is_silenced_on_every_page_and_names_its_monitor()
     site.put(Kind::Silence, "work", silence("shop", LATER)).await;
     site.cluster.component(1, "alertmanager", ProcessState::Ready, Some((200, "[]".into())));
     let labels = json!({"alertname": "EndpointDown", "project": "shop", "job": "app", "instance": "cart:80"});
-    let row = json!({"labels": labels, "group": "endpoint", "state": "firing", "since": 1, "no_data": true});
+    let row = json!({"labels": labels, "group": "endpoint", "state": "firing", "no_data": true,
+                     "since": "2026-01-01T00:00:00Z"});
     let firing = Change::PutRow(Space::AlertState, "s00000001".into(), row.to_string().into());
     site.state.deps().unwrap().write("node/1", "test", Vec::new(), vec![firing]).await.unwrap();
 
