@@ -25,10 +25,11 @@ pub async fn overview() {
         large_site::are_all_firing(&demo.get(0, ALERTS).await?, PROJECTS)
     })
     .await;
-    for (name, path, total) in [
+    let pages = [
         ("monitors", "/api/v1/monitors?limit=50", PROJECTS * TARGETS_A_PROJECT),
         ("overview", "/api/v1/overview?limit=50", PROJECTS),
-    ] {
+    ];
+    for (name, path, total) in pages {
         let mut times = Vec::new();
         for _ in 0..COLD_REQUESTS {
             sleep(COLD_PAUSE).await;
@@ -41,6 +42,13 @@ pub async fn overview() {
             times.push(request(&demo, path, total).await);
         }
         line(&format!("{name}_page_ms"), &mut times);
+    }
+    // The targets have minutes of samples instead of a day, and only the demo's hosts have a CPU.
+    for column in ["uptime", "cpu"] {
+        sorted(&demo, column).await;
+    }
+    // Last, since both Prometheus go on reloading after them.
+    for (name, path, total) in pages {
         let mut times = Vec::new();
         for number in 0..CHANGES {
             sleep(PAUSE).await;
@@ -52,10 +60,6 @@ pub async fn overview() {
             times.push(request(&demo, path, total).await);
         }
         line(&format!("{name}_after_a_change_ms"), &mut times);
-    }
-    // The targets have minutes of samples instead of a day, and only the demo's hosts have a CPU.
-    for column in ["uptime", "cpu"] {
-        sorted(&demo, column).await;
     }
     let alerts = demo.get(0, "/api/v1/alerts?limit=1").await.unwrap();
     print(json!({"figure": "alerts_at_the_end", "value": alerts["total"]}));

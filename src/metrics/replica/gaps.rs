@@ -49,12 +49,12 @@ pub(super) async fn send(
     state: &DeclaredState,
     request: &Request<Bytes>,
 ) -> Option<(NodeId, Response<Bytes>)> {
-    let range = RangeRequest::read(request)?;
     let mut replicas = prometheus.replicas();
     replicas.retain(|replica| replica.ready_since.is_some());
     if replicas.len() < 2 {
         return None;
     }
+    let range = RangeRequest::read(request)?;
     let begin_ms = not_before_formation(state, range.start_ms.saturating_sub(range.reach_ms));
     let has_no_gap = |it: &Replica| it.ready_since.is_some_and(|since| since.0 <= begin_ms);
     let handovers = if let Some(index) = replicas.iter().position(has_no_gap) {
@@ -121,7 +121,9 @@ impl RangeRequest {
         let lookback_ms =
             field("lookback_delta").and_then(length_ms).unwrap_or(DEFAULT_LOOKBACK_MS);
         let max_reach = if is_instant { MAX_INSTANT_REACH } else { MAX_REACH };
-        let reach = reach(field("query")?, Duration::from_millis(lookback_ms)).min(max_reach);
+        // The parser would compile each pattern, which takes longer than many a query. They do not change the reach.
+        let without_patterns = field("query")?.replace("=~", "=");
+        let reach = reach(&without_patterns, Duration::from_millis(lookback_ms)).min(max_reach);
         let reach_ms = u64::try_from(reach.as_millis()).ok()?;
         let query = QueryRequest { path: path.as_str().to_owned(), form };
         if is_instant {

@@ -14,7 +14,7 @@ pub(super) const DEFAULT_LOOKBACK_MS: u64 = 300_000;
 /// A check can be this much later than its interval says.
 const LATE_CHECK_MS: u64 = 60_000;
 /// For more monitors, reading all series costs less than matching a pattern.
-const MAX_NAMED_INSTANCES: usize = 1_000;
+pub(super) const MAX_NAMED_INSTANCES: usize = 1_000;
 
 /// Queries the history of monitors. Results are in the order of the monitors.
 pub struct History<'a> {

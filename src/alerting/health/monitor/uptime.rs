@@ -5,7 +5,7 @@
 
 use super::{
     MetricsError, Reason, Signals, Status,
-    history::{DEFAULT_LOOKBACK_MS, History, lookback_ms, own_windows, selector},
+    history::{DEFAULT_LOOKBACK_MS, History, TIMEOUT, lookback_ms, own_windows, selector},
     samples::{Evaluation, Parts, Samples},
     series::{Selection, Series, metrics},
 };
@@ -34,7 +34,7 @@ const MAX_STEPS: u64 = 10_080;
 const MAX_POINTS: u64 = 2_500_000;
 /// The beginning of the data is searched for in every so many steps.
 const COARSE_STEPS: u64 = 5;
-const CONCURRENT_QUERIES: usize = 2;
+pub(super) const CONCURRENT_QUERIES: usize = 2;
 
 /// One monitor over a period, or the sum of several.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -205,7 +205,7 @@ impl History<'_> {
         Ok(all.into_iter().zip(outside).map(uptime).collect())
     }
 
-    /// The first query is cheap, and finds the few monitors for which the second is needed.
+    /// The first query is cheap, and finds the few monitors for which the others are needed: those that failed, or have gaps.
     pub(super) async fn steps(
         &self,
         monitors: &[&Status<'_>],
@@ -216,15 +216,11 @@ impl History<'_> {
         let lookback_ms = lookback_ms(self.state, monitors);
         let selection = Selection::of(monitors, &self.catalog.packs);
         let mut parts = BTreeSet::new();
-        for (primary, secondary) in monitors.iter().map(|status| metrics(status)) {
+        for (primary, secondary) in monitors.iter().map(|it| metrics(it)).collect::<BTreeSet<_>>() {
             let series = selection.series(primary);
             let observed =
                 format!("count_over_time({}[{length}ms:{step_ms}ms])", series.observed());
             parts.insert((format!("observed:{primary}"), observed));
-            let coarse_ms = COARSE_STEPS * step_ms;
-            let first =
-                format!("min_over_time(timestamp({})[{length}ms:{coarse_ms}ms])", series.stored);
-            parts.insert((format!("first:{primary}"), first));
             // The first step may take its state from a check before it.
             parts.extend(secondary.into_iter().chain([primary]).map(|it| {
                 let stored = selection.series(it).stored;
@@ -232,12 +228,14 @@ impl History<'_> {
                 (format!("down:{it}"), format!("min_over_time({stored}[{range_ms}ms]) == 0"))
             }));
         }
-        let mut parts: Parts = parts.into_iter().collect();
-        let totals = self.query_with(&parts, Evaluation::At(chunk.end), lookback_ms).await?;
-        parts.retain(|(name, _)| name.starts_with("down:"));
-        let of_each =
-            Samples::of_pairs_with_gaps(self.replicas, &parts, chunk, super::history::TIMEOUT)
-                .await;
+        let parts: Parts = parts.into_iter().collect();
+        let mut failures = parts.clone();
+        failures.retain(|(name, _)| name.starts_with("down:"));
+        let (totals, of_each) = tokio::join!(
+            Box::pin(self.query_with(&parts, Evaluation::At(chunk.end), lookback_ms)),
+            Box::pin(Samples::of_pairs_with_gaps(self.replicas, &failures, chunk, TIMEOUT)),
+        );
+        let totals = totals?;
         let searches = || of_each.iter().chain([&totals]);
         let was_down = |status: &&&Status<'_>| {
             searches().any(|found| {
@@ -247,20 +245,27 @@ impl History<'_> {
         let failed: Vec<&Status<'_>> = monitors.iter().filter(was_down).copied().collect();
         let range =
             Evaluation::Range { first: UnixMs(chunk.start.0 + step_ms), last: chunk.end, step_ms };
-        let shares = self
-            .query_with(&share_parts(&failed, &self.catalog.packs, step_ms), range, lookback_ms)
-            .await?;
-        let steps = |status: &&Status<'_>| {
-            let step = Duration::from_millis(step_ms);
-            let observed = points(&totals, status, format!("observed:{}", metrics(status).0));
-            let observed_ms =
-                millis(step.mul_f64(observed.map(|(_, count)| count).sum())).min(length);
-            let times = points(&totals, status, format!("first:{}", metrics(status).0));
+        let observed_ms = |status: &Status<'_>| {
+            let counts = points(&totals, status, format!("observed:{}", metrics(status).0));
+            let n_steps = counts.map(|(_, count)| count).sum();
+            millis(Duration::from_millis(step_ms).mul_f64(n_steps)).min(length)
+        };
+        let observed: Vec<u64> = monitors.iter().map(|it| observed_ms(it)).collect();
+        let with_gaps = monitors.iter().zip(&observed).filter(|(_, ms)| (1..length).contains(ms));
+        let with_gaps: Vec<&Status<'_>> = with_gaps.map(|(status, _)| *status).collect();
+        let share_parts = share_parts(&failed, &self.catalog.packs, step_ms);
+        let first_parts = first_parts(&with_gaps, &self.catalog.packs, length, step_ms);
+        let (shares, firsts) = tokio::try_join!(
+            Box::pin(self.query_with(&share_parts, range, lookback_ms)),
+            Box::pin(self.query_with(&first_parts, Evaluation::At(chunk.end), lookback_ms)),
+        )?;
+        let is_complete = searches().chain([&shares, &firsts]).all(|it| it.is_complete);
+        let steps = |(status, observed_ms): (&&Status<'_>, u64)| {
+            let times = points(&firsts, status, format!("first:{}", metrics(status).0));
             let first = first_observed(chunk, observed_ms, times.map(|(_, it)| instant(it)));
-            let is_complete = searches().all(|it| it.is_complete) && shares.is_complete;
             Steps { is_complete, observed_ms, first, down_ms: down_steps(&shares, status, step_ms) }
         };
-        Ok(monitors.iter().map(steps).collect())
+        Ok(monitors.iter().zip(observed).map(steps).collect())
     }
 
     /// Checks and failures are in one query, so that each step has both from the same replica.
@@ -366,6 +371,21 @@ fn points<'s>(
     points.map(|(seconds, value)| (instant(*seconds), *value))
 }
 
+/// The time of one of each monitor's first checks in the last `length_ms`.
+fn first_parts(monitors: &[&Status<'_>], packs: &Packs, length_ms: u64, step_ms: u64) -> Parts {
+    let selection = Selection::of(monitors, packs);
+    let coarse_ms = COARSE_STEPS * step_ms;
+    let primaries: BTreeSet<_> = monitors.iter().map(|it| metrics(it).0).collect();
+    let part = |metric: &str| {
+        let stored = selection.series(metric).stored;
+        (
+            format!("first:{metric}"),
+            format!("min_over_time(timestamp({stored})[{length_ms}ms:{coarse_ms}ms])"),
+        )
+    };
+    primaries.into_iter().map(part).collect()
+}
+
 /// For each step in which a monitor was down: the share of it that it was up.
 fn share_parts(monitors: &[&Status<'_>], packs: &Packs, step_ms: u64) -> Parts {
     let selection = Selection::of(monitors, packs);
@@ -411,6 +431,8 @@ fn chunks_with_steps(
     let recent = end_of_period.0.saturating_sub(RECENT_MS);
     let earlier_end = aligned(recent.min(gap.end.0), earlier_ms);
     let recent_end = if gap.end.0 > recent { aligned(gap.end.0, recent_ms) } else { earlier_end };
+    // With equal steps, the last hour needs no queries of its own.
+    let earlier_end = if earlier_ms == recent_ms { recent_end } else { earlier_end };
     cut(recent_end, gap.end, gap.end.since(recent_end).max(1))
         .chain(cut(earlier_end, recent_end, recent_ms))
         .chain(cut(gap.start, earlier_end, earlier_ms))

@@ -6,7 +6,7 @@ use watchkeep_base::clock::now;
 use watchkeep_health::monitor::{
     Observation, Status, day, history::History, load::Usage, record::Availability,
 };
-use watchkeep_model::monitor::Monitor;
+use watchkeep_model::{UnixMs, monitor::Monitor};
 use watchkeep_observe::single_flight::{SingleFlight, Staleness};
 use watchkeep_web::{AppState, deps::Deps, error::Problem};
 
@@ -15,6 +15,7 @@ use watchkeep_web::{AppState, deps::Deps, error::Problem};
 const MAX_UNCACHED: usize = 200;
 /// The portal polls such a list once a minute. It then gets the previous figures, and starts their refresh.
 const FRESH: Duration = Duration::from_secs(50);
+const MINUTE_MS: u64 = 60_000;
 
 #[derive(Clone, Copy)]
 pub(super) enum Measure {
@@ -48,14 +49,18 @@ impl Figures {
         measure: Measure,
     ) -> Result<Arc<Self>, Problem> {
         if statuses.len() <= MAX_UNCACHED {
-            return Box::pin(Self::query(deps, observation, statuses, measure)).await.map(Arc::new);
+            return Box::pin(Self::query(deps, observation, statuses, measure, now()))
+                .await
+                .map(Arc::new);
         }
         let staleness = Staleness::bounded(FRESH, &deps.unconfined_state());
         let deps = deps.clone();
         let observation = observation.clone();
         let query = async move {
             let all = observation.statuses(None, now());
-            Box::pin(Self::query(&deps, &observation, &all, measure)).await
+            // The seconds since the last full minute would double the queries.
+            let until = UnixMs(now().0 / MINUTE_MS * MINUTE_MS);
+            Box::pin(Self::query(&deps, &observation, &all, measure, until)).await
         };
         let cache = state.cache::<Cache>();
         let shared = match measure {
@@ -70,6 +75,7 @@ impl Figures {
         observation: &Observation,
         statuses: &[Status<'_>],
         measure: Measure,
+        until: UnixMs,
     ) -> Result<Self, Problem> {
         let state = deps.unconfined_state();
         let replicas = deps.replicas();
@@ -78,7 +84,7 @@ impl Figures {
         let figures: Vec<Figure> = match measure {
             Measure::Uptime => {
                 let found =
-                    history.availability(&deps.store, &statuses, &[day::period(now())]).await;
+                    history.availability(&deps.store, &statuses, &[day::period(until)]).await;
                 let uptimes = found.and_then(Availability::complete).map_err(metrics_problem)?;
                 uptimes.iter().flatten().map(|it| Figure::Uptime(it.availability())).collect()
             }

@@ -4,11 +4,11 @@
 
 use crate::monitor::{Catalog, Entry};
 use std::{
-    collections::{HashMap, hash_map},
-    sync::Arc,
+    collections::{HashMap, HashSet, hash_map},
+    sync::{Arc, Mutex, PoisonError},
 };
 use watchkeep_model::{
-    Resource, Revision, UnixMs,
+    Kind, Resource, Revision, UnixMs,
     cluster::DeclaredState,
     label::Labels,
     monitor::{self, IDENTITY, Monitor},
@@ -50,6 +50,10 @@ struct Previous {
     source: Arc<Resource>,
 }
 
+/// The writes that are known to have only added objects. Without it, each page would decode a large import again.
+#[derive(Default)]
+struct Additions(Mutex<HashSet<Revision>>);
+
 pub(super) struct Lineage<'s> {
     store: &'s Store,
     state: Arc<DeclaredState>,
@@ -90,8 +94,18 @@ impl<'s> Lineage<'s> {
             hash_map::Entry::Occupied(known) => return Ok(known.into_mut()),
             hash_map::Entry::Vacant(vacant) => vacant,
         };
+        // What a write did never changes. The kinds only keep the set from growing for ever.
+        let shared = self.state.cached(&[Kind::Host, Kind::Target], |_| Additions::default());
+        let additions = || shared.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if additions().contains(&write) {
+            return Ok(vacant.insert(HashMap::new()));
+        }
         let replaced: Vec<_> =
             self.store.history_of(write)?.into_iter().filter_map(|it| it.before).collect();
+        if replaced.is_empty() {
+            additions().insert(write);
+            return Ok(vacant.insert(HashMap::new()));
+        }
         let mut past = DeclaredState::clone(&self.state);
         for object in &replaced {
             past.resources

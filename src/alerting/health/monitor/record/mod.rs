@@ -22,10 +22,11 @@ pub use spans::Span;
 
 use super::{
     Catalog, MetricsError, Status,
-    history::{History, own_windows},
+    history::{History, MAX_NAMED_INSTANCES, own_windows},
     samples::Evaluation,
-    uptime::Uptime,
+    uptime::{CONCURRENT_QUERIES, Uptime},
 };
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use lineage::{Lineage, Version};
 use rows::{Mark, WATERMARK};
 use spans::overlap;
@@ -190,10 +191,15 @@ impl History<'_> {
         // Long-term storage can reach further back than the record.
         let before = Window { start: UnixMs(0), end: recorded.start };
         let mut after = Window { start: recorded.end, end: UnixMs(u64::MAX) };
-        // Until the record is begun, each empty period would cost a query.
-        if let ([first, .., last], UnixMs(0)) = (periods, recorded.end) {
-            after.start = self.metrics_start(Window { start: first.start, end: last.end }).await?.0;
+        // Until the record is begun, the time before the first metrics would cost queries too.
+        let needs_many_queries = periods.len() > 1 || monitors.len() > MAX_NAMED_INSTANCES;
+        if needs_many_queries
+            && recorded.end == UnixMs(0)
+            && let Some(all) = hull(periods.iter().copied())
+        {
+            after.start = self.metrics_start(all).await?.0;
         }
+        let mut queries = Vec::new();
         for (at, period) in periods.iter().enumerate() {
             if let Some(part) = overlap(*period, before) {
                 let found = self.uptime(monitors, part).await?;
@@ -206,10 +212,18 @@ impl History<'_> {
             }
             let Some(unrecorded) = overlap(*period, after) else { continue };
             for (part, members) in between_edits(monitors, versions, unrecorded) {
-                let statuses: Vec<&Status<'_>> = members.values().collect();
-                for (position, later) in members.keys().zip(self.uptime(&statuses, part).await?) {
-                    uptimes[*position][at].append(later);
-                }
+                queries.push(async move {
+                    let statuses: Vec<&Status<'_>> = members.values().collect();
+                    let found = self.uptime(&statuses, part).await?;
+                    Ok::<_, MetricsError>((at, members.into_keys().zip(found)))
+                });
+            }
+        }
+        // The results keep their order, in which they are appended.
+        let mut results = stream::iter(queries).buffered(CONCURRENT_QUERIES);
+        while let Some((at, found)) = results.try_next().await? {
+            for (position, later) in found {
+                uptimes[position][at].append(later);
             }
         }
         Ok(())
