@@ -180,7 +180,7 @@ fn parse_gzip(body: &[u8]) -> serde_json::Result<Envelope<TargetList>> {
     // The error of a scrape can quote bytes that are not UTF-8.
     match watchkeep_base::utf8::repair(&text) {
         Some(repaired) => serde_json::from_str(&repaired),
-        None => serde_json::from_str(&String::from_utf8_lossy(&text)),
+        None => serde_json::from_slice(&text),
     }
 }
 

@@ -1,16 +1,21 @@
 //! The packs of one cluster.
 
 use super::{MonitorType, Pack, Translations, built_in};
-use std::sync::Arc;
+use std::{collections::BTreeMap, sync::Arc};
 use watchkeep_model::{Kind, cluster::DeclaredState, language::Text, monitor::MACHINE_JOBS};
 
 /// The built-in packs and the declared ones. A declared one replaces the built-in one of its name.
 #[derive(Debug, Clone)]
-pub struct Packs(Vec<Arc<Pack>>);
+pub struct Packs {
+    all: Vec<Arc<Pack>>,
+    /// By the label `job` of their series. It is looked up for every monitor.
+    by_job: BTreeMap<String, Arc<Pack>>,
+}
 
 impl Default for Packs {
     fn default() -> Self {
-        Self(built_in::all().to_vec())
+        let all = built_in::all().to_vec();
+        Self { by_job: by_job(&all), all }
     }
 }
 
@@ -28,15 +33,16 @@ impl Packs {
     }
 
     pub fn insert(&mut self, pack: Arc<Pack>) {
-        match self.0.iter_mut().find(|it| it.name == pack.name) {
+        match self.all.iter_mut().find(|it| it.name == pack.name) {
             Some(replaced) => *replaced = pack,
-            None => self.0.push(pack),
+            None => self.all.push(pack),
         }
+        self.by_job = by_job(&self.all);
     }
 
     /// In the order in which they are shown.
     pub fn iter(&self) -> impl Iterator<Item = &Arc<Pack>> + Clone {
-        self.0.iter()
+        self.all.iter()
     }
 
     #[must_use]
@@ -62,7 +68,12 @@ impl Packs {
     pub fn of_job(&self, job: &str) -> Option<&Arc<Pack>> {
         match MACHINE_JOBS.contains(&job) {
             true => self.iter().find(|pack| pack.monitor.monitor_type == MonitorType::Machine),
-            false => self.iter().find(|pack| pack.job() == Some(job)),
+            false => self.by_job.get(job),
         }
     }
+}
+
+/// Of several packs with one job, the first has it.
+fn by_job(packs: &[Arc<Pack>]) -> BTreeMap<String, Arc<Pack>> {
+    packs.iter().rev().filter_map(|it| Some((it.job()?.to_owned(), Arc::clone(it)))).collect()
 }

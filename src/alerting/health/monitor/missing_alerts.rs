@@ -31,7 +31,7 @@ pub fn after_write(
 ) -> Vec<Unalerted> {
     let changed: Vec<&ObjectPlan> =
         objects.iter().filter(|it| it.action != Action::Unchanged).collect();
-    let reach = Reach::of(&changed);
+    let reach = Reach::of(&changed, before, after);
     let touched = |state: &DeclaredState| -> Vec<Arc<Monitor>> {
         let own = changed.iter().flat_map(|it| monitor::of_source(state, &it.key));
         let mut found: Vec<_> = own.filter(|it| !reach.has(it)).map(Arc::new).collect();
@@ -71,7 +71,8 @@ pub fn after_write(
 struct Reach<'a>(BTreeSet<Option<&'a str>>);
 
 impl<'a> Reach<'a> {
-    fn of(changed: &[&'a ObjectPlan]) -> Self {
+    fn of(changed: &[&'a ObjectPlan], before: &DeclaredState, after: &DeclaredState) -> Self {
+        let has_new_labels = |name: &str| before.project_labels(name) != after.project_labels(name);
         let project = |spec: &'a serde_json::Value| {
             spec["project"]
                 .as_str()
@@ -84,7 +85,9 @@ impl<'a> Reach<'a> {
                 Some(project(&new.spec))
             }
             // Rules may select by its labels.
-            (Kind::Project, Some(old), _) => Some(Some(old.name.as_str())),
+            (Kind::Project, Some(old), _) if has_new_labels(old.name.as_str()) => {
+                Some(Some(old.name.as_str()))
+            }
             _ => None,
         };
         Self(changed.iter().filter_map(reach).collect())
