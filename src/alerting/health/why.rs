@@ -268,7 +268,7 @@ fn route_step(evidence: &Evidence<'_>, route: &MatchedRoute<'_>) -> Step {
     };
     let title = |name: &String| {
         let interval = evidence.visible.get(Kind::TimeInterval, name);
-        interval.map_or_else(|| "?".to_owned(), |_| name.clone())
+        interval.map_or_else(|| step::HIDDEN.to_owned(), |_| name.clone())
     };
     let names = |names: &[String]| names.iter().map(title).collect::<Vec<_>>().join(", ");
     if !route.muted_by.is_empty() {
@@ -281,7 +281,7 @@ fn route_step(evidence: &Evidence<'_>, route: &MatchedRoute<'_>) -> Step {
         let object = branch.source.object();
         object.is_none_or(|(kind, name)| evidence.visible.get(kind, name.as_str()).is_some())
     });
-    let text = if is_visible { route.describe() } else { "?".to_owned() };
+    let text = if is_visible { route.describe() } else { step::HIDDEN.to_owned() };
     Step::new("route", Verdict::Passed).about(receiver, text)
 }
 

@@ -220,7 +220,10 @@ fn a_confined_user_learns_of_shared_rules_and_of_inhibitions_without_names() {
     let visible = fixture::cluster(1);
     let why = explain_with(&state, &history, &[], |it| it.visible = &visible);
     assert_eq!(steps(&why)[..3], ["rule", "fired", "inhibited"]);
-    assert_eq!(why.steps[2].text(), "inhibited by ?, because of ?");
+    assert_eq!(
+        why.steps[2].text(),
+        "inhibited by (outside of your scope), because of (outside of your scope)"
+    );
 }
 
 #[test]

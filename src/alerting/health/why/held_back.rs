@@ -1,15 +1,12 @@
 //! The steps for what held an alert back.
 
-use super::{Evidence, Step, Verdict, latest};
+use super::{Evidence, Step, Verdict, latest, step::HIDDEN};
 use watchkeep_model::{
     Kind,
     dependency::{Graph, PARENT_LABEL},
 };
 use watchkeep_observe::rules::{State, Transition};
 use watchkeep_render::suppression::{Firing, Reason, Suppression};
-
-/// In place of what the caller may not see.
-const HIDDEN: &str = "?";
 
 pub(super) fn steps(evidence: &Evidence<'_>) -> Vec<Step> {
     let transitions: Vec<&Transition> =

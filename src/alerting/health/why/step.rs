@@ -2,6 +2,9 @@
 
 use watchkeep_model::UnixMs;
 
+/// The name or detail of a step, in place of what the caller may not see.
+pub(super) const HIDDEN: &str = "?";
+
 /// Whether an alert got past a stage.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
@@ -42,7 +45,8 @@ impl Step {
 
     /// The sentence in English. The portal has its own translations.
     pub fn text(&self) -> String {
-        let Self { name, detail, .. } = self;
+        let name = in_words(&self.name);
+        let detail = in_words(&self.detail);
         let since = self.at.map(|at| format!(" since {at}")).unwrap_or_default();
         match self.what {
             "rule" => format!("rule {detail} of group {name} raises this alert"),
@@ -69,7 +73,7 @@ impl Step {
             "open_ending" => "its rule no longer reports it; the end is usually confirmed within five minutes".to_owned(),
             "silenced" => format!("silenced by {name}: {detail}"),
             "maintenance" => format!("its monitor was in maintenance{since}: {name}"),
-            "parent_down" if name == "?" => format!("suppressed by a dependency whose parent was down{since}"),
+            "parent_down" if self.name == HIDDEN => format!("suppressed by a dependency whose parent was down{since}"),
             "parent_down" => format!("suppressed because {name} was down{since}"),
             "inhibited" => format!("inhibited by {name}, because of {detail}"),
             "route" => format!("the receiver is {name}: {detail}"),
@@ -96,4 +100,8 @@ impl Step {
             other => other.to_owned(),
         }
     }
+}
+
+fn in_words(value: &str) -> &str {
+    if value == HIDDEN { "(outside of your scope)" } else { value }
 }
