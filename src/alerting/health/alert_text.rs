@@ -90,21 +90,21 @@ impl AlertTexts {
         }
     }
 
-    /// For an alert that has lost its texts with its data, before anybody was notified: `Shop: Website is down`.
+    /// For a pack's alert that has lost its texts with its data, before anybody was notified: `Shop: Website is down`.
+    /// Returns whether it was added. Any other alert goes by its name, like one whose rule has no texts.
     pub(crate) fn add_missing_summary(
         &self,
         labels: &Labels,
         annotations: &mut BTreeMap<String, String>,
         language: Option<Language>,
-    ) {
-        let Some(monitor) = self.monitor(labels).filter(|_| annotations.is_empty()) else { return };
+    ) -> bool {
         let language = language.unwrap_or_default();
-        let condition =
-            self.condition(labels, "", language).or_else(|| labels.get("alertname").cloned());
-        annotations.insert(
-            "summary".to_owned(),
-            with_detail(language, &monitor.title, condition.as_deref()),
-        );
+        let monitor = self.monitor(labels).filter(|_| annotations.is_empty());
+        let Some(monitor) = monitor else { return false };
+        let Some(condition) = self.condition(labels, "", language) else { return false };
+        let summary = with_detail(language, &monitor.title, Some(&condition));
+        annotations.insert("summary".to_owned(), summary);
+        true
     }
 
     /// `Disk more than 70% full`. The intake has put the threshold that applies into the alert's `link`.

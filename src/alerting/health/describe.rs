@@ -61,10 +61,9 @@ impl AlertDescriber {
             let is_firing = alert.status == Status::Firing;
             let AlertView { labels, annotations, extras, generator_url, .. } = alert;
             let stock_language = texts.rewrite(labels, annotations, language);
-            if extras.no_data {
-                texts.add_missing_summary(labels, annotations, language);
-            }
-            extras.has_stock_summary = stock_language.is_some();
+            let is_added =
+                extras.no_data && texts.add_missing_summary(labels, annotations, language);
+            extras.has_stock_summary = is_added || stock_language.is_some();
             let Some(monitor) = texts.monitor(labels) else { continue };
             extras.monitor =
                 Some(AlertMonitor { id: monitor.id.clone(), title: monitor.title.clone() });
