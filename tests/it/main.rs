@@ -14,6 +14,7 @@
 
 mod alert_states;
 mod alert_storm;
+mod applications;
 mod audiences;
 mod availability;
 mod backups;

@@ -43,8 +43,8 @@ use watch::Watch;
 use watchkeep_pack::{self as pack, Pack};
 
 /// Packs without a server of their own; `tests/it` has their faults.
-const IN_SYSTEM_TESTS: [&str; 6] =
-    ["job", "push", "check", "containers", "application", "endpoint"];
+const IN_SYSTEM_TESTS: [&str; 7] =
+    ["job", "push", "check", "containers", "application", "endpoint", "requests"];
 /// They have a round of their own: beside all the others, two cores would not answer scrapes in time.
 const HEAVY: [&str; 4] = ["java", "elasticsearch", "mongodb", "kafka"];
 
@@ -98,6 +98,9 @@ async fn declare(site: &MachineSite) {
     let project = |pack: &Pack| format!("---\nkind: project\nname: {}\nspec: {{}}\n", pack.name);
     let projects: String = pack::built_in::all().iter().map(|pack| project(pack)).collect();
     site.apply(&projects).await;
+    // With its rules, `JavaRequestsFail` would give way.
+    let rule = "{alert: RequestsFail, expr: up < 0, disabled: true}";
+    site.apply(&format!("{{kind: rule-group, name: requests, labels: {{pack: requests}}, spec: {{rules: [{rule}]}}}}")).await;
 }
 
 /// Tries them together. Says whether all went well; one that does not keeps no other from being tried.

@@ -1,6 +1,7 @@
 //! Adds details to the alerts of a message or a page: the monitor, its threshold, and the reason for its failure.
 
 mod reasons;
+mod requests;
 
 use crate::{
     alert::{AlertState, KnownAlert},

@@ -31,6 +31,7 @@ pub mod remote;
 pub mod targets;
 pub mod timeline;
 pub mod topology;
+pub mod traffic;
 pub mod unnotified;
 pub mod unrouted;
 pub mod why;

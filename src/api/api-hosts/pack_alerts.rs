@@ -18,6 +18,7 @@ use watchkeep_admission::{
 use watchkeep_base::clock::now;
 use watchkeep_health::monitor::{Catalog, Observation, OutageAlert, Rules};
 use watchkeep_model::{resource::Declared, spec::RoleName};
+use watchkeep_pack::{MonitorType, requests::REQUESTS};
 use watchkeep_web::{
     AppState,
     change::{self, Author},
@@ -134,7 +135,10 @@ async fn admitting(state: &AppState, deps: &Deps, pack: String) -> Result<Vec<De
     let visible = deps.state();
     off_runtime(move || {
         let statuses = observation.statuses(None, now());
-        let own = statuses.iter().filter(|it| it.pack.is_some_and(|it| it.name.as_str() == pack));
+        let own = statuses.iter().filter(|it| match pack.as_str() {
+            REQUESTS => it.monitor_type() == MonitorType::Application,
+            name => it.pack.is_some_and(|it| it.name.as_str() == name),
+        });
         admit_packs(&visible, own.map(|it| &it.entry.monitor.labels))
     })
     .await

@@ -65,7 +65,7 @@ impl Demo {
         let documents = documents(self.options.network, self.inbox.addr)?;
         api.post("/api/v1/apply", &documents.into()).await?;
         // The leader would add them, too, but perhaps only after the demo has said that it is ready.
-        for pack in ["node", "endpoint"] {
+        for pack in ["node", "endpoint", "requests"] {
             api.post(&format!("/api/v1/packs/{pack}/services"), &json!({})).await?;
         }
         let values = json!({"targets": [self.website()], "project": WEBSITE_PROJECT});

@@ -153,6 +153,7 @@ pub const LATER: &[Later] = &[
     Later { since: 7, kind: Kind::Exporter, path: "program/=agent_application" },
     Later { since: 7, kind: Kind::PackDefinition, path: "account" },
     Later { since: 7, kind: Kind::PackDefinition, path: "finds/container" },
+    Later { since: 8, kind: Kind::PackDefinition, path: "requests" },
     Later { since: 7, kind: Kind::Job, path: "host" },
     Later { since: 7, kind: Kind::Contact, path: "wechat" },
     Later { since: 7, kind: Kind::Contact, path: "user" },

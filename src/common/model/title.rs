@@ -6,6 +6,7 @@ pub const MAX_CHARS: usize = 200;
 pub(crate) const MAX_ADDRESS_CHARS: usize = 2_000;
 
 /// One line of bounded length. Earlier releases stored any text.
-pub(crate) fn printable(text: &str, max_chars: usize) -> String {
+#[must_use]
+pub fn printable(text: &str, max_chars: usize) -> String {
     text.chars().take(max_chars).map(|c| if c.is_control() { ' ' } else { c }).collect()
 }

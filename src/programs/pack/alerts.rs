@@ -1,6 +1,6 @@
 //! A pack's alerts, independent of its form: which monitors they are for, and which of them a cluster lacks.
 
-use super::{MonitorType, PACK, Pack, Packs, SERVICE};
+use super::{MonitorType, PACK, Pack, Packs, SERVICE, requests::REQUESTS};
 use serde_json::{Value, json};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -50,6 +50,11 @@ impl Packs {
         self.of_job(job).or_else(|| self.get(ENDPOINT))
     }
 
+    /// The packs whose alerts a monitor of `pack` gets.
+    fn with_requests<'p>(&'p self, pack: &'p Arc<Pack>) -> impl Iterator<Item = &'p Arc<Pack>> {
+        std::iter::once(pack).chain(self.get(REQUESTS).filter(|_| pack.is_application()))
+    }
+
     /// Whether the alerts of `pack` are meant for the monitors that an object declares, as in [`PacksInUse`].
     #[must_use]
     pub fn is_meant_for(&self, pack: &Pack, object: &Resource, state: &DeclaredState) -> bool {
@@ -58,6 +63,7 @@ impl Packs {
         self.of_object(object.kind, &object.spec)
             .into_iter()
             .chain(by_label)
+            .flat_map(|it| self.with_requests(it))
             .any(|it| it.name == pack.name)
     }
 
@@ -71,7 +77,8 @@ impl Packs {
         for (kind, spec) in objects {
             by_job.entry(job_of(kind, spec)).or_insert_with(|| self.of_object(kind, spec));
         }
-        by_job.into_values().flatten().map(|pack| (pack.name.as_str(), pack)).collect()
+        let own = by_job.into_values().flatten();
+        own.flat_map(|it| self.with_requests(it)).map(|pack| (pack.name.as_str(), pack)).collect()
     }
 }
 
@@ -132,7 +139,7 @@ impl Pack {
     /// Whether one of its alerts says that a monitor is down. Endpoints and jobs have several ways to be, and no other alerts.
     #[must_use]
     pub fn is_outage_alert(&self, alert: &str) -> bool {
-        alert == self.monitor.alert
+        alert == self.monitor.alert && !self.is_requests()
             || self.name.as_str() == ENDPOINT
             || self.monitor.monitor_type == MonitorType::Job
     }

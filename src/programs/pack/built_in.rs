@@ -17,7 +17,7 @@ macro_rules! files {
 static FILES: &[(&str, &str)] = &files!(
     "node" "windows" "http" "job" "push" "tcp" "icmp" "dns" "certificate" "mysqld" "postgres"
     "redis" "mongodb" "elasticsearch" "nginx" "apache" "haproxy" "rabbitmq" "kafka" "java" "process"
-    "systemd" "check" "containers" "application" "snmp" "endpoint"
+    "systemd" "check" "containers" "application" "snmp" "endpoint" "requests"
 );
 
 /// Name and text of each.

@@ -40,6 +40,9 @@ impl Pack {
         self.check_monitor(&mut problems);
         self.check_sentences(&mut problems);
         self.check_job(others, &mut problems);
+        for (at, row) in self.requests.iter().enumerate() {
+            problems.extend(row.problem().map(|it| (format!("requests/{at}"), it.to_owned())));
+        }
         if ![&self.manual.en, &self.manual.zh].iter().all(|page| page.starts_with("# ")) {
             problems.push(("manual".into(), "must begin with a title: `# …`".into()));
         }

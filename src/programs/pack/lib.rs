@@ -42,6 +42,7 @@ mod packs;
 mod pattern;
 mod placement;
 mod recover;
+pub mod requests;
 pub mod shipped;
 mod translation;
 mod upgrade;
@@ -100,6 +101,9 @@ pub struct Pack {
     /// How its alerting rules read on a monitor's page, by the name of the alert.
     #[serde(default)]
     pub checks: BTreeMap<String, CheckText>,
+    /// Further ways in which applications count their requests.
+    #[serde(default)]
+    requests: Vec<requests::Convention>,
     /// Must be empty. Stored definitions may have the field.
     #[serde(default)]
     pub updates: Vec<Value>,

@@ -32,7 +32,7 @@ fn every_file_is_a_pack_that_is_called_like_it() {
         assert_eq!(pack.problems(&Packs::default()), [], "{name}");
         let job = pack.job().unwrap_or(name);
         let target = serde_json::json!({"job": job});
-        assert_eq!(Packs::default().of_object(Kind::Target, &target).unwrap().name, pack.name);
+        assert!(Packs::default().in_use([(Kind::Target, &target)]).contains_key(name), "{name}");
     }
     let folder = watchkeep_base::testing::repository_path("bundles/packs");
     let files = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().file_name());

@@ -24,6 +24,7 @@ pub mod limits;
 pub mod node_exporter;
 pub mod placement;
 pub mod rendered;
+pub mod requests;
 pub mod routing;
 pub mod rule_tests;
 pub mod scrape_pools;

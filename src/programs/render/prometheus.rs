@@ -98,6 +98,7 @@ fn component(
     });
     if which.0.scrapes(context.state) {
         component.files = rules::files(context, rules::Evaluator::Prometheus)?;
+        component.files.extend(crate::requests::rule_file(context)?);
         component.files.extend(region_rules::rule_file(context)?);
         component.files.extend(dependencies::rule_file(context, version)?);
         component.files.extend(limits::rules::rule_file(context)?);

@@ -303,7 +303,7 @@ fn a_server_that_hangs_is_down_in_every_pack_and_place() {
             "application" | "certificate" | "check" | "containers" | "dns" | "http" | "icmp"
             | "tcp" => String::new(),
             // No server is monitored.
-            "job" | "process" | "push" | "systemd" => String::new(),
+            "job" | "process" | "push" | "requests" | "systemd" => String::new(),
             // The exporter gives up first.
             "snmp" => "unreadable=1".to_owned(),
             "kafka" => "server=db:9092 server_metric=kafka_brokers unreadable=1".to_owned(),

@@ -46,10 +46,10 @@ async fn the_first_example_of_each_pack_gives_monitors_that_notify() {
         assert_eq!(example(&pack.manual.zh), example(&pack.manual.en));
         site.on_node(&with_passwords(pack));
     }
-    // The line for Windows is run on the machine, and `endpoint` only has alerts.
+    // The line for Windows is run on the machine, and the other two only have alerts.
     let names = packs.iter().map(|it| it.name.as_str());
     let expected: BTreeSet<&str> =
-        names.filter(|it| !["windows", "endpoint"].contains(it)).collect();
+        names.filter(|it| !["windows", "endpoint", "requests"].contains(it)).collect();
     eventually("a monitor of each pack", TIMEOUT, || async {
         let list = site.node.json(&site.programs, "monitor list")?;
         let notifying = list["items"]

@@ -74,6 +74,16 @@ export const monitorEvents = (id: string, state: MonitorState) =>
     placeholderData: keepPreviousData,
   });
 
+export type Requests = Schemas["MonitorRequests"];
+export type RequestGraphs = Schemas["RequestGraphs"];
+
+export const monitorRequests = (id: string) =>
+  queryOptions({
+    queryKey: ["monitors", "requests", id],
+    queryFn: ({ signal }) => get("/api/v1/monitors/{id}/requests", { path: { id }, signal }),
+    refetchInterval: REFRESH_MS,
+  });
+
 /** Words that find a target's monitors, which do not carry its name. With several addresses they find similar ones, too. */
 export function searchOfTarget({ targets, job, project }: TargetSpec): string {
   return (targets.length === 1 ? targets : [job, project]).join(" ");

@@ -1498,6 +1498,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/monitors/{id}/requests": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The requests of an application. */
+        get: operations["monitor_requests"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/notify/{receiver}": {
         parameters: {
             query?: never;
@@ -6640,6 +6657,33 @@ export interface components {
             receiver: string;
             title: string;
         };
+        /** @description The last ten minutes of an application, without health checks. Counts are Prometheus' estimates. */
+        MonitorRequests: {
+            /** Format: double */
+            failed: number;
+            graphs?: components["schemas"]["RequestGraphs"] | null;
+            /** @description Many routes differ only in an id. */
+            has_ids_in_routes: boolean;
+            /** @description The counter keeps falling, as when workers with separate counters share a port. */
+            has_separate_workers: boolean;
+            /** @description The alerts of the pack `requests` are not set up for this monitor. */
+            lacks_alerts: boolean;
+            /** @description The counter that is read; none if none is recognised. */
+            metric?: string | null;
+            /** Format: double */
+            requests: number;
+            /** @description At most 20: those that fail most, then the busiest. */
+            routes: components["schemas"]["MonitorRoute"][];
+        };
+        MonitorRoute: {
+            /** Format: double */
+            failed: number;
+            /** Format: double */
+            mean_seconds?: number | null;
+            /** Format: double */
+            requests: number;
+            route: string;
+        };
         /** @description The object that declares a monitor. */
         MonitorSource: {
             /** @description How many addresses it lists. */
@@ -8093,6 +8137,15 @@ export interface components {
         ReportDraft: {
             /** @description As an item of `reports` in the settings. */
             report: Record<string, unknown>;
+        };
+        /** @description PromQL, in which `$__rate_interval` stands for a range of at least two minutes. */
+        RequestGraphs: {
+            failed_ratio: string;
+            mean_seconds?: string | null;
+            /** @description The percentiles have no result without buckets. */
+            p50_seconds?: string | null;
+            p95_seconds?: string | null;
+            per_second: string;
         };
         /** @description What leaves with a host. */
         Retirement: {
@@ -19071,6 +19124,47 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["MonitorEvents"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    monitor_requests: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Its `id` in the list */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Its requests */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MonitorRequests"];
                 };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */

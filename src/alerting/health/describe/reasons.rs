@@ -1,11 +1,11 @@
 //! Puts the reason for a monitor's failure into the texts of its alert: `Checkout: HTTP 500`.
 
-use super::AlertDescriber;
+use super::{AlertDescriber, requests};
 use crate::monitor::{
     Catalog, ProbeFailure, Signals, exit_error, history::instance_matcher, job_detail, refusal,
     server_error, with_detail,
 };
-use futures_util::future::join_all;
+use futures_util::future::{join, join_all};
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
@@ -14,14 +14,19 @@ use watchkeep_model::{
     NodeId, UnixMs, cluster::DeclaredState, dependency, label::Labels, language::Language,
     monitor::Monitor,
 };
-use watchkeep_pack::{PROBE_SUCCESS, Packs};
+use watchkeep_pack::{
+    PROBE_SUCCESS, Packs,
+    requests::{FAILURE_ALERT, SLOWNESS_ALERT},
+};
 use watchkeep_replica::Replicas;
 use watchkeep_store::Store;
 
-/// After this time the alerts go without the reasons of probes.
+/// After this time the alerts go without the reasons that take a query.
 const TIMEOUT: Duration = Duration::from_secs(1);
 /// Each instant takes a query, so only this many are looked up.
 const MAX_INSTANTS: usize = 8;
+/// Each takes five.
+const MAX_APPLICATIONS: usize = 10;
 
 /// An alert with a stock summary.
 pub(super) struct Failure<'a> {
@@ -41,8 +46,11 @@ pub(super) async fn add(
     let packs = Packs::of(state);
     let live_nodes = describer.replicas.live_nodes();
     let mut probes: BTreeMap<Option<UnixMs>, Vec<Failure<'_>>> = BTreeMap::new();
+    let mut applications = Vec::new();
     for failure in failures {
-        if let Some(detail) = failure.reported_detail(&describer.store, state, &live_nodes) {
+        if [FAILURE_ALERT, SLOWNESS_ALERT].contains(&failure.name()) {
+            applications.push(requests::add(&describer.replicas, state, failure));
+        } else if let Some(detail) = failure.reported_detail(&describer.store, state, &live_nodes) {
             let summary = failure.annotations.entry("summary".to_owned()).or_default();
             *summary = with_detail(failure.language, summary, Some(&detail));
         } else if failure.is_of_probe(&packs) {
@@ -53,7 +61,8 @@ pub(super) async fn add(
     for (at, failures) in probes.into_iter().take(MAX_INSTANTS) {
         queries.push(add_of_probes(&describer.replicas, state, at, failures));
     }
-    let _ = tokio::time::timeout(TIMEOUT, join_all(queries)).await;
+    applications.truncate(MAX_APPLICATIONS);
+    let _ = tokio::time::timeout(TIMEOUT, join(join_all(queries), join_all(applications))).await;
 }
 
 async fn add_of_probes(
@@ -80,7 +89,7 @@ async fn add_of_probes(
 }
 
 impl Failure<'_> {
-    fn name(&self) -> &str {
+    pub(super) fn name(&self) -> &str {
         self.labels.get("alertname").map_or("", String::as_str)
     }
 

@@ -293,8 +293,10 @@ mod tests {
     #[test]
     fn each_pack_is_offered_for_its_monitors_and_alone_reports_them_down() {
         let all = watchkeep_pack::built_in::all();
-        // A failed unit is no outage of its monitor; the endpoints' pack has no form that declares one.
-        for pack in all.iter().filter(|it| !["systemd", ENDPOINT].contains(&it.name.as_str())) {
+        // A failed unit is no outage of its monitor; the other two have no form that declares one.
+        for pack in
+            all.iter().filter(|it| !["systemd", ENDPOINT, "requests"].contains(&it.name.as_str()))
+        {
             let mut state = shop();
             let declared =
                 pack.declare(&pack.name, pack.example(true).unwrap(), Language::En).unwrap();

@@ -9,6 +9,7 @@ mod held_back;
 mod list;
 mod order;
 mod outages;
+mod requests;
 pub(crate) mod response;
 mod titles;
 
@@ -25,6 +26,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         events::routes,
         list::routes,
         outages::routes,
+        requests::routes,
         titles::routes,
     ])
 }

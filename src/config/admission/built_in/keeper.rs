@@ -35,6 +35,8 @@ pub const UNPROVEN_GROUPS: &str = "unproven_rule_groups";
 const AUTOMATIC_ALERTS: u32 = 11;
 /// From this edition on, a target also brings the alerts of the pack that its label `job` names.
 const PACKS_BY_LABEL: u32 = 21;
+/// From this edition on, applications get the alerts of the pack `requests`.
+const REQUEST_ALERTS: u32 = 24;
 /// From this feature level on, the record has the rules of the packs.
 const PACKS_LEVEL: u32 = 8;
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -172,6 +174,9 @@ fn command(state: &DeclaredState, before: Option<&Delivered>) -> anyhow::Result<
     }
     if before.is_some_and(|before| before.edition < PACKS_BY_LABEL) {
         changes.extend(pack_alerts::offer_for_relabelled(state));
+    }
+    if before.is_some_and(|before| (AUTOMATIC_ALERTS..REQUEST_ALERTS).contains(&before.edition)) {
+        changes.extend(pack_alerts::offer_requests(state));
     }
     let delivered = Delivered {
         edition: EDITION,

@@ -180,6 +180,8 @@ fn step(
             return Some(Step::AddAlerts(pack.clone(), Fallback { since: Some(since) }));
         }
         Some(Record::Offered | Record::OfferedUntil(_)) => record,
+        // Older nodes do not record what its rules read.
+        None if pack.is_requests() && !decides_by_monitor(state) => Some(Record::Offered),
         None => return Some(Step::AddAlerts(pack.clone(), Fallback::default())),
     };
     (next != record)

@@ -23,7 +23,9 @@ use watchkeep_model::{
     resource::{Declared, Key},
     spec::Fallback,
 };
-use watchkeep_pack::{MONITOR_KINDS, PACK, Pack, Packs, PacksInUse, SERVICE, set_fallback};
+use watchkeep_pack::{
+    MONITOR_KINDS, PACK, Pack, Packs, PacksInUse, SERVICE, requests::REQUESTS, set_fallback,
+};
 use watchkeep_store::{
     Store, StoreError,
     command::{Change, Space},
@@ -166,6 +168,11 @@ pub(crate) fn offer_for_relabelled(state: &DeclaredState) -> Vec<Change> {
     let in_use = PacksInUse::of(state);
     let by_label = in_use.0.values().filter(|it| !by_name.contains_key(it.name.as_str()));
     by_label.map(|pack| Record::Offered.put(pack)).collect()
+}
+
+/// The same for the alerts about requests.
+pub(crate) fn offer_requests(state: &DeclaredState) -> Option<Change> {
+    PacksInUse::of(state).0.get(REQUESTS).map(|pack| Record::Offered.put(pack))
 }
 
 const fn decides_by_monitor(state: &DeclaredState) -> bool {

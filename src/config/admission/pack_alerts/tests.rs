@@ -9,7 +9,7 @@ use watchkeep_model::{
     label::Labels,
     resource::{Declared, Key},
 };
-use watchkeep_render::{Component, NodeFacts};
+use watchkeep_render::{Component, NodeFacts, exemptions::Exemptions};
 use watchkeep_store::{command::Command, testing};
 
 struct NoBuilds;
@@ -197,5 +197,28 @@ async fn targets_of_a_source_that_was_imported_with_rules_get_no_others() {
     site.groups().await;
     site.apply(target("a", "node")).await;
     assert_eq!(site.groups().await, ["node"]);
+    site.store.close().await.unwrap();
+}
+
+#[tokio::test]
+async fn after_an_upgrade_only_new_applications_get_the_alerts_about_requests() {
+    let site = Site::open().await;
+    let delivered = json!({"edition": 23, "group": {"project": "", "rules": []}}).to_string();
+    site.write(Change::PutRow(Space::Cluster, "built_in_rules".into(), delivered.into())).await;
+    site.apply(target("older", "cart")).await;
+    let mut meta = fixture::cluster(1).meta;
+    meta.feature_level = MONITOR_LEVEL;
+    site.write(Change::PutRow(Space::Cluster, "meta".into(), json!(meta).to_string().into())).await;
+    built_in::Keeper::new(site.store.clone()).deliver().await.unwrap();
+    assert_eq!(site.groups().await, ["endpoint"]);
+
+    let at = UnixMs(watchkeep_base::clock::now().0 + 1);
+    site.submit(Request { puts: target("newer", "cart"), at, ..Request::default() }).await;
+    assert_eq!(site.groups().await, ["endpoint", "requests"]);
+    let state = site.store.state();
+    for monitor in watchkeep_model::monitor::all(&state).iter() {
+        let has_alert = Exemptions::of(&state).has_request_alert(&monitor.labels);
+        assert_eq!(has_alert, monitor.address == "newer:80");
+    }
     site.store.close().await.unwrap();
 }

@@ -80,8 +80,10 @@ fn all_scraped(response: &str, discovered: bool, since: UnixMs) -> bool {
 /// `since`: Unix time in seconds.
 fn all_evaluated(metrics: &str, since: f64) -> bool {
     let intervals = samples(metrics, "prometheus_rule_group_interval_seconds");
+    // They have no alerts to restore, and their last results outlast a restart.
+    let of_requests = format!(";{}", watchkeep_render::requests::GROUP);
     let slow: HashSet<&str> = intervals
-        .filter(|(_, seconds)| *seconds > SLOW.as_secs_f64())
+        .filter(|(group, seconds)| *seconds > SLOW.as_secs_f64() || group.contains(&of_requests))
         .map(|(group, _)| group)
         .collect();
     let all_reach = |metric, least| {

@@ -5,11 +5,12 @@
 //! | an own rule reports it down | the outage alert of a group with `fallback` | `X unless THAT_RULES_SELECTOR` |
 //! | it was imported with its rules | all other alerts | `X unless on (project, job) up{…}` |
 //! | it is older than `fallback.since` | all alerts | `X unless (X unless on (…) up{THE_NEWER_ONES})` |
+//! | it has `RequestsFail` | `JavaRequestsFail` | `X unless on (…) THE_SERIES_OF_THAT_ALERT` |
 
 mod newer;
 mod own_rules;
 
-use crate::thresholds::link;
+use crate::{limits::rules::firing, requests::SUSTAINED_ERRORS, thresholds::link};
 use newer::NewerMonitors;
 use own_rules::{OutageAlerts, OwnRules};
 use promql_parser::parser::{Expr, VectorSelector, value::ValueType};
@@ -25,7 +26,13 @@ use watchkeep_model::{
     promql,
     spec::{JobsByProject, RuleGroup},
 };
-use watchkeep_pack::Packs;
+use watchkeep_pack::{
+    Packs,
+    requests::{FAILURE_ALERT, REQUESTS},
+};
+
+/// It reports what [`FAILURE_ALERT`] does.
+const SUPERSEDED: &str = "JavaRequestsFail";
 
 /// Why a pack's alert does not fire for a monitor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -33,6 +40,7 @@ pub enum Exemption {
     OwnRule,
     Imported,
     Older,
+    Superseded,
 }
 
 /// Those of one state.
@@ -41,6 +49,8 @@ pub struct Exemptions {
     /// The packs' rule groups, by name.
     groups: BTreeMap<String, PackGroup>,
     imported: JobsByProject,
+    /// The one of `groups` in which [`FAILURE_ALERT`] is enabled.
+    requests_group: Option<String>,
 }
 
 #[derive(Debug, PartialEq)]
@@ -76,6 +86,7 @@ impl Exemptions {
             Self {
                 groups: own.pack_groups.iter().map(group).collect(),
                 imported: own.imported.clone(),
+                requests_group: requests_group(state, &packs),
             }
         })
     }
@@ -84,6 +95,9 @@ impl Exemptions {
     #[must_use]
     pub fn find(&self, group: &str, alert: &str, labels: &Labels) -> Option<Exemption> {
         let group = self.groups.get(group)?;
+        if alert == SUPERSEDED && self.has_request_alert(labels) {
+            return Some(Exemption::Superseded);
+        }
         let replaced = group.outage_alerts.get(alert);
         let selects = |it: &VectorSelector| {
             it.matchers
@@ -98,6 +112,33 @@ impl Exemptions {
             Some(selectors) => selectors.iter().any(selects).then_some(Exemption::OwnRule),
             None => self.is_imported(labels).then_some(Exemption::Imported),
         }
+    }
+
+    /// Whether an application with these labels raises an alert if its requests fail. Thresholds are not considered.
+    #[must_use]
+    pub fn has_request_alert(&self, labels: &Labels) -> bool {
+        self.requests_group
+            .as_ref()
+            .is_some_and(|it| self.find(it, FAILURE_ALERT, labels).is_none())
+    }
+
+    fn requests(&self) -> Option<&PackGroup> {
+        self.groups.get(self.requests_group.as_ref()?)
+    }
+
+    /// The end of the expression of [`SUPERSEDED`]. An alert that fires already goes on, or it would look recovered.
+    fn unless_superseded(&self) -> String {
+        let Some(requests) = self.requests() else { return String::new() };
+        let on = "on (project, job, instance)";
+        let older = requests
+            .newer
+            .as_ref()
+            .map(|it| format!(" unless ({SUSTAINED_ERRORS}{})", it.unless(false)));
+        format!(
+            " unless {on} ({SUSTAINED_ERRORS}{} unless {on} {})",
+            older.unwrap_or_default(),
+            firing(SUPERSEDED)
+        )
     }
 
     /// Whether series with these labels get only outage alerts from packs.
@@ -115,7 +156,9 @@ impl Exemptions {
     /// Whether both render a group alike.
     pub(crate) fn agrees(&self, other: &Self, group: &str) -> bool {
         let own = self.groups.get(group);
-        own == other.groups.get(group) && (own.is_none() || self.imported == other.imported)
+        let has_same_site =
+            || self.imported == other.imported && self.requests() == other.requests();
+        own == other.groups.get(group) && (own.is_none() || has_same_site())
     }
 
     pub(crate) fn apply(&self, name: &str, spec: &mut RuleGroup) {
@@ -126,6 +169,9 @@ impl Exemptions {
             let print = |it: &VectorSelector| promql::print(&Expr::VectorSelector(it.clone())).ok();
             let exempt = match replaced {
                 Some(selectors) => unless("", selectors.iter().filter_map(print)),
+                None if alert == SUPERSEDED => {
+                    unless_jobs(&self.imported) + &self.unless_superseded()
+                }
                 None => unless_jobs(&self.imported),
             };
             let is_scalar =
@@ -142,6 +188,14 @@ impl Exemptions {
             rule.expr = format!("({expr}){exempt}{}", older.unwrap_or_default());
         }
     }
+}
+
+fn requests_group(state: &DeclaredState, packs: &Packs) -> Option<String> {
+    let has_alert = |group: &RuleGroup| {
+        group.rules.iter().any(|it| it.alert.as_deref() == Some(FAILURE_ALERT) && !it.disabled)
+    };
+    let mut groups = packs.get(REQUESTS)?.rule_groups(state);
+    groups.find(|it| it.spec::<RuleGroup>().is_some_and(has_alert)).map(|it| it.name.to_string())
 }
 
 fn value<'l>(labels: &'l Labels, name: &str) -> &'l str {

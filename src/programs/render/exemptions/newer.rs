@@ -17,6 +17,8 @@ pub(super) struct NewerMonitors {
     jobs: JobsByProject,
     /// By project and job, those that were added beside older ones. They get the outage alert.
     instances: BTreeMap<[String; 2], BTreeSet<String>>,
+    /// They get the other alerts, too. A pack with few alerts can afford the list in each.
+    instances_get_all: bool,
 }
 
 impl NewerMonitors {
@@ -36,7 +38,7 @@ impl NewerMonitors {
         }
         // At the limit, no monitor loses its alert to a later one.
         newer.sort_by_key(|(created, _)| *created);
-        let mut found = Self::default();
+        let mut found = Self { instances_get_all: pack.is_requests(), ..Self::default() };
         for (_, monitor) in newer {
             let key @ [project, job] = [monitor.project(), monitor.label("job")];
             if !with_older.contains(&key) {
@@ -55,21 +57,23 @@ impl NewerMonitors {
         let instances =
             || self.instances.get(&["project", "job"].map(|it| value(labels, it).to_owned()));
         has_job(&self.jobs, labels)
-            || is_outage_alert
+            || (is_outage_alert || self.instances_get_all)
                 && instances().is_some_and(|it| it.contains(value(labels, "instance")))
     }
 
     /// The end of an expression that drops their results.
     pub(super) fn unless(&self, is_outage_alert: bool) -> String {
         let selectors =
-            self.instances.iter().filter(|_| is_outage_alert).map(|([project, job], instances)| {
-                format!(
-                    "up{{{},{},{}}}",
-                    any_of("project", [project]),
-                    any_of("job", [job]),
-                    any_of("instance", instances)
-                )
-            });
+            self.instances.iter().filter(|_| is_outage_alert || self.instances_get_all).map(
+                |([project, job], instances)| {
+                    format!(
+                        "up{{{},{},{}}}",
+                        any_of("project", [project]),
+                        any_of("job", [job]),
+                        any_of("instance", instances)
+                    )
+                },
+            );
         unless_jobs(&self.jobs) + &unless("on (project, job, instance) ", selectors)
     }
 }

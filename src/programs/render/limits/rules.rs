@@ -111,7 +111,7 @@ impl RuleLimits {
     }
 }
 
-fn firing(alert: &str) -> String {
+pub(crate) fn firing(alert: &str) -> String {
     format!(r#"ALERTS{{{},alertstate="firing"}}"#, Matcher::new("alertname", Op::Equal, alert))
 }
 

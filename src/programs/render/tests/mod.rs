@@ -7,6 +7,7 @@ mod golden;
 mod off;
 mod probes;
 mod properties;
+mod requests;
 mod routing;
 mod scoped_requests;
 mod servers;

@@ -35,10 +35,10 @@ const RULES: [(&str, Passes); 6] = [
     ("v > 45 * ten / 10 unless flag == 1", |v, flag, n| v > n && !flag),
 ];
 
-struct Random(u64);
+pub(super) struct Random(pub(super) u64);
 
 impl Random {
-    fn below(&mut self, n: usize) -> usize {
+    pub(super) fn below(&mut self, n: usize) -> usize {
         self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         usize::try_from(self.0 >> 33).unwrap() % n
     }
@@ -124,11 +124,16 @@ pub(super) fn promtool_test(state: &DeclaredState, input: &[Value], expected: &[
     let test = json!({"interval": "1m", "input_series": input, "promql_expr_test": expected});
     let file = json!({"rule_files": ["rules.yml"], "tests": [test]});
     write_rules(state, dir.path(), ("test.yml", &file));
+    run_promtool(dir.path());
+}
+
+/// Runs `test.yml`.
+pub(super) fn run_promtool(dir: &Path) {
     let output = run(&RunOnce {
         exe: programs().join("promtool"),
         args: ["test", "rules", "test.yml"].map(str::to_owned).to_vec(),
         env: BTreeMap::new(),
-        cwd: dir.path().to_owned(),
+        cwd: dir.to_owned(),
         binds: Vec::new(),
         run_as: None,
         timeout: Duration::from_mins(3),

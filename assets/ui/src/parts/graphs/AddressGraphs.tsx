@@ -7,6 +7,7 @@ import { Button, Select } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
+import type { RequestGraphs } from "../../api/monitors";
 import { metricNames, scrapeInterval, stepOf } from "../../api/series";
 import type { Labels } from "../../api/types";
 import { valuesAt } from "../../api/values";
@@ -32,6 +33,8 @@ interface AddressGraphsProps {
   labels: Labels;
   /** Selects its series; by default made of the labels. */
   matchers?: string;
+  /** Those of an application come first. */
+  requests?: RequestGraphs | null | undefined;
   search: GraphSearch;
   change: (search: GraphSearch) => void;
 }
@@ -41,7 +44,7 @@ const FIRST = 3;
 /** What tells the series of one address from all others. */
 const identity = ["instance", "job", "project"];
 
-export function AddressGraphs({ labels, matchers: given, search, change }: AddressGraphsProps) {
+export function AddressGraphs({ labels, matchers: given, requests, search, change }: AddressGraphsProps) {
   const { t } = useTranslation();
   const { from, to, metric } = search;
   const matchers =
@@ -59,7 +62,7 @@ export function AddressGraphs({ labels, matchers: given, search, change }: Addre
   const time = useMemo(() => ({ from: from ?? (isNew ? "now-15m" : undefined), to }), [from, to, isNew]);
   const names = useQuery(metricNames(matchers, time));
   const interval = useQuery(scrapeInterval(matchers, time));
-  const { offers, machine } = useMemo(() => offersOf(names.data ?? []), [names.data]);
+  const { offers, machine } = useMemo(() => offersOf(names.data ?? [], requests), [names.data, requests]);
   const own = useMemo(
     () => (metric ? offerOfMetric(metric, names.data ?? []) : undefined),
     [metric, names.data],

@@ -5,7 +5,7 @@ import type { Offer } from "./offer";
 const counter = /_(total|count|sum)$/;
 /** Metrics about the exporter itself, or that measure nothing. */
 const aside =
-  /^(go|process|promhttp|scrape|python|net_conntrack|prometheus_sd|up$|watchkeep_check_(up|state|text)$|ALERTS)|_(info|created|bucket|timestamp_seconds)$/;
+  /^(go|process|promhttp|scrape|python|net_conntrack|prometheus_sd|up$|watchkeep:|watchkeep_check_(up|state|text)$|ALERTS)|_(info|created|bucket|timestamp_seconds)$/;
 /** What people look for first, the strongest words first. */
 const telling = [
   /(^|_)(requests?|queries|messages|jobs|orders|events)_/,

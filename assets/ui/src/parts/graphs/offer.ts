@@ -7,6 +7,8 @@ export interface Select {
   of: (metric: string, ...matchers: string[]) => string;
   /** Its rate per second over a window that always has enough scrapes. */
   rate: (metric: string, ...matchers: string[]) => string;
+  /** That window, in seconds. */
+  window: number;
 }
 
 export interface Curve {
@@ -42,6 +44,8 @@ export type OfferName =
   | "process_cpu"
   | "process_memory"
   | "files"
+  | "requests"
+  | "failures"
   | "queries"
   | "connections"
   | "transactions"
@@ -68,6 +72,11 @@ export type CurveName =
   | "open"
   | "most"
   | "per_second"
+  | "requests"
+  | "failed"
+  | "mean"
+  | "p50"
+  | "p95"
   | "slow"
   | "committed"
   | "rolled_back"
@@ -81,5 +90,5 @@ export function windowOf(interval: number, step: number): number {
 
 export function selectOf(matchers: string, window: number): Select {
   const of: Select["of"] = (metric, ...more) => `${metric}{${[matchers, ...more].join(",")}}`;
-  return { of, rate: (metric, ...more) => `rate(${of(metric, ...more)}[${window}s])` };
+  return { of, window, rate: (metric, ...more) => `rate(${of(metric, ...more)}[${window}s])` };
 }

@@ -1,8 +1,10 @@
 /** Chooses what to draw of an address, from the names of the metrics that it has. */
+import type { RequestGraphs } from "../../api/monitors";
 import { mostTelling, offerOfMetric } from "./anyMetric";
 import { machines } from "./machines";
 import type { Offer } from "./offer";
 import { process, programs } from "./programs";
+import { requestOffers } from "./requestOffers";
 
 /** With fewer, guesses fill up. */
 const ENOUGH = 3;
@@ -14,15 +16,15 @@ export interface Offers {
   machine: boolean;
 }
 
-export function offersOf(names: readonly string[]): Offers {
+export function offersOf(names: readonly string[], requests?: RequestGraphs | null): Offers {
   const known = new Set(names);
   const has = (offer: Offer) => offer.needs.some((name) => known.has(name));
   const machine = machines.filter(has);
   if (machine.length > 0) return { offers: machine, machine: true };
-  const described = programs.filter(has);
+  const described = [...(requests ? requestOffers(requests) : []), ...programs.filter(has)];
   const own = process.filter(has);
   // The other metrics of a probe or a job are details of how it is checked.
-  if (described.length >= ENOUGH || known.has("probe_success") || known.has("watchkeep_job_late"))
+  if (requests || described.length >= ENOUGH || known.has("probe_success") || known.has("watchkeep_job_late"))
     return { offers: [...described, ...own].slice(0, MOST), machine: false };
   const guessed = mostTelling(names, MOST - described.length - Math.min(own.length, 2))
     .map((name) => offerOfMetric(name, names))

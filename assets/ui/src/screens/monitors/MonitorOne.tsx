@@ -5,7 +5,7 @@ import { getRouteApi } from "@tanstack/react-router";
 import { lazy, type ReactNode, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { Problem } from "../../api/http";
-import { type Monitor, monitorEvents, monitor as monitorQuery } from "../../api/monitors";
+import { type Monitor, monitorEvents, monitor as monitorQuery, monitorRequests } from "../../api/monitors";
 import { texts } from "../../app/i18n";
 import { useMayEverywhere } from "../../app/session";
 import { Card } from "../../parts/Card";
@@ -23,6 +23,7 @@ import { MonitorDetails } from "./MonitorDetails";
 import { MonitorEvents } from "./MonitorEvents";
 import { MonitorMenu } from "./MonitorMenu";
 import style from "./MonitorPage.module.css";
+import { MonitorRequests } from "./MonitorRequests";
 import { MonitorStatus } from "./MonitorStatus";
 
 const route = getRouteApi("/monitors/$id");
@@ -83,6 +84,7 @@ function MonitorPage({ monitor, paused, setPaused, children }: MonitorPageProps)
   const navigate = route.useNavigate();
   const [editing, setEditing] = useState(false);
   const events = useQuery({ ...monitorEvents(id, state), enabled: !paused });
+  const requests = useQuery({ ...monitorRequests(id), enabled: !paused && type === "application" });
   const host = useMayEverywhere("viewer") && source.kind === "host" ? source.name : undefined;
   const edit = (isOpen: boolean) => {
     setEditing(isOpen);
@@ -103,6 +105,7 @@ function MonitorPage({ monitor, paused, setPaused, children }: MonitorPageProps)
           <LazyGraphs
             labels={labels}
             matchers={monitor.matchers.join(",")}
+            requests={requests.data?.graphs}
             search={search}
             change={({ from, to, metric }) =>
               void navigate({ to: ".", search: { from, to, metric }, resetScroll: false })
@@ -112,6 +115,7 @@ function MonitorPage({ monitor, paused, setPaused, children }: MonitorPageProps)
       </section>
       <div className={style.columns}>
         <div className={style.stack}>
+          <MonitorRequests monitor={monitor} query={requests} />
           <MonitorEvents monitor={monitor} query={events} />
           <MonitorChecks monitor={monitor} paused={paused} />
         </div>

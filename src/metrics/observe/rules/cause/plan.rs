@@ -117,6 +117,11 @@ impl Plan<'_> {
                     continue;
                 }
                 input.is_recording_failing |= rule.health == RuleHealth::Failing;
+                // Their results last exactly as long as there is data. The series of failures that they read go with the
+                // restart that ends the failures.
+                if group.starts_with(watchkeep_render::requests::GROUP) {
+                    continue;
+                }
                 let Ok(tree) = promql::read(&rule.query) else { continue };
                 input.is_recorded = true;
                 let last = rule.last_evaluation.unwrap_or(input.times.at);
