@@ -49,11 +49,8 @@ impl Application {
             "WATCHKEEP_TEST_APPLICATIONS",
             "what scripts/applications prints",
         ));
-        let process = command
-            .args([library, &SERVER.to_string(), &port.to_string()])
-            .kill_on_drop(true)
-            .spawn()
-            .unwrap();
+        let process =
+            command.args([library, SERVER, &port.to_string()]).kill_on_drop(true).spawn().unwrap();
         eventually(library, ALERT_TIMEOUT, || async {
             tokio::net::TcpStream::connect((SERVER, port)).await.map_err(|it| it.to_string())
         })
@@ -95,6 +92,10 @@ async fn each_library_gives_one_message_with_its_worst_route_and_a_true_end() {
         .start()
         .await;
     site.add_notified_project("shop").await;
+    // Otherwise a developer may not add an address on loopback.
+    let addresses = (8101..).take(LIBRARIES.len()).map(|port| format!("{SERVER}:{port}"));
+    let allowed = Vec::from_iter(addresses.chain([site.inbox.addr.to_string()]));
+    site.change_settings(json!({"outgoing": {"allow": allowed}})).await;
     let developer = site.with_token(&site.project_token("shop", "developer").await);
     site.put("scrape-jobs/app", json!({})).await;
     let mut applications = Vec::new();
