@@ -10,10 +10,10 @@
 
 use super::ComponentDeps;
 use crate::{lease::Lease, plan::Version};
-use std::future::pending;
+use std::{future::pending, time::Duration};
 use tokio_util::task::AbortOnDropHandle;
 use watchkeep_model::{observed::ProcessState, process::ProcessSpec};
-use watchkeep_render::Component;
+use watchkeep_render::{Component, ProgramState};
 
 #[derive(Default)]
 pub(super) enum Restart {
@@ -58,8 +58,15 @@ impl Restart {
         let others = deps.others.clone();
         let leases = deps.leases.clone();
         let has_state = component.state.is_some();
-        let (component, version) = (component.name.clone(), component.version.clone());
+        let min_uptime = match &component.state {
+            Some(ProgramState::Prometheus { min_uptime, .. }) => *min_uptime,
+            _ => Duration::ZERO,
+        };
+        let version = component.version.clone();
+        let component = component.name.clone();
         *self = Self::Waiting(AbortOnDropHandle::new(tokio::spawn(async move {
+            // The files are reloaded meanwhile, and new scrape pools leave a gap, as a start does.
+            tokio::time::sleep(min_uptime).await;
             others.wait_until_covered(&component, &version, has_state).await;
             let lease = leases.take(&component).await;
             // The previous holder may have left a replica that is not back yet.
