@@ -3,7 +3,7 @@
 use axum::http::HeaderMap;
 use std::{collections::BTreeMap, sync::Arc};
 use watchkeep_admission::{Code, Outcome, field_error::some_of, pack_alerts};
-use watchkeep_health::monitor::missing_alerts;
+use watchkeep_health::monitor::{Rules, missing_alerts};
 use watchkeep_model::cluster::DeclaredState;
 use watchkeep_render::NOT_READ;
 use watchkeep_web::{
@@ -32,6 +32,8 @@ pub async fn headers(deps: &Deps, outcome: Outcome) -> Result<HeaderMap, Problem
 /// One warning for each remedy, about the monitors that the client may see. Blocking.
 #[must_use]
 pub fn warnings(deps: &Deps, outcome: &Outcome) -> Vec<String> {
+    // A candidate is dropped after its write, so the next write would parse all rules again.
+    Rules::keep_parsed(&deps.store.state());
     let find = |after: DeclaredState| {
         missing_alerts::after_write(&outcome.base_state, &Arc::new(after), &outcome.plan.objects)
     };

@@ -134,7 +134,9 @@ impl Matcher {
             .find_map(|op| Some((op, rest.strip_prefix(op.as_str())?.trim_start())))
             .ok_or_else(|| fail("the operator must be =, !=, =~ or !~"))?;
         let value = value(rest).map_err(fail)?;
-        if op.is_regex() {
+        // A short list of values is valid, and compiling takes a hundred times as long as reading it.
+        let is_short_list = || value.len() < 1_000 && re2::alternatives(&value).is_some();
+        if op.is_regex() && !is_short_list() {
             re2::check(&value)?;
         }
         Ok(Self { name: name.to_owned(), op, value })

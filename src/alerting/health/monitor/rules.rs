@@ -103,6 +103,11 @@ impl ParsedGroup {
 }
 
 impl Rules {
+    /// Leaves the parsed rules with `state`, from which every later state inherits them.
+    pub fn keep_parsed(state: &DeclaredState) {
+        state.per_object(Kind::RuleGroup, ParsedGroup::of);
+    }
+
     #[must_use]
     pub fn of(state: Arc<DeclaredState>) -> Self {
         let mut project_groups = HashMap::<_, Vec<_>>::new();

@@ -150,7 +150,8 @@ impl Reader<'_> {
             Some(Stored::Custom) => None,
             None => Some(Choice::default()),
         };
-        let routes = Routes::new(self.state, self.matching, kind, subject, &scope.labels);
+        let chosen = subject.filter(|_| choice.is_some());
+        let routes = Routes::new(self.state, self.matching, kind, chosen, &scope.labels);
         let visible = self.deps.state();
         let [current, inherited] = [routes.current(), routes.inherited()].map(|found| {
             found

@@ -15,17 +15,18 @@ pub struct Routes<'a> {
 }
 
 impl<'a> Routes<'a> {
-    /// `labels` are those that all of the subject's alerts have.
+    /// `labels` are those that all of the subject's alerts have. `chosen` is the subject, unless it is new or
+    /// [`Stored::Custom`].
     #[must_use]
     pub fn new(
         state: &'a DeclaredState,
         matching: &'a Matching<'a>,
         kind: Kind,
-        subject: Option<&Subject>,
+        chosen: Option<&Subject>,
         labels: &'a Labels,
     ) -> Self {
-        let policy = subject.filter(|it| read(state, it) != Stored::Custom).map(Subject::name);
-        Self { state, matching, labels, kind, policy: policy.unwrap_or_default() }
+        let policy = chosen.map(Subject::name).unwrap_or_default();
+        Self { state, matching, labels, kind, policy }
     }
 
     #[must_use]
