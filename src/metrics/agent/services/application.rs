@@ -3,7 +3,10 @@
 use super::{Services, container::Container, inventory::Inventory};
 use futures_util::future::join_all;
 use reqwest::{header::ACCEPT, redirect::Policy};
-use std::{net::SocketAddr, time::Duration};
+use std::{
+    net::{IpAddr, SocketAddr},
+    time::Duration,
+};
 use tokio::task::spawn_blocking;
 use watchkeep_base::http_client;
 use watchkeep_model::{exposition::Exposition, label::DIMENSIONS};
@@ -16,46 +19,51 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 const SERVICE_LABEL: &str = "container";
 const NUMBER_LABEL: &str = "container_number";
 
-/// A replica's number, with its URL or its metrics, or why it has none.
-type Replica = (u32, Result<String, String>);
+/// A replica's number, with its endpoint or its metrics, or why it has none.
+type Replica<T> = (u32, Result<T, String>);
+
+struct Endpoint {
+    addresses: Vec<IpAddr>,
+    port: u16,
+    path: String,
+}
 
 /// The application is up while any replica can be read.
 pub(super) async fn scrape(services: &Services, service: &str) -> String {
     services.refresh(service).await;
-    let urls = urls(&services.inventory(), service);
-    let replicas = match urls {
-        Ok(urls) => join_all(urls.into_iter().map(fetch_replica)).await,
+    let endpoints = endpoints(&services.inventory(), service);
+    let replicas = match endpoints {
+        Ok(endpoints) => join_all(endpoints.into_iter().map(fetch_replica)).await,
         Err(reason) => vec![(1, Err(reason))],
     };
     let service = service.to_owned();
     spawn_blocking(move || join(&service, replicas)).await.unwrap_or_default()
 }
 
-fn urls(inventory: &Inventory, service: &str) -> Result<Vec<Replica>, String> {
-    let url = |position: usize, container: &Container| {
+fn endpoints(inventory: &Inventory, service: &str) -> Result<Vec<Replica<Endpoint>>, String> {
+    let endpoint = |position: usize, container: &Container| {
         if position >= MAX_REPLICAS {
             return Err(format!("at most {MAX_REPLICAS} replicas are read"));
         }
         let (port, path) = container.endpoint()?;
-        Ok(format!("http://{}{path}", SocketAddr::new(inventory.address(container)?, port)))
+        Ok(Endpoint { addresses: inventory.addresses(container)?, port, path })
     };
     let replicas = inventory.replicas(service)?.into_iter().enumerate();
-    Ok(replicas.map(|(position, (number, it))| (number, url(position, it))).collect())
+    Ok(replicas.map(|(position, (number, it))| (number, endpoint(position, it))).collect())
 }
 
-async fn fetch_replica((number, url): Replica) -> Replica {
-    match url {
-        Ok(url) => (number, fetch(&url).await),
+async fn fetch_replica((number, endpoint): Replica<Endpoint>) -> Replica<String> {
+    match endpoint {
+        Ok(endpoint) => (number, fetch(&endpoint).await),
         Err(reason) => (number, Err(reason)),
     }
 }
 
 /// Errors become a label, so they have no changing parts.
-async fn fetch(url: &str) -> Result<String, String> {
-    let failed = |error: reqwest::Error| match (error.is_timeout(), error.is_connect()) {
-        (true, _) => format!("no response within {} s", TIMEOUT.as_secs()),
-        (_, true) => "its port accepts no connection".to_owned(),
-        _ => "its response is not complete HTTP".to_owned(),
+async fn fetch(Endpoint { addresses, port, path }: &Endpoint) -> Result<String, String> {
+    let failed = |error: reqwest::Error| match error.is_timeout() {
+        true => format!("no response within {} s", TIMEOUT.as_secs()),
+        false => "its response is not complete HTTP".to_owned(),
     };
     let client = http_client::local_builder()
         .no_proxy()
@@ -63,8 +71,16 @@ async fn fetch(url: &str) -> Result<String, String> {
         .timeout(TIMEOUT)
         .build()
         .map_err(failed)?;
-    let request = client.get(url).header(ACCEPT, "text/plain;version=0.0.4,*/*;q=0.1");
-    let mut response = request.send().await.map_err(failed)?;
+    let mut addresses = addresses.iter();
+    let mut response = loop {
+        let address =
+            addresses.next().ok_or_else(|| format!("its port {port} accepts no connection"))?;
+        let request = client.get(format!("http://{}{path}", SocketAddr::new(*address, *port)));
+        match request.header(ACCEPT, "text/plain;version=0.0.4,*/*;q=0.1").send().await {
+            Err(error) if error.is_connect() && !error.is_timeout() => {}
+            result => break result.map_err(failed)?,
+        }
+    };
     let status = response.status();
     if !status.is_success() {
         let hint = if status.is_redirection() { "; redirects are not followed" } else { "" };
@@ -80,7 +96,7 @@ async fn fetch(url: &str) -> Result<String, String> {
     Ok(String::from_utf8_lossy(&body).into_owned())
 }
 
-fn join(service: &str, replicas: Vec<Replica>) -> String {
+fn join(service: &str, replicas: Vec<Replica<String>>) -> String {
     let count = replicas.len();
     let mut text = String::new();
     let mut errors = Vec::new();

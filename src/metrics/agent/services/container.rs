@@ -179,8 +179,9 @@ impl Container {
         self.host_config.network_mode.strip_prefix("container:")
     }
 
-    pub(super) fn bridge_address(&self) -> Option<IpAddr> {
-        self.network_settings.networks.as_ref()?.values().find_map(Network::bridge_address)
+    pub(super) fn bridge_addresses(&self) -> Vec<IpAddr> {
+        let networks = self.network_settings.networks.iter().flat_map(BTreeMap::values);
+        networks.filter_map(Network::bridge_address).collect()
     }
 }
 

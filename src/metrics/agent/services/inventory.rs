@@ -30,7 +30,12 @@ impl Inventory {
         let running = self.containers.values().filter(|it| it.is_running() && it.is_named(service));
         let running: Vec<&Container> = running.collect();
         let Some((first, others)) = running.split_first() else {
-            return Err(format!("no container of {service} is running"));
+            if self.containers.values().any(|it| it.is_named(service)) {
+                return Err(format!("no container of {service} is running"));
+            }
+            return Err(format!(
+                "no container of {service} exists; the monitor of one that was removed is paused after ten minutes"
+            ));
         };
         // Otherwise chance would decide which of them gets the password.
         if others.iter().any(|it| it.compose().is_none() || it.compose() != first.compose()) {
@@ -40,12 +45,13 @@ impl Inventory {
     }
 
     /// Of its first replica, so that an exporter's counters come from one server.
-    pub(super) fn service_address(&self, service: &str) -> Result<IpAddr, String> {
+    pub(super) fn service_addresses(&self, service: &str) -> Result<Vec<IpAddr>, String> {
         let first = self.replicas(service)?.into_values().next();
-        self.address(first.ok_or("it has no container")?)
+        self.addresses(first.ok_or("it has no container")?)
     }
 
-    pub(super) fn address(&self, container: &Container) -> Result<IpAddr, String> {
+    /// One for each of its networks; at least one. It may listen on only some of them.
+    pub(super) fn addresses(&self, container: &Container) -> Result<Vec<IpAddr>, String> {
         let is_shared = container.has_host_network() || container.network_owner().is_some();
         if is_shared && !self.shared_network.iter().any(|it| container.is_named(&it.to_lowercase()))
         {
@@ -58,10 +64,10 @@ impl Inventory {
         }
         let owner = self.network_owner(container).map_or(container, |(_, owner)| owner);
         if owner.has_host_network() {
-            return Ok(Ipv4Addr::LOCALHOST.into());
+            return Ok(vec![Ipv4Addr::LOCALHOST.into()]);
         }
-        owner
-            .bridge_address()
+        Some(owner.bridge_addresses())
+            .filter(|it| !it.is_empty())
             .ok_or_else(|| "it has no IPv4 address in a bridge network of this host".to_owned())
     }
 
@@ -93,7 +99,7 @@ impl Inventory {
                 image: it.image().to_owned(),
                 published: it.published(),
                 is_application: it.is_application(),
-                problem: self.address(it).err().or(wrong_label),
+                problem: self.addresses(it).err().or(wrong_label),
             }
         };
         by_name.into_iter().map(service).collect()

@@ -107,7 +107,7 @@ impl Services {
         }
         for (name, report) in exporters {
             if let Some(subject) = self.subject(name).filter(|it| !it.is_application)
-                && let Err(reason) = self.inventory().service_address(&subject.service)
+                && let Err(reason) = self.inventory().service_addresses(&subject.service)
             {
                 report.server_error = Some(reason);
             }

@@ -6,7 +6,7 @@ use crate::{exporter, plan::Plan, programs};
 use anyhow::Context as _;
 use futures_util::future::join_all;
 use reqwest::redirect::Policy;
-use std::{collections::BTreeMap, io, time::Duration};
+use std::{collections::BTreeMap, io, net::SocketAddr, time::Duration};
 use tokio::{
     io::copy_bidirectional,
     net::{TcpListener, TcpStream},
@@ -132,9 +132,10 @@ async fn forward(
     target: ContainerAddress,
 ) -> io::Result<()> {
     services.refresh(&target.service).await;
-    let address =
-        services.inventory().service_address(&target.service).map_err(io::Error::other)?;
-    let mut server = timeout(CONNECT_TIMEOUT, TcpStream::connect((address, target.port))).await??;
+    let addresses =
+        services.inventory().service_addresses(&target.service).map_err(io::Error::other)?;
+    let sockets = Vec::from_iter(addresses.into_iter().map(|it| SocketAddr::new(it, target.port)));
+    let mut server = timeout(CONNECT_TIMEOUT, TcpStream::connect(&sockets[..])).await??;
     client.set_nodelay(true)?;
     server.set_nodelay(true)?;
     copy_bidirectional(&mut client, &mut server).await.map(drop)

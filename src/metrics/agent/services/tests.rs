@@ -134,6 +134,24 @@ async fn labels_lead_only_to_a_limited_response_of_the_container() {
 }
 
 #[tokio::test]
+async fn each_network_is_tried_and_a_failure_says_what_is_missing() {
+    let host = Host::new();
+    let port = server("127.0.0.7", 0, "orders 7").await;
+    let mut web = replica(1, "127.0.0.6", port);
+    host.deploy(std::slice::from_ref(&web)).await;
+    host.assert_scrape_has(&[&format!("its port {port} accepts no connection")]).await;
+    web["NetworkSettings"]["Networks"]["watch"] =
+        json!({"IPAddress": "127.0.0.7", "IPPrefixLen": 8});
+    host.deploy(std::slice::from_ref(&web)).await;
+    host.assert_scrape_has(&["orders{"]).await;
+    web["State"]["Status"] = json!("exited");
+    host.deploy(&[web]).await;
+    host.assert_scrape_has(&["no container of shop-web is running"]).await;
+    host.deploy(&[]).await;
+    host.assert_scrape_has(&["removed"]).await;
+}
+
+#[tokio::test]
 async fn a_shared_network_needs_an_entry_of_root() {
     for (mode, address) in [("host", "127.0.0.1"), ("container:vpn", "127.0.0.2")] {
         let host = Host::new();
@@ -233,7 +251,7 @@ async fn a_container_that_does_not_return_from_a_reboot_keeps_its_exporter() {
 #[tokio::test]
 async fn neither_the_labels_of_an_image_nor_an_equal_name_take_over_a_service() {
     let host = Host::new();
-    let address = || host.services.inventory().service_address("shop-web");
+    let address = || host.services.inventory().service_addresses("shop-web");
     let mut copy = replica(1, "127.0.0.3", 80);
     copy["Name"] = json!("/copy");
     host.deploy(std::slice::from_ref(&copy)).await;
@@ -244,7 +262,7 @@ async fn neither_the_labels_of_an_image_nor_an_equal_name_take_over_a_service() 
     web["Name"] = json!("/front");
     web["NetworkSettings"]["Networks"]["shop"]["Aliases"] = json!(["web"]);
     host.deploy(&[web.clone(), copy.clone()]).await;
-    assert_eq!(address().unwrap().to_string(), "127.0.0.2");
+    assert_eq!(address().unwrap()[0].to_string(), "127.0.0.2");
 
     copy["Name"] = json!("/shop-web");
     host.deploy(&[web, copy]).await;
