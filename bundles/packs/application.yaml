@@ -71,7 +71,7 @@ manual:
   en: |
     # Services in containers
 
-    Add the host with `--containers`, or run `watchkeep agent allow-containers` on it. No port has to be published.
+    Add the host with `--containers`, or run `watchkeep agent allow-containers` on it. No port has to be published, and each of a container's bridge networks is tried.
 
     An application needs labels, and then joins its host's project. `path` is optional, and so is `port` if the image
     exposes only one.

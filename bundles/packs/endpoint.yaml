@@ -136,7 +136,17 @@ manual:
   en: |
     # Endpoints and custom probes
 
-    `watchkeep monitor endpoint app-1:8080` scrapes `/metrics` there; a URL gives another scheme or path.
+    `watchkeep monitor endpoint app-1:8080` scrapes `/metrics` there. A URL may have HTTPS, another path and parameters.
+    `--set user=NAME` asks for a password, `--set ca=PEM` gives your own authority, and `--set insecure=true` accepts any
+    certificate. `--test`, like *Test* in the form, saves nothing: it counts the series, and names the counter of [requests](requests.md).
+
+    In a file, a target with URLs has `scrape`, and a job with no settings but its interval and timeout. `scrape` may be `{}`, or have `basic_auth`,
+    `authorization`, `ca` and `insecure_skip_verify`, as [a website's check](http.md) does. With a login, redirects are not followed.
+    A developer cannot use a host and port that another project scrapes.
+
+    ```text
+    {job: app, project: shop, targets: ["https://gateway.lan/cart/metrics"], scrape: {}}
+    ```
 
     These alerts [come with the first](monitor.md#alerts-come-with-the-monitors) target or probe that belongs to no
     other pack. If they are missing:
@@ -156,7 +166,13 @@ manual:
   zh: |
     # 指标端点和自定义探测
 
-    `watchkeep monitor endpoint app-1:8080` 会采集该地址的 `/metrics`；其他协议或路径请写成 URL。
+    `watchkeep monitor endpoint app-1:8080` 会采集该地址的 `/metrics`。也可以写成 URL，带 HTTPS、其他路径和参数。`--set user=NAME` 会提示输入密码，`--set ca=PEM` 指定自有 CA，`--set insecure=true` 接受任何证书。`--test` 与表单中的 *测试* 一样不保存任何内容，只统计序列数并给出[请求](requests.md)计数器的名称。
+
+    写成文件时，使用 URL 的采集目标要带 `scrape`，其采集任务只能设置间隔和超时。`scrape` 可以是 `{}`，也可以像[网站检查](http.md)一样包含 `basic_auth`、`authorization`、`ca` 和 `insecure_skip_verify`。带登录信息时不跟随重定向。开发者不能使用其他项目正在采集的主机和端口。
+
+    ```text
+    {job: app, project: shop, targets: ["https://gateway.lan/cart/metrics"], scrape: {}}
+    ```
 
     添加第一个不属于其他监控包的采集目标或探测时，这些告警会[随之添加](monitor.md#告警随监控项添加)。如果没有，请运行：
 

@@ -23,6 +23,8 @@ fields:
   - name: password
     type: secret
     title: {en: Password, zh: 密码}
+    # The exporter takes the first for the start of a connection's parameters, and the second for a variable.
+    forbids: ["?", "%("]
   - name: project
     type: project
     title: {en: Project, zh: 项目}

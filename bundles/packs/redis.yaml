@@ -33,6 +33,7 @@ fields:
 
 account: |
   ACL SETUSER ${user} on >PASSWORD +ping +info +latency +client|setname +cluster|info
+  CONFIG REWRITE
 
 finds:
   container: {images: [redis, redis-stack, redis-stack-server, valkey], address: "redis://${container}:6379"}
@@ -283,10 +284,11 @@ manual:
     ```
 
     It asks for the password; leave it empty if there is none. On a server with accounts of its own (ACL),
-    give the exporter one that reads no data:
+    give the exporter one that reads no data. The second line keeps it through a restart; with an `aclfile` it is `ACL SAVE`.
 
     ```text
     ACL SETUSER exporter on >PASSWORD +ping +info +latency +client|setname +cluster|info
+    CONFIG REWRITE
     ```
 
     ```
@@ -312,10 +314,11 @@ manual:
     watchkeep monitor redis --host db-1
     ```
 
-    命令会提示输入密码，没有密码时直接回车。如果服务启用了 ACL 账号，请为采集器创建一个不能读取数据的账号：
+    命令会提示输入密码，没有密码时直接回车。如果服务启用了 ACL 账号，请为采集器创建一个不能读取数据的账号。第二行使它在重启后仍然有效；使用 `aclfile` 时请改为 `ACL SAVE`。
 
     ```text
     ACL SETUSER exporter on >PASSWORD +ping +info +latency +client|setname +cluster|info
+    CONFIG REWRITE
     ```
 
     ```

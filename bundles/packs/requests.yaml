@@ -66,12 +66,19 @@ own:
             description:
               en: Usual is the median of the last day. So this alert also ends once the route has been slow for half of that time, or is hardly used.
               zh: “平时”指最近一天的中位数。因此，该路由有一半时间都很慢，或几乎没有请求时，此告警也会结束。
+        - alert: RequestsStopped
+          # This series exists only for the monitors that a threshold selects.
+          expr: watchkeep:requests:missing > 20
+          labels: {severity: critical}
+          annotations:
+            summary: {en: "{{ $labels.instance }} gets no requests", zh: "{{ $labels.instance }} 没有收到请求"}
 
 dashboard: prometheus
 
 checks:
   RequestsFail: {text: {en: "More than {} of requests fail", zh: "请求失败率超过 {}"}, unit: ratio}
   RequestsSlow: {text: {en: "A route takes more than {} times as long as usual", zh: "某个路由的耗时超过平时的 {} 倍"}}
+  RequestsStopped: {text: {en: "No requests for ten minutes, where more than {} are usual", zh: "十分钟内没有请求，而平时超过 {} 个"}}
 
 # The crate `render` tests them together with the recording rules.
 tests:
@@ -80,7 +87,11 @@ tests:
     input_series:
       - {series: 'watchkeep:sustained_errors:ratio{instance="a"}', values: "0.3x11 0x9"}
       - {series: 'watchkeep:slowdown:max{instance="a"}', values: "5x11 1x9"}
+      - {series: 'watchkeep:requests:missing{instance="a"}', values: "0 600x2 0x16"}
     alert_rule_test:
+      - eval_time: 2m
+        alertname: RequestsStopped
+        exp_alerts: [{exp_labels: {severity: critical, instance: a}, exp_annotations: {summary: a gets no requests}}]
       - {eval_time: 1m, alertname: RequestsFail, exp_alerts: []}
       - {eval_time: 9m, alertname: RequestsSlow, exp_alerts: []}
       - eval_time: 14m
@@ -101,16 +112,25 @@ manual:
     | --- | --- |
     | `RequestsFail`, critical | for two minutes, over 5% of the requests fail, both of the latest and of those in ten minutes. Three failures are forgiven |
     | `RequestsSlow`, warning | for ten minutes, a route's mean time is over 0.3 s and three times its median of the last day. It covers the 30 busiest routes, from four requests a minute |
+    | `RequestsStopped`, critical; off by default | there was no request for ten minutes, but over 20 in ten minutes of the hour before, and at this time last week |
 
     Failures are HTTP 5xx, and gRPC's Unknown, Internal, Unavailable, Unimplemented, DataLoss and DeadlineExceeded. Routes
     such as `/metrics`, `/health`, `/ready`, `/ping` and `/actuator` are left out. `RequestsFail` ends five minutes after requests succeed
     again, and not because they have stopped. If the counter disappears, as after a restart without any request, it ends as
     *gone*. Its text has the true share; its value and graph have the lower one that is compared. It misses a failing route with
-    under 5% of the traffic. Change or switch off either alert on the monitor's page, which lists `RequestsSlow` after half an hour
+    under 5% of the traffic. Change or switch off an alert on the monitor's page, which lists `RequestsSlow` after half an hour
     of requests. Percentiles are estimated from buckets, and are too high for responses that are faster than the first bucket.
 
-    Monitors from before 0.6.0, and those that were imported with rules, get the alerts with this line. `RequestsFail` then
-    replaces `JavaRequestsFail` and its thresholds.
+    The page can count replicas together: the addresses of one target, or a project's targets in a job with a name of its own.
+    It also switches `RequestsStopped` on, and chooses another counter or none. Both are [thresholds](thresholds.md):
+
+    ```text
+    {project: shop, monitors: [cart], alert: RequestsStopped, value: 20}
+    {project: shop, monitors: [cart], alert: RequestsFail, matchers: ['source="pay_requests_total"'], never: true}
+    ```
+
+    Monitors from before 0.6.0, and those that were imported with rules, get the alerts with this line. Their pages show how
+    often `RequestsFail` would have fired. It then replaces `JavaRequestsFail` and its thresholds.
 
     ```
     watchkeep monitor requests --add-alerts
@@ -149,10 +169,18 @@ manual:
     | --- | --- |
     | `RequestsFail`，严重 | 最新的请求和十分钟内的请求，失败率都超过 5%，并持续两分钟。其中三次失败不计 |
     | `RequestsSlow`，警告 | 某个路由的平均耗时超过 0.3 秒，且超过最近一天中位数的三倍，并持续十分钟。适用于请求最多的 30 个路由，每分钟至少四次请求 |
+    | `RequestsStopped`，严重；默认关闭 | 十分钟内没有请求，而此前一小时和上周同一时间每十分钟都超过 20 个 |
 
-    失败指 HTTP 5xx，以及 gRPC 的 Unknown、Internal、Unavailable、Unimplemented、DataLoss 和 DeadlineExceeded。`/metrics`、`/health`、`/ready`、`/ping`、`/actuator` 等路由不计入。请求恢复成功五分钟后 `RequestsFail` 才会结束，没有请求不算恢复。如果计数器消失（例如重启后没有任何请求），告警会因序列消失而结束。消息文字中是实际失败率，数值和图中是用于比较的较低值。流量占比不足 5% 的路由失败时不会告警。两条告警都可以在监控项页面上调整或关闭；有请求半小时后，页面才会列出 `RequestsSlow`。分位数由直方图的桶估算，响应快于第一个桶时会偏高。
+    失败指 HTTP 5xx，以及 gRPC 的 Unknown、Internal、Unavailable、Unimplemented、DataLoss 和 DeadlineExceeded。`/metrics`、`/health`、`/ready`、`/ping`、`/actuator` 等路由不计入。请求恢复成功五分钟后 `RequestsFail` 才会结束，没有请求不算恢复。如果计数器消失（例如重启后没有任何请求），告警会因序列消失而结束。消息文字中是实际失败率，数值和图中是用于比较的较低值。流量占比不足 5% 的路由失败时不会告警。各条告警都可以在监控项页面上调整或关闭；有请求半小时后，页面才会列出 `RequestsSlow`。分位数由直方图的桶估算，响应快于第一个桶时会偏高。
 
-    0.6.0 之前添加的监控项，以及连同规则一起导入的监控项，需用以下命令添加告警。之后 `RequestsFail` 会取代 `JavaRequestsFail` 及其阈值。
+    页面可以合并统计副本，即同一采集目标的各个地址，或同一项目中使用同一自定义采集任务的目标。页面上还可以开启 `RequestsStopped`、改用其他计数器或不使用计数器。这两项设置都是[阈值](thresholds.md)：
+
+    ```text
+    {project: shop, monitors: [cart], alert: RequestsStopped, value: 20}
+    {project: shop, monitors: [cart], alert: RequestsFail, matchers: ['source="pay_requests_total"'], never: true}
+    ```
+
+    0.6.0 之前添加的监控项，以及连同规则一起导入的监控项，需用以下命令添加告警；它们的页面会显示 `RequestsFail` 过去会触发多少次。之后 `RequestsFail` 会取代 `JavaRequestsFail` 及其阈值。
 
     ```
     watchkeep monitor requests --add-alerts

@@ -82,6 +82,12 @@ impl Application {
     }
 }
 
+impl Drop for Application {
+    fn drop(&mut self) {
+        self.stop_traffic();
+    }
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn each_library_gives_one_message_with_its_worst_route_and_a_true_end() {
     let site = Site::builder()

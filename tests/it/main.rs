@@ -29,6 +29,7 @@ mod dependencies;
 mod directory;
 mod discovery;
 mod embedded;
+mod endpoints;
 mod ends;
 mod faults;
 mod first_start;

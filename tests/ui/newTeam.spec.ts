@@ -105,7 +105,6 @@ test("a developer's alert reaches the person on call, and then the manager", asy
     await visit("Monitors");
     await press("Add monitor");
     await look("developer-tiles");
-    await press(/^Application/);
     await press(/^Metrics endpoint/);
     await type("Addresses", address);
     await own.keyboard.press("Enter");

@@ -5,14 +5,19 @@ use std::collections::BTreeMap;
 use watchkeep_model::{
     UnixMs,
     cluster::DeclaredState,
-    job::SENDER_POOL,
     label::Labels,
     matcher::{Matcher, Op},
 };
 use watchkeep_observe::prometheus::{QueryRequest, Series};
-use watchkeep_pack::requests::{Conventions, Outcome, SOURCE, units_per_second};
-use watchkeep_render::requests::{
-    ALL_REQUESTS, APPLICATION, ERRORS, PROCESS, RESPONSES, ROUTE_REQUESTS, slowdown,
+use watchkeep_pack::requests::{
+    Conventions, Outcome, SOURCE, units_per_second, without_health_checks,
+};
+use watchkeep_render::{
+    requests::{
+        ALL_REQUESTS, ERRORS, PROCESS, RESPONSES, ROUTE_REQUESTS, monitor_matchers, slowdown,
+        sustained_errors_of,
+    },
+    thresholds::Thresholds,
 };
 use watchkeep_replica::{self as replica, QueryError, Replicas};
 
@@ -28,6 +33,8 @@ pub struct Traffic<'a> {
     pub conventions: &'a Conventions<'a>,
     /// Of the monitor, or of one of its alerts.
     pub labels: &'a Labels,
+    /// The label `instance` of the monitors that are counted with it.
+    pub other_instances: &'a [&'a str],
     pub at: UnixMs,
     pub minutes: u32,
 }
@@ -65,8 +72,8 @@ impl Durations {
 
     /// Likewise. It has no result without buckets.
     #[must_use]
-    pub fn quantile(&self, quantile: f64, window: &str) -> String {
-        let buckets = self.rate("bucket", "le", window);
+    pub fn quantile(&self, quantile: f64, by: &str, window: &str) -> String {
+        let buckets = self.rate("bucket", &format!("le, {by}"), window);
         format!("histogram_quantile({quantile}, {buckets}) / {} >= 0", units_per_second(&self.name))
     }
 
@@ -78,7 +85,22 @@ impl Durations {
 impl Traffic<'_> {
     /// The counter that the alert reads, with its routes. `None` if none is recognised.
     pub async fn counter(&self) -> Result<Option<(Counter, Vec<Route>)>, QueryError> {
-        let mut counters = self.counters().await?.into_iter();
+        self.choose(self.counters().await?).await
+    }
+
+    /// The same among its [`Self::counters`]. As in the rules, known names win over mere shapes.
+    pub async fn choose(
+        &self,
+        mut counters: Vec<Counter>,
+    ) -> Result<Option<(Counter, Vec<Route>)>, QueryError> {
+        let thresholds = Thresholds::cached(self.state);
+        counters.retain(|it| thresholds.ignoring_counter(self.labels, &it.name).is_none());
+        let known = self.conventions.counters();
+        let is_known = |counter: &Counter| known.contains(&counter.name.as_str());
+        if counters.iter().any(is_known) {
+            counters.retain(is_known);
+        }
+        let mut counters = counters.into_iter();
         let Some(first) = counters.next() else { return Ok(None) };
         let routes = self.routes(&first).await?;
         // Some libraries count the same failures twice, and only once by route.
@@ -93,8 +115,8 @@ impl Traffic<'_> {
         Ok(Some((first, routes)))
     }
 
-    /// The one with the highest share of failures first. As in the rules, known names win over mere shapes.
-    async fn counters(&self) -> Result<Vec<Counter>, QueryError> {
+    /// All that are recognised, the one with the highest share of failures first.
+    pub async fn counters(&self) -> Result<Vec<Counter>, QueryError> {
         let own = self.matchers();
         let range = format!("{{{own}}}[{}m]", self.minutes);
         let increase =
@@ -128,10 +150,6 @@ impl Traffic<'_> {
                     failure,
                 },
             );
-        }
-        let known = self.conventions.counters();
-        if known.iter().any(|it| counters.contains_key(it)) {
-            counters.retain(|name, _| known.contains(name));
         }
         let mut counters: Vec<Counter> = counters.into_values().collect();
         counters.sort_by(|a, b| {
@@ -211,6 +229,27 @@ impl Traffic<'_> {
         Ok(resets.iter().any(|it| value(it) > MAX_RESETS))
     }
 
+    /// What the alert about failures would have compared, also before there were rules for it.
+    pub async fn past_errors(&self, counter: &Counter) -> Result<String, QueryError> {
+        let own = format!("{}{{{}", counter.name, self.matchers());
+        // With all labels that can be routes, the expression would be longer than a preview takes.
+        let found = self.query(format!("topk({MAX_ROUTES}, {own}}})")).await?;
+        let mut labels = self.conventions.route_labels();
+        labels.retain(|label| found.iter().any(|it| it.metric.contains_key(*label)));
+        let selector = |more: &str| {
+            let parts = [own.as_str(), &without_health_checks(&labels), more];
+            Vec::from_iter(parts.into_iter().filter(|it| !it.is_empty())).join(",") + "}"
+        };
+        Ok(sustained_errors_of(&selector(""), &selector(&counter.failure.to_string())))
+    }
+
+    /// The labels that all of its series share. A rule that keeps them has alerts that belong to the monitor.
+    #[must_use]
+    pub fn common_labels(&self) -> String {
+        let matchers = monitor_matchers(self.labels, self.other_instances).into_iter();
+        Vec::from_iter(matchers.filter(|it| it.op == Op::Equal).map(|it| it.name)).join(", ")
+    }
+
     /// The selector of what was recorded from a counter.
     #[must_use]
     pub fn recorded(&self, metric: &str, counter: &Counter) -> String {
@@ -222,17 +261,8 @@ impl Traffic<'_> {
     }
 
     fn matchers(&self) -> String {
-        let label = |name: &str| self.labels.get(name).map_or("", String::as_str);
-        let equal = |name: &str, from: &str| Matcher::new(name, Op::Equal, label(from)).to_string();
-        let mut matchers = vec![equal("project", "project")];
-        if label("job") == SENDER_POOL {
-            matchers.push(equal("sender", "instance"));
-            matchers
-                .extend(self.labels.contains_key(APPLICATION).then(|| equal("job", APPLICATION)));
-        } else {
-            matchers.extend(["job", "instance", "exporter"].map(|name| equal(name, name)));
-        }
-        matchers.join(",")
+        let matchers = monitor_matchers(self.labels, self.other_instances);
+        matchers.iter().map(ToString::to_string).collect::<Vec<_>>().join(",")
     }
 
     fn route_labels(&self) -> String {

@@ -4,6 +4,7 @@ pub mod consul;
 mod default_project;
 mod deployment_check;
 mod deployments;
+mod endpoint_trial;
 pub mod exporters;
 mod found;
 pub mod hosts;
@@ -24,6 +25,7 @@ mod packs;
 mod retirement;
 mod source_pulls;
 mod sources;
+mod trial_request;
 mod version_rollouts;
 mod versions;
 mod website_trial;
@@ -33,6 +35,7 @@ pub mod responses {
     pub use crate::{
         deployment_check::DeploymentHost,
         deployments::{DeploymentPlan, ObservedDeployment},
+        endpoint_trial::{EndpointFinding, EndpointTrialResult},
         exporters::OnHosts,
         found::FoundService,
         hosts::ObservedHost,
@@ -72,6 +75,7 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         pack_remove::routes,
         retirement::routes,
         version_rollouts::routes,
+        endpoint_trial::routes,
         website_trial::routes,
         source_pulls::routes,
         sources::routes,

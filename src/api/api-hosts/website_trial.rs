@@ -2,18 +2,13 @@
 //!
 //! The prober reports only that it failed. It matches bytes as UTF-8, and follows no redirect while it reads the body.
 
+use crate::trial_request::{Failure, TrialRequest, read_body};
 use axum::http::header::{CONTENT_TYPE, LOCATION};
 use encoding_rs::{Encoding, UTF_8};
-use reqwest::Url;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use std::time::Duration;
 use watchkeep_access::{Identity, Policy};
-use watchkeep_admission::{Put, Request, authorize::may_touch};
-use watchkeep_base::{error_chain::ErrorChain, http_client};
-use watchkeep_egress::outgoing::Guard;
-use watchkeep_model::{Kind, label::Labels, resource::Declared};
-use watchkeep_protocol::problem::ProblemItem;
+use watchkeep_model::Kind;
 use watchkeep_render::website_checks::status_codes;
 use watchkeep_web::{
     error::Problem,
@@ -22,9 +17,6 @@ use watchkeep_web::{
     routes,
 };
 
-/// As for the prober.
-const TIMEOUT: Duration = Duration::from_secs(5);
-const MAX_BODY_BYTES: usize = 10_000_000;
 /// A page names its encoding within this many bytes.
 const HEAD_BYTES: usize = 2_048;
 
@@ -81,55 +73,27 @@ async fn try_website(
     identity: Identity,
     Json(trial): Json<WebsiteTrial>,
 ) -> Result<axum::Json<WebsiteTrialResult>, Problem> {
-    let invalid = |field: &str, message: String| {
-        Problem::invalid(vec![ProblemItem::new(field, "WK-1005", message)])
+    let request = TrialRequest {
+        address: &trial.address,
+        project: &trial.project,
+        ca: &trial.ca,
+        insecure: trial.insecure,
+        target: json!({"job": "blackbox-http", "check": {}}),
     };
-    let url = Url::parse(&trial.address).ok().filter(|it| matches!(it.scheme(), "http" | "https"));
-    let url =
-        url.ok_or_else(|| invalid("address", "must begin with https:// or http://".to_owned()))?;
-    // A client may test only an address that it could also monitor.
-    let visible = deps.state();
-    let first_project = || visible.of(Kind::Project).next().map(|it| it.name.to_string());
-    let project = Some(trial.project.clone()).filter(|it| !it.is_empty()).or_else(first_project);
-    // The same parser as for the request decides where the login ends.
-    let mut anonymous = url.clone();
-    let has_login = url.password().is_some()
-        && anonymous.set_password(None).and(anonymous.set_username("")).is_ok();
-    let address = if has_login { anonymous.as_str() } else { &trial.address };
-    let spec = json!({"job": "blackbox-http", "project": project.unwrap_or_default(), "targets": [address], "check": {}});
-    let name = format!("trial-{:x}", watchkeep_base::unguessable::id128()).parse();
-    let name = name.map_err(|error| Problem::internal(format!("{error}")))?;
-    let put = Put::new(Declared { kind: Kind::Target, name, labels: Labels::new(), spec });
-    let is_own = visible.of(Kind::Target).any(|it| {
-        trial.repeats(&it.spec) && may_touch(&deps.unconfined_state(), &it.key(), &identity).is_ok()
-    });
-    if !is_own {
-        deps.authorizer(&identity)
-            .authorize(&mut Request { puts: vec![put], ..Request::default() })?;
-    }
-    let tls = (!trial.ca.trim().is_empty()).then(|| http_client::config_for(&trial.ca));
-    let tls = tls.transpose().map_err(|error| invalid("ca", error.to_string()))?;
-    let guard = Guard::of(&deps.unconfined_state());
-    if let Err(blocked) = guard.check_literal_address(&url) {
-        return Ok(axum::Json(found("blocked", &blocked.0)));
-    }
-    let result = async {
-        let client = guard.client(&url, &deps.lookup, tls, |it| {
-            it.timeout(TIMEOUT).danger_accept_invalid_certs(trial.insecure)
-        })?;
-        check_response(&trial, &url, client.get(url.clone()).send().await?).await
+    let result = match request.send(&deps, &identity, &|it| trial.repeats(it)).await? {
+        Ok(response) => check_response(&trial, response).await,
+        Err(failure) => Err(failure),
     };
-    let result = result.await;
-    Ok(axum::Json(
-        result.unwrap_or_else(|error| found("unreachable", &ErrorChain(&error.without_url()))),
-    ))
+    Ok(axum::Json(result.unwrap_or_else(|failure| match failure {
+        Failure::Blocked(reason) => found("blocked", &reason),
+        Failure::Unreachable(error) => found("unreachable", &error),
+    })))
 }
 
 async fn check_response(
     trial: &WebsiteTrial,
-    url: &Url,
-    mut response: reqwest::Response,
-) -> reqwest::Result<WebsiteTrialResult> {
+    response: reqwest::Response,
+) -> Result<WebsiteTrialResult, Failure> {
     let header =
         |name| response.headers().get(name).and_then(|it| it.to_str().ok()).map(str::to_owned);
     let status = response.status();
@@ -142,17 +106,14 @@ async fn check_response(
         }
     };
     if !is_accepted {
-        let target = location.filter(|_| status.is_redirection()).and_then(|it| url.join(&it).ok());
+        let target = location
+            .filter(|_| status.is_redirection())
+            .and_then(|it| response.url().join(&it).ok());
         return Ok(
             target.map_or_else(|| found("status", &status.as_u16()), |it| found("redirect", &it))
         );
     }
-    let mut body = Vec::new();
-    while body.len() < MAX_BODY_BYTES
-        && let Some(chunk) = response.chunk().await?
-    {
-        body.extend_from_slice(&chunk);
-    }
+    let body = read_body(response).await?;
     Ok(search(trial, &body, &content_type.unwrap_or_default()))
 }
 

@@ -5,12 +5,7 @@ use crate::{
     prepared::{Pages, PreparedPage, Published},
     select::{Inputs, Reading},
 };
-use std::{
-    collections::{BTreeSet, HashSet},
-    error::Error,
-    sync::Arc,
-    time::Duration,
-};
+use std::{collections::BTreeSet, error::Error, sync::Arc, time::Duration};
 use tokio::task::spawn_blocking;
 use watchkeep_base::{clock::now, timings::Timings};
 use watchkeep_health::{
@@ -22,6 +17,7 @@ use watchkeep_health::{
     },
 };
 use watchkeep_model::{Kind, Resource, UnixMs, cluster::DeclaredState, monitor, spec::StatusPage};
+use watchkeep_pack::requests::FAILURE_ALERT;
 use watchkeep_task::{RoundResult, Task, async_trait};
 use watchkeep_web::{AppState, deps::Deps};
 
@@ -100,8 +96,11 @@ impl Publisher {
         let statuses = observation.select(&ids, None, now);
         let shown: Vec<&Status<'_>> = statuses.iter().collect();
         let alerts = self.alerts(&shown).await;
-        let alerting =
-            alerts.map(|it| alerting_monitors(&observation.select(&ids, Some(&it), now)));
+        let mut alerting = observation.select(&ids, alerts.as_deref(), now);
+        alerting.retain(is_degraded_by_alert);
+        let failing =
+            alerting.iter().filter(|it| it.alerts.iter().any(|it| it.name == FAILURE_ALERT));
+        let id = |status: &Status<'_>| status.entry.monitor.id.clone();
         let source =
             History { replicas: &replicas, state: &declared, catalog: &observation.catalog };
         let days_key = history::cache_key(&shown, now);
@@ -117,7 +116,8 @@ impl Publisher {
             as_of: selected.as_of.or(previous.as_of),
             n_missed: selected.as_of.map_or(previous.n_missed.saturating_add(1), |_| 0),
             states: states.collect(),
-            alerting: alerting.unwrap_or_default(),
+            alerting: alerting.iter().map(id).collect(),
+            failing: failing.map(id).collect(),
             days,
             days_key,
         })
@@ -129,7 +129,7 @@ impl Publisher {
         let is_wanted = declared
             .specs::<StatusPage>()
             .flat_map(StatusPage::services)
-            .any(|it| it.degraded_by_alerts);
+            .any(|it| it.degraded_by_alerts || it.degraded_by_requests);
         if !is_wanted {
             return None;
         }
@@ -187,13 +187,9 @@ fn published_ids(declared: &DeclaredState) -> Vec<String> {
     ids.into_iter().collect()
 }
 
-/// A parent that has recovered is not among them: its alert only lasts for the sake of the monitors behind it.
-fn alerting_monitors(statuses: &[Status<'_>]) -> HashSet<String> {
-    statuses
-        .iter()
-        .filter(|it| it.state() == State::Degraded && matches!(it.reason, Reason::Alert(_)))
-        .map(|it| it.entry.monitor.id.clone())
-        .collect()
+/// A parent that has recovered is not: its alert only lasts for the sake of the monitors behind it.
+fn is_degraded_by_alert(status: &Status<'_>) -> bool {
+    status.state() == State::Degraded && matches!(status.reason, Reason::Alert(_))
 }
 
 /// A Prometheus that has stopped scraping still reports its last results.

@@ -34,13 +34,17 @@ pub struct Reading {
     pub(crate) states: HashMap<String, State>,
     /// The monitors that an alert makes degraded in the portal.
     pub(crate) alerting: HashSet<String>,
+    /// Those of them whose requests fail.
+    pub(crate) failing: HashSet<String>,
     pub(crate) days: Days,
     pub(crate) days_key: CacheKey,
 }
 
 impl Reading {
     fn state(&self, service: &StatusService, id: &str) -> Option<State> {
-        if service.degraded_by_alerts && self.alerting.contains(id) {
+        if service.degraded_by_alerts && self.alerting.contains(id)
+            || service.degraded_by_requests && self.failing.contains(id)
+        {
             return Some(State::Degraded);
         }
         self.states.get(id).copied()

@@ -17,7 +17,7 @@ mod tests;
 use super::{
     Common, api,
     client::{Client, encode_segment},
-    exit::{Exit, Outcome},
+    exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
 use clap::{Args, Subcommand};
@@ -72,6 +72,9 @@ pub(super) struct MonitorArgs {
     /// Show what would change
     #[arg(long, requires = "pack")]
     dry_run: bool,
+    /// Request an endpoint once, say what is recognised, and save nothing
+    #[arg(long, requires = "addresses", conflicts_with_all = ["dry_run", "edit", "remove", "add_alerts"])]
+    test: bool,
     /// Change the service with this name or id; an empty value clears a field
     #[arg(long, value_name = "NAME", requires = "pack")]
     edit: Option<String>,
@@ -127,6 +130,9 @@ fn run_pack(common: &Common, args: &MonitorArgs, client: &Client) -> Outcome {
         return Ok(Exit::Done);
     };
     let pack = find(&packs, name)?;
+    if args.test && name != "endpoint" {
+        return Err(Stop::Usage("--test is for `watchkeep monitor endpoint`".to_owned()));
+    }
     let services = format!("{PACKS}/{}/services", encode_segment(name));
     if let Some(service) = &args.remove {
         if name == "endpoint"

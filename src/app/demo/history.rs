@@ -33,7 +33,12 @@ fn shape(metric: &str, labels: &str) -> Option<Shape> {
         ("up", _) => Shape::Up,
         ("probe_success", _) => Shape::Probe,
         ("probe_duration_seconds", _) => Shape::Gauge(|now, load| now * (0.5 + load)),
-        ("http_requests_total", _) => Shape::Counter(|load| load.mul_add(16.0, 2.0)),
+        ("http_requests_total", r#"code="200",handler="/cart""#) => {
+            Shape::Counter(|load| load.mul_add(10.0, 1.0))
+        }
+        ("http_requests_total", r#"code="200",handler="/checkout""#) => {
+            Shape::Counter(|load| load.mul_add(5.0, 0.5))
+        }
         ("node_cpu_seconds_total", r#"cpu="0",mode="idle""#) => {
             Shape::Counter(|load| load.mul_add(-0.6, 1.0))
         }

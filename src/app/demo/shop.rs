@@ -28,11 +28,54 @@ fn page(uptime: Duration) -> (StatusCode, &'static str) {
     }
 }
 
-/// Between 6 and 14 requests a second, after those of the sample history.
+/// One route of the service, with its part of all requests, the part of those that fails, and its mean time.
+struct Route {
+    path: &'static str,
+    share: f64,
+    failing: f64,
+    mean_seconds: f64,
+}
+
+const ROUTES: [Route; 3] = [
+    Route { path: "/cart", share: 0.6, failing: 0.0, mean_seconds: 0.03 },
+    Route { path: "/checkout", share: 0.3, failing: 0.005, mean_seconds: 0.12 },
+    Route { path: "/payments", share: 0.1, failing: 0.08, mean_seconds: 0.4 },
+];
+const BUCKETS: [f64; 7] = [0.01, 0.05, 0.1, 0.25, 0.5, 2.5, f64::INFINITY];
+
+/// Between 6 and 14 requests a second, after those of the sample history. About one in a hundred fails.
 fn metrics(uptime: Duration) -> String {
     let seconds = uptime.as_secs_f64();
-    let requests = (seconds / 50.0).sin().mul_add(200.0, seconds.mul_add(10.0, 2e6)).floor();
-    format!("# TYPE http_requests_total counter\nhttp_requests_total{{code=\"200\"}} {requests}\n")
+    let all = (seconds / 50.0).sin().mul_add(200.0, seconds.mul_add(10.0, 2e7));
+    let mut counters = vec!["# TYPE http_requests_total counter".to_owned()];
+    let mut times = vec!["# TYPE http_request_duration_seconds histogram".to_owned()];
+    for Route { path, share, failing, mean_seconds } in ROUTES {
+        let requests = all * share;
+        for (code, part) in
+            [(200, 1.0 - failing), (500, failing)].into_iter().filter(|it| it.1 > 0.0)
+        {
+            counters.push(format!(
+                r#"http_requests_total{{code="{code}",handler="{path}"}} {}"#,
+                (requests * part).floor()
+            ));
+        }
+        let mut add = |suffix: &str, labels: &str, value: f64| {
+            times.push(format!(
+                r#"http_request_duration_seconds_{suffix}{{handler="{path}"{labels}}} {value}"#
+            ));
+        };
+        for limit in BUCKETS {
+            let faster = -(-limit / mean_seconds).exp_m1();
+            add(
+                "bucket",
+                &format!(r#",le="{limit}""#).replace("inf", "+Inf"),
+                (requests * faster).floor(),
+            );
+        }
+        add("sum", "", requests * mean_seconds);
+        add("count", "", requests.floor());
+    }
+    [counters, times].concat().join("\n") + "\n"
 }
 
 #[cfg(test)]

@@ -154,6 +154,7 @@ pub const LATER: &[Later] = &[
     Later { since: 7, kind: Kind::PackDefinition, path: "account" },
     Later { since: 7, kind: Kind::PackDefinition, path: "finds/container" },
     Later { since: 8, kind: Kind::PackDefinition, path: "requests" },
+    Later { since: 8, kind: Kind::PackDefinition, path: "fields/*/forbids" },
     Later { since: 7, kind: Kind::Job, path: "host" },
     Later { since: 7, kind: Kind::Contact, path: "wechat" },
     Later { since: 7, kind: Kind::Contact, path: "user" },
@@ -169,6 +170,7 @@ pub const LATER: &[Later] = &[
     Later { since: 7, kind: Kind::Source, path: "imported" },
     Later { since: 8, kind: Kind::Target, path: "ids" },
     Later { since: 8, kind: Kind::Target, path: "titles" },
+    Later { since: 8, kind: Kind::Target, path: "scrape" },
     Later { since: 8, kind: Kind::Exporter, path: "ids" },
     Later { since: 8, kind: Kind::Exporter, path: "titles" },
     Later { since: 8, kind: Kind::Settings, path: "prometheus/max_series" },
@@ -178,6 +180,7 @@ pub const LATER: &[Later] = &[
     Later { since: 8, kind: Kind::RuleGroup, path: "fallback" },
     Later { since: 8, kind: Kind::RuleGroup, path: "replaces_packs" },
     Later { since: 8, kind: Kind::StatusPage, path: "groups/*/services/*/degraded_by_alerts" },
+    Later { since: 8, kind: Kind::StatusPage, path: "groups/*/services/*/degraded_by_requests" },
 ];
 
 impl fmt::Display for Later {

@@ -48,6 +48,8 @@ const FIELDS: &[(Kind, &str, Kind)] = &[
     (Kind::Target, "project", Kind::Project),
     (Kind::Target, "check/basic_auth/password_secret", Kind::Secret),
     (Kind::Target, "check/authorization/credentials_secret", Kind::Secret),
+    (Kind::Target, "scrape/basic_auth/password_secret", Kind::Secret),
+    (Kind::Target, "scrape/authorization/credentials_secret", Kind::Secret),
     (Kind::Source, "project", Kind::Project),
     (Kind::Source, "token_secret", Kind::Secret),
     (Kind::Source, "basic_auth/password_secret", Kind::Secret),

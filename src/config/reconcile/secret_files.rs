@@ -77,7 +77,7 @@ fn fault(component: &Component, secret: &str, reason: &str, before: &[Fault]) ->
     let consequence = match component.secret_wrappers.contains_key(secret) {
         true => format!("{} is refused where it shows it", component.name),
         false if component.secret_projects.contains_key(secret) => {
-            "website checks that need it cannot log in".to_owned()
+            "the monitors that need it cannot log in".to_owned()
         }
         false => "scrape jobs and remote storages that need it are refused".to_owned(),
     };

@@ -35,6 +35,9 @@ pub struct Field {
     /// The allowed values; empty = any.
     #[serde(default)]
     pub choices: Vec<String>,
+    /// Texts that a password must not contain, because the exporter misreads them.
+    #[serde(default)]
+    forbids: Vec<String>,
     /// It may stay empty.
     #[serde(default)]
     pub optional: bool,
@@ -231,6 +234,13 @@ impl FormValues {
                     return Err("belongs in `secrets`".to_owned());
                 }
                 let secret = secret.filter(|secret| !secret.expose().is_empty());
+                let is_in_secret =
+                    |text: &&String| secret.as_ref().is_some_and(|it| it.expose().contains(*text));
+                if let Some(text) = field.forbids.iter().find(is_in_secret) {
+                    return Err(format!(
+                        "must not contain `{text}`, which the exporter misreads; give the account another"
+                    ));
+                }
                 self.secrets.extend(secret.map(|secret| (name, secret)));
             }
             FieldKind::List | FieldKind::Hosts => {

@@ -4,14 +4,17 @@ use super::{MonitorType, Pack, Packs};
 use serde::Deserialize;
 use std::collections::BTreeSet;
 use watchkeep_model::{
-    label::{is_label_name, is_metric_name},
+    label::{Labels, is_label_name, is_metric_name},
     matcher::{Matcher, Op},
+    promql,
 };
 
 /// The pack with the alerts about requests. It has no monitors of its own, and applies to those of all applications.
 pub const REQUESTS: &str = "requests";
 pub const FAILURE_ALERT: &str = "RequestsFail";
 pub const SLOWNESS_ALERT: &str = "RequestsSlow";
+/// It is off for a monitor until a threshold gives it a number.
+pub const STOPPED_ALERT: &str = "RequestsStopped";
 
 /// The names that count as requests, and as their durations, where no row names the metric.
 const COUNTER_SHAPE: &str = r"\w*(request|response|http_server_duration)\w*_(total|count)";
@@ -120,20 +123,19 @@ impl<'p> Conventions<'p> {
     /// Matchers for the names of all counters of requests.
     #[must_use]
     pub fn any_counter(&self) -> String {
-        name_matchers(&self.counters(), COUNTER_SHAPE, "")
+        name_matchers(&self.counters(), COUNTER_SHAPE, "").map(|it| it.to_string()).join(",")
     }
 
     /// Matchers for the names of all durations, each with a suffix such as `_sum`.
     #[must_use]
     pub fn any_duration(&self, suffix: &str) -> String {
-        name_matchers(&self.durations(), DURATION_SHAPE, suffix)
+        name_matchers(&self.durations(), DURATION_SHAPE, suffix).map(|it| it.to_string()).join(",")
     }
 
     /// Matchers that leave out health checks and scrapes, which would dilute the share of failures.
     #[must_use]
     pub fn without_health_checks(&self) -> String {
-        let matcher = |label| Matcher::new(label, Op::NotRegex, HEALTH_ROUTES).to_string();
-        self.route_labels().into_iter().map(matcher).collect::<Vec<_>>().join(",")
+        without_health_checks(&self.route_labels())
     }
 
     /// Lists of matchers, of which a recorded series with this outcome satisfies one.
@@ -147,6 +149,30 @@ impl<'p> Conventions<'p> {
         self.0.iter().map(matchers).collect()
     }
 
+    /// The counter that the rules would prefer, on a page in Prometheus' text format.
+    #[must_use]
+    pub fn find_counter<'t>(&self, page: &'t str) -> Option<&'t str> {
+        let known = self.counters();
+        let tests = name_matchers(&known, COUNTER_SHAPE, "").map(|it| it.test().ok());
+        let counter = |line: &'t str| {
+            let name = line.split_once('{')?.0;
+            let named = Labels::from([("__name__".to_owned(), name.to_owned())]);
+            tests.iter().flatten().all(|it| it.holds(&named)).then_some(())?;
+            let series = promql::read(&line[..=line.rfind('}')?]).ok()?;
+            let matchers = promql::selectors(&series).pop()?.matchers.matchers.into_iter();
+            let labels: Labels = matchers.map(|it| (it.name, it.value)).collect();
+            let mut statuses =
+                self.status_matchers(name, Outcome::Any).filter(|it| labels.contains_key(&it.name));
+            statuses.any(|it| it.test().is_ok_and(|it| it.holds(&labels))).then_some(name)
+        };
+        let is_known = |line: &&str| line.split_once('{').is_some_and(|it| known.contains(&it.0));
+        // Testing a status compiles a pattern.
+        let mut seen = BTreeSet::new();
+        let firsts: Vec<&str> =
+            page.lines().filter(|it| seen.insert(it.split_once('{').map(|it| it.0))).collect();
+        firsts.iter().copied().filter(is_known).chain(firsts.iter().copied()).find_map(counter)
+    }
+
     /// The matchers that may select this outcome in one counter.
     pub fn status_matchers(
         &self,
@@ -156,6 +182,13 @@ impl<'p> Conventions<'p> {
         let rows = self.0.iter().filter(move |it| it.failed.is_none() || it.counter == counter);
         rows.map(move |it| it.status_matcher(outcome))
     }
+}
+
+/// As [`Conventions::without_health_checks`], for a metric whose labels are known. It is far shorter.
+#[must_use]
+pub fn without_health_checks(route_labels: &[&str]) -> String {
+    let matcher = |label: &&str| Matcher::new(*label, Op::NotRegex, HEALTH_ROUTES).to_string();
+    route_labels.iter().map(matcher).collect::<Vec<_>>().join(",")
 }
 
 /// How many of a duration's units make a second.
@@ -170,10 +203,10 @@ pub fn in_milliseconds() -> String {
     format!(".*_({})(_.*)?", MILLISECONDS.join("|"))
 }
 
-fn name_matchers(known: &[&str], shape: &str, suffix: &str) -> String {
+fn name_matchers(known: &[&str], shape: &str, suffix: &str) -> [Matcher; 2] {
     let names = [known, &[shape]].concat().join("|");
     let wanted = Matcher::new("__name__", Op::Regex, format!("({names}){suffix}"));
-    format!("{wanted},{}", Matcher::new("__name__", Op::NotRegex, OTHER_METRICS))
+    [wanted, Matcher::new("__name__", Op::NotRegex, OTHER_METRICS)]
 }
 
 /// In the order of the table.
@@ -199,6 +232,22 @@ impl Pack {
 mod tests {
     use super::*;
     use serde_json::json;
+
+    #[test]
+    fn a_counter_is_found_on_the_page_of_each_library() {
+        let packs = Packs::of(&watchkeep_model::fixture::cluster(1));
+        let conventions = Conventions::of(&packs);
+        let folder = watchkeep_base::testing::repository_path("tests/data/applications");
+        for file in std::fs::read_dir(folder).unwrap() {
+            let page = std::fs::read_to_string(file.unwrap().path()).unwrap();
+            assert!(conventions.find_counter(&page).is_some(), "{page}");
+        }
+        let unknown =
+            "client_requests_total{code=\"200\"} 1\nrequests_total{status=\"ok\"} 1\nup 1\n";
+        assert_eq!(conventions.find_counter(unknown), None);
+        let both = "pay_requests_total{code=\"200\"} 1\ngin_requests_total{url=\"/{id}\",code=\"200\"} 1\n";
+        assert_eq!(conventions.find_counter(both), Some("gin_requests_total"));
+    }
 
     #[test]
     fn a_row_that_would_break_the_rules_or_never_match_is_refused() {

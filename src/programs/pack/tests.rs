@@ -70,3 +70,17 @@ fn shared_objects_have_no_placeholders() {
         assert!(pack.shared.iter().all(|it| !it.spec.to_string().contains("${")), "{}", pack.name);
     }
 }
+
+#[test]
+fn a_password_that_the_exporter_would_misread_is_refused_by_its_character() {
+    let errors = |password: &str| {
+        let values = serde_json::from_value(serde_json::json!({"hosts": "db-1"})).unwrap();
+        let secret = watchkeep_base::redact::Secret::new(password.to_owned());
+        let form = crate::built_in::get("mysqld")
+            .unwrap()
+            .form_values(values, [("password".to_owned(), secret)].into());
+        form.err().unwrap_or_default()
+    };
+    assert!(errors("Kx7?mQ2vLp9")[0].message.contains("`?`"));
+    assert!(errors("100%sure(ly)").is_empty());
+}

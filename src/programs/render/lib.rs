@@ -29,6 +29,7 @@ pub mod routing;
 pub mod rule_tests;
 pub mod scrape_pools;
 pub mod scrape_timing;
+pub mod scrape_urls;
 pub mod snmp_exporter;
 pub mod suppression;
 pub mod thanos;

@@ -111,6 +111,7 @@ fn component(
     component.live_dir = Some(live_dir);
     component.secrets_dir = Some(context.facts.secrets_dir.clone());
     component.secrets = secrets::used(context.state);
+    crate::scrape_urls::add_secrets(context.state, &mut component);
     component.checks.extend([check(frame), web_config::check(frame)]);
     web_config::require_password(context, frame, &mut component)?;
     component.reload = Some(Reload::at(&listen, "prometheus"));

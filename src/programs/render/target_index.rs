@@ -7,6 +7,7 @@ use watchkeep_model::{Kind, Name, cluster::DeclaredState};
 #[derive(Default)]
 pub(crate) struct TargetIndex {
     pub(crate) with_check: Vec<Name>,
+    pub(crate) with_urls: Vec<Name>,
     /// The modules of `blackbox_exporter` that labels name.
     pub(crate) modules: BTreeSet<String>,
     pub(crate) names_shards: bool,
@@ -23,6 +24,9 @@ impl TargetIndex {
                 index
                     .modules
                     .extend(target.spec["labels"][MODULE_LABEL].as_str().map(str::to_owned));
+                index
+                    .with_urls
+                    .extend(target.spec["scrape"].is_object().then(|| target.name.clone()));
                 index.names_shards |= target.spec.get("shard").is_some();
             }
             index

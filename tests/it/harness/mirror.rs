@@ -215,14 +215,15 @@ fn pack(files: &[(String, PathBuf)], archive: &Path) {
 }
 
 /// Writes the CA certificate to `ca_file`.
-fn tls(ca_file: &Path) -> tokio_rustls::TlsAcceptor {
+pub fn tls(ca_file: &Path) -> tokio_rustls::TlsAcceptor {
     let mut ca = rcgen::CertificateParams::default();
     ca.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
     ca.distinguished_name.push(rcgen::DnType::CommonName, "authority of the test");
     let ca = rcgen::CertifiedIssuer::self_signed(ca, rcgen::KeyPair::generate().unwrap()).unwrap();
     fs::write(ca_file, ca.pem()).unwrap();
     let key = rcgen::KeyPair::generate().unwrap();
-    let names = [ADDRESS, "github.com", "dl.grafana.com"].map(str::to_owned);
+    let names =
+        [ADDRESS, super::network::SERVER, "github.com", "dl.grafana.com"].map(str::to_owned);
     let leaf = rcgen::CertificateParams::new(names).unwrap().signed_by(&key, &ca).unwrap();
     let key = rustls::pki_types::PrivatePkcs8KeyDer::from(key.serialize_der());
     let config = rustls::ServerConfig::builder().with_no_client_auth();

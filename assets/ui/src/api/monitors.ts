@@ -77,10 +77,12 @@ export const monitorEvents = (id: string, state: MonitorState) =>
 export type Requests = Schemas["MonitorRequests"];
 export type RequestGraphs = Schemas["RequestGraphs"];
 
-export const monitorRequests = (id: string) =>
+export const monitorRequests = (id: string, replicas: boolean) =>
   queryOptions({
-    queryKey: ["monitors", "requests", id],
-    queryFn: ({ signal }) => get("/api/v1/monitors/{id}/requests", { path: { id }, signal }),
+    queryKey: ["monitors", "requests", id, replicas],
+    queryFn: ({ signal }) =>
+      get("/api/v1/monitors/{id}/requests", { path: { id }, params: { replicas }, signal }),
+    placeholderData: keepPreviousData,
     refetchInterval: REFRESH_MS,
   });
 

@@ -104,6 +104,10 @@ export function tryWebsite(
   return call("POST", "/api/v1/websites/trial", { body });
 }
 
+export function tryEndpoint(body: Partial<Schemas["EndpointTrial"]>) {
+  return call("POST", "/api/v1/endpoints/trial", { body });
+}
+
 /** A dry run of removing a service. */
 export function foreseeStop(pack: string, service: string): Promise<Plan> {
   return call("DELETE", "/api/v1/packs/{pack}/services/{service}", {

@@ -698,6 +698,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/endpoints/trial": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Try a metrics endpoint once. */
+        post: operations["try_endpoint"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/events": {
         parameters: {
             query?: never;
@@ -5721,6 +5738,40 @@ export interface components {
             /** @description How many. */
             n_ended: number;
         };
+        /**
+         * @description `requests`: they are recognised. `metrics`: it has only others. `not_metrics`: it is another kind of page. `login`: that
+         *     is missing or wrong. `blocked`: nodes may not request the address themselves.
+         * @enum {string}
+         */
+        EndpointFinding: "requests" | "metrics" | "not_metrics" | "login" | "redirect" | "status" | "unreachable" | "blocked";
+        /** @description A plain GET. Never printed. */
+        EndpointTrial: {
+            /**
+             * @description `host:port`, or a URL, which may have a login.
+             * @default
+             */
+            address: string;
+            /**
+             * @description PEM.
+             * @default
+             */
+            ca: string;
+            /** @default false */
+            insecure: boolean;
+            /**
+             * @description The monitor's; it decides which addresses the client may try. Empty = any of the client's.
+             * @default
+             */
+            project: string;
+        };
+        /** @description What a scrape would find. */
+        EndpointTrialResult: {
+            /** @description The counter of requests, the address of a redirect, the status code, or the error. */
+            detail: string;
+            finding: components["schemas"]["EndpointFinding"];
+            /** @description In the first 10 MB. */
+            n_series: number;
+        };
         /** @description Who would be notified. */
         Explained: {
             /** @description The requested instant, RFC 3339. */
@@ -6434,6 +6485,11 @@ export interface components {
             down_alerts: string[];
             /** @description Why the last scrape failed, in Prometheus' words. */
             error?: string | null;
+            /**
+             * Format: double
+             * @description Of an application: the share of its requests that failed in the last five minutes.
+             */
+            failed_share?: number | null;
             /** @description What keeps its alerts, or some of them, from being notified now. */
             held_back: components["schemas"]["HeldBackBy"][];
             /** @description Unique, and kept through every edit. */
@@ -6666,14 +6722,22 @@ export interface components {
             has_ids_in_routes: boolean;
             /** @description The counter keeps falling, as when workers with separate counters share a port. */
             has_separate_workers: boolean;
+            ignoring?: components["schemas"]["RequestsThreshold"] | null;
             /** @description The alerts of the pack `requests` are not set up for this monitor. */
             lacks_alerts: boolean;
             /** @description The counter that is read; none if none is recognised. */
             metric?: string | null;
+            /** @description All that are recognised. */
+            metrics: string[];
+            /** @description The monitors of its service, with itself: those of its target, or of its project in a job with a name of its own. */
+            n_replicas: number;
+            /** @description `PromQL` for a preview of `RequestsFail`, without the comparison. It reaches back to before the alert existed. */
+            past_errors?: string | null;
             /** Format: double */
             requests: number;
             /** @description At most 20: those that fail most, then the busiest. */
             routes: components["schemas"]["MonitorRoute"][];
+            stopping?: components["schemas"]["RequestsThreshold"] | null;
         };
         MonitorRoute: {
             /** Format: double */
@@ -7270,6 +7334,11 @@ export interface components {
                 down_alerts: string[];
                 /** @description Why the last scrape failed, in Prometheus' words. */
                 error?: string | null;
+                /**
+                 * Format: double
+                 * @description Of an application: the share of its requests that failed in the last five minutes.
+                 */
+                failed_share?: number | null;
                 /** @description What keeps its alerts, or some of them, from being notified now. */
                 held_back: components["schemas"]["HeldBackBy"][];
                 /** @description Unique, and kept through every edit. */
@@ -8146,6 +8215,12 @@ export interface components {
             p50_seconds?: string | null;
             p95_seconds?: string | null;
             per_second: string;
+        };
+        /** @description A threshold that applies to the monitor. */
+        RequestsThreshold: {
+            /** @description None unless it is for this monitor alone, and of its project. */
+            name?: string | null;
+            never: boolean;
         };
         /** @description What leaves with a host. */
         Retirement: {
@@ -10697,7 +10772,7 @@ export interface components {
             job: string;
             /** @description Name of a project. */
             project: string;
-            /** @description `host:port`, at least one. */
+            /** @description `host:port`, at least one. With `scrape`: URLs. */
             targets: string[];
             /** @description Labels put on their series; none of the dimensions a project sets. */
             labels?: {
@@ -10710,6 +10785,8 @@ export interface components {
             shard?: number | null;
             /** @description Options for websites, in a job that probes through the nodes' `blackbox_exporter`. */
             check?: components["schemas"]["HttpCheck"] | null;
+            /** @description Scrapes URLs, in a job without settings. May be `{}`. */
+            scrape?: components["schemas"]["ScrapeOptions"] | null;
             /** @description The names of single monitors, by address. They take the place of `title`. */
             titles?: {
                 [key: string]: string;
@@ -10721,6 +10798,17 @@ export interface components {
             ids?: {
                 [key: string]: string;
             };
+        };
+        /** @description How the URLs of a target are requested. */
+        ScrapeOptions: {
+            /** @description A user name and password. */
+            basic_auth?: components["schemas"]["BasicLogin"] | null;
+            /** @description A token. */
+            authorization?: components["schemas"]["TokenLogin"] | null;
+            /** @description Certificates of the site's authority, as PEM text. None = the public authorities. */
+            ca?: string | null;
+            /** @description Any certificate is accepted. */
+            insecure_skip_verify?: boolean;
         };
         /** @description Spec of a `job`: something that runs on a schedule and calls an address when it has run. */
         Job: {
@@ -12576,6 +12664,8 @@ export interface components {
             monitor: string;
             /** @description Shows it as degraded while a warning or critical alert about it fires. Otherwise only its checks count. */
             degraded_by_alerts?: boolean;
+            /** @description The same for the alert about its failed requests alone. */
+            degraded_by_requests?: boolean;
         };
         /** @description A message to the visitors of a page. */
         StatusNote: {
@@ -16208,6 +16298,57 @@ export interface operations {
             };
         };
     };
+    try_endpoint: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["EndpointTrial"];
+            };
+        };
+        responses: {
+            /** @description The result */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["EndpointTrialResult"];
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     events: {
         parameters: {
             query?: never;
@@ -19148,7 +19289,10 @@ export interface operations {
     };
     monitor_requests: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Counts all replicas together. */
+                replicas?: boolean;
+            };
             header?: never;
             path: {
                 /** @description Its `id` in the list */

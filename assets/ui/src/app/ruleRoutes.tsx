@@ -15,6 +15,8 @@ interface NewSearch {
   expr?: string | undefined;
   metric?: string | undefined;
   template?: string | undefined;
+  /** Matchers for the series of a monitor. */
+  filter?: string | undefined;
 }
 interface OneSearch {
   tab?: RuleTab | undefined;
@@ -47,6 +49,7 @@ const ruleNew = createRoute({
     expr: search.long(raw.expr),
     metric: search.text(raw.metric),
     template: search.text(raw.template),
+    filter: search.long(raw.filter),
   }),
   component: screen(() => import("../screens/rules/RuleNew"), "RuleNew", "rules", "routes"),
 });

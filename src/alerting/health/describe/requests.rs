@@ -32,8 +32,15 @@ pub(super) async fn add(replicas: &Replicas, state: &DeclaredState, failure: Fai
     let packs = Packs::of(state);
     let conventions = Conventions::of(&packs);
     let at = at.unwrap_or_else(now);
-    let traffic =
-        Traffic { replicas, state, conventions: &conventions, labels, at, minutes: MINUTES };
+    let traffic = Traffic {
+        replicas,
+        state,
+        conventions: &conventions,
+        labels,
+        other_instances: &[],
+        at,
+        minutes: MINUTES,
+    };
     let detail = match is_failing {
         true => Box::pin(failures(traffic, language)).await,
         false => slowness(&traffic, language).await,

@@ -10,6 +10,7 @@
 mod catalog;
 pub mod day;
 mod down_since;
+mod failed_share;
 pub mod history;
 mod job_text;
 pub mod load;

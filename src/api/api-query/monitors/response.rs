@@ -99,6 +99,8 @@ pub struct Monitor {
     /// The last day in half hours, the oldest first; empty if Prometheus does not respond.
     #[serde(deserialize_with = "lenient::unread")]
     day: Vec<MonitorBucket>,
+    /// Of an application: the share of its requests that failed in the last five minutes.
+    failed_share: Option<f64>,
     /// Only of machines.
     #[serde(deserialize_with = "lenient::unread")]
     usage: Option<MonitorUsage>,
@@ -210,12 +212,14 @@ pub(super) async fn monitors(
     // They only order the alerts, so the states are sent without them too.
     let handlers = handlers(deps, statuses).unwrap_or_default();
     let statuses: Vec<&Status<'_>> = statuses.iter().collect();
-    let (days, usage) = tokio::join!(
+    let (days, usage, failed_shares) = tokio::join!(
         optional(history.day(&deps.store, &statuses, now())),
-        optional(history.usage(&statuses))
+        optional(history.usage(&statuses)),
+        optional(history.failed_shares(&statuses))
     );
     let mut days = days.into_iter();
     let mut usage = usage.into_iter();
+    let mut failed_shares = failed_shares.into_iter();
     let tree = routing::tree(&state).ok();
     let matching = tree.as_ref().and_then(|tree| Matching::of(tree).ok());
     let seen = deps.state();
@@ -241,6 +245,7 @@ pub(super) async fn monitors(
             behind: behind
                 .parent(&own.id)
                 .map(|it| MonitorParent { id: it.id.clone(), title: it.title.clone() }),
+            failed_share: failed_shares.next().flatten(),
             n_behind: behind.count(&own.id),
             notifies: matching.iter().flat_map(|it| notifies(&state, it, &down)).collect(),
             down_alerts: Some(down.into_iter().map(|rule| rule.alert).collect()),
@@ -352,6 +357,7 @@ fn monitor(
         availability: day.sum.availability(),
         day: buckets.collect(),
         usage: usage.map(MonitorUsage::from),
+        failed_share: None,
         maintenance: None,
         held_back: Vec::new(),
         behind: None,

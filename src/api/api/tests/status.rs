@@ -122,10 +122,11 @@ async fn all_targets_are_listed_only_when_a_published_one_has_changed() {
 
 #[tokio::test]
 async fn an_alert_counts_only_where_the_publisher_chooses_so() {
-    for (name, degraded_by_alerts, expected) in [
-        ("CertificateExpires", false, ["up", "down", "unknown"]),
-        ("CertificateExpires", true, ["degraded", "down", "unknown"]),
-        (watchkeep_model::dependency::ALERT, true, ["up", "down", "unknown"]),
+    for (name, choice, expected) in [
+        ("CertificateExpires", "degraded_by_requests", ["up", "down", "unknown"]),
+        ("CertificateExpires", "degraded_by_alerts", ["degraded", "down", "unknown"]),
+        ("RequestsFail", "degraded_by_requests", ["degraded", "down", "unknown"]),
+        (watchkeep_model::dependency::ALERT, "degraded_by_alerts", ["up", "down", "unknown"]),
     ] {
         let (site, token) = seeded().await;
         let alerts = ["web", "api", "old"].iter().enumerate().map(|(n, monitor)| {
@@ -138,7 +139,7 @@ async fn an_alert_counts_only_where_the_publisher_chooses_so() {
         site.cluster.component(1, "alertmanager", ProcessState::Ready, None);
         site.cluster.set_response(1, "alertmanager", "/api/v2/alerts", &Value::from_iter(alerts));
         let mut spec = page(&["web", "api", "old"]);
-        spec["groups"][0]["services"][0]["degraded_by_alerts"] = degraded_by_alerts.into();
+        spec["groups"][0]["services"][0][choice] = true.into();
         spec["groups"][0]["services"][1]["degraded_by_alerts"] = true.into();
         assert_eq!(site.bearer(&token, "PUT", OBJECT, json!({"spec": spec})).await.status, 200);
         publish(&site).await;

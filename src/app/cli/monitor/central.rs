@@ -70,10 +70,9 @@ pub(super) fn try_login(
         return Ok(());
     }
     if logins.iter().any(|it| rejects_password(&it.detail)) {
-        output::note("check the user name and the password");
-    } else {
-        advice(pack, &body["values"]).lines().for_each(output::note);
+        output::note("check the user name and the password, and that the account exists");
     }
+    advice(pack, &body["values"]).lines().for_each(output::note);
     Err(anyhow!("nothing was saved; --no-login-test saves it anyway").into())
 }
 

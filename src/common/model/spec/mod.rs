@@ -19,6 +19,7 @@ mod remote_storage;
 mod report;
 mod routing;
 mod rules;
+mod scrape_url;
 mod scraping;
 mod settings;
 mod sign_in;
@@ -54,6 +55,7 @@ pub use routing::{
     Inhibition, Policy, PolicyLine, PolicyStep, Route, Silence, SilenceMatcher, TimeInterval,
 };
 pub use rules::{Fallback, JobsByProject, Rule, RuleGroup, RuleTest};
+pub use scrape_url::{ScrapeOptions, ScrapeUrl};
 pub use scraping::{HOST_EXPORTER, Host, ScrapeJob, Target, host_and_port};
 pub use settings::{
     AlertmanagerSettings, AuditSettings, BundleSettings, HeartbeatMethod, HeartbeatSettings,

@@ -17,7 +17,7 @@ pub struct Target {
     pub job: String,
     /// Name of a project.
     pub project: String,
-    /// `host:port`, at least one.
+    /// `host:port`, at least one. With `scrape`: URLs.
     pub targets: Vec<String>,
     /// Labels put on their series; none of the dimensions a project sets.
     #[serde(default, skip_serializing_if = "Labels::is_empty")]
@@ -28,6 +28,9 @@ pub struct Target {
     /// Options for websites, in a job that probes through the nodes' `blackbox_exporter`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub check: Option<Box<super::HttpCheck>>,
+    /// Scrapes URLs, in a job without settings. May be `{}`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scrape: Option<Box<super::ScrapeOptions>>,
     /// The names of single monitors, by address. They take the place of `title`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub titles: BTreeMap<String, String>,

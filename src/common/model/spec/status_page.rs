@@ -48,6 +48,9 @@ pub struct StatusService {
     /// Shows it as degraded while a warning or critical alert about it fires. Otherwise only its checks count.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub degraded_by_alerts: bool,
+    /// The same for the alert about its failed requests alone.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub degraded_by_requests: bool,
 }
 
 /// A message to the visitors of a page.

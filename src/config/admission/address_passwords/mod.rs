@@ -3,7 +3,7 @@
 //! | address of | becomes |
 //! | --- | --- |
 //! | an exporter's flag or variable | `redis://user:$(SECRET)@host`, which the node fills in for the exporter |
-//! | a website | the address alone, since it is a label of the series; the check gets `basic_auth` |
+//! | a website, or a URL of metrics | the address alone, since it is a label of the series; `check` or `scrape` gets `basic_auth` |
 //!
 //! This runs before authorization and before recipients are chosen, so that both see the final objects.
 
@@ -50,6 +50,7 @@ pub fn applies(request: &Request) -> bool {
     request.puts.iter().any(|Put { declared, .. }| {
         addresses(declared.kind, &declared.spec).any(|it| Login::all(it).next().is_some())
             || check_of(&declared.spec)["basic_auth"].is_object()
+            || declared.spec["scrape"]["basic_auth"].is_object()
     })
 }
 

@@ -81,7 +81,9 @@ pub(super) fn has_movable_login(state: &DeclaredState, object: &Resource) -> boo
 /// A check sends its login to all its addresses, so each address with a different one becomes an object of its own.
 pub(super) fn split(state: &DeclaredState, mut put: Put) -> Vec<Put> {
     let all = probed(&put.declared.spec).to_vec();
-    if all.len() < 2 || !is_website(state, &put.declared) {
+    if all.len() < 2
+        || !(put.declared.spec["scrape"].is_object() || is_website(state, &put.declared))
+    {
         return vec![put];
     }
     // Addresses without a login stay in the object, and keep their series.
@@ -120,6 +122,15 @@ pub(super) fn move_login(
 ) {
     let spec = &object.spec;
     if WITHOUT_LOGIN.iter().any(|it| probes(spec)["job"] == *it || spec["program"] == *it) {
+        remove_logins(&mut object.spec);
+    } else if spec["scrape"].is_object() {
+        let Some(login) = probed(spec).first().and_then(login) else { return };
+        let Some(password_secret) = secret_for(&login) else { return };
+        let basic_auth = BasicLogin { username: login.user(), password_secret };
+        if let Some(options) = object.spec["scrape"].as_object_mut() {
+            options.remove("authorization");
+            options.insert("basic_auth".to_owned(), json!(basic_auth));
+        }
         remove_logins(&mut object.spec);
     } else if let Some(check) = check_with_login(state, object, secret_for) {
         probes_mut(&mut object.spec)["check"] = json!(check);

@@ -44,8 +44,13 @@ impl<'a> Confinement<'a> {
         let others = state.of(Kind::Target).filter(|target| {
             target.spec["project"].as_str().is_some_and(|project| !own_projects.holds(project))
         });
-        let taken =
-            others.flat_map(|target| addresses(&target.spec)).filter_map(normalize).collect();
+        let mut taken = HashSet::new();
+        for target in others {
+            taken.extend(addresses(&target.spec).filter_map(normalize));
+            // One page of metrics has many URLs, so the whole server is taken.
+            let urls = addresses(&target.spec).filter(|_| target.spec["scrape"].is_object());
+            taken.extend(urls.filter_map(parts).map(|(host, port)| host_address(host, port)));
+        }
         let members = state.members.values().flat_map(|member| {
             let url_host = parts(&member.url).map(|(host, _)| host);
             url_host.into_iter().chain([member.name.to_ascii_lowercase()])
@@ -56,7 +61,7 @@ impl<'a> Confinement<'a> {
     /// Returns the fields of a target that the author may not declare.
     pub(super) fn check(&self, declared: &Declared) -> Vec<ProblemItem> {
         let stored = self.state.get(declared.kind, declared.name.as_str()).filter(|stored| {
-            ["job", "project", "check"]
+            ["job", "project", "check", "scrape"]
                 .iter()
                 .all(|field| stored.spec[*field] == declared.spec[*field])
         });
@@ -82,9 +87,8 @@ impl<'a> Confinement<'a> {
             if known.contains(address) {
                 continue;
             }
-            if let Err((code, message)) =
-                self.check_address(address, declared.spec["check"].is_object())
-            {
+            let reads_body = ["check", "scrape"].iter().any(|it| declared.spec[*it].is_object());
+            if let Err((code, message)) = self.check_address(address, reads_body) {
                 errors.push(ProblemItem::new(
                     field_path(format!("targets/{position}")),
                     code,
@@ -95,7 +99,7 @@ impl<'a> Confinement<'a> {
         errors
     }
 
-    fn check_address(&self, address: &str, has_check: bool) -> Result<(), (&'static str, String)> {
+    fn check_address(&self, address: &str, reads_body: bool) -> Result<(), (&'static str, String)> {
         let refuse = |reason: &str| Err(("WK-1028", reason.to_owned()));
         let Some((host, port)) = parts(address) else {
             return refuse(
@@ -116,8 +120,8 @@ impl<'a> Confinement<'a> {
             }
             None => {}
         }
-        // A check can read a body and send one, so its URL must not lead to another project's exporter.
-        let server = has_check.then(|| host_address(host, port));
+        // Its URL must not lead to another project's exporter.
+        let server = reads_body.then(|| host_address(host, port));
         if normalize(address).into_iter().chain(server).any(|it| self.taken.contains(&it)) {
             let message =
                 "another project already scrapes this address; an operator of both can share it";
@@ -223,6 +227,11 @@ mod tests {
         assert_eq!(errors(&state, &declared("new", body_check))[0].1, "WK-1029");
         for taken in ["vault:9100", "VAULT.:9100", "[2001:DB8:0::1]:9100"] {
             assert_eq!(error_codes(&state, taken), ["WK-1029"], "{taken}");
+        }
+        let url = |project, url| json!({"job": "app", "project": project, "targets": [url], "scrape": {}});
+        fixture::put(&mut state, Kind::Target, "url", url("bank", "https://gateway/bank/metrics"));
+        for taken in ["http://vault:9100/x", "https://Gateway:443//bank/metrics?a=1"] {
+            assert_eq!(errors(&state, &declared("new", url("shop", taken)))[0].1, "WK-1029");
         }
         for free in ["vault:9101", "till:9100"] {
             assert_eq!(error_codes(&state, free), Vec::<String>::new(), "{free}");

@@ -10,7 +10,7 @@ pub(super) fn check(text: &str) -> Result<(), String> {
     }
     let shown: String = masked(text).chars().take(80).collect();
     let hint = if text.contains("://") || text.contains('/') {
-        "scheme and path belong to the scrape job"
+        "scheme and path belong to the scrape job, unless the target has `scrape: {}`"
     } else if text.parse::<Ipv6Addr>().is_ok() {
         "an IPv6 address needs brackets and a port: [::1]:9100"
     } else {

@@ -20,12 +20,15 @@ pub(super) fn check(name: &str, target: &Target, state: &DeclaredState, findings
         let message = "the module of a `check` is set by Watchkeep, for its own target only; remove this label";
         findings.spec(format_args!("labels/{MODULE_LABEL}"), Code::Label, message);
     }
+    if target.scrape.is_some() {
+        duplicates(name, target, "scrape", state, findings);
+    }
     let Some(check) = &target.check else { return };
     if state.get(Kind::ScrapeJob, &target.job).is_some_and(|job| !is_website_job(&job.spec)) {
         let message = "needs a job that probes websites from the nodes, such as `blackbox-http` of the pack `http`";
         findings.spec("check", Code::BadValue, message);
     }
-    duplicates(name, target, state, findings);
+    duplicates(name, target, "check", state, findings);
     options("check", check, findings);
 }
 
@@ -54,10 +57,16 @@ pub(super) fn options(at: &str, check: &HttpCheck, findings: &mut Findings) {
     );
 }
 
-/// Two checks of one address would write to the same series.
-fn duplicates(name: &str, target: &Target, state: &DeclaredState, findings: &mut Findings) {
+/// Two targets with `field` and one address would write to the same series.
+fn duplicates(
+    name: &str,
+    target: &Target,
+    field: &str,
+    state: &DeclaredState,
+    findings: &mut Findings,
+) {
     let others = state.of(Kind::Target).filter(|it| {
-        it.spec["check"].is_object()
+        it.spec[field].is_object()
             && it.spec["project"] == target.project
             && it.name.as_str() != name
             && it.spec["targets"]
@@ -100,9 +109,13 @@ fn request(at: &str, check: &HttpCheck, findings: &mut Findings) {
         check.authorization.as_ref(),
         findings,
     );
-    if let Some(ca) = &check.ca {
+    authority(at, check.ca.as_deref(), check.insecure_skip_verify, findings);
+}
+
+pub(super) fn authority(at: &str, ca: Option<&str>, accepts_any: bool, findings: &mut Findings) {
+    if let Some(ca) = ca {
         findings.check(format_args!("{at}/ca"), Code::BadValue, check_certificates(ca));
-        if check.insecure_skip_verify {
+        if accepts_any {
             let message = "has no effect while any certificate is accepted; choose one";
             findings.spec(format_args!("{at}/ca"), Code::BadValue, message);
         }

@@ -7,7 +7,7 @@ use crate::{
     claims::Claims,
     limits::{self, Limits},
     process::socket,
-    secrets,
+    scrape_urls, secrets,
     share::Share,
     spec, targets, web_config, website_checks, yaml,
 };
@@ -81,6 +81,7 @@ pub(crate) fn declared(
     // Prometheus 3 refuses metrics that come with a wrong content type, or none. Prometheus 2 reads them, and has no such field.
     let build = context.facts.builds.get(PROMETHEUS.build);
     let needs_fallback = build.is_some_and(|it| it.minor_version() >= (3, 0));
+    let with_urls = scrape_urls::all(context.state);
     for resource in context.state.of(Kind::ScrapeJob) {
         let ScrapeJob(mut declared) = spec(resource).cloned()?;
         let name = resource.name.as_str();
@@ -99,6 +100,11 @@ pub(crate) fn declared(
         secrets::use_secret_files(&mut declared, &context.facts.secrets_dir);
         web_config::point_at_prober(&mut declared, &prober);
         let Value::Object(declared) = yaml::sorted(&Value::Object(declared)) else { continue };
+        for target in with_urls.iter().filter(|it| it.job == name) {
+            let mut config = head(&target.pool_name(), live_dir);
+            config.extend(target.pool(context, &declared));
+            configs.push(config);
+        }
         let mut is_unsplit = true;
         for pool in claims.pools(name) {
             is_unsplit = false;

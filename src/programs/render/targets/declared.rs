@@ -6,7 +6,7 @@ use crate::{
     blackbox_exporter::{BLACKBOX_EXPORTER, ENCODED_ADDRESS, encoded_address},
     claims::Claims,
     parts::Parts,
-    share, website_checks,
+    scrape_urls, share, website_checks,
 };
 use std::collections::BTreeMap;
 use watchkeep_model::{
@@ -28,6 +28,8 @@ struct Lines {
     job: String,
     project: String,
     has_check: bool,
+    /// That of a target with URLs.
+    own_pool: Option<String>,
     has_pause: bool,
     /// A check of another target has one of its addresses.
     is_checked_elsewhere: bool,
@@ -67,7 +69,7 @@ fn of_target(
     paused: &Paused,
     projects: &mut Projects<'_>,
 ) -> Result<Lines, RenderError> {
-    let Target { job, project, mut targets, mut labels, shard, check, .. } = resource
+    let Target { job, project, mut targets, mut labels, shard, check, scrape, .. } = resource
         .parse_spec()
         .map_err(|source| RenderError::Spec { key: resource.key(), source })?;
     let skipped = paused.addresses(&resource.name);
@@ -79,7 +81,15 @@ fn of_target(
     labels.extend(shard.map(|shard| (share::PINNED.to_owned(), shard.to_string())));
     let checked_elsewhere = plain.addresses(&resource.name);
     let mut all = Vec::new();
-    if let Some(addresses) = checked_elsewhere {
+    if scrape.is_some() {
+        let entry = |url: String| {
+            let mut own = scrape_urls::labels(&url)?;
+            own.insert("job".to_owned(), job.clone());
+            own.extend(labels.clone());
+            Some(Entry { targets: vec![url], labels: own })
+        };
+        all.extend(std::mem::take(&mut targets).into_iter().filter_map(entry));
+    } else if let Some(addresses) = checked_elsewhere {
         let mut labels = labels.clone();
         PlainProbes::add_label(&mut labels);
         let shared = targets.extract_if(.., |it| addresses.contains(it.as_str())).collect();
@@ -88,6 +98,7 @@ fn of_target(
     all.extend(entries(context, targets, labels));
     let bytes = lines(&job, &all)?;
     Ok(Lines {
+        own_pool: scrape.map(|_| scrape_urls::pool_name(&job, resource.name.as_str())),
         job,
         project,
         has_check: check.is_some(),
@@ -124,12 +135,13 @@ fn join(context: &Context<'_>, targets: &Parts<Lines>) -> BTreeMap<String, File>
     for job in website_checks::jobs(context.state) {
         pools.insert(website_checks::pool_name(job.name.as_str()), Vec::new());
     }
-    for Lines { job, project, has_check, bytes, .. } in
+    for Lines { job, project, has_check, own_pool, bytes, .. } in
         targets.iter().filter(|it| it.job != OWN_JOB)
     {
-        let pool = match has_check {
-            false => pools.get_mut(&claims.pool_of(job, project)),
-            true => pools.get_mut(&website_checks::pool_name(job)),
+        let pool = match own_pool {
+            Some(name) => Some(pools.entry(name.clone()).or_default()),
+            None if *has_check => pools.get_mut(&website_checks::pool_name(job)),
+            None => pools.get_mut(&claims.pool_of(job, project)),
         };
         pool.into_iter().for_each(|pool| pool.extend_from_slice(bytes));
     }

@@ -74,14 +74,18 @@ impl Case {
     }
 
     fn run(self, state: &DeclaredState) {
+        self.run_every("30s", state);
+    }
+
+    fn run_every(self, interval: &str, state: &DeclaredState) {
         let mut files =
             render(state, NodeId(1), &fixture::facts()).unwrap().components["prometheus"]
                 .files
                 .clone();
         files.retain(|path, _| path.contains("requests") || path.contains("java"));
-        let test = json!({"interval": "30s", "input_series": self.input, "promql_expr_test": self.expected});
+        let test = json!({"interval": interval, "input_series": self.input, "promql_expr_test": self.expected});
         let order = ["_requests", "_requests_routes", "_requests_usual", "requests", "java"];
-        let file = json!({"rule_files": ["rules/*"], "evaluation_interval": "30s", "group_eval_order": order, "tests": [test]});
+        let file = json!({"rule_files": ["rules/*"], "evaluation_interval": interval, "group_eval_order": order, "tests": [test]});
         files.insert("test.yml".to_owned(), File::new(file.to_string().into_bytes(), None));
         let dir = tempfile::tempdir().unwrap();
         write(dir.path(), &files);
@@ -261,6 +265,63 @@ fn a_route_warns_if_it_becomes_much_slower_and_that_is_noticeable() {
     }
     case.expect(53, &firing("RequestsSlow"), &["slow", "slow-in-ms"]);
     case.run(&site(&json!({})));
+}
+
+#[test]
+#[ignore = "needs promtool"]
+fn a_threshold_makes_one_monitor_read_another_counter_or_none() {
+    let mut state = site(&json!({}));
+    let mut case = Case::default();
+    for instance in ["older", "newer", "unchosen"] {
+        case.service(instance, "0+65x20", "0+35x20");
+        case.add(instance, r#"pay_requests_total{status="200"}"#, "0+65x20");
+    }
+    for (monitor, ignored) in [("older", "http_server_requests_seconds_count"), ("newer", ".+")] {
+        let spec = json!({"project": "shop", "alert": "RequestsFail", "monitors": [monitor],
+            "matchers": [format!(r#"source=~"{ignored}""#)], "never": true});
+        put(&mut state, Kind::Threshold, monitor, spec);
+    }
+    case.expect(8, &firing(".+"), &["unchosen"]);
+    case.expect(8, "watchkeep:sustained_errors:ratio", &["older", "unchosen"]);
+    case.run(&state);
+}
+
+#[test]
+#[ignore = "needs promtool"]
+fn traffic_that_stops_alerts_where_that_is_switched_on_and_unusual() {
+    type IsBusy = fn(usize) -> bool;
+    const DAY: usize = 288;
+    const STOP: usize = 7 * DAY + 120;
+    let mut state = site(&json!({}));
+    let spec = json!({"project": "shop", "alert": "RequestsStopped", "matchers": [r#"instance!="off""#], "value": 20});
+    put(&mut state, Kind::Threshold, "stopped", spec);
+    let cases: [(&str, IsBusy); 6] = [
+        ("stopped", |step| step < STOP),
+        ("resumed", |step| !(STOP..STOP + 12).contains(&step)),
+        ("off", |step| step < STOP),
+        ("office", |step| (20..120).contains(&(step % DAY))),
+        ("holiday", |step| step < 7 * DAY && (20..200).contains(&(step % DAY))),
+        ("hourly-batch", |step| step % 12 == 0),
+    ];
+    let mut case = Case::default();
+    let last = STOP + 48;
+    for (instance, is_busy) in cases {
+        let mut total = 0;
+        let value = |step| {
+            total += 300 * usize::from(is_busy(step));
+            total.to_string()
+        };
+        let values = Vec::from_iter((0..=last).map(value)).join(" ");
+        case.add(instance, "up{}", &format!("1x{last}"));
+        case.add(instance, r#"http_requests_total{code="200"}"#, &values);
+    }
+    case.expect(last * 5, &firing("RequestsStopped"), &["stopped"]);
+    case.expect(
+        last * 5,
+        &format!("max_over_time({}[8d])", firing("RequestsStopped")),
+        &["stopped", "resumed"],
+    );
+    case.run_every("5m", &state);
 }
 
 /// One route with random arrivals and times, of whose requests 1 % fail.

@@ -6,6 +6,7 @@
 mod comparison;
 mod filter;
 pub mod link;
+mod requests;
 mod rewrite;
 mod rule;
 

@@ -4,7 +4,7 @@
  */
 import { ActionIcon, Tooltip, useComputedColorScheme } from "@mantine/core";
 import { IconChartLine, IconExternalLink, IconTable } from "@tabler/icons-react";
-import { lazy, Suspense, useMemo, useState } from "react";
+import { lazy, type ReactNode, Suspense, useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { shortSpan } from "../time";
 import style from "./Chart.module.css";
@@ -34,6 +34,8 @@ export interface ChartProps {
   zoom?: ((from: number, to: number) => void) | undefined;
   /** Address of the same graph in Grafana. */
   inGrafana?: string | undefined;
+  /** A further button in its head. */
+  action?: ReactNode;
 }
 
 const Values = lazy(async () => ({ default: (await import("./Values")).Values }));
@@ -69,6 +71,7 @@ export default function Chart(props: ChartProps) {
     <figure className={style.figure} aria-label={title}>
       <figcaption className={style.head}>
         <span className={style.title}>{title}</span>
+        {props.action}
         {inGrafana ? (
           <Tooltip label={t("graphs.in_grafana")}>
             <ActionIcon

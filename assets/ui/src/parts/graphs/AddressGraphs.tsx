@@ -11,6 +11,7 @@ import type { RequestGraphs } from "../../api/monitors";
 import { metricNames, scrapeInterval, stepOf } from "../../api/series";
 import type { Labels } from "../../api/types";
 import { valuesAt } from "../../api/values";
+import { useMayChangeThis } from "../../app/session";
 import { fixed, intervalOf, type TimeSearch } from "../../app/timeRange";
 import { Loading } from "../Loading";
 import { ButtonLink } from "../links";
@@ -72,7 +73,9 @@ export function AddressGraphs({ labels, matchers: given, requests, search, chang
   const [showsAll, setShowsAll] = useState(false);
   const dashboard = matchingDashboard(names.data ?? []);
   const pickedOf = (label: string) => (labels[label] ? [labels[label]] : undefined);
+  const mayAddRule = useMayChangeThis("rule-group", { project: labels.project ?? "" });
   const graph = {
+    ruleScope: mayAddRule ? { project: labels.project } : undefined,
     matchers,
     time,
     interval: scraped ?? 0,

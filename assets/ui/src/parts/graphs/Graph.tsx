@@ -1,5 +1,7 @@
 /** One graph of an address: queries its curves and draws them together. */
 
+import { Tooltip } from "@mantine/core";
+import { IconBellPlus } from "@tabler/icons-react";
 import { type UseQueryResult, useQueries } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
 import { useMemo } from "react";
@@ -11,6 +13,7 @@ import type { TimeSearch } from "../../app/timeRange";
 import type { Line } from "../chart/lines";
 import { type InstanceNames, namesOf, withNames } from "../chart/names";
 import { Loading } from "../Loading";
+import { IconLink } from "../links";
 import { Stale } from "../Stale";
 import { Drawing } from "./Drawing";
 import style from "./Graphs.module.css";
@@ -25,12 +28,16 @@ interface GraphProps {
   interval: number;
   step: number;
   zoom: (from: number, to: number) => void;
+  /** Set where the viewer may add a rule about it. */
+  ruleScope?: { project: string | undefined } | undefined;
 }
 
 /** The line limit; the highest lines are kept. */
 const MOST = 20;
+/** In seconds. */
+const RULE_WINDOW = 300;
 
-export function Graph({ offer, matchers, time, interval, step, zoom }: GraphProps) {
+export function Graph({ offer, matchers, time, interval, step, zoom, ruleScope }: GraphProps) {
   const { t } = useTranslation();
   const curves = useMemo(
     () => offer.curves(selectOf(matchers, windowOf(interval, step))),
@@ -67,9 +74,35 @@ export function Graph({ offer, matchers, time, interval, step, zoom }: GraphProp
           sync="graphs"
           zoom={zoom}
           inGrafana={inGrafana}
+          action={
+            ruleScope ? (
+              <NewRule line={lines[0]} offer={offer} matchers={matchers} interval={interval} {...ruleScope} />
+            ) : null
+          }
         />
       )}
     </div>
+  );
+}
+
+interface NewRuleProps extends Pick<GraphProps, "offer" | "matchers" | "interval"> {
+  project: string | undefined;
+  line: Line | undefined;
+}
+
+function NewRule({ offer, matchers, interval, project, line }: NewRuleProps) {
+  const { t } = useTranslation();
+  // A rule's window does not depend on the time range that is shown.
+  const drawn = offer.curves(selectOf(matchers, windowOf(interval, RULE_WINDOW)))[0]?.expr ?? "";
+  // Without a comparison it would fire at once.
+  const highest = (line?.values ?? []).reduce((most, [, value]) => Math.max(most, value ?? 0), 0);
+  const expr = `${/ (or|and|unless) /.test(drawn) ? `(${drawn})` : drawn} > ${Number(highest.toPrecision(3))}`;
+  return (
+    <Tooltip label={t("graphs.new_rule")}>
+      <IconLink to="/rules/new" search={{ project, expr }} aria-label={t("graphs.new_rule")}>
+        <IconBellPlus size={17} aria-hidden />
+      </IconLink>
+    </Tooltip>
   );
 }
 

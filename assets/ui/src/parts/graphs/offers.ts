@@ -3,7 +3,7 @@ import type { RequestGraphs } from "../../api/monitors";
 import { mostTelling, offerOfMetric } from "./anyMetric";
 import { machines } from "./machines";
 import type { Offer } from "./offer";
-import { process, programs } from "./programs";
+import { process, programs, runtimes } from "./programs";
 import { requestOffers } from "./requestOffers";
 
 /** With fewer, guesses fill up. */
@@ -23,8 +23,9 @@ export function offersOf(names: readonly string[], requests?: RequestGraphs | nu
   if (machine.length > 0) return { offers: machine, machine: true };
   const described = [...(requests ? requestOffers(requests) : []), ...programs.filter(has)];
   const own = process.filter(has);
+  if (requests) return { offers: [...described, ...own, ...runtimes.filter(has)], machine: false };
   // The other metrics of a probe or a job are details of how it is checked.
-  if (requests || described.length >= ENOUGH || known.has("probe_success") || known.has("watchkeep_job_late"))
+  if (described.length >= ENOUGH || known.has("probe_success") || known.has("watchkeep_job_late"))
     return { offers: [...described, ...own].slice(0, MOST), machine: false };
   const guessed = mostTelling(names, MOST - described.length - Math.min(own.length, 2))
     .map((name) => offerOfMetric(name, names))

@@ -97,6 +97,13 @@ const databases: Offer[] = [
 ];
 
 /** The process metrics that every Prometheus client library exposes. */
+const GC_TIMES = [
+  "go_gc_duration_seconds_sum",
+  "nodejs_gc_duration_seconds_sum",
+  "jvm_gc_pause_seconds_sum",
+  "jvm_gc_collection_seconds_sum",
+];
+
 export const process: readonly Offer[] = [
   {
     title: { known: "process_cpu" },
@@ -118,6 +125,41 @@ export const process: readonly Offer[] = [
       { name: "open", expr: of("process_open_fds") },
       { name: "most", expr: of("process_max_fds") },
     ],
+  },
+];
+
+/** What a language's runtime says, beside the process. */
+export const runtimes: readonly Offer[] = [
+  {
+    title: { known: "heap" },
+    unit: "bytes",
+    needs: ["go_memstats_heap_alloc_bytes", "nodejs_heap_size_used_bytes", "jvm_memory_used_bytes"],
+    curves: ({ of }) => [
+      {
+        name: "used",
+        expr: `${of("go_memstats_heap_alloc_bytes")} or ${of("nodejs_heap_size_used_bytes")} or sum without (id) (${of("jvm_memory_used_bytes", 'area="heap"')})`,
+      },
+    ],
+  },
+  {
+    title: { known: "restarts" },
+    unit: "number",
+    needs: ["process_start_time_seconds"],
+    curves: ({ of, window }) => [{ expr: `changes(${of("process_start_time_seconds")}[${window}s])` }],
+  },
+  {
+    title: { known: "gc_time" },
+    unit: "ratio",
+    needs: GC_TIMES,
+    curves: ({ rate }) => [
+      { expr: `sum without (kind, action, cause, gc) (${GC_TIMES.map((it) => rate(it)).join(" or ")})` },
+    ],
+  },
+  {
+    title: { known: "gc_runs" },
+    unit: "per_second",
+    needs: ["python_gc_collections_total"],
+    curves: ({ rate }) => [{ by: ["generation"], expr: rate("python_gc_collections_total") }],
   },
 ];
 

@@ -42,7 +42,11 @@ export function MonitorMenu({ monitor, edit, setRemoving }: MonitorMenuProps) {
     [
       ["rule-group"],
       t("monitors.new_rule"),
-      () => void navigate({ to: "/rules/new", search: { project: project || undefined } }),
+      () =>
+        void navigate({
+          to: "/rules/new",
+          search: { project: project || undefined, filter: monitor.matchers.join(", ") },
+        }),
     ],
   ];
   const allowed = items.filter(([needs]) => needs.every((kind) => changes.includes(kind)));

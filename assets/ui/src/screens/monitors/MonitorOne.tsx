@@ -1,5 +1,6 @@
 /** One monitor: whether it is down, since when, why and who knows; then its graphs, events and checks. */
 
+import { Checkbox } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 import { lazy, type ReactNode, Suspense, useState } from "react";
@@ -84,7 +85,11 @@ function MonitorPage({ monitor, paused, setPaused, children }: MonitorPageProps)
   const navigate = route.useNavigate();
   const [editing, setEditing] = useState(false);
   const events = useQuery({ ...monitorEvents(id, state), enabled: !paused });
-  const requests = useQuery({ ...monitorRequests(id), enabled: !paused && type === "application" });
+  const [withReplicas, setWithReplicas] = useState(false);
+  const requests = useQuery({
+    ...monitorRequests(id, withReplicas),
+    enabled: !paused && type === "application",
+  });
   const host = useMayEverywhere("viewer") && source.kind === "host" ? source.name : undefined;
   const edit = (isOpen: boolean) => {
     setEditing(isOpen);
@@ -101,6 +106,14 @@ function MonitorPage({ monitor, paused, setPaused, children }: MonitorPageProps)
       <Suspense>{host ? <HostNotices name={host} paused={paused} /> : null}</Suspense>
       <Suspense>{source.kind === "job" ? <JobRuns name={source.name} paused={paused} /> : null}</Suspense>
       <section aria-label={t("monitors.graphs")}>
+        {requests.data?.metric && requests.data.n_replicas > 1 ? (
+          <Checkbox
+            mb="xs"
+            label={t("monitors.requests.replicas", { total: requests.data.n_replicas })}
+            checked={withReplicas}
+            onChange={({ currentTarget: { checked } }) => setWithReplicas(checked)}
+          />
+        ) : null}
         <Suspense fallback={<Loading rows={8} />}>
           <LazyGraphs
             labels={labels}

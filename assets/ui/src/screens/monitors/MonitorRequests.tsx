@@ -5,7 +5,7 @@ import { lazy, Suspense } from "react";
 import { useTranslation } from "react-i18next";
 import type { Monitor, Requests } from "../../api/monitors";
 import { packs } from "../../api/packs";
-import { known } from "../../app/i18n";
+import { known, texts } from "../../app/i18n";
 import { Card } from "../../parts/Card";
 import { inUnit } from "../../parts/chart/unit";
 import { Fold } from "../../parts/Fold";
@@ -14,7 +14,11 @@ import { Table } from "../../parts/Table";
 import { WithCode } from "../../parts/WithCode";
 import { AddAlerts } from "./AddAlerts";
 import style from "./MonitorPage.module.css";
+import { RequestChoices } from "./RequestChoices";
 
+const RequestsBacktest = lazy(
+  async () => (await Promise.all([import("./RequestsBacktest"), texts("rules", "graphs")]))[0],
+);
 const PackManual = lazy(() => import("../packs/PackManual"));
 
 export function MonitorRequests({ monitor, query }: { monitor: Monitor; query: UseQueryResult<Requests> }) {
@@ -22,12 +26,13 @@ export function MonitorRequests({ monitor, query }: { monitor: Monitor; query: U
   const { data } = query;
   // Most senders are scripts, and a monitor that is down has no metrics at all.
   const shouldHaveSome = monitor.source.kind !== "job" && monitor.state === "up";
-  if (!query.error && !(data && (data.metric || shouldHaveSome))) return null;
+  if (!query.error && !(data && (data.metrics.length > 0 || shouldHaveSome))) return null;
   return (
     <Card title={t("monitors.requests.title")}>
       <Stale query={query} title={t("list.failed")} />
       {data?.metric ? <Recognised monitor={monitor} data={data} /> : null}
-      {data && !data.metric ? <p className={style.quiet}>{t("monitors.requests.nothing")}</p> : null}
+      {data?.metrics.length === 0 ? <p className={style.quiet}>{t("monitors.requests.nothing")}</p> : null}
+      {data?.metrics.length ? <RequestChoices monitor={monitor} data={data} /> : null}
       <Fold title={t("monitors.requests.help")}>
         <Manual />
       </Fold>
@@ -74,6 +79,13 @@ function Recognised({ monitor, data }: { monitor: Monitor; data: Requests }) {
             pack="requests"
             monitor={{ ...monitor, offered_alerts: ["RequestsFail", "RequestsSlow"] }}
           />
+          {data.past_errors ? (
+            <Fold title={t("monitors.requests.backtest")}>
+              <Suspense>
+                <RequestsBacktest project={monitor.project} share={data.past_errors} />
+              </Suspense>
+            </Fold>
+          ) : null}
         </Alert>
       ) : null}
       {mistakes.map((text) => (

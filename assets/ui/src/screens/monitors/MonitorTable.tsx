@@ -10,6 +10,7 @@ import { ProjectTitle } from "../../parts/ProjectTitle";
 import cells from "../../parts/Table.module.css";
 import { percent } from "../projects/words";
 import { DayBar } from "./DayBar";
+import { FailedShare } from "./FailedShare";
 import style from "./Monitors.module.css";
 import { Notifies } from "./Notifies";
 import { reasonOf } from "./reasonOf";
@@ -133,7 +134,14 @@ function Cells({ monitor, selection, isNarrow }: CellsProps) {
         <Notifies monitor={monitor} />
       </td>
       <td data-wide>
-        {usage?.memory != null || usage?.cpu != null ? <Usage usage={usage} /> : <DayBar monitor={monitor} />}
+        {usage?.memory != null || usage?.cpu != null ? (
+          <Usage usage={usage} />
+        ) : (
+          <div className={style.activity}>
+            <DayBar monitor={monitor} />
+            {monitor.failed_share == null ? null : <FailedShare share={monitor.failed_share} />}
+          </div>
+        )}
       </td>
       <td data-wide data-number data-nowrap>
         {availability == null ? "–" : percent(availability, i18n.language)}

@@ -79,7 +79,7 @@ export function allChoices(
     },
     ...named("windows", "job"),
     {
-      group: "application",
+      group: undefined,
       icon: typeIcons.application,
       ...own("target"),
       keywords: "target prometheus",

@@ -18,6 +18,7 @@ import { clock, nameOf, percent } from "./words";
 
 const STEP_S = 1800;
 
+const Services = lazy(() => import("./Services"));
 const ProjectGraphs = lazy(async () => {
   const [module] = await Promise.all([import("./ProjectGraphs"), texts("graphs")]);
   return module;
@@ -42,6 +43,9 @@ function State({ project }: { project: ProjectHealth }) {
       <div className={style.stack}>
         <Checklist project={project} />
         <Share project={project} />
+        <Suspense>
+          <Services project={project.project} />
+        </Suspense>
         <Card title={t("projects.now")}>
           <Facts
             facts={[

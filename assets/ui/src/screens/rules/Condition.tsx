@@ -31,6 +31,8 @@ interface ConditionProps {
   errors: readonly FieldError[];
   warnings: readonly FieldError[];
   chosen: (metric: Metric) => void;
+  /** The matchers that an empty sentence starts with. */
+  filter: string;
   leave: () => void;
 }
 
@@ -116,9 +118,9 @@ function read(expr: string, before: Sentence): Sentence {
   return typeof part === "object" ? { ...part, op: before.op, threshold: "" } : before;
 }
 
-function Slots({ draft, change, chosen, leave }: ConditionProps) {
+function Slots({ draft, change, chosen, filter, leave }: ConditionProps) {
   const { t } = useTranslation();
-  const [sentence, setSentence] = useState(() => read(draft.expr, emptySentence));
+  const [sentence, setSentence] = useState(() => read(draft.expr, { ...emptySentence, filter }));
 
   const [per, setPer] = useState(sentence.per.join(", "));
   const kept = sentence.per.join(", ");

@@ -101,7 +101,12 @@ function Shown({ tried, expr, unit, alerting, moveThreshold }: ShownProps) {
       {alerting ? <Verdict tried={tried} /> : null}
       {tried.warnings.map((warning) => (
         <p key={warning.text} className={style.warning}>
-          {t(`rules.preview.warning.${warning.code}`, { value: warning.value, defaultValue: warning.text })}
+          {warning.code === "prometheus"
+            ? warning.text
+            : t(`rules.preview.warning.${warning.code}`, {
+                value: warning.value,
+                defaultValue: warning.text,
+              })}
         </p>
       ))}
       {lines.length === 0 ? (

@@ -17,7 +17,7 @@ import { RuleForm } from "./RuleForm";
 import style from "./Rules.module.css";
 import { ruleWords } from "./ruleWords";
 import { changeOf, type RuleChange } from "./saveRule";
-import { withThreshold } from "./sentence";
+import { findsNothing, withThreshold } from "./sentence";
 import { useLeaving } from "./useLeaving";
 import { useRuleValidation } from "./useRuleValidation";
 import type { StoredDraft } from "./useStoredDraft";
@@ -34,11 +34,13 @@ interface RuleEditorProps {
   /** The group and place of the rule that is edited; nothing for a new one. */
   edited?: { group: RuleGroup; index: number };
   template?: string | undefined;
+  /** Matchers for the monitor that a new rule is about. */
+  filter?: string;
   saved: (draft: RuleDraft) => void;
   leave: () => void;
 }
 
-export function RuleEditor({ stored, edited, template, saved, leave }: RuleEditorProps) {
+export function RuleEditor({ stored, edited, template, filter = "", saved, leave }: RuleEditorProps) {
   const { t } = useTranslation();
   const queries = useQueryClient();
   const { draft, change, dirty } = stored;
@@ -117,6 +119,7 @@ export function RuleEditor({ stored, edited, template, saved, leave }: RuleEdito
           judged={validation}
           fixed={edited !== undefined}
           template={template}
+          filter={filter}
           whoGets={who.field}
         />
         <div className={`${style.column} ${style.sticky}`}>
@@ -181,6 +184,7 @@ function Ask({ asking, draft, tried, close, done }: AskProps) {
   const { name, group, kind } = draft;
   const { before, after, documents, write } = asking;
   const effect = kind === "alert" && tried ? [t("rules.words.firing_now", { count: tried.firing_now })] : [];
+  if (findsNothing(draft.expr, tried)) effect.push(t("rules.finds_nothing"));
   return (
     <ApplyDialog
       title={t(before ? "rules.form.saving_change" : "rules.form.saving_new", { name })}

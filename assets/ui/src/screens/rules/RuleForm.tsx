@@ -8,6 +8,7 @@ import { Condition } from "./Condition";
 import { draftOf, type Field, nameFor, type RuleDraft } from "./draft";
 import { More, Owner } from "./Place";
 import style from "./Rules.module.css";
+import { narrowed } from "./sentence";
 import { slots, Texts } from "./Texts";
 import type { RuleValidation } from "./useRuleValidation";
 
@@ -23,10 +24,12 @@ export interface RuleFormProps {
   judged: RuleValidation;
   /** An existing rule stays in its project and group. */
   fixed: boolean;
+  /** Matchers for the monitor that a new rule is about; else empty. */
+  filter: string;
 }
 
 export function RuleForm(props: RuleFormProps & { template?: string | undefined; whoGets: ReactNode }) {
-  const { draft, change, leave, faults, judged, fixed, template } = props;
+  const { draft, change, leave, faults, judged, fixed, template, filter } = props;
   const { t } = useTranslation();
   const place = { draft, change, leave, faults, fixed };
   const chosen = (metric: Metric) =>
@@ -38,12 +41,13 @@ export function RuleForm(props: RuleFormProps & { template?: string | undefined;
     });
   return (
     <div className={style.column}>
-      {fixed ? null : <Beginning draft={draft} change={change} template={template} />}
+      {fixed ? null : <Beginning draft={draft} change={change} template={template} filter={filter} />}
       <Card title={t("rules.form.condition")}>
         <Condition
           draft={draft}
           change={change}
           chosen={chosen}
+          filter={filter}
           leave={() => leave("expr")}
           // The server's errors are shown at their position instead.
           fault={judged.places.expr ? undefined : faults.expr}
@@ -95,13 +99,15 @@ interface BeginningProps {
   draft: RuleDraft;
   change: (part: Partial<RuleDraft>) => void;
   template: string | undefined;
+  filter: string;
 }
 
 /** The starting point: a template, or blank. */
-function Beginning({ draft, change, template }: BeginningProps) {
+function Beginning({ draft, change, template, filter }: BeginningProps) {
   const { t } = useTranslation();
   const [search, setSearch] = useState("");
-  const take = (rule: Rule) => change(draftOf(draft.project, draft.group, rule));
+  const take = (rule: Rule, metrics: readonly string[]) =>
+    change(draftOf(draft.project, draft.group, { ...rule, expr: narrowed(rule.expr, metrics, filter) }));
   return (
     <Card
       title={t("rules.form.what")}

@@ -1,4 +1,4 @@
-/** A new rule; its address may bring a metric, an expression, a template, a project. */
+/** A new rule; its address may bring a metric, an expression, a template, a project, a monitor. */
 import { getRouteApi, useNavigate } from "@tanstack/react-router";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -15,7 +15,7 @@ const route = getRouteApi("/rules/new");
 
 export function RuleNew() {
   const { t } = useTranslation();
-  const { expr = "", metric = "", template } = route.useSearch();
+  const { expr = "", metric = "", template, filter = "" } = route.useSearch();
   const { session } = useSession();
   const only = !session?.everywhere && session?.projects.length === 1 ? session.projects[0] : undefined;
   const project = useScope().project ?? only ?? "";
@@ -26,9 +26,9 @@ export function RuleNew() {
     group: project,
     name: metric === "" ? "" : nameFor(metric),
     mode: expr === "" || typeof sentenceOf(expr) === "object" || isPart(expr) ? "simple" : "promql",
-    expr: expr || promqlOf({ ...emptySentence, metric }),
+    expr: expr || promqlOf({ ...emptySentence, metric, filter }),
   }));
-  const stored = useStoredDraft(`rule:new:${metric}${expr}${template ?? ""}`, start, {
+  const stored = useStoredDraft(`rule:new:${metric}${expr}${template ?? ""}${filter}`, start, {
     kind: "rule-group",
     object: "",
   });
@@ -38,6 +38,7 @@ export function RuleNew() {
         <RuleEditor
           stored={stored}
           template={template}
+          filter={filter}
           saved={({ group, name }) =>
             void navigate({ to: "/rules/$group/$rule", params: { group, rule: name } })
           }

@@ -24,6 +24,7 @@ import { Preview } from "./Preview";
 import { RuleExceptions } from "./RuleExceptions";
 import { RuleStateChip } from "./RuleStateChip";
 import style from "./Rules.module.css";
+import { findsNothing } from "./sentence";
 import { WhoGets } from "./WhoGets";
 
 /** Labels already shown for the rule, or the same across a project. */
@@ -62,6 +63,9 @@ export function RuleNow({ rule, project, group, index }: RuleNowProps) {
       <div className={style.columns}>
         <div className={style.column}>
           <Card title={t("rules.tab.now")}>
+            {findsNothing(rule.expr, tried.data) ? (
+              <p className={style.warning}>{t("rules.finds_nothing")}</p>
+            ) : null}
             <StateFacts seen={seen} alerting={alerting} severity={rule.labels?.severity ?? ""} />
             <h3 className={panel.section}>{t("rules.condition.expression")}</h3>
             <pre className={style.code}>{rule.expr}</pre>

@@ -13,7 +13,7 @@ interface TemplatesProps {
   search: string;
   /** Chosen by its address, for instance. */
   first?: string | undefined;
-  take: (rule: Rule) => void;
+  take: (rule: Rule, metrics: readonly string[]) => void;
 }
 
 export function Templates({ search, first, take }: TemplatesProps) {
@@ -32,7 +32,7 @@ export function Templates({ search, first, take }: TemplatesProps) {
     const whole = Object.fromEntries(
       picked.params.map(({ name, default: usual }) => [name, values[name] || usual]),
     );
-    take(fillTemplate(picked.rule, whole));
+    take(fillTemplate(picked.rule, whole), picked.metrics);
   };
 
   if (data === undefined) return null;

@@ -1,5 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { emptySentence, isPart, promqlOf, type Sentence, sentenceOf, withThreshold } from "./sentence";
+import {
+  emptySentence,
+  findsNothing,
+  isPart,
+  narrowed,
+  promqlOf,
+  type Sentence,
+  sentenceOf,
+  withThreshold,
+} from "./sentence";
 
 const average: Sentence = {
   ...emptySentence,
@@ -57,4 +66,18 @@ describe("the threshold", () => {
     expect(withThreshold("a and b > 3", 9)).toBe("a and b > 3");
     expect(withThreshold("up", 9)).toBe("up");
   });
+});
+
+it("narrows a template to one monitor", () => {
+  const expr = 'sum by (job) (rate(a{code=~"5.{2}|a"}[5m])) / sum by (instance) (a) > a_total';
+  expect(narrowed(expr, ["a"], 'instance="$1"')).toBe(
+    'sum by (job, instance) (rate(a{code=~"5.{2}|a", instance="$1"}[5m])) / sum by (instance) (a{instance="$1"}) > a_total',
+  );
+  expect(narrowed(expr, ["a"], "")).toBe(expr);
+});
+
+it("says that a rule finds nothing only where it compares series", () => {
+  const found = ["a > 1", "absent(a) == 1", "a > 1 and b"].map((it) => findsNothing(it, { n_series: 0 }));
+  expect(found).toEqual([true, false, false]);
+  expect(findsNothing("a > 1", { n_series: 1 })).toBe(false);
 });

@@ -103,3 +103,22 @@ export function withThreshold(expr: string, threshold: number): string {
 export function shortNumber(value: number): string {
   return String(Number(value.toPrecision(4)));
 }
+
+/** A template's expression for the series of one monitor. Its sums keep `instance`, so that its alerts are that monitor's. */
+export function narrowed(expr: string, metrics: readonly string[], filter: string): string {
+  if (filter === "") return expr;
+  const strings = String.raw`"(?:[^"\\]|\\.)*"`;
+  const selectors = new RegExp(String.raw`${strings}|([\w:]+)(?:\{((?:${strings}|[^"}])*)\})?`, "g");
+  return expr
+    .replace(/\bby \(([^()]*)\)/g, (whole, labels: string) =>
+      /\binstance\b/.test(labels) ? whole : `by (${labels}, instance)`,
+    )
+    .replace(selectors, (whole, name = "", own = "") =>
+      metrics.includes(name) ? `${name}{${[own, filter].filter(Boolean).join(", ")}}` : whole,
+    );
+}
+
+/** Whether a rule has had nothing to look at. One that tests for absence is meant to have none. */
+export function findsNothing(expr: string, preview: { n_series: number } | undefined): boolean {
+  return preview?.n_series === 0 && splitThreshold(expr) !== undefined && !/\babsent/.test(expr);
+}

@@ -99,6 +99,16 @@ function ServiceField({ service, showsErrors, change, remove }: ServiceFieldProp
         />
         <RemoveRow label={t("publish.remove", { name })} size={36} remove={remove} />
       </Group>
+      {data?.type === "application" ? (
+        <Checkbox
+          size="xs"
+          label={t("publish.degraded_by_requests")}
+          checked={service.degraded_by_requests ?? false}
+          onChange={({ currentTarget: { checked } }) =>
+            change({ ...service, degraded_by_requests: checked || undefined })
+          }
+        />
+      ) : null}
       <Checkbox
         size="xs"
         label={t("publish.degraded_by_alerts")}

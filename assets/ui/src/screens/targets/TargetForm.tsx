@@ -15,7 +15,6 @@ import { MoveWarning } from "../../parts/form/MoveWarning";
 import { ProblemBox } from "../../parts/Problem";
 import { useWhoGets } from "../recipients/lazy";
 import {
-  addressOf,
   type Draft,
   defaultJob,
   defaultProject,
@@ -23,7 +22,9 @@ import {
   type Field,
   faultsOf,
   nameFor,
+  withAddresses,
 } from "./draft";
+import { EndpointAccess } from "./EndpointAccess";
 
 /** An error takes the place of the help: a click on a button must not miss because a line appeared. */
 const ORDER: ("label" | "description" | "error" | "input")[] = ["label", "description", "error", "input"];
@@ -106,7 +107,7 @@ export function TargetForm({ start, fixedName = false, write, said, done, cancel
     const bad = Object.keys(faults) as Field[];
     if (bad.length > 0) {
       target.setLeft(new Set(bad));
-      const first = (["addresses", "job", "project", "name", "labels"] as const).find(
+      const first = (["addresses", "password", "job", "project", "name", "labels"] as const).find(
         (field) => faults[field],
       );
       form.current?.querySelector<HTMLInputElement>(`#target-${first}`)?.focus();
@@ -117,6 +118,8 @@ export function TargetForm({ start, fixedName = false, write, said, done, cancel
     try {
       const documents = [...documentsOf(draft, known), ...who.along({ kind: "target", name: draft.name })];
       const planned = await plan(documents);
+      // The form has put the password into the address itself, for the server to take it out.
+      planned.warnings = planned.warnings.filter((it) => !it.endsWith("(WK-1062)"));
       // A new target must not overwrite an existing one of its name.
       const exists =
         !fixedName && planned.changes.some(({ kind, action }) => kind === "target" && action !== "create");
@@ -149,14 +152,15 @@ export function TargetForm({ start, fixedName = false, write, said, done, cancel
           placeholder={draft.addresses.length === 0 ? t("targets.form.addresses_example") : ""}
           splitChars={[",", " ", "\n", "\t", ";"]}
           value={draft.addresses}
-          onChange={(texts) =>
-            set({ addresses: draft.isProbed ? texts : [...new Set(texts.map(addressOf))] })
-          }
+          onChange={(texts) => set(draft.isProbed ? { addresses: texts } : withAddresses(draft, texts))}
           onBlur={() => leave("addresses")}
           acceptValueOnBlur
           data-autofocus
           withAsterisk
         />
+        {draft.isProbed ? null : (
+          <EndpointAccess draft={draft} set={set} error={words("password", "").error} />
+        )}
         <TextInput
           id="target-name"
           label={t("form.name")}

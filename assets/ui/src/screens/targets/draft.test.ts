@@ -10,6 +10,7 @@ import {
   isAddress,
   nameFor,
   specOf,
+  withAddresses,
 } from "./draft";
 
 const good = {
@@ -88,4 +89,19 @@ it("takes the address from a pasted URL, unless a part of it would be lost", () 
   expect(addressOf("http://[::1]/")).toBe("[::1]:80");
   for (const url of ["https://a:1/metrics", "http://a:1/stats", "http://a:1/metrics?b", "http://u@a:1"])
     expect(addressOf(url)).toBe(url);
+});
+
+it("scrapes any URL, and keeps a pasted password out of the addresses that are shown", () => {
+  const draft = { ...good, ...withAddresses(good, ["https://ann:p%40ss$&@gateway/cart", "b:80"]) };
+  expect(draft.addresses).toEqual(["https://gateway/cart", "b:80"]);
+  expect(faultsOf(draft)).toEqual({});
+  expect(faultsOf({ ...draft, password: "" })).toEqual({ password: "required" });
+  expect(specOf(draft)).toMatchObject({
+    targets: ["https://ann:p%40ss%24%26@gateway/cart", "http://ann:p%40ss%24%26@b:80/metrics"],
+    scrape: {},
+  });
+  const scrape = { basic_auth: { username: "ann", password_secret: "cart" } };
+  const stored = { job: "app", project: "shop", targets: ["http://b:80/metrics"], scrape };
+  const edited = draftOf("cart", stored);
+  expect(specOf({ ...edited, ...withAddresses(edited, edited.addresses) })).toEqual(stored);
 });

@@ -8,7 +8,7 @@ export interface Draft {
   title: string;
   job: string;
   project: string;
-  /** `host:port` each. */
+  /** `host:port` or a URL each. */
   addresses: string[];
   /** `name=value` each. */
   labels: string[];
@@ -16,9 +16,15 @@ export interface Draft {
   shard?: string | undefined;
   /** Its addresses are URLs or names for a prober, which only the server can check. */
   isProbed?: boolean;
+  /** How its URLs are requested. */
+  scrape?: Scrape;
+  /** A new password for the user in `scrape`. */
+  password?: string;
   /** Fields of the spec that the form does not show, such as a website's check. */
   rest?: object;
 }
+
+export type Scrape = NonNullable<TargetSpec["scrape"]>;
 
 export const emptyDraft: Draft = { name: "", title: "", job: "", project: "", addresses: [], labels: [] };
 
@@ -45,7 +51,45 @@ export function isAddress(text: string): boolean {
   return found !== null && port > 0 && port < 65_536;
 }
 
-/** `host:port` of a pasted URL. Another scheme or path needs its own scrape job, so such a URL stays as it is. */
+const isUrl = (text: string) => /^https?:\/\/\S+$/.test(text);
+
+/** The addresses as the server takes them: all as URLs if one is, or if there is a login. The server moves that into a secret. */
+export function requestsOf({
+  addresses,
+  isProbed,
+  scrape = {},
+  password,
+}: Draft): Pick<TargetSpec, "targets" | "scrape"> {
+  const { basic_auth: login, ...options } = scrape;
+  if (isProbed || !(addresses.some(isUrl) || login?.username)) return { targets: addresses };
+  const urls = addresses.map((it) => (isUrl(it) ? it : `http://${it}/metrics`));
+  if (!login?.username) return { targets: urls, scrape: options };
+  if (!password) return { targets: urls, scrape };
+  const prefix = `://${encodeURIComponent(login.username)}:${encodeURIComponent(password)}@`;
+  return { targets: urls.map((it) => it.replace("://", () => prefix)), scrape: options };
+}
+
+/** Takes the logins out of pasted URLs, so that no password is shown, or becomes a part of the name. */
+export function withAddresses(draft: Draft, texts: readonly string[]): Partial<Draft> {
+  const login = /^(https?:\/\/)([^/?#:]*):([^/?#]*)@/;
+  const [, , user, password = ""] = texts.map((it) => login.exec(it)).find(Boolean) ?? [];
+  const plain = texts.map((it) => it.replace(login, "$1"));
+  // An address that is stored already stays as it is: it is a label of the series.
+  const addresses = [...new Set(plain.map((it) => (draft.addresses.includes(it) ? it : addressOf(it))))];
+  if (user === undefined) return { addresses };
+  const basic_auth = { username: decoded(user), password_secret: "" };
+  return { addresses, scrape: { ...draft.scrape, basic_auth }, password: decoded(password) };
+}
+
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}
+
+/** `host:port` of a pasted URL that says no more than that. */
 export function addressOf(text: string): string {
   const host = /^http:\/\/([^/?#@]+)(\/|\/metrics)?$/.exec(text)?.[1];
   return host === undefined ? text : ([host, `${host}:80`].find(isAddress) ?? text);
@@ -55,7 +99,10 @@ export function addressOf(text: string): string {
 export function faultsOf(draft: Draft): Partial<Record<Field, Fault>> {
   const faults: Partial<Record<Field, Fault>> = {};
   if (draft.addresses.length === 0) faults.addresses = "addresses";
-  else if (!draft.isProbed && !draft.addresses.every(isAddress)) faults.addresses = "address";
+  else if (!draft.isProbed && !draft.addresses.every((it) => isAddress(it) || isUrl(it)))
+    faults.addresses = "address";
+  const login = draft.scrape?.basic_auth;
+  if (login?.username && !login.password_secret && !draft.password) faults.password = "required";
   for (const field of ["name", "job", "project"] as const) {
     if (draft[field] === "") faults[field] = "required";
     else if (!NAME.test(draft[field])) faults[field] = "name";
@@ -70,6 +117,7 @@ export function faultsOf(draft: Draft): Partial<Record<Field, Fault>> {
 export function nameFor(address: string): string {
   return address
     .toLowerCase()
+    .replace(/^https?:\/\//, "")
     .replace(/[^a-z0-9]+/g, "-")
     .replace(/^-+|-+$/g, "")
     .slice(0, 120);
@@ -87,14 +135,14 @@ export function specOf(draft: Draft): PinnedSpec {
     ...(draft.title.trim() === "" ? {} : { title: draft.title.trim() }),
     job: draft.job,
     project: draft.project,
-    targets: draft.addresses,
+    ...requestsOf(draft),
     ...(draft.labels.length > 0 ? { labels } : {}),
     ...(draft.shard === undefined ? {} : { shard: Number(draft.shard) }),
   };
 }
 
 export function draftOf(name: string, spec: PinnedSpec): Draft {
-  const { job, project, targets, labels, shard, title = "", ...rest } = spec;
+  const { job, project, targets, labels, shard, scrape, title = "", ...rest } = spec;
   return {
     name,
     title,
@@ -103,7 +151,7 @@ export function draftOf(name: string, spec: PinnedSpec): Draft {
     addresses: targets,
     labels: Object.entries(labels ?? {}).map(([label, value]) => `${label}=${value}`),
     shard: shard == null ? undefined : String(shard),
-    ...(targets.every(isAddress) ? {} : { isProbed: true }),
+    ...(scrape ? { scrape } : targets.every(isAddress) ? {} : { isProbed: true }),
     ...(Object.keys(rest).length > 0 ? { rest } : {}),
   };
 }

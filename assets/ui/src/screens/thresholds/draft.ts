@@ -50,7 +50,7 @@ export function numberOf({ value }: Draft): number | undefined {
 }
 
 /** The same selection always gets the same name, so that saving again replaces the threshold. */
-function nameOf(alert: string, selection: unknown): string {
+export function nameOf(alert: string, selection: unknown): string {
   let hash = 0n;
   for (const byte of new TextEncoder().encode(JSON.stringify(selection))) {
     hash = BigInt.asUintN(48, (hash ^ BigInt(byte)) * 1099511628211n + 1n);
