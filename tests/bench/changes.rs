@@ -2,6 +2,7 @@
 //! are not counted. Then the same for a status page, and the time for "Who is notified".
 
 use super::{
+    has_caught_up,
     hosts::processor,
     large_site::{self, ALERTS, BATCH, UNTIL_FIRING, documents},
     ms, print,
@@ -29,9 +30,7 @@ pub async fn changes() {
         let site = Site { token: admin_token(&[&node]).await, node };
         // Until then the node polls its Prometheus, which is no part of the idle cost.
         eventually("Prometheus to have caught up", TIMEOUT, || async {
-            let log = site.node.config.log();
-            let mut lines = log.lines().filter(|line| line.contains("process has caught up"));
-            lines.find(|line| line.contains("prometheus")).map(drop).ok_or_else(String::new)
+            has_caught_up(&site.node.config).then_some(()).ok_or_else(String::new)
         })
         .await;
         for batch in documents(n_projects).await.chunks(BATCH) {

@@ -9,6 +9,7 @@
 
 mod agent;
 mod alerts;
+mod applications;
 mod changes;
 mod cmdb;
 mod etcd;
@@ -76,7 +77,7 @@ async fn main() {
 /// Runs a stage, and returns whether it succeeded. A failure does not stop the other stages.
 async fn run_stage(stage: &str) -> bool {
     // Each wait has a limit of its own. Only `growth` takes longer than this.
-    let limit = Duration::from_mins(if stage == "growth" { 60 } else { 20 });
+    let limit = Duration::from_mins(if stage == "growth" { 60 } else { 25 });
     eprintln!("stage {stage}");
     let began = Instant::now();
     let running = AssertUnwindSafe(Box::pin(run(stage))).catch_unwind();
@@ -90,10 +91,33 @@ async fn run_stage(stage: &str) -> bool {
 }
 
 /// `growth` takes half an hour, `shards` all of the machine, `regions` needs Go: they run only when named.
-const STAGES: [&str; 25] = [
-    "start", "nodes", "alerts", "firings", "outage", "demo", "reads", "programs", "graphs",
-    "scale", "scale10", "overview", "changes", "keys", "etcd", "agent", "hosts", "outbound",
-    "push", "cmdb", "sign-in", "status", "growth", "shards", "regions",
+const STAGES: [&str; 26] = [
+    "start",
+    "nodes",
+    "alerts",
+    "firings",
+    "outage",
+    "demo",
+    "reads",
+    "programs",
+    "graphs",
+    "scale",
+    "scale10",
+    "overview",
+    "changes",
+    "applications",
+    "keys",
+    "etcd",
+    "agent",
+    "hosts",
+    "outbound",
+    "push",
+    "cmdb",
+    "sign-in",
+    "status",
+    "growth",
+    "shards",
+    "regions",
 ];
 
 async fn run(stage: &str) {
@@ -111,6 +135,7 @@ async fn run(stage: &str) {
         "graphs" => graphs::graphs().await,
         "overview" => overview::overview().await,
         "changes" => changes::changes().await,
+        "applications" => applications::applications().await,
         "keys" => keys::keys().await,
         "agent" => agent::agent().await,
         "hosts" => hosts::hosts().await,
@@ -124,6 +149,13 @@ async fn run(stage: &str) {
         "regions" => regions::regions().await,
         _ => etcd::beside().await,
     }
+}
+
+/// Whether the node's Prometheus has.
+fn has_caught_up(node: &harness::node::NodeConfig) -> bool {
+    node.log()
+        .lines()
+        .any(|line| line.contains("process has caught up") && line.contains("prometheus"))
 }
 
 fn print(line: Value) {

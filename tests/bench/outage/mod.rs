@@ -5,12 +5,13 @@
 mod peer;
 pub mod site;
 
-use super::{hosts::processor, print};
+use super::{has_caught_up, hosts::processor, print};
 use crate::harness::{
     home,
-    node::{Node, NodeConfig, admin_token},
+    node::{Node, NodeConfig, TIMEOUT, admin_token},
     nodes::{end_leftovers, resident},
     processes::pids,
+    wait::eventually,
 };
 use serde_json::{Map, Value, json};
 use site::{RACKS, Site};
@@ -18,7 +19,7 @@ use std::{collections::BTreeMap, path::Path, time::Duration};
 use tokio::time::{Instant, sleep, sleep_until};
 
 /// For five minutes after a Prometheus has caught up, its new alerts wait for a confirmation.
-const AFTER_A_START: Duration = Duration::from_secs(330);
+const AFTER_CATCHING_UP: Duration = Duration::from_secs(305);
 /// The last part of that wait. It must span several garbage collections: each costs a Prometheus about a second, and
 /// between two of them its memory varies by half.
 const STEADY: Duration = Duration::from_secs(180);
@@ -32,14 +33,14 @@ const PROGRAMS: [&str; 4] = ["prometheus", "alertmanager", "node_exporter", "bla
 type Processes = BTreeMap<&'static str, Vec<u32>>;
 
 pub async fn outage() {
-    watchkeep().await;
+    let age = watchkeep().await;
     let dir = home();
     let site = Site::start().await;
     let _programs = peer::Peer::start(dir.path(), &site);
     let started = Instant::now();
     site.wait_until_scraped().await;
     // The memory of a Prometheus grows with its samples, so both sides are measured at the same age.
-    sleep_until(started + AFTER_A_START - STEADY).await;
+    sleep_until(started + age).await;
     measure("Prometheus and Alertmanager", &site, &programs(dir.path())).await;
 }
 
@@ -64,7 +65,8 @@ fn with(mut object: Value, key: &str, value: impl Into<Value>) -> Value {
     object
 }
 
-async fn watchkeep() {
+/// Returns how long after their start the nodes were measured.
+async fn watchkeep() -> Duration {
     let dir = home();
     let site = Site::start().await;
     let nodes = NodeConfig::three(dir.path()).map(|mut config| {
@@ -74,13 +76,20 @@ async fn watchkeep() {
     let started = Instant::now();
     declare(&nodes[0], &admin_token(&nodes.each_ref()).await, &site).await;
     site.wait_until_scraped().await;
-    sleep_until(started + AFTER_A_START - STEADY).await;
+    eventually("both Prometheus to have caught up", TIMEOUT * 2, || async {
+        let count = nodes.iter().filter(|it| has_caught_up(&it.config)).count();
+        (count == 2).then_some(()).ok_or_else(|| format!("{count} have"))
+    })
+    .await;
+    sleep(AFTER_CATCHING_UP - STEADY).await;
+    let age = started.elapsed();
     let mut processes = programs(dir.path());
     let pid = |node: &Node| node.pid().as_raw_nonzero().get().unsigned_abs();
     processes.insert("watchkeep", nodes.iter().map(pid).collect());
     measure("three nodes", &site, &processes).await;
     drop(nodes);
     end_leftovers(dir.path());
+    age
 }
 
 async fn declare(node: &Node, token: &str, site: &Site) {
