@@ -101,7 +101,9 @@ manual:
 
     A service is named like its container, or `PROJECT-SERVICE` in Compose, and keeps its monitor through deployments
     and reboots. It alerts after two minutes without a running container. Ten minutes after the container is removed,
-    its monitor becomes dormant, unless it is in `must_run`, its systemd unit has failed, or it vanished in a reboot.
+    its monitors become dormant, the checks of its log too, unless it is in `must_run`, its systemd unit has failed, or it
+    vanished in a reboot. An application that ends with 0 by itself has completed: it does not alert, and becomes dormant
+    likewise. If it must not end, list it in `must_run` or give it the restart policy `always`.
 
     | case | what to do |
     | --- | --- |
@@ -110,7 +112,7 @@ manual:
   zh: |
     # 容器中的服务
 
-    添加主机时加上 `--containers`，或在主机上运行 `watchkeep agent allow-containers`。无需发布端口。
+    添加主机时加上 `--containers`，或在主机上运行 `watchkeep agent allow-containers`。无需发布端口，容器的每个桥接网络都会尝试。
 
     应用只需带上标签，就会加入主机所属的项目。`path` 可以省略；镜像只暴露一个端口时，`port` 也可以省略。
 
@@ -134,7 +136,7 @@ manual:
     watchkeep monitor redis --host app-1 --set address=redis://shop-cache.container:6379
     ```
 
-    服务以容器命名，在 Compose 中为 `PROJECT-SERVICE`，部署和重启后监控项保持不变。连续两分钟没有运行中的容器时告警。容器删除十分钟后，监控项进入休眠，除非它列在 `must_run` 中、其 systemd 单元已失败，或它是在重启时消失的。
+    服务以容器命名，在 Compose 中为 `PROJECT-SERVICE`，部署和重启后监控项保持不变。连续两分钟没有运行中的容器时告警。容器删除十分钟后，其监控项和日志检查进入休眠，除非它列在 `must_run` 中、其 systemd 单元已失败，或它是在重启时消失的。自行以退出码 0 结束的应用视为已完成：不告警，同样进入休眠。不应结束的应用，请列入 `must_run` 或使用重启策略 `always`。
 
     | 情况 | 处理方法 |
     | --- | --- |

@@ -46,13 +46,22 @@ shared:
               en: "The containers on {{ $labels.instance }} are not read: {{ with printf `watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
               zh: "无法读取 {{ $labels.instance }} 上的容器：{{ with printf `watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
         - alert: ContainerStopped
-          expr: container_stopped{job="agent_containers"} == 1
+          # It gives way to the alert of the container's service, which says the same, in the same project. One that fires
+          # already goes on.
+          expr: >-
+            container_stopped{job="agent_containers"} == 1
+            unless on (project, instance, name) (
+            container_service_down{job="agent_containers"}
+            and on (project, instance, read_by)
+            label_replace(ALERTS{alertname=~".+Down", severity="critical"}, "read_by", "$1", "exporter", "(.+)")
+            unless on (project, instance, name) ALERTS{alertname="ContainerStopped", alertstate="firing"}
+            )
           for: 2m
           labels: {severity: critical}
           annotations:
             summary:
-              en: "Container {{ $labels.name }} on {{ $labels.instance }} has stopped{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}{{ if printf `container_oom_killed{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}: killed at its memory limit{{ end }}{{ if printf `container_interrupted{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}: it did not come back after a restart of the host or engine{{ end }}"
-              zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 已停止{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}{{ if printf `container_oom_killed{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}：因达到内存上限而被终止{{ end }}{{ if printf `container_interrupted{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}：主机或引擎重启后未再启动{{ end }}"
+              en: "Container {{ $labels.name }} on {{ $labels.instance }} {{ if printf `container_paused{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}is paused{{ else }}has stopped{{ end }}{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}{{ if printf `container_oom_killed{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}: killed at its memory limit{{ end }}{{ if printf `container_interrupted{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}: it did not come back after a restart of the host or engine{{ end }}"
+              zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} {{ if printf `container_paused{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}已暂停{{ else }}已停止{{ end }}{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}{{ if printf `container_oom_killed{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}：因达到内存上限而被终止{{ end }}{{ if printf `container_interrupted{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}：主机或引擎重启后未再启动{{ end }}"
         - alert: ContainerUnhealthy
           expr: container_unhealthy{job="agent_containers"} == 1
           for: 2m
@@ -199,6 +208,29 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: agent_containers, instance: app-1, name: web}
             exp_annotations: {summary: "Container web on app-1 keeps restarting"}
+  - name: a stopped service is one alert
+    interval: 1m
+    input_series:
+      - {series: 'container_stopped{job="agent_containers",instance="a",name="cache"}', values: "1x10"}
+      - {series: 'container_service_down{job="agent_containers",instance="a",name="cache",read_by="cache"}', values: "1x10"}
+      - {series: 'ALERTS{alertname="RedisDown",alertstate="pending",severity="critical",instance="a",exporter="cache"}', values: "_ 1x9"}
+      # Its service belongs to another project.
+      - {series: 'container_stopped{job="agent_containers",instance="a",name="db"}', values: "1x10"}
+      - {series: 'container_paused{job="agent_containers",instance="a",name="db"}', values: "1x10"}
+      - {series: 'container_service_down{job="agent_containers",instance="a",name="db",read_by="db"}', values: "1x10"}
+      - {series: 'ALERTS{alertname="MysqlDown",alertstate="firing",severity="critical",instance="a",exporter="db",project="bank"}', values: "1x10"}
+      # The other replica stops later.
+      - {series: 'container_stopped{job="agent_containers",instance="a",name="web-1"}', values: "1x10"}
+      - {series: 'container_service_down{job="agent_containers",instance="a",name="web-1",read_by="web"}', values: "_x5 1x5"}
+      - {series: 'ALERTS{alertname="OwnDown",alertstate="pending",severity="critical",instance="a",exporter="web"}', values: "_x5 1x5"}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: ContainerStopped
+        exp_alerts:
+          - exp_labels: {severity: critical, job: agent_containers, instance: a, name: db}
+            exp_annotations: {summary: "Container db on a is paused"}
+          - exp_labels: {severity: critical, job: agent_containers, instance: a, name: web-1}
+            exp_annotations: {summary: "Container web-1 on a has stopped"}
 
 manual:
   en: |
@@ -219,7 +251,7 @@ manual:
     and [their logs](check.md).
 
     The containers of a host are one monitor, with an alert for each container, which has its exit code and names a kill
-    at the memory limit.
+    at the memory limit. A service that is down and has a monitor of its own in the same project alerts only there.
 
     | a container | alerts |
     | --- | --- |
@@ -254,7 +286,7 @@ manual:
 
     第一条命令会写入 `/etc/watchkeep/checks/containers.toml`。Podman 需要先执行 `systemctl enable --now podman.socket`。代理只做读取，不会保留容器的环境变量。容器中的服务见 `watchkeep manual application`，容器日志见 `watchkeep manual check`。
 
-    一台主机上的所有容器是一个监控项，每个容器有各自的告警，其中带有退出码，因内存上限被终止时也会注明。
+    一台主机上的所有容器是一个监控项，每个容器有各自的告警，其中带有退出码，因内存上限被终止时也会注明。如果不可用的服务在同一项目中有自己的监控项，则只由该监控项告警。
 
     | 容器 | 何时告警 |
     | --- | --- |

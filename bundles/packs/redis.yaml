@@ -304,6 +304,7 @@ manual:
     | if it does not work | what to do |
     | --- | --- |
     | `NOAUTH` or `WRONGPASS` | the password or the account is missing or wrong: set the value of the secret again |
+    | `running in protected mode` | without a password it accepts only its own machine: set one, or use `--host` |
     | memory has no limit on the dashboard | set `maxmemory` on the server |
 
     With `--central` instead of `--host`, the exporter runs [on the nodes](hosts.md), and nothing is installed.
@@ -334,6 +335,7 @@ manual:
     | 遇到的问题 | 处理方法 |
     | --- | --- |
     | 出现 `NOAUTH` 或 `WRONGPASS` | 密码或账号缺失或有误：请重新设置机密的值 |
+    | 出现 `running in protected mode` | 未设置密码时 Redis 只接受本机连接：请设置密码，或改用 `--host` |
     | 仪表盘上没有内存上限 | 请在服务端设置 `maxmemory` |
 
     用 `--central` 代替 `--host`，采集器就[在节点上运行](hosts.md)，无需安装任何程序。

@@ -135,7 +135,7 @@ pub(super) fn login(common: &Common, args: &LoginArgs) -> Outcome {
 
 /// Whether the account has a second factor.
 fn asks_for_code(error: &anyhow::Error) -> bool {
-    error.downcast_ref::<client::Refused>().is_some_and(|refused| refused.code == "WK-2026")
+    client::is_refused(error, "WK-2026")
 }
 
 /// The session's cookie.

@@ -110,7 +110,7 @@ fn add(common: &Common, args: &AddArgs) -> Outcome {
 async fn declare(client: &Client, args: &AddArgs) -> Result<(), Stop> {
     let existing: Option<Resource> =
         match client.get(&format!("/api/v1/regions/{}", encode_segment(&args.name)), &[]).await {
-            Err(Stop::Failed(error)) if is_refused(&error, MISSING) => None,
+            Err(Stop::Failed(error)) if client::is_refused(&error, MISSING) => None,
             existing => api::read(&existing?)?,
         };
     let secret = secret_of(&args.name);
@@ -133,10 +133,6 @@ async fn declare(client: &Client, args: &AddArgs) -> Result<(), Stop> {
 
 fn uses(region: &Resource, secret: &str) -> bool {
     api::spec::<spec::Region>(&region.spec).is_ok_and(|it| it.token_secret == secret)
-}
-
-fn is_refused(error: &anyhow::Error, code: &str) -> bool {
-    error.downcast_ref::<client::Refused>().is_some_and(|refused| refused.code == code)
 }
 
 fn read(file: &Path) -> Result<Secret<String>, Stop> {
@@ -200,7 +196,7 @@ async fn forget(client: &Client, name: &str) -> Result<Option<String>, Stop> {
     if is_own {
         let both = json!([deletion("region", name), deletion("secret", &secret)]);
         match client.change(Method::POST, APPLY, &both).await {
-            Err(Stop::Failed(error)) if is_refused(&error, STILL_REFERENCED) => {}
+            Err(Stop::Failed(error)) if client::is_refused(&error, STILL_REFERENCED) => {}
             done => return done.map(|_| None),
         }
     }

@@ -72,6 +72,8 @@ struct Shared {
     table: RwLock<ScrapeTable>,
     /// When each exporter was first scraped successfully.
     scraped: RwLock<BTreeMap<String, UnixMs>>,
+    /// The exporters whose last scrape ran out of time.
+    late: RwLock<BTreeSet<String>>,
     own: OwnMetrics,
     inner: InnerExporters,
     rewriter: OnceLock<Rewriter>,
@@ -93,6 +95,7 @@ impl ScrapePort {
             tls,
             table: RwLock::default(),
             scraped: RwLock::default(),
+            late: RwLock::default(),
             own,
             inner,
             rewriter: OnceLock::new(),
@@ -145,6 +148,15 @@ impl ScrapePort {
         // An exporter that comes back under the same name counts as new.
         scraped.retain(|name, _| table.exporters.contains_key(name));
         scraped.clone()
+    }
+
+    /// The current exporters whose last scrape ran out of time. They are still waiting, and have logged no error.
+    #[must_use]
+    pub fn late_exporters(&self) -> BTreeSet<String> {
+        let table = self.shared.table.read().unwrap_or_else(PoisonError::into_inner);
+        let mut late = self.shared.late.write().unwrap_or_else(PoisonError::into_inner);
+        late.retain(|name| table.exporters.contains_key(name));
+        late.clone()
     }
 
     /// Uses a renewed certificate for new connections.
@@ -259,8 +271,12 @@ async fn own_exporter(shared: &Shared, name: String, mut request: Request) -> Re
     let response = tokio::select! {
         biased;
         response = scrape(target, &name, request) => response,
-        late = deadline.passed() => return late,
+        late = deadline.passed() => {
+            shared.late.write().unwrap_or_else(PoisonError::into_inner).insert(name.clone());
+            return late;
+        }
     };
+    shared.late.write().unwrap_or_else(PoisonError::into_inner).remove(&name);
     if response.status() == StatusCode::INTERNAL_SERVER_ERROR {
         return explain(response, &name, deadline.may_be_unreadable()).await;
     }

@@ -86,7 +86,7 @@ pub(super) fn warnings(plan: &Plan, facts: &dyn MetricFacts) -> Vec<String> {
     warnings.extend(crate::shadowed::warnings(plan));
     warnings.extend(crate::validate::unmatched_monitors(plan));
     warnings.extend(of_rules(plan, facts));
-    warnings.extend(crate::validate::unknown_threshold_monitors(plan));
+    warnings.extend(crate::validate::threshold_warnings(plan));
     warnings
 }
 

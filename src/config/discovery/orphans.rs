@@ -16,7 +16,7 @@ use watchkeep_model::{
     monitor::{self, Monitor, Paused},
     reference::references,
     resource::{Declared, Key},
-    spec::{APPLICATION_PROGRAM, Exporter},
+    spec::{APPLICATION_PROGRAM, CHECK_PROGRAM, Exporter},
 };
 use watchkeep_pack::{PACK, SERVICE};
 
@@ -66,10 +66,13 @@ pub(super) fn dormant_by_host(state: &DeclaredState) -> HashMap<String, Vec<Dorm
 }
 
 impl Dormant<'_> {
-    /// The pause, if the monitor was changed to read something other than the awaited container.
+    /// The pause, if the monitor was changed to read something other than the awaited container. What a check reads is
+    /// not declared.
     pub(super) fn outdated_pause(&self) -> Option<Delete> {
-        let container = self.exporter.spec::<Exporter>().and_then(Exporter::container);
-        (container.as_ref() != self.pause.labels.get(dormant::LABEL)).then(|| delete(self.pause))
+        let spec = self.exporter.spec::<Exporter>()?;
+        let is_current = spec.program == CHECK_PROGRAM
+            || spec.container().as_ref() == self.pause.labels.get(dormant::LABEL);
+        (!is_current).then(|| delete(self.pause))
     }
 }
 
@@ -91,52 +94,58 @@ pub(super) fn of_host(
     let mut found = Vec::new();
     for (position, Dormant { monitor, exporter, pause }) in dormant.iter().enumerate() {
         let is_expired = pruning_time.since(pause.created) >= DORMANT_MS || position >= MAX_DORMANT;
-        if is_running(exporter, stored) {
-            found.extend(orphan(exporter, Step::Resume(delete(pause))));
+        let Some(container) = pause.labels.get(dormant::LABEL) else { continue };
+        if is_running(exporter, container, stored) {
+            found.extend(orphan(exporter, container, Step::Resume(delete(pause))));
         } else if is_expired && is_own(exporter) && !is_in_maintenance(state, monitor, now) {
             let mut deletes = deletes(state, exporter);
             deletes.push(delete(pause));
-            found.extend(orphan(exporter, Step::Remove(deletes)));
+            found.extend(orphan(exporter, container, Step::Remove(deletes)));
         }
     }
     for name in &stored.report.containers.orphans {
         // An older report may be about an earlier exporter of this name.
         let exporter = state.get(Kind::Exporter, name).filter(|it| it.updated <= stored.at);
-        let Some(exporter) = exporter.filter(|it| is_own(it) && !is_running(it, stored)) else {
-            continue;
-        };
-        if dormant.iter().all(|it| it.exporter.name != exporter.name) {
-            found.extend(
-                pause(state, exporter, now).and_then(|it| orphan(exporter, Step::Pause(it))),
-            );
+        let Some(exporter) = exporter.filter(|it| is_own(it)) else { continue };
+        let Some(container) = container_of(exporter, stored) else { continue };
+        if !is_running(exporter, &container, stored)
+            && dormant.iter().all(|it| it.exporter.name != exporter.name)
+            && let Some(pause) = pause(state, exporter, &container, now)
+        {
+            found.extend(orphan(exporter, &container, Step::Pause(pause)));
         }
     }
     found
 }
 
-fn orphan(exporter: &Resource, step: Step) -> Option<Orphan> {
-    let container = exporter.spec::<Exporter>()?.container()?;
-    Some(Orphan { pack: exporter.labels.get(PACK)?.clone(), container, step })
+fn container_of(exporter: &Resource, stored: &StoredHost) -> Option<String> {
+    let spec = exporter.spec::<Exporter>()?;
+    if spec.program == CHECK_PROGRAM {
+        return stored.report.containers.orphaned_logs.get(exporter.name.as_str()).cloned();
+    }
+    spec.container()
 }
 
-fn is_running(exporter: &Resource, stored: &StoredHost) -> bool {
+fn orphan(exporter: &Resource, container: &str, step: Step) -> Option<Orphan> {
+    Some(Orphan { pack: exporter.labels.get(PACK)?.clone(), container: container.to_owned(), step })
+}
+
+fn is_running(exporter: &Resource, container: &str, stored: &StoredHost) -> bool {
     let Some(spec) = exporter.spec::<Exporter>() else { return false };
-    let Some(name) = spec.container() else { return false };
     stored.report.containers.services.iter().any(|it| {
-        (it.name == name || it.aliases.contains(&name))
+        (it.name == container || it.aliases.iter().any(|alias| alias == container))
             && (it.is_application || spec.program != APPLICATION_PROGRAM)
     })
 }
 
 /// `None` during a maintenance.
-fn pause(state: &DeclaredState, exporter: &Resource, now: UnixMs) -> Option<Put> {
+fn pause(state: &DeclaredState, exporter: &Resource, container: &str, now: UnixMs) -> Option<Put> {
     let monitor = monitor::of_source(state, &exporter.key()).pop();
     let monitor = monitor.filter(|it| !is_in_maintenance(state, it, now))?;
-    let container = exporter.spec::<Exporter>()?.container()?;
     let declared = Declared {
         kind: Kind::Pause,
         name: format!("dormant.{:.200}.{}", exporter.name.as_str(), state.index).parse().ok()?,
-        labels: [(dormant::LABEL.to_owned(), container)].into(),
+        labels: [(dormant::LABEL.to_owned(), container.to_owned())].into(),
         spec: json!(monitor.pause()),
     };
     Some(Put { expect: Expect::Absent, ..Put::new(declared) })

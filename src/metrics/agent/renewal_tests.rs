@@ -54,13 +54,14 @@ async fn agent(data_dir: &Path, listen: IpAddr, node: Endpoint) -> Agent {
     let plan_status = watch::Sender::default();
     let port = watch::Sender::new(None);
     let listeners = watch::Sender::default();
+    let services = crate::services::Services::default();
     Agent {
         options,
         stored,
         programs,
-        services: crate::services::Services::default(),
+        services: services.clone(),
         relays: crate::services::Relays::default(),
-        checks: crate::checks::Checks::new(None, std::path::Path::new("")),
+        checks: crate::checks::Checks::new(None, std::path::Path::new(""), services),
         nodes,
         plan_status,
         port,

@@ -143,7 +143,8 @@ impl Reporter {
         });
         let (states, sockets, instances, mut facts) = collected.await.unwrap_or_default();
         (self.states, self.sockets) = (states, sockets);
-        server_error::add(&mut facts.exporters, &instances).await;
+        let late = self.from.port.borrow().as_ref().map(ScrapePort::late_exporters);
+        server_error::add(&mut facts.exporters, &instances, &late.unwrap_or_default()).await;
         self.from.services.explain(&mut facts.exporters);
         Report {
             containers,

@@ -97,7 +97,7 @@ pub async fn run<F: Future<Output = Infallible>>(
         status: plan_status.subscribe(),
         shutdown: to_end.clone(),
     };
-    let checks = Checks::new(options.check_user, &options.data_dir);
+    let checks = Checks::new(options.check_user, &options.data_dir, services.clone());
     let mut agent = Agent {
         options,
         stored,

@@ -9,7 +9,12 @@ use axum::body::{Body, to_bytes};
 use futures_util::future::join_all;
 use http::{Request, StatusCode};
 use regex::Regex;
-use std::{collections::BTreeMap, path::Path, sync::LazyLock, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::Path,
+    sync::LazyLock,
+    time::Duration,
+};
 use tokio::{task::spawn_blocking, time::timeout};
 use watchkeep_model::{
     duration::LONGEST_SCRAPE_INTERVAL,
@@ -24,12 +29,21 @@ const MAX_METRICS_BYTES: usize = 32 << 20;
 const REDIS_FAILS: &str = "Couldn't connect to redis instance";
 const REDIS_ERROR: &str = "redis_exporter_last_scrape_error{";
 const REDIS_TIMEOUT: Duration = Duration::from_secs(2);
+pub(super) const TIMED_OUT: &str = "timed out: the server does not respond";
+/// What an exporter gets after an error that has closed its connection.
+const CONSEQUENCE: &str = "use of closed network connection";
 
-pub(super) async fn add(reports: &mut BTreeMap<String, ExporterReport>, instances: &Instances) {
+/// `late` are those that wait for their server. Their logs have only the errors of earlier scrapes.
+pub(super) async fn add(
+    reports: &mut BTreeMap<String, ExporterReport>,
+    instances: &Instances,
+    late: &BTreeSet<String>,
+) {
     let errors = join_all(instances.values().map(of).collect::<Vec<_>>()).await;
     for (name, error) in instances.keys().zip(errors) {
         if let Some(report) = reports.get_mut(name) {
-            report.server_error = error;
+            report.server_error =
+                if late.contains(name) { Some(TIMED_OUT.to_owned()) } else { error };
         }
     }
 }
@@ -80,7 +94,7 @@ fn in_log(lines: &[String]) -> Option<String> {
         }
         errors.push(error);
     }
-    errors.into_iter().min_by_key(|it| (it.len(), it.clone()))
+    errors.into_iter().min_by_key(|it| (it.contains(CONSEQUENCE), it.len(), it.clone()))
 }
 
 /// Reads logfmt, and klog's `E0102 15:04:05.000000 1 file.go:9] text`.
@@ -108,7 +122,10 @@ fn field(line: &str, name: &str) -> Option<String> {
 }
 
 async fn redis_cause(port: u16) -> Option<String> {
-    let (_, metrics) = timeout(REDIS_TIMEOUT, scrape(port, "/metrics")).await.ok()?.ok()?;
+    let Ok(scraped) = timeout(REDIS_TIMEOUT, scrape(port, "/metrics")).await else {
+        return Some(TIMED_OUT.to_owned());
+    };
+    let (_, metrics) = scraped.ok()?;
     let cause = field(metrics.lines().find_map(|line| line.strip_prefix(REDIS_ERROR))?, "err")?;
     // For a URL, it has only the error of a second attempt, which takes the scheme for a network.
     (!cause.is_empty() && !cause.contains("unknown network")).then_some(cause)
@@ -161,6 +178,13 @@ mod tests {
         assert!(error(&[NGINX, DENIED, DENIED]).unwrap().starts_with("Error 1130: Host"));
         assert_eq!(error(&[NGINX, DENIED]), error(&[DENIED, NGINX]));
         assert_eq!(error(&[DENIED, "level=INFO msg=Listening", "level=WARN err=old"]), None);
+    }
+
+    #[test]
+    fn the_reason_for_which_a_server_has_closed_the_connection_is_preferred() {
+        let denied = r#"level=error msg="Couldn't set client name, err: DENIED Redis is running in protected mode because""#;
+        let closed = format!(r#"level=error msg="Redis INFO err: {CONSEQUENCE}""#);
+        assert!(error(&[denied, &closed]).unwrap().contains("protected mode"));
     }
 
     #[test]

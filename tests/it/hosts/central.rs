@@ -49,6 +49,7 @@ async fn three_nodes_read_a_mariadb_and_a_redis_through_wrong_accounts_outages_a
     // A server that hangs is like a machine that is switched off: nothing refuses the connection.
     site.run(&db, "kill -STOP $(cat db.pid)");
     chat.receives("MysqlDown", &["MysqlDown orders firing"]).await;
+    monitor_is(&site, "orders", &format!("{DOWN}: timed out: the server does not respond")).await;
     site.run(&db, "kill -CONT $(cat db.pid)");
     let mut of_mysql = vec!["MysqlDown orders firing", "MysqlDown orders resolved"];
     chat.receives("MysqlDown", &of_mysql).await;
@@ -97,6 +98,7 @@ async fn a_wrong_account_is_not_saved(site: &MachineSite, db: &Machine) {
     .await;
     let refusal = site.on_node(&format!("echo mistyped >password; ! {REDIS} 2>&1"));
     assert!(refusal.contains("WRONGPASS"), "{refusal}");
+    the_proposed_redis_account_survives_a_restart(site, db);
     let refusal = site.on_node(&format!("echo canary-7 >password; ! {MYSQL} 2>&1"));
     let account: String = refusal.lines().filter(|it| it.ends_with(';')).collect();
     fs::write(db.home.join("account.sql"), account.replace("PASSWORD", "canary-7")).unwrap();
@@ -104,6 +106,24 @@ async fn a_wrong_account_is_not_saved(site: &MachineSite, db: &Machine) {
     let saved = site.on_node(&format!("{MYSQL} 2>&1 && {REDIS} 2>&1"));
     assert_eq!(saved.matches("can read the server").count(), 4, "{saved}");
     replicas_have(site, "sum(mysql_up) + sum(redis_up)", "2").await;
+}
+
+fn the_proposed_redis_account_survives_a_restart(site: &MachineSite, db: &Machine) {
+    let start = "redis-server $PWD/second.conf --port 6380 --save '' --daemonize yes
+        timeout 30 sh -c 'until redis-cli -p 6380 ping; do sleep 0.1; done'";
+    site.run(db, &format!("touch second.conf; {start}"));
+    let add = "watchkeep monitor redis --central --name second --set address=10.0.0.11:6380 --secret-file password=password";
+    let refusal = site.on_node(&format!(": >password; ! {add} 2>&1"));
+    assert!(refusal.contains("protected mode"), "{refusal}");
+
+    site.run(db, "redis-cli -p 6380 config set protected-mode no");
+    let add = format!("echo canary-7 >password; {add} --set user=exporter 2>&1");
+    let refusal = site.on_node(&format!("{add} || true"));
+    let commands = refusal.lines().filter(|it| it.starts_with("ACL ") || it.starts_with("CONFIG "));
+    let commands = Vec::from_iter(commands).join("\n").replace("PASSWORD", "canary-7");
+    fs::write(db.home.join("account.redis"), commands + "\nSHUTDOWN\n").unwrap();
+    site.run(db, &format!("redis-cli -p 6380 <account.redis; {start}"));
+    site.on_node(&format!("set -e; {add}; watchkeep monitor redis --remove second"));
 }
 
 /// Returns the account that it has locked.

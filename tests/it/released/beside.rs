@@ -97,6 +97,7 @@ async fn runs_beside(release: &Path, builder: Builder) {
         switch_to(&mut site, program(), n, what).await;
         can_still_roll_back(&site, n, level).await;
     }
+    a_url_is_monitored_before_the_next_level(&site);
     let until = scrapes_twice(&site).await;
     check_for_gaps(scrapes_of_both(&site, from, until).await, from, until, MAX_GAP).unwrap();
     for (n, what) in [(1, "one back"), (0, "one still new"), (2, "all back")] {
@@ -155,6 +156,13 @@ async fn declare_an_alert(site: &Site, steady: &Steady) {
         }
     })
     .await;
+}
+
+fn a_url_is_monitored_before_the_next_level(site: &Site) {
+    let url = "https://127.0.0.9/cart/stats";
+    site.cli(&["monitor", "endpoint", url, "--name", "by-url", "--project", "shop"]).unwrap();
+    let target = site.cli(&["get", "target", "by-url"]).unwrap();
+    assert!(target.contains("127.0.0.9:443") && target.contains("/cart/stats"), "{target}");
 }
 
 /// Counts the messages in which the alert has this status.

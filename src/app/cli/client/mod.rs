@@ -347,6 +347,10 @@ pub(super) struct Refused {
     text: String,
 }
 
+pub(super) fn is_refused(error: &anyhow::Error, code: &str) -> bool {
+    error.downcast_ref::<Refused>().is_some_and(|refused| refused.code == code)
+}
+
 /// The data directory from the flags, or else the default for this user.
 pub(super) fn data_dir(common: &Common) -> PathBuf {
     common.data_dir.clone().unwrap_or_else(|| default_data_dir(own_uid()))

@@ -14,11 +14,12 @@ use watchkeep_base::redact::Secret;
 use watchkeep_model::{
     Kind, Name, Resource,
     host::CONTAINER_DOMAIN,
-    spec::{self, ScrapeOptions},
+    spec::{self, ScrapeOptions, ScrapeUrl},
 };
 
 const JOB: &str = "endpoint";
 const DEFAULT_PROJECT: &str = "default";
+const LEVEL_TOO_LOW: &str = "WK-2012";
 
 /// What `--set` and `--secret-file` say.
 #[derive(Default)]
@@ -89,7 +90,26 @@ pub(super) fn add(common: &Common, args: &MonitorArgs, client: &Client) -> Outco
     let title = args.name.as_deref().unwrap_or(&name);
     let done =
         format!("now monitoring {title}; `watchkeep monitor endpoint --remove {name}` ends that");
-    submit(common, args, client, &documents, &done)
+    match submit(common, args, client, &documents, &done) {
+        Err(Stop::Failed(error)) if client::is_refused(&error, LEVEL_TOO_LOW) => {
+            let target = documents.last_mut().and_then(|it| it.get_mut("spec"));
+            target.and_then(move_urls_into_labels).ok_or(error)?;
+            submit(common, args, client, &documents, &done)
+        }
+        outcome => outcome,
+    }
+}
+
+/// The form that clusters below feature level 8 take. It has no login, and one scheme and path for all addresses.
+fn move_urls_into_labels(spec: &mut Value) -> Option<()> {
+    spec.as_object_mut()?.remove("scrape").filter(|it| *it == json!({}))?;
+    let urls = spec["targets"].as_array()?.iter().map(|it| ScrapeUrl::parse(it.as_str()?).ok());
+    let urls: Vec<ScrapeUrl> = urls.collect::<Option<_>>()?;
+    let labels = &urls.first()?.labels;
+    urls.iter().all(|it| it.labels == *labels && !it.server.contains('@')).then(|| {
+        spec["labels"] = json!(labels);
+        spec["targets"] = urls.iter().map(|it| it.server.as_str()).collect();
+    })
 }
 
 fn test(common: &Common, args: &MonitorArgs, client: &Client, spec: &Value) -> Outcome {

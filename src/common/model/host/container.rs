@@ -7,7 +7,7 @@ use crate::{
     spec::{APPLICATION_PROGRAM, CONTAINER_PARAMETER, Exporter},
 };
 use serde::{Deserialize, Serialize};
-use std::fmt;
+use std::{collections::BTreeMap, fmt};
 
 /// Ends the host name that stands for a service: `shop-db.container`.
 pub const CONTAINER_DOMAIN: &str = ".container";
@@ -21,8 +21,11 @@ pub struct ContainerReport {
     pub needs_permission: bool,
     /// Those that run.
     pub services: Vec<ContainerService>,
-    /// Exporters whose container was removed, and has had no successor.
+    /// Exporters whose container was removed or has completed, and has had no successor.
     pub orphans: Vec<String>,
+    /// For those of them that check a log: its service, which only a file on the host names. Level 8.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub orphaned_logs: BTreeMap<String, String>,
 }
 
 /// A container, or all containers of one Compose service.
@@ -57,6 +60,8 @@ impl ContainerReport {
         }
         self.orphans.retain(|it| it.parse::<Name>().is_ok());
         self.orphans.truncate(MAX_SERVICES);
+        self.orphaned_logs
+            .retain(|name, service| self.orphans.contains(name) && service.parse::<Name>().is_ok());
     }
 }
 

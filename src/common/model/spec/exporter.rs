@@ -6,7 +6,9 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// Programs built into the agent. The first two run a check defined by a file on the host, and differ only in their packs.
-pub const AGENT_PROGRAMS: [&str; 3] = ["agent_check", "agent_containers", APPLICATION_PROGRAM];
+pub const AGENT_PROGRAMS: [&str; 3] = [CHECK_PROGRAM, "agent_containers", APPLICATION_PROGRAM];
+/// Runs one of the host's own checks.
+pub const CHECK_PROGRAM: &str = "agent_check";
 /// A check's one parameter: the name of that file, without `.toml`.
 pub const CHECK_PARAMETER: &str = "check";
 /// Scrapes the containers of a service, as their labels say.

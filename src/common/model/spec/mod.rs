@@ -35,8 +35,8 @@ pub use channel::{Channel, ChannelKind, MailTls};
 pub use daily_summary::{DailySummary, InvalidTime};
 pub use dashboard::Dashboard;
 pub use exporter::{
-    AGENT_PROGRAMS, APPLICATION_PROGRAM, CHECK_PARAMETER, CONTAINER_PARAMETER, Exporter,
-    ExporterSecret, RemoteTargets,
+    AGENT_PROGRAMS, APPLICATION_PROGRAM, CHECK_PARAMETER, CHECK_PROGRAM, CONTAINER_PARAMETER,
+    Exporter, ExporterSecret, RemoteTargets,
 };
 pub use http_check::{HttpCheck, JsonCondition};
 pub use job::{Job, JobPush};

@@ -25,7 +25,7 @@ pub const ORIGIN: (&str, &str) = ("origin", "watchkeep");
 
 /// Increase it with every change of [`RULES`] or of a pack's rules. It keeps an older release in the cluster
 /// from reverting them.
-const EDITION: u32 = 24;
+const EDITION: u32 = 25;
 const RULES: &str = include_str!("rules.yml");
 
 /// The state of a built-in rule.

@@ -45,7 +45,7 @@ pub use target::probes;
 pub use target::steers_scrape;
 pub use template::may_query as template_may_query;
 pub(super) use template::prints_value;
-pub(super) use threshold::unknown_monitors as unknown_threshold_monitors;
+pub(super) use threshold::warnings as threshold_warnings;
 pub(super) use titles::new_title;
 
 use super::{Code, FieldError, field_error::Findings};

@@ -11,6 +11,7 @@ use watchkeep_model::{
     monitor::{self, Monitors},
     spec::{RuleGroup, Threshold},
 };
+use watchkeep_pack::{Packs, Unit};
 use watchkeep_render::thresholds::{AlertRule, Mismatch, Override};
 
 /// Thresholds and the monitors that they name, for one alert and project. Prometheus sends the rendered expression with
@@ -81,8 +82,9 @@ fn field_with(threshold: &Threshold, label: &str) -> String {
     }
 }
 
-/// Warns of names that match no monitor. They are no error, since a host may enrol later or have been removed.
-pub(crate) fn unknown_monitors(plan: &Plan) -> Vec<String> {
+/// Names that match no monitor are no error, since a host may enrol later or have been removed. Nor is a percentage in
+/// place of a ratio, which earlier releases have stored.
+pub(crate) fn warnings(plan: &Plan) -> Vec<String> {
     let all = LazyCell::new(|| monitor::all(&plan.candidate));
     let mut warnings = Vec::new();
     let changed = plan.objects.iter().filter(|object| object.action != Action::Unchanged);
@@ -98,7 +100,34 @@ pub(crate) fn unknown_monitors(plan: &Plan) -> Vec<String> {
                 findings.spec(format_args!("monitors/{position}"), Code::MissingReference, message);
             }
         }
+        if let Some(value) = threshold.value.filter(|it| *it > 1.0)
+            && takes_ratio(&threshold.alert, &plan.candidate)
+        {
+            let message = format!(
+                "`{}` compares a ratio from 0 to 1; for {value}%, write {}",
+                threshold.alert,
+                value / 100.0
+            );
+            findings.spec("value", Code::BadValue, message);
+        }
         warnings.extend(findings.into_errors().iter().map(ToString::to_string));
     }
     warnings
+}
+
+fn takes_ratio(alert: &str, state: &DeclaredState) -> bool {
+    Packs::of(state).iter().filter_map(|it| it.checks.get(alert)).any(|it| it.unit == Unit::Ratio)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use watchkeep_model::fixture;
+
+    #[test]
+    fn only_some_alerts_take_a_ratio() {
+        let takes =
+            ["RequestsFail", "HostCpuBusy", "Own"].map(|it| takes_ratio(it, &fixture::empty()));
+        assert_eq!(takes, [true, false, false]);
+    }
 }

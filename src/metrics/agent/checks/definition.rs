@@ -109,6 +109,13 @@ impl Definition {
             .map_err(|reason| format!("{}: {reason}", path.display()))
     }
 
+    pub(super) fn logged_container(&self) -> Option<&str> {
+        match &self.source {
+            Source::ContainerLog(name, _) => Some(name),
+            _ => None,
+        }
+    }
+
     /// Errors repeat no value of the file: its arguments may hold passwords.
     fn parse(text: &str) -> Result<Self, String> {
         let mut file: File = toml::from_str(text).map_err(|error| {

@@ -12,7 +12,7 @@ mod memory;
 mod nagios;
 mod trust;
 
-use super::plan::Plan;
+use super::{plan::Plan, services::Services};
 use definition::{Definition, Source};
 use memory::Memory;
 use std::{
@@ -103,11 +103,12 @@ pub(super) struct Checks {
     user: Option<RunAs>,
     /// Has a file with the [`Memory`] of each check.
     folder: PathBuf,
+    services: Services,
 }
 
 impl Checks {
-    pub(super) fn new(user: Option<RunAs>, data_dir: &Path) -> Self {
-        Self { table: Table::default(), user, folder: data_dir.join("checks") }
+    pub(super) fn new(user: Option<RunAs>, data_dir: &Path, services: Services) -> Self {
+        Self { table: Table::default(), user, folder: data_dir.join("checks"), services }
     }
 
     fn memory_file(&self, exporter: &str) -> PathBuf {
@@ -134,6 +135,7 @@ impl Checks {
                     check.to_owned(),
                     self.user,
                     self.memory_file(name),
+                    self.services.clone(),
                 ));
                 Running { check: check.to_owned(), task: task.abort_handle(), result: None }
             });
@@ -166,6 +168,7 @@ async fn repeat(
     check: String,
     user: Option<RunAs>,
     memory_file: PathBuf,
+    services: Services,
 ) {
     let file = memory_file.clone();
     let mut memory = blocking(move || Ok(Memory::load(&file))).await.unwrap_or_default();
@@ -180,8 +183,9 @@ async fn repeat(
             .as_ref()
             .is_ok_and(|it| matches!(it.source, Source::Log(..) | Source::ContainerLog(..)));
         let refresh = if is_log { LOG_TEXT_REFRESH } else { TEXT_REFRESH };
+        services.follow_log(&name, definition.as_ref().ok().and_then(Definition::logged_container));
         let outcome = match definition {
-            Ok(definition) => run(definition, user, &mut memory).await,
+            Ok(definition) => run(definition, user, &mut memory, &services).await,
             Err(reason) => Err(reason),
         };
         let file = memory_file.clone();
@@ -215,6 +219,7 @@ async fn run(
     definition: Definition,
     user: Option<RunAs>,
     memory: &mut Memory,
+    services: &Services,
 ) -> Result<Outcome, String> {
     let Definition { source, timeout, .. } = definition;
     match source {
@@ -222,12 +227,17 @@ async fn run(
         Source::Folder(folder) => blocking(move || folder::read(&folder)).await,
         Source::Containers(check) => {
             memory.keep_for(&check.socket);
-            Ok(containers::read(&check, timeout, &mut memory.containers, &mut memory.events).await)
+            let mut outcome =
+                containers::read(&check, timeout, &mut memory.containers, &mut memory.events).await;
+            services.add_outages(&mut outcome.metrics);
+            Ok(outcome)
         }
         Source::ContainerLog(name, log) => {
             let socket = blocking(engine_socket).await?;
             memory.keep_for(&socket.join(&name));
-            memory.log.read_container(&socket, &name, &log, timeout).await
+            // Its service's monitor says so already.
+            let may_be_missing = services.is_monitored(&name);
+            memory.log.read_container(&socket, &name, may_be_missing, &log, timeout).await
         }
         Source::Log(files, log) => {
             memory.keep_for(&files.path);

@@ -85,8 +85,9 @@ impl Agent {
             // Saved before use, so that an agent that dies now finds its exporters again.
             self.stored.save()?;
         }
-        self.checks.follow(&self.stored.plan);
+        // First, since the checks of containers' logs add themselves to it.
         self.services.follow(&self.stored.plan);
+        self.checks.follow(&self.stored.plan);
         let relayed =
             self.relays.follow(&self.stored.plan, &self.stored.ports, &self.services).await?;
         let instances = self.programs.run(&relayed, &self.stored.ports).await?;

@@ -264,7 +264,7 @@ impl Central {
         });
         let mut exporters;
         (running.states, exporters) = collected.await?;
-        server_error::add(&mut exporters, &running.instances).await;
+        server_error::add(&mut exporters, &running.instances, &self.port.late_exporters()).await;
         // Their number is limited by the ports, and may be far above that of a host.
         exporters.values_mut().for_each(ExporterReport::bound);
         self.store_report(exporters).await

@@ -186,7 +186,7 @@ async fn start_and_scrape(
     let fallback = match scraped {
         Ok(Ok(())) => return Ok(logged.map_or(TrialResult::Up, TrialResult::Partial)),
         Ok(Err(error)) => server_error::shown(&error.to_string(), &instance).unwrap_or_default(),
-        Err(_) => format!("no response within {} seconds", TIMEOUT.as_secs()),
+        Err(_) => server_error::TIMED_OUT.to_owned(),
     };
     Ok(TrialResult::Failed(logged.unwrap_or(fallback)))
 }

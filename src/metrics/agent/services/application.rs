@@ -31,6 +31,13 @@ struct Endpoint {
 /// The application is up while any replica can be read.
 pub(super) async fn scrape(services: &Services, service: &str) -> String {
     services.refresh(service).await;
+    if services.inventory().has_completed(service) {
+        // Like a check without a result, it is neither up nor down.
+        let mut own = Exposition::default();
+        own.add("watchkeep_check_state", [(SERVICE_LABEL, service)], 3.0);
+        own.add("watchkeep_check_text", [("text", "it has completed")], 1.0);
+        return own.to_string();
+    }
     let endpoints = endpoints(&services.inventory(), service);
     let replicas = match endpoints {
         Ok(endpoints) => join_all(endpoints.into_iter().map(fetch_replica)).await,

@@ -1,6 +1,7 @@
 //! What the engine's description of a container means. Labels may come with an image, so they choose a port and a path,
 //! but never a machine.
 
+use crate::checks::containers::engine::{ContainerState, HostConfig};
 use serde::{Deserialize, de::IgnoredAny};
 use std::{
     collections::BTreeMap,
@@ -15,16 +16,13 @@ const TASK_LABELS: [&str; 2] = ["io.kubernetes.pod.name", "com.docker.swarm.task
 #[serde(rename_all = "PascalCase", default)]
 pub(crate) struct Container {
     name: String,
-    state: State,
+    state: ContainerState,
     config: Config,
     host_config: HostConfig,
     network_settings: NetworkSettings,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(rename_all = "PascalCase", default)]
-struct State {
-    status: String,
+    /// It [may have completed](Self::may_have_completed), and nobody stopped it.
+    #[serde(skip)]
+    pub(super) has_completed: bool,
 }
 
 #[derive(Default, Deserialize)]
@@ -33,12 +31,6 @@ struct Config {
     image: String,
     labels: Option<BTreeMap<String, String>>,
     exposed_ports: Option<BTreeMap<String, IgnoredAny>>,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(rename_all = "PascalCase", default)]
-struct HostConfig {
-    network_mode: String,
 }
 
 #[derive(Default, Deserialize)]
@@ -120,8 +112,39 @@ impl Container {
         self.state.status == "running"
     }
 
+    /// An application that has ended with 0, and that the engine does not start again.
+    pub(super) fn may_have_completed(&self) -> bool {
+        self.is_application()
+            && self.state.has_ended()
+            && self.state.exit_code == 0
+            && !self.host_config.restarts_always()
+    }
+
+    /// In Unix seconds.
+    pub(super) fn finished_at(&self) -> Option<i64> {
+        self.state.finished_at.parse().ok().map(jiff::Timestamp::as_second)
+    }
+
+    /// Follows its name in a sentence.
+    pub(super) fn why_not_running(&self) -> String {
+        let ContainerState { status, exit_code, oom_killed, .. } = &self.state;
+        let is_at_limit = *oom_killed && self.host_config.memory > 0;
+        let cause = if is_at_limit { ": killed at its memory limit" } else { "" };
+        match status.as_str() {
+            "paused" => "is paused".to_owned(),
+            "created" | "configured" => "has not started".to_owned(),
+            "restarting" => format!("keeps restarting (exit code {exit_code}){cause}"),
+            _ => format!("has stopped (exit code {exit_code}){cause}"),
+        }
+    }
+
+    /// As in the engine's list, and in the metrics of the containers.
+    pub(super) fn listed_name(&self) -> &str {
+        self.name.trim_start_matches('/')
+    }
+
     pub(super) fn is_listed_as(&self, name: &str, state: &str) -> bool {
-        self.name.trim_start_matches('/') == name && self.is_running() == (state == "running")
+        self.listed_name() == name && self.is_running() == (state == "running")
     }
 
     pub(super) fn is_application(&self) -> bool {

@@ -18,30 +18,52 @@ pub(super) struct Inventory {
     pub(super) containers: BTreeMap<String, Container>,
     /// From root's file.
     pub(super) shared_network: Vec<String>,
+    /// From root's file.
+    pub(super) must_run: Vec<String>,
+    /// The services whose monitors are paused unless they return.
+    pub(super) removed: BTreeSet<String>,
 }
 
 impl Inventory {
+    pub(super) fn containers_of(&self, service: &str) -> impl Iterator<Item = &Container> {
+        self.containers.values().filter(move |it| it.is_named(service))
+    }
+
+    pub(super) fn must_run(&self, service: &str) -> bool {
+        self.must_run.iter().any(|it| it.eq_ignore_ascii_case(service))
+    }
+
+    /// Whether it is a one-shot service that has done its work.
+    pub(super) fn has_completed(&self, service: &str) -> bool {
+        let mut own = self.containers_of(service).peekable();
+        own.peek().is_some() && own.all(|it| it.has_completed) && !self.must_run(service)
+    }
+
     /// The running containers of a service, by their numbers; at least one.
     pub(super) fn replicas(&self, service: &str) -> Result<BTreeMap<u32, &Container>, String> {
         if self.engine.is_none() {
             let reason = "the host's containers are not read: start the engine, and run `watchkeep agent allow-containers` there";
             return Err(reason.to_owned());
         }
-        let running = self.containers.values().filter(|it| it.is_running() && it.is_named(service));
-        let running: Vec<&Container> = running.collect();
+        let running = Vec::from_iter(self.containers_of(service).filter(|it| it.is_running()));
         let Some((first, others)) = running.split_first() else {
-            if self.containers.values().any(|it| it.is_named(service)) {
-                return Err(format!("no container of {service} is running"));
-            }
-            return Err(format!(
-                "no container of {service} exists; the monitor of one that was removed is paused after ten minutes"
-            ));
+            return Err(self.why_not_running(service));
         };
         // Otherwise chance would decide which of them gets the password.
         if others.iter().any(|it| it.compose().is_none() || it.compose() != first.compose()) {
             return Err(format!("unrelated containers are named {service}: rename one"));
         }
         Ok(running.into_iter().map(|it| (it.number().unwrap_or(1), it)).collect())
+    }
+
+    fn why_not_running(&self, service: &str) -> String {
+        match self.containers_of(service).min_by_key(|it| (it.has_completed, it.number())) {
+            Some(it) => format!("the container {} {}", it.listed_name(), it.why_not_running()),
+            None if self.removed.contains(service) => format!(
+                "the container of {service} was removed; unless it returns, this monitor is paused after ten minutes"
+            ),
+            None => format!("no container of {service} exists"),
+        }
     }
 
     /// Of its first replica, so that an exporter's counters come from one server.

@@ -39,7 +39,10 @@ use tokio::{
     task::spawn_blocking,
     time::{Instant, sleep, timeout},
 };
-use watchkeep_model::host::{ContainerReport, ExporterReport};
+use watchkeep_model::{
+    exposition::Exposition,
+    host::{ContainerReport, ExporterReport},
+};
 use watchkeep_peer::scrape_port::InnerExporters;
 
 const INTERVAL: Duration = Duration::from_secs(5);
@@ -47,12 +50,24 @@ const ENGINE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Before each connection. Some exporters wait only a second for theirs.
 const REFRESH_TIMEOUT: Duration = Duration::from_millis(500);
 const CONCURRENCY: usize = 16;
+/// How long before a container's end the signal that stopped it is looked for.
+const LONGEST_STOP_SECONDS: i64 = 600;
 
 /// The service that an exporter reads.
 #[derive(Clone)]
 struct Subject {
     service: String,
-    is_application: bool,
+    reading: Reading,
+}
+
+/// What an exporter reads of its service.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Reading {
+    /// Through a relay.
+    Server,
+    /// Its own metrics.
+    Application,
+    Log,
 }
 
 /// By the name of the exporter.
@@ -72,12 +87,10 @@ struct Shared {
 
 impl Subject {
     fn of(assignment: &Assignment) -> Option<Self> {
-        Some(match assignment.application() {
-            Some(service) => Self { service: service.to_owned(), is_application: true },
-            None => {
-                Self { service: assignment.container_address()?.service, is_application: false }
-            }
-        })
+        if let Some(service) = assignment.application() {
+            return Some(Self { service: service.to_owned(), reading: Reading::Application });
+        }
+        Some(Self { service: assignment.container_address()?.service, reading: Reading::Server })
     }
 }
 
@@ -91,9 +104,53 @@ impl Services {
     }
 
     pub(crate) fn follow(&self, plan: &Plan) {
-        let assignments = plan.declared.iter().flatten();
-        let subjects = assignments.filter_map(|(name, it)| Some((name.clone(), Subject::of(it)?)));
-        self.0.subjects.send_replace(Some(subjects.collect()));
+        self.0.subjects.send_modify(|subjects| {
+            let mut before = subjects.take().unwrap_or_default();
+            let with_subject = |(name, assignment): (&String, &Assignment)| {
+                let log = before.remove(name).filter(|it| it.reading == Reading::Log);
+                Some((name.clone(), Subject::of(assignment).or(assignment.check().and(log))?))
+            };
+            *subjects = Some(plan.declared.iter().flatten().filter_map(with_subject).collect());
+        });
+    }
+
+    /// Which container's log a check reads is not in the plan, but in the check's file.
+    pub(crate) fn follow_log(&self, exporter: &str, service: Option<&str>) {
+        self.0.subjects.send_modify(|subjects| {
+            let Some(subjects) = subjects else { return };
+            subjects.retain(|name, it| name != exporter || it.reading != Reading::Log);
+            if let Some(service) = service.map(str::to_lowercase) {
+                let subject = Subject { service, reading: Reading::Log };
+                subjects.entry(exporter.to_owned()).or_insert(subject);
+            }
+        });
+    }
+
+    /// By exporter, the services whose outage it reports.
+    fn monitored(&self) -> BTreeMap<String, String> {
+        let subjects = self.0.subjects.borrow().clone().unwrap_or_default().into_iter();
+        let subjects = subjects.filter(|(_, it)| it.reading != Reading::Log);
+        subjects.map(|(name, it)| (name, it.service)).collect()
+    }
+
+    pub(crate) fn is_monitored(&self, service: &str) -> bool {
+        self.monitored().values().any(|it| it.eq_ignore_ascii_case(service))
+    }
+
+    /// Names the exporters that report a container's stop as the outage of its service, so that `ContainerStopped` can
+    /// give way to their alerts. One stopped replica of several is no such outage.
+    pub(crate) fn add_outages(&self, metrics: &mut Exposition) {
+        let monitored = self.monitored();
+        let inventory = self.inventory();
+        for (exporter, service) in &monitored {
+            if inventory.containers_of(service).any(Container::is_running) {
+                continue;
+            }
+            let names = inventory.containers_of(service).map(Container::listed_name);
+            for name in BTreeSet::from_iter(names.chain([service.as_str()])) {
+                metrics.add("container_service_down", [("name", name), ("read_by", exporter)], 1.0);
+            }
+        }
     }
 
     pub(crate) fn reports(&self) -> watch::Receiver<Option<ContainerReport>> {
@@ -106,7 +163,7 @@ impl Services {
             return;
         }
         for (name, report) in exporters {
-            if let Some(subject) = self.subject(name).filter(|it| !it.is_application)
+            if let Some(subject) = self.subject(name).filter(|it| it.reading == Reading::Server)
                 && let Err(reason) = self.inventory().service_addresses(&subject.service)
             {
                 report.server_error = Some(reason);
@@ -119,7 +176,8 @@ impl Services {
         let services = self.clone();
         let runtime = Handle::current();
         Arc::new(move |name: &str| {
-            let service = services.subject(name).filter(|it| it.is_application)?.service;
+            let service =
+                services.subject(name).filter(|it| it.reading == Reading::Application)?.service;
             let services = services.clone();
             let (sender, receiver) = oneshot::channel();
             runtime
@@ -135,7 +193,7 @@ impl Services {
             let definition =
                 spawn_blocking(|| Definition::read(Path::new(FOLDER), permission::CHECK)).await;
             let mut pause = INTERVAL;
-            let mut must_run = None;
+            let mut is_complete = false;
             if !permission::is_granted(Path::new(FOLDER)) {
                 *self.inventory() = Inventory::default();
             } else if let Ok(Ok(Definition {
@@ -144,10 +202,11 @@ impl Services {
             {
                 pause = pause.min(interval);
                 self.inventory().shared_network.clone_from(&check.shared_network);
-                must_run = self.read(&check.socket).await.then_some(check.must_run);
+                self.inventory().must_run.clone_from(&check.must_run);
+                is_complete = self.read(&check.socket).await;
             }
-            let names = if let Some(must_run) = must_run {
-                orphans.find(&self, &must_run, Instant::now()).await
+            let names = if is_complete {
+                orphans.find(&self, Instant::now()).await
             } else {
                 orphans.restart_timers();
                 Vec::new()
@@ -159,8 +218,16 @@ impl Services {
 
     fn publish(&self, orphans: Vec<String>) {
         let services = self.inventory().services();
-        let report =
-            Some(ContainerReport { needs_permission: permission::is_missing(), services, orphans });
+        let of_log = |name: &String| {
+            let subject = self.subject(name).filter(|it| it.reading == Reading::Log)?;
+            Some((name.clone(), subject.service))
+        };
+        let report = Some(ContainerReport {
+            needs_permission: permission::is_missing(),
+            services,
+            orphaned_logs: orphans.iter().filter_map(of_log).collect(),
+            orphans,
+        });
         if *self.0.report.borrow() != report {
             self.0.report.send_replace(report);
         }
@@ -205,12 +272,29 @@ impl Services {
 
     async fn inspect(&self, engine: &Engine, id: &str) -> bool {
         let Ok(container) = engine.inspect_as::<Container>(id).await else { return false };
-        let mut inventory = self.inventory();
-        match container {
-            Some(container) => inventory.containers.insert(id.to_owned(), container),
-            None => inventory.containers.remove(id),
+        let Some(mut container) = container else {
+            self.inventory().containers.remove(id);
+            return true;
         };
+        container.has_completed =
+            container.may_have_completed() && self.has_completed(engine, id, &container).await;
+        self.inventory().containers.insert(id.to_owned(), container);
         true
+    }
+
+    /// A graceful stop ends with 0, too. Only the events tell the two apart, and Docker soon forgets them.
+    async fn has_completed(&self, engine: &Engine, id: &str, container: &Container) -> bool {
+        let finished_at = container.finished_at();
+        let is_same_run = |known: &Container| known.finished_at() == finished_at;
+        if self.inventory().containers.get(id).is_some_and(|it| it.has_completed && is_same_run(it))
+        {
+            return true;
+        }
+        // Podman keeps the events of an earlier boot, whose shutdown looks like a completion.
+        let socket_created = self.inventory().socket_created;
+        let since = socket_created.max(finished_at.map(|it| it - LONGEST_STOP_SECONDS));
+        let since = u64::try_from(since.unwrap_or(0)).unwrap_or(0);
+        engine.has_ended_by_itself(id, since.saturating_mul(1_000_000_000)).await
     }
 
     /// Inspects a service again: another container may have its address by now, and must not get its password.

@@ -1,7 +1,7 @@
-//! Finds exporters whose container is gone for good. Only time in which the engine responds counts, so neither a
+//! Finds exporters whose container is gone for good, or has completed. Only time in which the engine responds counts, so neither a
 //! reboot nor an outage removes a monitor. A container that did not return from a reboot is a fault, not a removal.
 
-use super::{ENGINE_TIMEOUT, Services, Subjects, inventory::Inventory};
+use super::{ENGINE_TIMEOUT, Reading, Services, Subjects, inventory::Inventory};
 use crate::checks::containers::unit_state;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -37,16 +37,11 @@ impl Orphans {
     }
 
     /// The names of the exporters. The inventory must be complete.
-    pub(super) async fn find(
-        &mut self,
-        services: &Services,
-        must_run: &[String],
-        now: Instant,
-    ) -> Vec<String> {
+    pub(super) async fn find(&mut self, services: &Services, now: Instant) -> Vec<String> {
         let subjects = services.0.subjects.borrow().clone();
         let Some(subjects) = subjects else { return Vec::new() };
         let before = self.seen.clone();
-        self.update(&subjects, &services.inventory(), now);
+        self.update(&subjects, &mut services.inventory(), now);
         if self.seen != before {
             self.save().await;
         }
@@ -56,7 +51,7 @@ impl Orphans {
             if now.duration_since(since) < Timings::get().container_removed {
                 continue;
             }
-            if self.is_expected(&subject.service, must_run).await {
+            if self.is_expected(&subject.service).await {
                 self.missing_since.remove(&name);
             } else {
                 orphans.push(name);
@@ -65,33 +60,37 @@ impl Orphans {
         orphans
     }
 
-    fn update(&mut self, subjects: &Subjects, inventory: &Inventory, now: Instant) {
+    fn update(&mut self, subjects: &Subjects, inventory: &mut Inventory, now: Instant) {
         self.seen.retain(|service, _| subjects.values().any(|it| it.service == *service));
         let before = std::mem::take(&mut self.missing_since);
         let socket_created = inventory.socket_created;
+        inventory.removed.clear();
         for (name, subject) in subjects {
-            let own = || inventory.containers.values().filter(|it| it.is_named(&subject.service));
-            if let Some(container) = own().next() {
+            let service = &subject.service;
+            if let Some(container) = inventory.containers_of(service).next() {
                 let unit = container.unit().map(str::to_owned);
-                self.seen.insert(subject.service.clone(), LastSeen { unit, socket_created });
+                self.seen.insert(service.clone(), LastSeen { unit, socket_created });
             }
-            let exists = own().any(|it| it.is_application() || !subject.is_application);
+            let is_application = subject.reading == Reading::Application;
+            let exists = inventory
+                .containers_of(service)
+                .any(|it| !is_application || (it.is_application() && !it.has_completed));
             // A short-lived application may be gone before its exporter is declared.
             let is_removable = self
                 .seen
-                .get(&subject.service)
-                .map_or(subject.is_application, |it| it.socket_created == socket_created);
-            if !exists && is_removable {
+                .get(service)
+                .map_or(is_application, |it| it.socket_created == socket_created);
+            if !exists && is_removable && !inventory.must_run(service) {
                 self.missing_since.insert(name.clone(), before.get(name).copied().unwrap_or(now));
+                if self.seen.get(service).is_some_and(|it| it.unit.is_none()) {
+                    inventory.removed.insert(service.clone());
+                }
             }
         }
     }
 
     /// A unit removes its container after a crash, too.
-    async fn is_expected(&self, service: &str, must_run: &[String]) -> bool {
-        if must_run.iter().any(|it| it.eq_ignore_ascii_case(service)) {
-            return true;
-        }
+    async fn is_expected(&self, service: &str) -> bool {
         let Some(LastSeen { unit: Some(unit), .. }) = self.seen.get(service) else { return false };
         match unit_state(unit, ENGINE_TIMEOUT).await.as_deref() {
             // podman-compose names a unit even where there is no systemd.

@@ -12,6 +12,8 @@ use watchkeep_base::http_client;
 struct Host {
     dir: tempfile::TempDir,
     containers: watch::Sender<BTreeMap<String, Value>>,
+    /// The actions that the engine remembers, the same for each container.
+    events: watch::Sender<&'static str>,
     services: Services,
 }
 
@@ -20,6 +22,16 @@ impl Host {
         let dir = tempfile::tempdir().unwrap();
         let (containers, all) = watch::channel(BTreeMap::<String, Value>::new());
         let one = all.clone();
+        let (events, actions) = watch::channel("");
+        let known = all.clone();
+        let history = move || {
+            let mut lines = Vec::new();
+            for id in known.borrow().keys() {
+                let event = |it| json!({"Action": it, "Actor": {"ID": id}, "timeNano": u64::MAX});
+                lines.extend(actions.borrow().split_whitespace().map(|it| event(it).to_string()));
+            }
+            std::future::ready(lines.join("\n"))
+        };
         let list = move || {
             let listing = |(id, it): (&String, &Value)| json!({"Id": id, "Names": [it["Name"]], "State": it["State"]["Status"]});
             std::future::ready(Json(all.borrow().iter().map(listing).collect::<Vec<_>>()))
@@ -30,11 +42,12 @@ impl Host {
             )
         };
         let routes = Router::new()
+            .route("/events", get(history))
             .route("/containers/json", get(list))
             .route("/containers/{id}/json", get(inspect));
         let listener = UnixListener::bind(dir.path().join("socket")).unwrap();
         tokio::spawn(async move { axum::serve(listener, routes).await });
-        Self { dir, containers, services: Services::default() }
+        Self { dir, containers, events, services: Services::default() }
     }
 
     async fn deploy(&self, containers: &[Value]) {
@@ -144,11 +157,105 @@ async fn each_network_is_tried_and_a_failure_says_what_is_missing() {
         json!({"IPAddress": "127.0.0.7", "IPPrefixLen": 8});
     host.deploy(std::slice::from_ref(&web)).await;
     host.assert_scrape_has(&["orders{"]).await;
-    web["State"]["Status"] = json!("exited");
-    host.deploy(&[web]).await;
-    host.assert_scrape_has(&["no container of shop-web is running"]).await;
-    host.deploy(&[]).await;
-    host.assert_scrape_has(&["removed"]).await;
+    web["HostConfig"] = json!({"Memory": 9});
+    for (state, reason) in [
+        (json!({"Status": "paused"}), "the container shop_web_1 is paused"),
+        (json!({"Status": "restarting", "ExitCode": 2}), "keeps restarting (exit code 2)"),
+        (
+            json!({"Status": "exited", "ExitCode": 137, "OOMKilled": true}),
+            "has stopped (exit code 137): killed at its memory limit",
+        ),
+    ] {
+        web["State"] = state;
+        host.deploy(std::slice::from_ref(&web)).await;
+        host.assert_scrape_has(&[reason]).await;
+    }
+}
+
+fn application_plan() -> Plan {
+    let assignment = |program: &str, parameter: &str| Assignment {
+        program: program.to_owned(),
+        parameters: [(parameter.to_owned(), "shop-web".to_owned())].into(),
+        ..Assignment::default()
+    };
+    let declared = [
+        ("web".to_owned(), assignment("agent_application", "container")),
+        ("errors".to_owned(), assignment("agent_check", "check")),
+    ];
+    Plan { declared: Some(declared.into()), ..Plan::default() }
+}
+
+#[tokio::test]
+async fn only_a_service_that_ends_well_by_itself_has_completed() {
+    for (events, code, policy, must_run, has_completed) in [
+        ("start die", 0, "no", "", true),
+        ("kill die stop start died", 0, "on-failure", "", true),
+        ("start die", 1, "no", "", false),
+        ("start die", 0, "unless-stopped", "", false),
+        ("start die", 0, "no", "shop-web", false),
+        ("start kill die", 0, "no", "", false),
+        ("die stop", 0, "no", "", false),
+        // The engine has restarted.
+        ("", 0, "no", "", false),
+    ] {
+        let host = Host::new();
+        host.services.follow(&application_plan());
+        host.services.inventory().must_run = vec![must_run.to_owned()];
+        host.events.send_replace(events);
+        let mut job = replica(1, "", 80);
+        job["State"] = json!({"Status": "exited", "ExitCode": code});
+        job["HostConfig"] = json!({"RestartPolicy": {"Name": policy}});
+        host.deploy(&[job]).await;
+        host.events.send_replace("");
+        let is_down = host.assert_scrape_has(&[]).await.contains("watchkeep_check_up");
+        let mut orphans = Orphans::load(host.dir.path().join("seen")).await;
+        let start = Instant::now();
+        orphans.find(&host.services, start).await;
+        let is_orphan =
+            orphans.find(&host.services, start + Duration::from_mins(10)).await == ["web"];
+        let case = format!("{events} {code} {policy} {must_run}");
+        assert_eq!((!is_down, is_orphan), (has_completed, has_completed), "{case}");
+    }
+}
+
+#[tokio::test]
+async fn a_removed_service_says_so_and_takes_its_log_check_along() {
+    let host = Host::new();
+    host.services.follow(&application_plan());
+    host.services.follow_log("errors", Some("Shop-Web"));
+    host.services.follow(&application_plan());
+    let start = Instant::now();
+    let mut orphans = Orphans::load(host.dir.path().join("seen")).await;
+    let web = [replica(1, "127.0.0.6", 80)];
+    for (count, reason) in
+        [(0, "no container of shop-web exists"), (1, "port 80"), (0, "was removed")]
+    {
+        host.deploy(&web[..count]).await;
+        orphans.find(&host.services, start).await;
+        host.assert_scrape_has(&[reason]).await;
+    }
+    host.services.publish(orphans.find(&host.services, start + Duration::from_mins(10)).await);
+    let report = host.services.reports().borrow().clone().unwrap();
+    assert_eq!(report.orphans, ["errors", "web"]);
+    assert_eq!(json!(report.orphaned_logs), json!({"errors": "shop-web"}));
+}
+
+#[tokio::test]
+async fn a_stopped_container_is_an_outage_of_its_service_unless_a_replica_runs() {
+    let host = Host::new();
+    host.services.follow(&application_plan());
+    host.services.follow_log("errors", Some("shop-web"));
+    let mut stopped = replica(1, "", 80);
+    stopped["State"]["Status"] = json!("exited");
+    let replicas = [stopped, replica(2, "127.0.0.2", 80)];
+    for (count, expected) in [(1, ["shop-web web", "shop_web_1 web"].as_slice()), (2, &[])] {
+        host.deploy(&replicas[..count]).await;
+        let mut metrics = Exposition::default();
+        host.services.add_outages(&mut metrics);
+        let labels = metrics.samples.iter().map(|it| &it.labels);
+        let found = Vec::from_iter(labels.map(|it| format!("{} {}", it["name"], it["read_by"])));
+        assert_eq!(found, expected);
+    }
 }
 
 #[tokio::test]
@@ -222,12 +329,13 @@ async fn only_a_container_that_was_there_and_stays_removed_orphans_its_exporter(
     let mut orphans = Orphans::load(host.dir.path().join("seen")).await;
     for (minute, count) in [(0, 1), (20, 1), (21, 0), (30, 1), (31, 0), (40, 0)] {
         host.deploy(&stopped[..count]).await;
-        assert!(orphans.find(&host.services, &[], at(minute)).await.is_empty(), "{minute}");
+        assert!(orphans.find(&host.services, at(minute)).await.is_empty(), "{minute}");
     }
     let mut restarted = Orphans::load(host.dir.path().join("seen")).await;
-    assert!(restarted.find(&host.services, &[], at(60)).await.is_empty());
-    assert_eq!(restarted.find(&host.services, &[], at(70)).await, ["web"]);
-    assert!(restarted.find(&host.services, &["shop-web".to_owned()], at(71)).await.is_empty());
+    assert!(restarted.find(&host.services, at(60)).await.is_empty());
+    assert_eq!(restarted.find(&host.services, at(70)).await, ["web"]);
+    host.services.inventory().must_run = vec!["shop-web".to_owned()];
+    assert!(restarted.find(&host.services, at(71)).await.is_empty());
 }
 
 #[tokio::test]
@@ -243,7 +351,7 @@ async fn a_container_that_does_not_return_from_a_reboot_keeps_its_exporter() {
     {
         host.deploy(&web[..count]).await;
         host.services.inventory().socket_created = Some(boot);
-        let found = orphans.find(&host.services, &[], start + Duration::from_mins(minute)).await;
+        let found = orphans.find(&host.services, start + Duration::from_mins(minute)).await;
         assert_eq!(found.is_empty(), minute < 72, "{minute}");
     }
 }

@@ -1,7 +1,7 @@
 //! A week on one host with a Compose stack, in minutes: deployments, rotations, a reboot, faults, a maintenance and the
 //! retirement. The inbox gets one firing and one recovery for each fault, and nothing else.
 
-use super::{DECLARED, Engine};
+use super::{CGROUP, DECLARED, Engine};
 use crate::harness::{
     machine::runtime_on,
     needs,
@@ -68,7 +68,8 @@ fn the_inbox_of_a_week_holds_exactly_the_wanted_messages() {
         week.shorten_rules().await;
         week.deploy(2).await;
         week.rotate("create");
-        week.stays_at(&[], DELIVERY).await;
+        week.run_a_one_shot_application().await;
+        week.stays_at(&[], RULE_WAIT + DELIVERY).await;
         week.reboot();
         week.cause_faults().await;
         week.repair().await;
@@ -147,6 +148,17 @@ impl Week<'_> {
         self.all_services_are_up().await;
     }
 
+    async fn run_a_one_shot_application(&self) {
+        let nginx = "nginx -e stderr -c /shop/nginx.conf";
+        self.in_shop(&format!(
+            "e run -d --name import --network shop_default --cgroup-parent /{CGROUP} --user nobody \
+               -v /usr:/usr:ro -v /tmp/shop:/shop --tmpfs /var/lib/nginx:uid=65534 \
+               -l prometheus.io/scrape=true -l prometheus.io/port=8000 bb {nginx}"
+        ));
+        self.has_series(r#"watchkeep_check_up{exporter=~"import.*"} == 1"#).await;
+        self.in_shop("kill -QUIT $(docker inspect -f '{{.State.Pid}}' import); docker wait import");
+    }
+
     fn rotate(&self, method: &str) {
         let conf = format!("/var/lib/shop/app.log {{\nrotate 3\ncompress\n{method}\n}}\n");
         fs::write(self.0.host.home.join("rotate"), conf).unwrap();
@@ -204,8 +216,10 @@ impl Week<'_> {
             .site
             .on_node("watchkeep maintenance start dock1 --for 30m --name upgrade && touch paused");
         self.in_shop("docker-compose stop cache");
-        self.has_series(&format!("count({alerts}) == 3")).await;
+        self.has_series(&format!("count({alerts}) == 2")).await;
         self.stays_at(&LIFE_CYCLE, DELIVERY).await;
+        // The stopped service is one alert.
+        self.has_series(r#"absent(ALERTS{alertname="ContainerStopped"})"#).await;
         self.0.site.on_node("rm paused");
         self.deploy(3).await;
         self.has_series(&format!("absent({alerts})")).await;

@@ -32,7 +32,11 @@ async fn add_redis(site: &Site) -> Client<'_> {
 /// Returns the number of pauses afterwards.
 async fn report(site: &Site, running: Option<ContainerService>) -> usize {
     let orphans: &[&str] = if running.is_some() { &[] } else { &["cache"] };
-    host(site, "app", 1, with_containers(running.into_iter().collect(), orphans)).await;
+    pauses_after(site, with_containers(running.into_iter().collect(), orphans)).await
+}
+
+async fn pauses_after(site: &Site, report: Report) -> usize {
+    host(site, "app", 1, report).await;
     let admission = site.state.deps().unwrap().admission.clone();
     let finder = Finder { store: site.store.clone(), admission };
     finder.declare_detected(&mut RefusalCache::default()).await.unwrap();
@@ -72,6 +76,21 @@ async fn a_service_that_returns_finds_its_objects_untouched() {
     report(&site, None).await;
     admin.call(200, "POST", CHANGES, json!({"action": "remove", "monitors": [ID]})).await;
     assert_eq!(report(&site, None).await, 0);
+}
+
+#[tokio::test]
+async fn a_log_check_goes_and_returns_with_its_container() {
+    let site = cluster(true, &["shop"]).await;
+    let admin = add_redis(&site).await;
+    let form = json!({"name": "errors", "values": {"hosts": "app", "check": "errors"}});
+    admin.call(200, "POST", "/api/v1/packs/check/services", form).await;
+    let mut removed = with_containers(Vec::new(), &["errors"]);
+    assert_eq!(pauses_after(&site, removed.clone()).await, 0, "it reads no container");
+    removed.containers.orphaned_logs.insert("errors".to_owned(), "web".to_owned());
+    assert_eq!(pauses_after(&site, removed).await, 1);
+    // The host no longer runs the check, so it reports nothing about it.
+    assert_eq!(report(&site, Some(container("cache", "redis"))).await, 1);
+    assert_eq!(report(&site, Some(container("web", "shop"))).await, 0);
 }
 
 #[tokio::test]

@@ -208,7 +208,7 @@ pub(super) fn container(name: &str, image: &str) -> ContainerService {
 pub(super) fn with_containers(services: Vec<ContainerService>, orphans: &[&str]) -> Report {
     let orphans = orphans.iter().map(|it| (*it).to_owned()).collect();
     Report {
-        containers: ContainerReport { services, orphans, needs_permission: false },
+        containers: ContainerReport { services, orphans, ..ContainerReport::default() },
         ..Report::default()
     }
 }

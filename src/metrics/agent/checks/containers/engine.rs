@@ -4,7 +4,7 @@
 use reqwest::{Client, RequestBuilder, Response, StatusCode, header::HeaderMap};
 use serde::{Deserialize, de::DeserializeOwned};
 use std::{collections::BTreeMap, path::Path, time::Duration};
-use watchkeep_base::{error_chain::ErrorChain, http_client};
+use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain, http_client};
 
 /// The list takes about 2 KiB for each container.
 const MAX_RESPONSE_BYTES: usize = 64 << 20;
@@ -35,11 +35,12 @@ pub(super) struct Inspection {
 
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-pub(super) struct ContainerState {
-    pub(super) status: String,
-    pub(super) exit_code: i32,
+pub(crate) struct ContainerState {
+    pub(crate) status: String,
+    pub(crate) exit_code: i32,
     #[serde(rename = "OOMKilled")]
-    pub(super) oom_killed: bool,
+    pub(crate) oom_killed: bool,
+    pub(crate) finished_at: String,
     /// Why Docker could not start it.
     pub(super) error: String,
     health: Option<Health>,
@@ -55,11 +56,12 @@ struct Health {
 
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-pub(super) struct HostConfig {
+pub(crate) struct HostConfig {
+    pub(crate) network_mode: String,
     restart_policy: Option<RestartPolicy>,
     pub(super) auto_remove: bool,
     /// The limit in bytes, or 0.
-    pub(super) memory: i64,
+    pub(crate) memory: i64,
 }
 
 #[derive(Default, Deserialize)]
@@ -168,7 +170,32 @@ impl Inspection {
     }
 }
 
+impl ContainerState {
+    pub(crate) fn has_ended(&self) -> bool {
+        ["exited", "stopped", "dead"].contains(&self.status.as_str())
+    }
+}
+
+impl HostConfig {
+    /// Whether the engine restarts it after exit code 0, too.
+    pub(crate) fn restarts_always(&self) -> bool {
+        self.restart_policy
+            .as_ref()
+            .is_some_and(|it| ["always", "unless-stopped"].contains(&it.name.as_str()))
+    }
+}
+
 impl Event {
+    /// Other signals make a program read its configuration.
+    pub(super) fn is_stop(&self) -> bool {
+        ["stop", "kill"].contains(&self.action.as_str())
+            && self.attribute("signal").is_none_or(|it| ["2", "3", "9", "15"].contains(&it))
+    }
+
+    pub(super) fn is_exit(&self) -> bool {
+        ["die", "died"].contains(&self.action.as_str())
+    }
+
     pub(super) fn attribute(&self, name: &str) -> Option<&str> {
         self.actor.attributes.get(name).map(String::as_str)
     }
@@ -234,6 +261,16 @@ impl Engine {
         let body = response.map(|(_, body)| body).unwrap_or_default();
         let events = serde_json::Deserializer::from_slice(&body).into_iter::<Event>();
         Ok(events.map_while(Result::ok).filter(|it| it.nanos > after).collect())
+    }
+
+    /// Whether the events since `after` show that the container's last run ended without being told to. An engine that
+    /// has restarted has forgotten them, so a container that went down with it does not count.
+    pub(crate) async fn has_ended_by_itself(&self, id: &str, after: u64) -> bool {
+        let now = now_unix_ms().saturating_mul(1_000_000);
+        let events = self.events(after, now).await.unwrap_or_default();
+        let own = events.iter().rev().filter(|it| it.actor.id == id);
+        let last_run: Vec<&Event> = own.take_while(|it| it.action != "start").collect();
+        last_run.iter().any(|it| it.is_exit()) && !last_run.iter().any(|it| it.is_stop())
     }
 
     /// The response lasts as long as the engine runs.

@@ -53,11 +53,12 @@ pub(super) struct Record {
     memory_limit: Option<i64>,
 }
 
-/// Why a container last ended, where its exit code does not say so.
+/// Why a container does not run or last ended, where its exit code does not say so.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Cause {
     MemoryLimit,
     EngineRestart,
+    Paused,
 }
 
 impl Record {
@@ -167,10 +168,13 @@ impl History {
         record.memory_limit = Some(container.host_config.memory);
         if self.interrupted.contains(&container.id) {
             (record.exit_code, record.cause) = (None, Some(Cause::EngineRestart));
+        } else if state.status == "paused" {
+            (record.exit_code, record.cause) = (None, Some(Cause::Paused));
         } else if !container.is_running() {
             let code = Some(state.exit_code).filter(|code| *code != 0 || state.status != "created");
             record.set_exit(code, state.oom_killed || self.out_of_memory.contains(&container.id));
         }
+        record.cause.take_if(|it| *it == Cause::Paused && record.is_running);
         match container.is_unhealthy() {
             Some(true) => _ = self.unhealthy.insert(name.to_owned()),
             Some(false) => _ = self.unhealthy.remove(name),
@@ -194,15 +198,8 @@ impl History {
                     self.out_of_memory.remove(id);
                 }
                 "oom" => _ = self.out_of_memory.insert(id.clone()),
-                // Other signals make a program read its configuration.
-                "stop" | "kill"
-                    if event
-                        .attribute("signal")
-                        .is_none_or(|it| ["2", "3", "9", "15"].contains(&it)) =>
-                {
-                    self.stopped.insert(id.clone());
-                }
-                "die" | "died" => {
+                _ if event.is_stop() => _ = self.stopped.insert(id.clone()),
+                _ if event.is_exit() => {
                     let code = event.attribute("exitCode").or(event.attribute("containerExitCode"));
                     let code = code.and_then(|it| it.parse().ok()).unwrap_or(0);
                     let unit = event.attribute(UNIT_LABEL);
@@ -231,10 +228,9 @@ impl History {
 
     fn has_failed(&self, container: &Inspection) -> bool {
         let state = &container.state;
-        let policy = container.restart_policy();
-        let is_always = ["always", "unless-stopped"].contains(&policy);
-        let has_policy = is_always || policy == "on-failure";
-        let has_ended = ["exited", "stopped", "dead"].contains(&state.status.as_str());
+        let is_always = container.host_config.restarts_always();
+        let has_policy = is_always || container.restart_policy() == "on-failure";
+        let has_ended = state.has_ended();
         let has_run = self.names.get(container.name()).is_some_and(|it| it.is_established);
         let is_service = match container.label(ONE_OFF_LABEL) {
             Some(is_one_off) => !is_one_off.eq_ignore_ascii_case("true"),
@@ -385,6 +381,16 @@ mod tests {
             }
             history.update(&Reading { socket_created: Some(1), ..reading() }, &[]);
             assert_eq!(history.names["db"].has_failed, is_shutting_down);
+        }
+    }
+
+    #[test]
+    fn a_paused_container_has_no_exit_code() {
+        let plain = json!({});
+        let mut history = after_running(&plain);
+        for (status, cause) in [("paused", Some(Cause::Paused)), ("running", None)] {
+            read(&mut history, &[container("1", status, 0, &plain)], "");
+            assert_eq!((history.names["db"].exit_code, history.names["db"].cause), (None, cause));
         }
     }
 

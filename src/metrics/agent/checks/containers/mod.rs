@@ -172,6 +172,7 @@ fn metrics(history: &History, containers: &[Container]) -> Exposition {
         match record.cause {
             Some(Cause::MemoryLimit) => add("container_oom_killed", name, 1.0),
             Some(Cause::EngineRestart) => add("container_interrupted", name, 1.0),
+            Some(Cause::Paused) => add("container_paused", name, 1.0),
             None => {}
         }
     }

@@ -22,6 +22,7 @@ impl Tail {
         &mut self,
         socket: &Path,
         name: &str,
+        may_be_missing: bool,
         log: &Log,
         timeout: Duration,
     ) -> Result<Outcome, String> {
@@ -31,7 +32,11 @@ impl Tail {
         let read = async {
             let (engine, listed) = Engine::connect(socket, timeout).await?;
             let mut matches = self.matches.clone();
-            for id in ids_of(name, &engine, listed).await? {
+            let ids = ids_of(name, &engine, listed).await?;
+            if ids.is_empty() && !may_be_missing {
+                return Err("there is no such container".to_owned());
+            }
+            for id in ids {
                 matches = add_matches(&engine, &id, &seconds, log, &matches).await?;
             }
             (self.matches, self.read_until) = (matches, Some(until));
@@ -42,7 +47,6 @@ impl Tail {
     }
 }
 
-/// At least one.
 async fn ids_of(name: &str, engine: &Engine, listed: Vec<Listing>) -> Result<Vec<String>, String> {
     let mut ids = Vec::new();
     for listing in listed {
@@ -54,9 +58,6 @@ async fn ids_of(name: &str, engine: &Engine, listed: Vec<Listing>) -> Result<Vec
                 ids.push(listing.id);
             }
         }
-    }
-    if ids.is_empty() {
-        return Err("there is no such container".to_owned());
     }
     Ok(ids)
 }
@@ -171,11 +172,12 @@ mod tests {
         );
         let mut tail = Tail { read_until: Some(10), ..Tail::default() };
         let timeout = Duration::from_mins(1);
-        let missing = tail.read_container(&socket, "web", &log, timeout).await;
+        let missing = tail.read_container(&socket, "web", false, &log, timeout).await;
         assert_eq!(missing.unwrap_err(), "the log of web: there is no such container");
         for _ in 0..2 {
-            tail.read_container(&socket, "shop-web", &log, timeout).await.unwrap();
+            tail.read_container(&socket, "shop-web", false, &log, timeout).await.unwrap();
             assert_eq!(tail.matches.total, 1500);
         }
+        Tail::default().read_container(&socket, "web", true, &log, timeout).await.unwrap();
     }
 }
