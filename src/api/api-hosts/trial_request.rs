@@ -39,7 +39,13 @@ pub(crate) enum Failure {
 
 impl From<reqwest::Error> for Failure {
     fn from(error: reqwest::Error) -> Self {
-        Self::Unreachable(ErrorChain(&error.without_url()).to_string())
+        let text = ErrorChain(&error.without_url()).to_string();
+        // What rustls makes of a response in plain HTTP.
+        if text.contains("InvalidContentType") {
+            return Self::Unreachable("this port does not speak HTTPS; try http://".to_owned());
+        }
+        let layers = ["error sending request: ", "client error (Connect): ", "tcp connect error: "];
+        Self::Unreachable(layers.into_iter().fold(&*text, str::trim_start_matches).to_owned())
     }
 }
 

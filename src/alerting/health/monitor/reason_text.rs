@@ -124,6 +124,8 @@ impl Status<'_> {
             t!(language, monitor.no_response)
         } else if error.contains("no such host") {
             t!(language, monitor.name_not_resolved)
+        } else if error.contains("HTTP status 401") {
+            t!(language, monitor.login_refused)
         } else {
             t!(language, monitor.unreadable)
         }

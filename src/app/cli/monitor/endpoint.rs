@@ -154,9 +154,9 @@ fn describe(
         Some(Finding::NotMetrics) => {
             Err("this page has no metrics in Prometheus' format; check the path".to_owned())
         }
-        Some(Finding::Login) => Err(format!(
-            "HTTP {detail}: the login is missing or wrong; give it with --set user=NAME"
-        )),
+        Some(Finding::Login) => {
+            Err(format!("HTTP {detail}: it refuses this login, or needs one (--set user=NAME)"))
+        }
         Some(Finding::Status) => Err(format!("HTTP {detail}; check the path")),
         Some(Finding::Blocked) => Err(format!("it cannot be tested: {detail}")),
         Some(Finding::Unreachable) | None => Err(format!("no response: {detail}")),

@@ -99,8 +99,10 @@ pub fn move_to_secrets(
             if has_password(&moved) {
                 warnings.push(format!("{} has a password in an address, which its viewers can read: see `watchkeep manual monitor`", part.key()));
             } else if moved != part.declared && !is_stored(state, &moved) {
-                warnings
-                    .push(format!("the password was taken out of the address of {}", part.key()));
+                warnings.push(format!(
+                    "the password of {} is kept in a secret, and not in its address",
+                    part.key()
+                ));
             }
             let probed = websites::probed(&part.declared.spec);
             if probed != websites::probed(&moved.spec) {

@@ -9,6 +9,9 @@ use std::{
 };
 use watchkeep_model::host::ContainerService;
 
+/// When each container has completed, by its id.
+pub(super) type Completions = BTreeMap<String, Option<i64>>;
+
 #[derive(Default)]
 pub(super) struct Inventory {
     pub(super) engine: Option<Arc<Engine>>,
@@ -22,6 +25,8 @@ pub(super) struct Inventory {
     pub(super) must_run: Vec<String>,
     /// The services whose monitors are paused unless they return.
     pub(super) removed: BTreeSet<String>,
+    /// They outlast the engine's events, and those of monitored services also a reboot.
+    pub(super) completions: Completions,
 }
 
 impl Inventory {
@@ -37,6 +42,11 @@ impl Inventory {
     pub(super) fn has_completed(&self, service: &str) -> bool {
         let mut own = self.containers_of(service).peekable();
         own.peek().is_some() && own.all(|it| it.has_completed) && !self.must_run(service)
+    }
+
+    pub(super) fn completions_of(&self, service: &str) -> Completions {
+        let own = self.containers.iter().filter(|(_, it)| it.has_completed && it.is_named(service));
+        own.map(|(id, it)| (id.clone(), it.finished_at())).collect()
     }
 
     /// The running containers of a service, by their numbers; at least one.

@@ -133,6 +133,10 @@ impl Services {
         subjects.map(|(name, it)| (name, it.service)).collect()
     }
 
+    pub(crate) fn container_name(&self, id: &str) -> Option<String> {
+        self.inventory().containers.get(id).map(|it| it.listed_name().to_owned())
+    }
+
     pub(crate) fn is_monitored(&self, service: &str) -> bool {
         self.monitored().values().any(|it| it.eq_ignore_ascii_case(service))
     }
@@ -203,6 +207,7 @@ impl Services {
                 pause = pause.min(interval);
                 self.inventory().shared_network.clone_from(&check.shared_network);
                 self.inventory().must_run.clone_from(&check.must_run);
+                self.inventory().completions.extend(orphans.completions());
                 is_complete = self.read(&check.socket).await;
             }
             let names = if is_complete {
@@ -255,6 +260,7 @@ impl Services {
         let ids: BTreeSet<&str> = listed.iter().map(|it| it.id.as_str()).collect();
         let mut inventory = self.inventory();
         inventory.containers.retain(|id, _| ids.contains(id.as_str()));
+        inventory.completions.retain(|id, _| ids.contains(id.as_str()));
         let is_current = |it: &Listing| {
             inventory
                 .containers
@@ -278,16 +284,18 @@ impl Services {
         };
         container.has_completed =
             container.may_have_completed() && self.has_completed(engine, id, &container).await;
-        self.inventory().containers.insert(id.to_owned(), container);
+        let mut inventory = self.inventory();
+        if container.has_completed {
+            inventory.completions.insert(id.to_owned(), container.finished_at());
+        }
+        inventory.containers.insert(id.to_owned(), container);
         true
     }
 
     /// A graceful stop ends with 0, too. Only the events tell the two apart, and Docker soon forgets them.
     async fn has_completed(&self, engine: &Engine, id: &str, container: &Container) -> bool {
         let finished_at = container.finished_at();
-        let is_same_run = |known: &Container| known.finished_at() == finished_at;
-        if self.inventory().containers.get(id).is_some_and(|it| it.has_completed && is_same_run(it))
-        {
+        if self.inventory().completions.get(id) == Some(&finished_at) {
             return true;
         }
         // Podman keeps the events of an earlier boot, whose shutdown looks like a completion.

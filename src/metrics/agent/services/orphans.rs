@@ -1,7 +1,10 @@
 //! Finds exporters whose container is gone for good, or has completed. Only time in which the engine responds counts, so neither a
 //! reboot nor an outage removes a monitor. A container that did not return from a reboot is a fault, not a removal.
 
-use super::{ENGINE_TIMEOUT, Reading, Services, Subjects, inventory::Inventory};
+use super::{
+    ENGINE_TIMEOUT, Reading, Services, Subjects,
+    inventory::{Completions, Inventory},
+};
 use crate::checks::containers::unit_state;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -23,6 +26,8 @@ pub(super) struct Orphans {
 struct LastSeen {
     unit: Option<String>,
     socket_created: Option<i64>,
+    #[serde(default)]
+    completed: Completions,
 }
 
 impl Orphans {
@@ -30,6 +35,10 @@ impl Orphans {
         let bytes = tokio::fs::read(&file).await.unwrap_or_default();
         let seen = serde_json::from_slice(&bytes).unwrap_or_default();
         Self { file, seen, missing_since: BTreeMap::new() }
+    }
+
+    pub(super) fn completions(&self) -> Completions {
+        self.seen.values().flat_map(|it| it.completed.clone()).collect()
     }
 
     pub(super) fn restart_timers(&mut self) {
@@ -69,7 +78,8 @@ impl Orphans {
             let service = &subject.service;
             if let Some(container) = inventory.containers_of(service).next() {
                 let unit = container.unit().map(str::to_owned);
-                self.seen.insert(service.clone(), LastSeen { unit, socket_created });
+                let completed = inventory.completions_of(service);
+                self.seen.insert(service.clone(), LastSeen { unit, socket_created, completed });
             }
             let is_application = subject.reading == Reading::Application;
             let exists = inventory
