@@ -152,6 +152,18 @@ checks:
   ApacheDown: {text: {en: Server is down, zh: 服务不可用}}
   ApacheWorkersBusy: {text: {en: "Fewer than {} idle workers", zh: "空闲工作线程少于 {} 个"}}
 
+first_steps:
+  ApacheDown:
+    text:
+      en: "Request its status page. If that is refused, read its error log: the configuration may be invalid."
+      zh: "访问它的状态页。如果连接被拒绝，请查看错误日志：配置可能有误。"
+    command: "curl -sS -m 10 ${address}"
+  ApacheWorkersBusy:
+    text:
+      en: "Read the scoreboard. Many W mean slow responses, many K idle connections, and many R slow clients."
+      zh: "查看记分板：W 多说明响应慢，K 多说明空闲连接多，R 多说明客户端慢。"
+    command: "curl -sS -m 10 ${address}"
+
 tests:
   - name: nothing fires where all is well
     interval: 1m

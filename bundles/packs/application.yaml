@@ -47,6 +47,18 @@ checks:
   ApplicationDown: {text: {en: Cannot be scraped, zh: 无法采集}}
   ApplicationReplicaFails: {text: {en: A replica cannot be scraped, zh: 有副本无法采集}}
 
+first_steps:
+  ApplicationDown:
+    text:
+      en: "See whether its containers run, then read their logs."
+      zh: "确认它的容器是否在运行，然后查看日志。"
+    command: "docker ps -a"
+  ApplicationReplicaFails:
+    text:
+      en: "Find the replica that differs from the others, and read its log."
+      zh: "找出与其他副本状态不同的那个，并查看它的日志。"
+    command: "docker ps -a"
+
 tests:
   - name: a deployment is quiet, then one replica fails, then all
     interval: 1m

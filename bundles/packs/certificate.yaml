@@ -67,6 +67,23 @@ checks:
   CertificateEndsNow: {text: {en: "Certificate expires within {}", zh: "证书将在 {}内到期"}, unit: days_left}
   CertificateUnknown: {text: {en: No certificate can be read, zh: 无法读取证书}}
 
+first_steps:
+  CertificateEnds:
+    text:
+      en: "Renew the certificate. If that is done, the server still has the old one: reload it."
+      zh: "请续期证书。如果已经续期，说明服务端仍在使用旧证书，请重新加载。"
+    command: "openssl s_client -connect ${host}:${port} -servername ${host} </dev/null | openssl x509 -noout -subject -issuer -dates"
+  CertificateEndsNow:
+    text:
+      en: "Renew it today, and find out why the usual renewal has not worked."
+      zh: "请今天就续期，并查明常规续期为何没有生效。"
+    command: "openssl s_client -connect ${host}:${port} -servername ${host} </dev/null | openssl x509 -noout -subject -issuer -dates"
+  CertificateUnknown:
+    text:
+      en: "Check that the port is open and speaks TLS."
+      zh: "确认端口已开放并且使用 TLS。"
+    command: "openssl s_client -connect ${host}:${port} -servername ${host} </dev/null | openssl x509 -noout -subject -issuer -dates"
+
 tests:
   - name: nothing fires where all is well
     interval: 1m

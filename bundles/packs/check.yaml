@@ -102,6 +102,22 @@ checks:
   CheckWarning: {text: {en: Result is a warning, zh: 检查结果为警告}}
   CheckUnknown: {text: {en: No result, zh: 没有检查结果}}
 
+first_steps:
+  CheckCritical:
+    text:
+      en: "The summary has the check's output. Its file on the host says what it runs or reads."
+      zh: "摘要中是该检查的输出。它在主机上的文件写明了运行或读取的内容。"
+    command: "sudo cat /etc/watchkeep/checks/${check}.toml"
+  CheckWarning:
+    text:
+      en: "See on the monitor's page whether its values are getting worse."
+      zh: "在监控项页面查看它的数值是否在恶化。"
+  CheckUnknown:
+    text:
+      en: "The check itself fails. Make sure that its file or program exists, and that its user may use it."
+      zh: "是检查本身出了问题。请确认它的文件或程序存在，且运行用户有权访问。"
+    command: "sudo journalctl -u watchkeep-agent -n 30 --no-pager"
+
 tests:
   - name: each state has its alert, with the check's text
     interval: 1m

@@ -60,8 +60,8 @@ shared:
           labels: {severity: critical}
           annotations:
             summary:
-              en: "Container {{ $labels.name }} on {{ $labels.instance }} {{ if printf `container_paused{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}is paused{{ else }}has stopped{{ end }}{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}{{ if printf `container_oom_killed{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}: killed at its memory limit{{ end }}{{ if printf `container_interrupted{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}: it did not come back after a restart of the host or engine{{ end }}"
-              zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} {{ if printf `container_paused{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}已暂停{{ else }}已停止{{ end }}{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}{{ if printf `container_oom_killed{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}：因达到内存上限而被终止{{ end }}{{ if printf `container_interrupted{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}：主机或引擎重启后未再启动{{ end }}"
+              en: "Container {{ $labels.name }} on {{ $labels.instance }} has stopped{{ if printf `container_paused{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}: it is paused{{ end }}{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }} (exit code {{ . | first | value }}){{ end }}{{ if printf `container_oom_killed{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}: killed at its memory limit{{ end }}{{ if printf `container_interrupted{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}: it did not come back after a restart of the host or engine{{ end }}"
+              zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 已停止{{ if printf `container_paused{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}：处于暂停状态{{ end }}{{ with printf `container_exit_code{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}（退出码 {{ . | first | value }}）{{ end }}{{ if printf `container_oom_killed{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}：因达到内存上限而被终止{{ end }}{{ if printf `container_interrupted{project=%q,instance=%q,exporter=%q,name=%q}` $labels.project $labels.instance $labels.exporter $labels.name | query }}：主机或引擎重启后未再启动{{ end }}"
         - alert: ContainerUnhealthy
           expr: container_unhealthy{job="agent_containers"} == 1
           for: 2m
@@ -158,6 +158,38 @@ checks:
   ContainerUnhealthy: {text: {en: A container is unhealthy, zh: 有容器不健康}, part: name}
   ContainerRestarting: {text: {en: "More than {} restarts in 15 minutes", zh: "15 分钟内重启超过 {} 次"}, part: name}
 
+first_steps:
+  ContainerEngineDown:
+    text:
+      en: "See whether the engine runs. Its containers may still be working, so check that before a restart."
+      zh: "确认容器引擎是否在运行。容器可能仍在正常工作，重启引擎前请先确认。"
+    command: "sudo journalctl -u docker -u podman -n 30 --no-pager"
+  ContainersNotRead:
+    text:
+      en: "Correct the check's file, or its permissions. Until then no container alerts."
+      zh: "请修正检查文件或其权限。在此之前，容器不会产生告警。"
+    command: "sudo cat /etc/watchkeep/checks/containers.toml"
+  ContainerStopped:
+    text:
+      en: "Read its last lines before you start or replace it."
+      zh: "启动或替换它之前，先查看它最后的日志。"
+    command: "docker logs --tail 50 ${name}"
+  ContainerUnhealthy:
+    text:
+      en: "Read the output of its health check."
+      zh: "查看它的健康检查输出。"
+    command: "docker inspect -f '{{json .State.Health}}' ${name}"
+  ContainerRestarting:
+    text:
+      en: "Read what it logs just before each end."
+      zh: "查看它每次退出前的日志。"
+    command: "docker logs --tail 50 ${name}"
+  ContainerUnreadable:
+    text:
+      en: "Look for processes that wait for a disk or a network mount."
+      zh: "查找正在等待磁盘或网络挂载的进程。"
+    command: "ps -eo state,pid,wchan:20,comm | grep ^D"
+
 tests:
   - name: each rule fires
     interval: 1m
@@ -228,7 +260,7 @@ tests:
         alertname: ContainerStopped
         exp_alerts:
           - exp_labels: {severity: critical, job: agent_containers, instance: a, name: db}
-            exp_annotations: {summary: "Container db on a is paused"}
+            exp_annotations: {summary: "Container db on a has stopped: it is paused"}
           - exp_labels: {severity: critical, job: agent_containers, instance: a, name: web-1}
             exp_annotations: {summary: "Container web-1 on a has stopped"}
 

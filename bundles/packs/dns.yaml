@@ -68,6 +68,18 @@ checks:
   DnsFails: {text: {en: Lookup fails, zh: 解析失败}}
   DnsSlow: {text: {en: "Lookup takes more than {}", zh: "解析耗时超过 {}"}, unit: seconds}
 
+first_steps:
+  DnsFails:
+    text:
+      en: "Query the server. NXDOMAIN means a missing record, SERVFAIL a fault of the zone or upstream."
+      zh: "直接查询该服务器。NXDOMAIN 表示记录不存在，SERVFAIL 表示区域或上游有故障。"
+    command: "dig @${host} ${record}"
+  DnsSlow:
+    text:
+      en: "Query it twice. If only the first is slow, look at the servers that it forwards to."
+      zh: "连续查询两次。如果只有第一次慢，请检查它的上游服务器。"
+    command: "dig @${host} ${record}"
+
 tests:
   - name: nothing fires where all is well
     interval: 1m

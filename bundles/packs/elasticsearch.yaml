@@ -212,6 +212,43 @@ checks:
   ElasticsearchRejectsRequests: {text: {en: "More than {} rejected requests in 10 minutes", zh: "10 分钟内拒绝的请求超过 {} 个"}, part: type}
   ElasticsearchMemoryShort: {text: {en: "More than {} circuit breaker trips in 10 minutes", zh: "10 分钟内熔断超过 {} 次"}, part: breaker}
 
+first_steps:
+  ElasticsearchDown:
+    text:
+      en: "See whether it responds. If not, read its log, and check whether it was killed for lack of memory."
+      zh: "确认它是否有响应。如果没有，请查看日志，并确认它是否因内存不足被终止。"
+    command: "curl -sS -m 10 ${address}"
+  ElasticsearchNoCluster:
+    text:
+      en: "Read the error: 401 or 403 is about the account, and 503 about the master nodes."
+      zh: "查看返回的错误：401 或 403 是账号问题，503 是主节点问题。"
+    command: "curl -sS -m 10 ${address}'/_cluster/health?pretty'"
+  ElasticsearchRed:
+    text:
+      en: "Ask why a shard is not assigned. Bring a missing node back before you force anything."
+      zh: "查看分片未分配的原因。先恢复缺失的节点，不要急于强制分配。"
+    command: "curl -sS -m 10 ${address}'/_cluster/allocation/explain?pretty'"
+  ElasticsearchYellow:
+    text:
+      en: "Ask why a replica is not assigned. The usual reasons are a missing node and a full disk."
+      zh: "查看副本未分配的原因，常见的是节点缺失或磁盘已满。"
+    command: "curl -sS -m 10 ${address}'/_cluster/allocation/explain?pretty'"
+  ElasticsearchDiskFull:
+    text:
+      en: "Find the largest indices, and decide which old ones can go."
+      zh: "找出最大的索引，确定哪些旧索引可以删除。"
+    command: "curl -sS -m 10 ${address}'/_cat/indices?v&s=store.size'"
+  ElasticsearchRejectsRequests:
+    text:
+      en: "See whether one node rejects or all of them. One alone points to a hot shard."
+      zh: "查看是一个节点还是所有节点在拒绝请求。只有一个时，多半是热点分片。"
+    command: "curl -sS -m 10 ${address}'/_cat/thread_pool/write,search?v'"
+  ElasticsearchMemoryShort:
+    text:
+      en: "See which breaker trips. Look for large aggregations or bulk requests."
+      zh: "查看触发的是哪个熔断器，并排查大型聚合或批量请求。"
+    command: "curl -sS -m 10 ${address}'/_nodes/stats/breaker?pretty'"
+
 tests:
   - name: a healthy node
     interval: 1m

@@ -32,8 +32,8 @@ own:
           labels: {severity: critical}
           annotations:
             summary:
-              en: "{{ $labels.job }} on {{ $labels.instance }} cannot be scraped"
-              zh: "无法采集 {{ $labels.instance }} 上的 {{ $labels.job }}"
+              en: "{{ $labels.instance }} cannot be scraped"
+              zh: "无法采集 {{ $labels.instance }}"
         - alert: ProbeFails
           expr: probe_success{job!~"blackbox-(http|tcp|icmp|dns|certificate)", sender=""} == 0
           for: 2m
@@ -66,6 +66,21 @@ checks:
   ProbeFails: {text: {en: Probe fails, zh: 探测失败}}
   ScrapedServerDown: {text: {en: Cannot reach its server, zh: 无法访问其服务}}
 
+first_steps:
+  EndpointDown:
+    text:
+      en: "See whether it responds. If it does, the monitor's page has the error of the scrape."
+      zh: "确认它是否有响应。如果有，请在监控项页面查看采集错误。"
+    command: "curl -sS -m 10 -o /dev/null -w '%{http_code} in %{time_total} s\\n' ${address}"
+  ProbeFails:
+    text:
+      en: "Try it from another machine, to tell a fault of the service from one of the network."
+      zh: "从另一台机器访问它，以区分是服务故障还是网络故障。"
+  ScrapedServerDown:
+    text:
+      en: "Check that the server runs. If it does, the exporter's log says why it cannot sign in."
+      zh: "确认服务器正在运行。如果在运行，exporter 的日志会说明无法登录的原因。"
+
 tests:
   - name: an endpoint is reported once, by this rule or by a more specific one
     interval: 1m
@@ -86,7 +101,7 @@ tests:
         alertname: EndpointDown
         exp_alerts:
           - exp_labels: {severity: critical, job: cart, instance: "a:80", project: shop}
-            exp_annotations: {summary: "cart on a:80 cannot be scraped"}
+            exp_annotations: {summary: "a:80 cannot be scraped"}
   - name: a website that a host checks
     interval: 1m
     input_series:

@@ -186,6 +186,33 @@ checks:
   HaproxyErrors: {text: {en: "More than {} of requests fail", zh: "请求失败率超过 {}"}, unit: ratio, part: proxy}
   HaproxySessionsHigh: {text: {en: "More than {} of sessions used", zh: "会话使用率超过 {}"}, unit: ratio, part: proxy}
 
+first_steps:
+  HaproxyDown:
+    text:
+      en: "See whether it responds. If not, read its log: a reload may have failed."
+      zh: "确认它是否有响应。如果没有，请查看日志：重新加载可能失败了。"
+    command: "curl -sS -m 10 -o /dev/null -w '%{http_code} in %{time_total} s\\n' ${address}"
+  HaproxyBackendDown:
+    text:
+      en: "Look at what its servers share: a deployment, a database, or the health check itself."
+      zh: "排查这些服务器的共同点：发布、数据库或健康检查本身。"
+    command: "curl -sS -m 10 ${address}/metrics | grep ^haproxy_server_check_status | grep -F ${proxy} | grep ' 1$'"
+  HaproxyServerDown:
+    text:
+      en: "See why its health check fails. L4 is the connection, and L7 the response."
+      zh: "查看健康检查失败的原因：L4 是连接问题，L7 是响应问题。"
+    command: "curl -sS -m 10 ${address}/metrics | grep ^haproxy_server_check_status | grep -F ${proxy} | grep ' 1$'"
+  HaproxyErrors:
+    text:
+      en: "See whether one server fails or all of them, then read their logs."
+      zh: "查看是一台还是所有服务器在出错，然后查看它们的日志。"
+    command: "curl -sS -m 10 ${address}/metrics | grep ^haproxy_server_http_responses_total | grep -F ${proxy} | grep 5xx"
+  HaproxySessionsHigh:
+    text:
+      en: "See whether traffic has grown or the servers have become slow, before you raise maxconn."
+      zh: "提高 maxconn 之前，先确认是流量增长还是后端变慢。"
+    command: "curl -sS -m 10 ${address}/metrics | grep ^haproxy_backend_response_time_average"
+
 tests:
   - name: nothing fires where all is well
     interval: 1m

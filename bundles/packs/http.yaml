@@ -193,6 +193,23 @@ checks:
   WebsiteSlow: {text: {en: "Response time above {}", zh: "响应时间超过 {}"}, unit: seconds}
   WebsiteCertificateEnds: {text: {en: "Certificate expires within {}", zh: "证书将在 {}内到期"}, unit: days_left}
 
+first_steps:
+  WebsiteDown:
+    text:
+      en: "Request it from another machine, to tell a fault of the site from one of the network."
+      zh: "从另一台机器访问它，以区分是网站故障还是网络故障。"
+    command: "curl -sS -m 10 -o /dev/null -w '%{http_code} in %{time_total} s\\n' ${address}"
+  WebsiteSlow:
+    text:
+      en: "See which phase takes the time: the name lookup, the connection or the server's response."
+      zh: "查看时间花在哪个阶段：域名解析、建立连接还是服务端响应。"
+    command: "curl -sS -m 30 -o /dev/null -w 'name %{time_namelookup}, connect %{time_connect}, response %{time_starttransfer}\\n' ${address}"
+  WebsiteCertificateEnds:
+    text:
+      en: "Renew the certificate. If that is done, the server still has the old one: reload it."
+      zh: "请续期证书。如果已经续期，说明服务端仍在使用旧证书，请重新加载。"
+    command: "openssl s_client -connect ${host}:${port} -servername ${host} </dev/null | openssl x509 -noout -subject -issuer -dates"
+
 tests:
   - name: nothing fires where all is well
     interval: 1m

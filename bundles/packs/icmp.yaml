@@ -70,6 +70,23 @@ checks:
   PingLoss: {text: {en: "Packet loss above {}", zh: "丢包率超过 {}"}, unit: ratio, inverted: true}
   PingSlow: {text: {en: "Round trip above {}", zh: "往返时间超过 {}"}, unit: seconds}
 
+first_steps:
+  PingFails:
+    text:
+      en: "Ping it from another machine, then check its power and its cable or uplink."
+      zh: "从另一台机器 ping 它，然后检查电源、网线或上联链路。"
+    command: "ping -c 5 ${host}"
+  PingLoss:
+    text:
+      en: "Find the hop at which packets begin to get lost."
+      zh: "找出从哪一跳开始丢包。"
+    command: "mtr -r -c 20 ${host}"
+  PingSlow:
+    text:
+      en: "Find the hop at which the delay begins. Its link is often saturated."
+      zh: "找出从哪一跳开始变慢，这通常是该链路已经跑满。"
+    command: "mtr -r -c 20 ${host}"
+
 tests:
   - name: no warning about lost pings follows an outage
     interval: 1m

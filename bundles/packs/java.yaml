@@ -183,6 +183,39 @@ checks:
   JavaFilesHigh: {text: {en: "More than {} of file descriptors used", zh: "文件描述符使用率超过 {}"}, unit: ratio}
   JavaRestarts: {text: {en: "More than {} restarts in 30 minutes", zh: "30 分钟内重启超过 {} 次"}}
 
+first_steps:
+  JavaDown:
+    text:
+      en: "See whether it responds. If not, search its log for OutOfMemoryError or a failed start."
+      zh: "确认它是否有响应。如果没有，请在日志中查找 OutOfMemoryError 或启动失败的记录。"
+    command: "curl -sS -m 10 -o /dev/null -w '%{http_code} in %{time_total} s\\n' ${address}"
+  JavaRequestsFail:
+    text:
+      en: "Read the exceptions in its log, and compare their start with the last deployment."
+      zh: "查看日志中的异常，并将其开始时间与最近一次发布对照。"
+  JavaHeapFull:
+    text:
+      en: "Look at the heap's graph. A floor that keeps rising is a leak: take a heap dump before a restart."
+      zh: "查看堆内存曲线。低点持续抬高说明有泄漏：重启前请先导出堆转储。"
+  JavaPausesLong:
+    text:
+      en: "Check whether the heap is nearly full, or the machine is short of CPU or swaps."
+      zh: "检查堆是否接近用满，以及主机是否 CPU 不足或在使用交换分区。"
+  JavaPoolExhausted:
+    text:
+      en: "Look for slow queries or locks in its database before you enlarge the pool."
+      zh: "扩大连接池之前，先排查数据库中的慢查询或锁等待。"
+  JavaFilesHigh:
+    text:
+      en: "See which connections are left open. Many in CLOSE-WAIT are a leak in a client library."
+      zh: "查看哪些连接没有关闭。大量 CLOSE-WAIT 说明客户端库存在泄漏。"
+    command: "sudo ss -tnp state close-wait"
+  JavaRestarts:
+    text:
+      en: "Read the end of the log of its previous run, and check whether it was killed for lack of memory."
+      zh: "查看上一次运行日志的末尾，并确认它是否因内存不足被终止。"
+    command: "sudo dmesg -T | grep -i 'killed process'"
+
 tests:
   - name: a healthy service, and another job
     interval: 1m

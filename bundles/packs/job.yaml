@@ -96,6 +96,16 @@ checks:
   JobLate: {text: {en: Run is overdue, zh: 任务超时未报告}}
   JobFailed: {text: {en: Last run failed, zh: 上次运行失败}}
 
+first_steps:
+  JobLate:
+    text:
+      en: "See whether it is still running, or was never started: look at its scheduler and its machine."
+      zh: "确认它是仍在运行还是根本没有启动：检查它的调度器和所在主机。"
+  JobFailed:
+    text:
+      en: "Read the output of its last run on the job's page, and run it again once the cause is fixed."
+      zh: "在任务页面查看最近一次运行的输出，排除原因后重新运行。"
+
 tests:
   - name: alerts outlast a restart of the node, and end with their job
     interval: 1m

@@ -187,6 +187,28 @@ checks:
   KafkaUnderReplicated: {text: {en: "More than {} under-replicated partitions", zh: "副本不同步的分区超过 {} 个"}}
   KafkaConsumerLag: {text: {en: "Consumer lag above {} messages, and growing", zh: "消费积压超过 {} 条且在增长"}, part: consumergroup}
 
+first_steps:
+  KafkaDown:
+    text:
+      en: "Try the broker's port. If it is open, check the login and the addresses that the brokers advertise."
+      zh: "试连 broker 的端口。如果端口开放，请检查账号以及 broker 对外通告的地址。"
+    command: "nc -vz -w 5 ${host} ${port}"
+  KafkaPartitionsOffline:
+    text:
+      en: "See which brokers hold these partitions, and bring them back."
+      zh: "查看这些分区位于哪些 broker 上，并恢复这些 broker。"
+    command: "kafka-topics.sh --bootstrap-server ${address} --describe --unavailable-partitions"
+  KafkaUnderReplicated:
+    text:
+      en: "Find the broker that is missing from Isr, and look at its disk and network."
+      zh: "找出不在 Isr 中的 broker，并检查它的磁盘和网络。"
+    command: "kafka-topics.sh --bootstrap-server ${address} --describe --under-replicated-partitions"
+  KafkaConsumerLag:
+    text:
+      en: "See whether the group has consumers, and whether one partition lags or all of them."
+      zh: "查看该消费组是否有消费者，以及是一个分区还是所有分区在积压。"
+    command: "kafka-consumer-groups.sh --bootstrap-server ${address} --describe --group ${consumergroup}"
+
 tests:
   - name: a healthy cluster with a group that catches up
     interval: 1m

@@ -198,6 +198,38 @@ checks:
   MongodbReplicationLag: {text: {en: "Replication lag above {}", zh: "复制延迟超过 {}"}, unit: seconds, part: member_idx}
   MongodbConnectionsHigh: {text: {en: "More than {} of connections used", zh: "连接使用率超过 {}"}, unit: ratio}
 
+first_steps:
+  MongodbDown:
+    text:
+      en: "Sign in with the monitor's account. If the server does not respond, read its log."
+      zh: "用监控账号登录。如果服务器没有响应，请查看它的日志。"
+    command: "mongosh --host ${host} --port ${port} -u ${user} --authenticationDatabase admin --eval 'db.hello()'"
+  MongodbNotRead:
+    text:
+      en: "See which roles the monitor's account has."
+      zh: "查看监控账号拥有哪些角色。"
+    command: "mongosh --host ${host} --port ${port} -u ${user} --authenticationDatabase admin --eval 'db.runCommand({connectionStatus: 1})'"
+  MongodbNoPrimary:
+    text:
+      en: "See which members are missing. An election needs a majority of them."
+      zh: "查看缺少哪些成员。选举需要多数成员在线。"
+    command: "mongosh --host ${host} --port ${port} -u ${user} --authenticationDatabase admin --eval 'rs.status()'"
+  MongodbMemberLost:
+    text:
+      en: "Read that member's lastHeartbeatMessage, then look at its machine."
+      zh: "查看该成员的 lastHeartbeatMessage，然后检查它所在的主机。"
+    command: "mongosh --host ${host} --port ${port} -u ${user} --authenticationDatabase admin --eval 'rs.status()'"
+  MongodbReplicationLag:
+    text:
+      en: "See whether it is catching up. Check its disk, and look for a bulk write on the primary."
+      zh: "确认它是否正在追赶。检查它的磁盘，以及主节点上是否有批量写入。"
+    command: "mongosh --host ${host} --port ${port} -u ${user} --authenticationDatabase admin --eval 'rs.printSecondaryReplicationInfo()'"
+  MongodbConnectionsHigh:
+    text:
+      en: "See how many are active. Many idle ones point to the pool sizes of its clients."
+      zh: "查看有多少连接处于活动状态。大量空闲连接多半与客户端的连接池大小有关。"
+    command: "mongosh --host ${host} --port ${port} -u ${user} --authenticationDatabase admin --eval 'db.serverStatus().connections'"
+
 tests:
   - name: a healthy primary with an arbiter, and a server without replication
     interval: 1m

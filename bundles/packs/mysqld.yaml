@@ -236,6 +236,33 @@ checks:
   MysqlReplicationLag: {text: {en: "Replication lag above {}", zh: "复制延迟超过 {}"}, unit: seconds}
   MysqlSlowQueries: {text: {en: "More than {} slow queries per second", zh: "每秒慢查询超过 {} 个"}}
 
+first_steps:
+  MysqlDown:
+    text:
+      en: "Sign in with the monitor's account. If the server does not respond, read its error log."
+      zh: "用监控账号登录。如果服务器没有响应，请查看它的错误日志。"
+    command: "mysql -h ${host} -P ${port} -u ${user} -p -e 'SELECT 1'"
+  MysqlConnectionsHigh:
+    text:
+      en: "See who holds the connections. Many sleeping ones point to a pool, many busy ones to a lock."
+      zh: "查看是谁占用了连接。大量空闲连接多半来自连接池，大量活动连接多半是锁等待。"
+    command: "mysql -h ${host} -P ${port} -u ${user} -p -e 'SHOW PROCESSLIST'"
+  MysqlReplicationStopped:
+    text:
+      en: "Read Last_IO_Error and Last_SQL_Error. Do not skip a statement before you know why it failed."
+      zh: "查看 Last_IO_Error 和 Last_SQL_Error。弄清失败原因之前，不要跳过语句。"
+    command: "mysql -h ${host} -P ${port} -u ${user} -p -e 'SHOW REPLICA STATUS\\G'"
+  MysqlReplicationLag:
+    text:
+      en: "See whether the replica is slow to receive or to apply. One large transaction is the usual reason."
+      zh: "确认从库是接收慢还是回放慢。常见原因是一个大事务。"
+    command: "mysql -h ${host} -P ${port} -u ${user} -p -e 'SHOW REPLICA STATUS\\G'"
+  MysqlSlowQueries:
+    text:
+      en: "See which queries run for long, and compare with the last deployment."
+      zh: "查看哪些查询运行时间长，并对照最近一次发布。"
+    command: "mysql -h ${host} -P ${port} -u ${user} -p -e 'SHOW PROCESSLIST'"
+
 tests:
   - name: nothing fires where all is well
     interval: 1m

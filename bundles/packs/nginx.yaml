@@ -159,6 +159,18 @@ checks:
   NginxDown: {text: {en: Server is down, zh: 服务不可用}}
   NginxDropsConnections: {text: {en: "More than {} dropped connections per second", zh: "每秒丢弃的连接超过 {} 个"}}
 
+first_steps:
+  NginxDown:
+    text:
+      en: "Request its status page. If that is refused, read its error log: the configuration may be invalid."
+      zh: "访问它的状态页。如果连接被拒绝，请查看错误日志：配置可能有误。"
+    command: "curl -sS -m 10 ${address}"
+  NginxDropsConnections:
+    text:
+      en: "Search its error log for worker_connections and “Too many open files”. A slow upstream uses up both."
+      zh: "在错误日志中搜索 worker_connections 和“Too many open files”。上游变慢会耗尽这两项。"
+    command: "curl -sS -m 10 ${address}"
+
 tests:
   - name: nothing fires where all is well
     interval: 1m

@@ -272,6 +272,42 @@ checks:
   PostgresIdleInTransaction: {text: {en: "Idle in transaction for more than {}", zh: "事务空闲超过 {}"}, unit: seconds, part: datname}
   PostgresArchivingFails: {text: {en: WAL archiving fails, zh: WAL 归档失败}}
 
+first_steps:
+  PostgresDown:
+    text:
+      en: "Sign in with the monitor's account. If the server does not respond, read its log."
+      zh: "用监控账号登录。如果服务器没有响应，请查看它的日志。"
+    command: "psql -h ${host} -p ${port} -U ${user} -d ${database} -c 'SELECT 1'"
+  PostgresConnectionsHigh:
+    text:
+      en: "See who holds the connections, and whether they are idle."
+      zh: "查看是谁占用了连接，以及它们是否空闲。"
+    command: "psql -h ${host} -p ${port} -U ${user} -d ${database} -c 'SELECT usename, client_addr, state, count(*) FROM pg_stat_activity GROUP BY 1, 2, 3 ORDER BY 4 DESC'"
+  PostgresReplicationLag:
+    text:
+      en: "Compare what it has received with what it has replayed. A long query can hold up the replay."
+      zh: "对比已接收和已回放的位置。长查询可能会阻塞回放。"
+    command: "psql -h ${host} -p ${port} -U ${user} -d ${database} -c 'SELECT pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()'"
+  PostgresReplicaLost:
+    text:
+      en: "Look at the replica. An inactive slot keeps WAL until this server's disk is full."
+      zh: "检查该备库。不活跃的复制槽会一直保留 WAL，直到本机磁盘写满。"
+    command: "psql -h ${host} -p ${port} -U ${user} -d ${database} -c 'SELECT slot_name, active, restart_lsn FROM pg_replication_slots'"
+  PostgresDeadlocks:
+    text:
+      en: "Search the server's log for “deadlock detected”. It names both statements."
+      zh: "在服务器日志中搜索“deadlock detected”，其中列出了冲突的两条语句。"
+  PostgresIdleInTransaction:
+    text:
+      en: "Find the client that has left it open. It holds its locks, and keeps vacuum from cleaning up."
+      zh: "找出未结束事务的客户端。它会一直持有锁，并妨碍 vacuum 清理。"
+    command: "psql -h ${host} -p ${port} -U ${user} -d ${database} -c 'SELECT pid, usename, client_addr, state, xact_start FROM pg_stat_activity ORDER BY xact_start LIMIT 5'"
+  PostgresArchivingFails:
+    text:
+      en: "Check the archive's space and access; the server's log has the error. WAL fills the disk meanwhile."
+      zh: "检查归档位置的空间和权限，具体错误见服务器日志。在此期间 WAL 会不断占用磁盘。"
+    command: "psql -h ${host} -p ${port} -U ${user} -d ${database} -c 'SELECT last_archived_time, last_failed_wal, last_failed_time FROM pg_stat_archiver'"
+
 tests:
   - name: nothing fires where all is well
     interval: 1m

@@ -130,6 +130,18 @@ checks:
   ProcessGone: {text: {en: A process is not running, zh: 有进程没有在运行}, part: groupname}
   ProcessFilesHigh: {text: {en: "More than {} of file descriptors used", zh: "文件描述符使用率超过 {}"}, unit: ratio, part: groupname}
 
+first_steps:
+  ProcessGone:
+    text:
+      en: "Read its last lines in the journal before you start it again."
+      zh: "重新启动前，先查看它在系统日志中的最后几行。"
+    command: "sudo journalctl -n 30 --no-pager _COMM=${groupname}"
+  ProcessFilesHigh:
+    text:
+      en: "See which kind of descriptor it keeps opening, before you raise its limit."
+      zh: "提高上限之前，先查看它在不断打开哪类文件描述符。"
+    command: "sudo lsof -nP -c ${groupname} | tail -n 30"
+
 tests:
   - name: nothing fires where all is well
     interval: 1m

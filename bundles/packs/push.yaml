@@ -114,6 +114,25 @@ checks:
   SenderRefused: {text: {en: A push was refused, zh: 有推送被拒绝}}
   SenderNearLimit: {text: {en: "More than {} of the series limit used", zh: "序列数超过上限的 {}"}, unit: percent}
 
+first_steps:
+  SenderTargetDown:
+    text:
+      en: "On the sender's machine, check that this target runs and can be reached."
+      zh: "在发送方所在的机器上，确认该目标正在运行且可以访问。"
+    command: "curl -sS -m 10 -o /dev/null -w '%{http_code} in %{time_total} s\\n' ${address}"
+  SenderSilent:
+    text:
+      en: "Check that the sender runs, and read its log for errors of the connection or the token."
+      zh: "确认发送方正在运行，并在其日志中查找连接或令牌错误。"
+  SenderRefused:
+    text:
+      en: "Read the reason on the sender's page. It is usually a limit, or a wrong clock."
+      zh: "在发送方页面查看原因，通常是超出限额或时钟不准。"
+  SenderNearLimit:
+    text:
+      en: "Look for a label with ever new values, such as an id, before you raise the limit."
+      zh: "提高限额之前，先检查是否有取值不断变化的标签，例如 ID。"
+
 tests:
   - name: each fault alerts, and the first two outlast a restart of the node
     interval: 1m

@@ -173,6 +173,38 @@ checks:
   RabbitmqMessagesLost: {text: {en: Unroutable messages are dropped, zh: 无法路由的消息被丢弃}}
   RabbitmqFilesHigh: {text: {en: "More than {} of file descriptors used", zh: "文件描述符使用率超过 {}"}, unit: ratio}
 
+first_steps:
+  RabbitmqDown:
+    text:
+      en: "See whether the node runs. If it does, check the plugin rabbitmq_prometheus."
+      zh: "确认节点是否在运行。如果在运行，请检查 rabbitmq_prometheus 插件。"
+    command: "sudo rabbitmq-diagnostics status"
+  RabbitmqMemoryHigh:
+    text:
+      en: "See what has the memory. It is usually long queues, or many connections."
+      zh: "查看内存用在了哪里，通常是队列过长或连接过多。"
+    command: "sudo rabbitmq-diagnostics memory_breakdown"
+  RabbitmqDiskShort:
+    text:
+      en: "Find the queues that hold the most data, and check the size of its logs."
+      zh: "找出数据最多的队列，并检查日志的大小。"
+    command: "sudo rabbitmqctl list_queues name message_bytes"
+  RabbitmqMessagesWait:
+    text:
+      en: "Find the queue, and see whether it has consumers."
+      zh: "找出积压的队列，并查看它是否有消费者。"
+    command: "sudo rabbitmqctl list_queues name messages_ready consumers"
+  RabbitmqMessagesLost:
+    text:
+      en: "Compare the bindings with the routing keys that the publishers use."
+      zh: "对比绑定关系与发布方使用的路由键。"
+    command: "sudo rabbitmqctl list_bindings"
+  RabbitmqFilesHigh:
+    text:
+      en: "See which client holds the most connections. It may not be closing them."
+      zh: "查看哪个客户端占用的连接最多，它可能没有关闭连接。"
+    command: "sudo rabbitmqctl list_connections peer_host user"
+
 tests:
   - name: nothing fires where all is well
     interval: 1m

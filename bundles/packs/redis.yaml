@@ -220,6 +220,33 @@ checks:
   RedisReplicationStopped: {text: {en: Replication has stopped, zh: 复制已停止}}
   RedisSaveFailed: {text: {en: Saving to disk fails, zh: 保存到磁盘失败}}
 
+first_steps:
+  RedisDown:
+    text:
+      en: "See whether it responds. NOAUTH means that it runs: then check the monitor's password."
+      zh: "确认它是否有响应。返回 NOAUTH 说明它在运行，请检查监控项的密码。"
+    command: "redis-cli -h ${host} -p ${port} PING"
+  RedisMemoryFull:
+    text:
+      en: "Compare keys with expires: keys that never expire are the usual reason."
+      zh: "对比 keys 和 expires 的数量：常见原因是键没有设置过期时间。"
+    command: "redis-cli -h ${host} -p ${port} INFO keyspace"
+  RedisRejectsClients:
+    text:
+      en: "See which address holds the most connections. A client may not be closing them."
+      zh: "查看哪个地址占用的连接最多，可能有客户端没有关闭连接。"
+    command: "redis-cli -h ${host} -p ${port} CLIENT LIST"
+  RedisReplicationStopped:
+    text:
+      en: "Check that the primary runs, and accepts this replica's password."
+      zh: "确认主节点正在运行，并且接受该副本的密码。"
+    command: "redis-cli -h ${host} -p ${port} INFO replication"
+  RedisSaveFailed:
+    text:
+      en: "Check the space and permissions of its folder, and the free memory. It may refuse writes meanwhile."
+      zh: "检查数据目录的空间和权限，以及可用内存。在此期间它可能拒绝写入。"
+    command: "redis-cli -h ${host} -p ${port} INFO persistence"
+
 tests:
   - name: nothing fires where all is well
     interval: 1m

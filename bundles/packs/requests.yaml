@@ -81,6 +81,20 @@ checks:
   RequestsStopped: {text: {en: "No requests for ten minutes, where more than {} are usual", zh: "十分钟内没有请求，而平时超过 {} 个"}}
 
 # The crate `render` tests them together with the recording rules.
+first_steps:
+  RequestsFail:
+    text:
+      en: "Compare the start with the last deployment. If only some routes fail, look at what they depend on."
+      zh: "将开始时间与最近一次发布对照。如果只有部分路由失败，请检查它们依赖的服务。"
+  RequestsSlow:
+    text:
+      en: "See on its page whether that route gets more requests. If not, look at what it waits for."
+      zh: "在监控项页面查看该路由的请求量是否增加。如果没有，请排查它在等待什么。"
+  RequestsStopped:
+    text:
+      en: "Look at what lies before it: the load balancer, its name in DNS, and its callers."
+      zh: "检查它的上游：负载均衡、DNS 记录和调用方。"
+
 tests:
   - name: each alert waits, and outlasts a short improvement
     interval: 1m

@@ -285,6 +285,37 @@ checks:
   DeviceMemoryShort: {text: {en: "Memory more than {} used", zh: "内存使用率超过 {}"}, unit: percent, part: part}
   DeviceHot: {text: {en: "Temperature above {}", zh: "温度超过 {}"}, unit: celsius, part: part}
 
+first_steps:
+  DeviceDown:
+    text:
+      en: "Ping it. If it replies, check its SNMP login and its access list."
+      zh: "先 ping 它。如果有回应，请检查 SNMP 凭据和访问控制列表。"
+    command: "ping -c 5 ${host}"
+  PortWentDown:
+    text:
+      en: "Check the cable, and the device at its other end."
+      zh: "检查线缆和对端设备。"
+  PortErrors:
+    text:
+      en: "Check the cable or transceiver, and that both ends agree on speed and duplex."
+      zh: "检查线缆或光模块，并确认两端的速率和双工模式一致。"
+  PortFull:
+    text:
+      en: "Compare with the other ports' graphs, to see where the traffic comes from."
+      zh: "对比其他端口的曲线，找出流量来源。"
+  DeviceCpuBusy:
+    text:
+      en: "Look at its process list, and for a loop or a broadcast storm."
+      zh: "查看设备的进程列表，并排查环路或广播风暴。"
+  DeviceMemoryShort:
+    text:
+      en: "Look at its graph. A steady rise since its start is usually a fault of the firmware."
+      zh: "查看曲线。如果自启动以来持续上升，通常是固件缺陷。"
+  DeviceHot:
+    text:
+      en: "Check its fans and vents, and the room's cooling."
+      zh: "检查风扇、通风口和机房空调。"
+
 tests:
   - name: nothing fires where all is well
     interval: 1m

@@ -121,6 +121,18 @@ checks:
   UnitFailed: {text: {en: A unit has failed, zh: 有服务运行失败}, part: name}
   UnitRestarts: {text: {en: "More than {} restarts in 30 minutes", zh: "30 分钟内重启超过 {} 次"}, part: name}
 
+first_steps:
+  UnitFailed:
+    text:
+      en: "Read why it has ended before you start it again."
+      zh: "重新启动前，先查看它退出的原因。"
+    command: "sudo journalctl -u ${name} -n 30 --no-pager"
+  UnitRestarts:
+    text:
+      en: "Read what it logs just before each end."
+      zh: "查看它每次退出前的日志。"
+    command: "sudo journalctl -u ${name} -n 60 --no-pager"
+
 tests:
   - name: nothing fires where all is well
     interval: 1m

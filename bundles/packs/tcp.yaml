@@ -60,6 +60,13 @@ dashboard: probes
 checks:
   PortClosed: {text: {en: Port is closed, zh: 端口无法连接}}
 
+first_steps:
+  PortClosed:
+    text:
+      en: "Try the port. A refusal means that nothing listens; a timeout points to the machine or a firewall."
+      zh: "试连该端口。连接被拒绝说明没有程序在监听；超时则多半是主机或防火墙的问题。"
+    command: "nc -vz -w 5 ${host} ${port}"
+
 tests:
   - name: a port that is closed
     interval: 1m

@@ -161,6 +161,38 @@ checks:
   WindowsServiceStopped: {text: {en: An important service is not running, zh: 重要服务没有在运行}, part: name}
   WindowsCollectorFailing: {text: {en: A collector fails, zh: 有采集项失败}, part: collector}
 
+first_steps:
+  WindowsDown:
+    text:
+      en: "See whether the machine runs. If it does, check the service windows_exporter and the firewall."
+      zh: "先确认主机是否在运行。如果在运行，请检查 windows_exporter 服务和防火墙。"
+    command: "Test-NetConnection ${host} -Port ${port}"
+  WindowsDiskAlmostFull:
+    text:
+      en: "Find the largest files, and remove or move what is no longer needed."
+      zh: "找出最大的文件，删除或转移不再需要的内容。"
+    command: "Get-ChildItem ${volume}\\ -File -Recurse -ErrorAction Ignore | Sort-Object Length | Select-Object -Last 10 Length, FullName"
+  WindowsMemoryShort:
+    text:
+      en: "See which processes have the most memory, and whether that is usual for them."
+      zh: "查看哪些进程占用内存最多，以及这是否正常。"
+    command: "Get-Process | Sort-Object WorkingSet64 | Select-Object -Last 10"
+  WindowsCpuBusy:
+    text:
+      en: "See which processes have used the most CPU time, and which of them keep adding to it."
+      zh: "查看哪些进程占用的 CPU 时间最多，以及哪些还在持续增加。"
+    command: "Get-Process | Sort-Object CPU | Select-Object -Last 10"
+  WindowsServiceStopped:
+    text:
+      en: "Read its exit code, and the System event log at that time, before you start it again."
+      zh: "重新启动前，先查看它的退出码和当时的系统事件日志。"
+    command: "sc.exe query ${name}"
+  WindowsCollectorFailing:
+    text:
+      en: "Read the exporter's errors in the Application event log."
+      zh: "在应用程序事件日志中查看 exporter 的报错。"
+    command: "Get-WinEvent -ProviderName windows_exporter -MaxEvents 10"
+
 tests:
   - name: nothing fires where all is well
     interval: 1m

@@ -25,6 +25,7 @@ const ADDRESS: &str = "127.0.2.1";
 /// Long enough for the memory used at start-up to be released.
 const SETTLE: Duration = Duration::from_secs(30);
 const IDLE: Duration = Duration::from_secs(60);
+const PROCESSES: usize = 500;
 const CHECKS: usize = 20;
 /// Gives the agent an `/etc` of its own, with the files of the checks.
 const WITH_CHECKS: &str = r#"set -e
@@ -56,6 +57,11 @@ pub async fn agent() {
     })
     .await;
     measure(agent.child.id(), "idle, scraped every 15 s").await;
+    // They end when their input is closed.
+    let idle = || Command::new("cat").stdin(Stdio::piped()).spawn().unwrap();
+    let others: Vec<Child> = (0..PROCESSES).map(|_| idle()).collect();
+    measure(agent.child.id(), "beside 500 more processes").await;
+    others.into_iter().for_each(|mut it| _ = it.wait().unwrap());
     for n in 0..CHECKS {
         let spec = json!({"program": "agent_check", "hosts": ["bench"], "parameters": {"check": format!("c{n}")}});
         node.put(&admin, &format!("exporters/c{n}"), spec).await;

@@ -25,6 +25,9 @@ pub struct Case {
     pub secrets: BTreeMap<String, String>,
     /// What is monitored; the first with what was found.
     pub monitor: Vec<Service>,
+    /// Prepares the shell for the commands of the first steps.
+    #[serde(default)]
+    pub client: Option<String>,
     /// What clients do, over and over.
     #[serde(default)]
     pub busy: Option<String>,

@@ -20,6 +20,7 @@ mod case;
 #[path = "../it/hosts/chat.rs"]
 mod chat;
 mod down;
+mod first_steps;
 #[path = "../it/harness/mod.rs"]
 mod harness;
 mod slow;

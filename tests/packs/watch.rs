@@ -23,7 +23,7 @@ use watchkeep_pack::{FieldKind, Pack};
 /// How far rules look back here.
 pub const SPAN: &str = "20s";
 /// How long a run takes at most: what panels are asked for.
-const RUN: &str = "20m";
+pub const RUN: &str = "20m";
 
 /// Seconds for a script: some set two databases up, while others do the same.
 const SCRIPT_S: u32 = 180;
@@ -89,17 +89,21 @@ impl<'s> Watch<'s> {
             Some(124 | 137) => format!("not done after {SCRIPT_S} s"),
             _ => status.to_string(),
         };
-        let said = |file| fs::read_to_string(self.machine.home.join(file)).unwrap_or_default();
-        let log = said("script.log");
-        let out = said("out");
+        let log = self.file("script.log");
+        let out = self.file("out");
         let log = log_tail(&log);
         let out = log_tail(&out);
         panic!("{}: {why}: {script}\n--- it said\n{log}\n--- its server\n{out}", self.pack.name);
     }
 
+    /// In the machine's folder; empty if it is missing.
+    pub fn file(&self, name: &str) -> String {
+        fs::read_to_string(self.machine.home.join(name)).unwrap_or_default()
+    }
+
     /// What is known of a pack that has failed.
     pub fn last_words(&self) -> String {
-        let out = fs::read_to_string(self.machine.home.join("out")).unwrap_or_default();
+        let out = self.file("out");
         let [up, alerts] =
             ["up", "ALERTS"].map(|metric| asked(self.site, &self.of_machine(metric, "")));
         format!("Its targets: {up:?}\nIts alerts: {alerts:?}\n--- its server\n{}", log_tail(&out))
@@ -128,6 +132,7 @@ impl<'s> Watch<'s> {
         }
         let views = Views::once_up(self.site, self.pack).await;
         self.history_has_it_up().await;
+        self.first_commands_work().await;
         match last.fires.first() {
             Some(alert) => self.outage_is_notified(last, alert, &views).await,
             None => self.fire(last, views.all_say_down()).await,

@@ -2,14 +2,14 @@
 
 use super::{
     group::{Group, Member, groups},
-    headline::{self, Headline, place, summary},
+    headline::{self, Headline, place, summary, without_finding},
     list::{self, Line},
     order::sorted,
     words,
 };
 use crate::{
     alert::Status,
-    message::{AlertView, Notification, NotificationKind},
+    message::{AlertView, FIRST_COMMAND, FIRST_STEP, Notification, NotificationKind},
 };
 use watchkeep_model::language::Language;
 use watchkeep_text::t;
@@ -40,6 +40,8 @@ pub(super) struct Entry<'a> {
     pub(super) summary: String,
     /// Whether its value and description follow.
     pub(super) has_details: bool,
+    /// Whether its first step follows.
+    pub(super) is_alone: bool,
     /// The first alert of its group, unless it is that one. What they share is not repeated.
     pub(super) follows: Option<&'a AlertView>,
     /// Replaces the paragraph where there is no room for it.
@@ -63,6 +65,7 @@ impl<'a> Draft<'a> {
         }
         if let ([only], false) = (entries.as_mut_slice(), data.test) {
             only.omit_what_is_in(&headline, language);
+            only.is_alone = true;
         }
         let escalation = headline::escalation(data, language);
         Self { title: headline.clone(), headline, escalation, entries, lines }
@@ -97,6 +100,7 @@ impl<'a> Entry<'a> {
                 text => text.unwrap_or_default().to_owned(),
             },
             has_details: !is_past,
+            is_alone: false,
             follows,
             line: list::single(
                 group,
@@ -113,9 +117,10 @@ impl<'a> Entry<'a> {
             self.about = words::times(language, self.alert);
         }
         if headline.chars().count() <= VISIBLE_CHARS
-            && summary(self.alert).is_some_and(|it| headline.contains(it))
+            && summary(self.alert)
+                .is_some_and(|it| headline.contains(without_finding(it, self.alert)))
         {
-            self.summary.clear();
+            self.summary = self.alert.extras.finding.clone().unwrap_or_default();
         }
     }
 
@@ -124,6 +129,14 @@ impl<'a> Entry<'a> {
         let text = self.alert.annotations.get(name)?;
         let is_new = self.follows.is_none_or(|first| first.annotations.get(name) != Some(text));
         is_new.then_some(text.as_str())
+    }
+
+    /// What to do first, and its command, as far as it has them.
+    pub(super) fn first_step(&self, language: Language) -> [Option<String>; 2] {
+        let is_shown = self.is_alone && self.alert.status == Status::Firing;
+        let text = |name| self.annotation(name).filter(|_| is_shown);
+        let step = text(FIRST_STEP).map(|text| t!(language, message.first_step, text));
+        [step, text(FIRST_COMMAND).map(str::to_owned)]
     }
 
     /// `labels: instance=db-1:9100`. Empty after the first of a group, since `about` has those that differ.

@@ -88,7 +88,7 @@ fn one(alert: &AlertView, language: Language, with_summary: bool) -> String {
     let host = host(alert);
     let name = shorten(name(alert, language), MAX_NAME);
     if let Some(sentence) = sentence(alert).filter(|_| with_summary) {
-        let sentence = shorten(sentence, MAX_SUMMARY);
+        let sentence = shorten(without_finding(sentence, alert), MAX_SUMMARY);
         let host = host.filter(|host| !mentions_host(&sentence, host));
         let remark = [name].into_iter().chain(host.map(|host| shorten(host, MAX_NAME)));
         return words::with_remark(language, &sentence, &words::list(language, remark));
@@ -97,11 +97,18 @@ fn one(alert: &AlertView, language: Language, with_summary: bool) -> String {
     let is_current = alert.status == Status::Firing || host.is_none();
     // A receiver's template replaces the summary.
     let is_shown = with_summary && is_current && alert.extras.text.is_none();
-    let summary = shorten(summary(alert).filter(|_| is_shown).unwrap_or_default(), MAX_SUMMARY);
+    let summary = summary(alert).filter(|_| is_shown).unwrap_or_default();
+    let summary = shorten(without_finding(summary, alert), MAX_SUMMARY);
     let host =
         host.filter(|host| !mentions_host(&summary, host)).map(|host| shorten(host, MAX_NAME));
     let subject = words::on(language, &name, &host.unwrap_or_default());
     words::with_text(language, &subject, &summary)
+}
+
+/// A headline would cut it in the middle of a name.
+pub(super) fn without_finding<'a>(summary: &'a str, alert: &AlertView) -> &'a str {
+    let rest = alert.extras.finding.as_ref().and_then(|it| summary.strip_suffix(it));
+    rest.map_or(summary, |it| it.trim_end_matches([' ', '.', '。']))
 }
 
 /// `12 alerts: DiskFull on app-2, app-10; HostDown on 10 hosts`

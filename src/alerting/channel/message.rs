@@ -108,6 +108,9 @@ pub struct AlertExtras {
     /// Its condition with the threshold that applies: `Disk more than 70% full`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub check: Option<String>,
+    /// What its machine has found: `/data/app.log grew by 16 GiB in 42 hours.` The summary ends with it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub finding: Option<String>,
     /// Why it ended; `None` while it fires.
     #[serde(rename = "endReason", skip_serializing_if = "Option::is_none")]
     pub end_reason: Option<EndReason>,
@@ -224,6 +227,11 @@ pub struct Item {
     /// Number of the episode.
     pub episode: u32,
 }
+
+/// The annotation that says what to look at. It is shown for a single alert.
+pub const FIRST_STEP: &str = "first_step";
+/// The annotation with a command for that. It is shown whole, or not at all.
+pub const FIRST_COMMAND: &str = "first_command";
 
 /// Most alerts of one notification.
 pub const MAX_ITEMS: usize = 500;

@@ -163,6 +163,13 @@ impl Budget {
         self.spend(text, parts.min(self.left / MIN_TEXT).max(1))
     }
 
+    /// `None` if it does not fit as a paragraph of its own: half a command may do harm.
+    fn spend_uncut(&mut self, text: &str) -> Option<String> {
+        let whole = self.text_format.whole(text);
+        self.left = self.left.checked_sub(self.text_format.size_of(&whole) + LINE_OVERHEAD)?;
+        Some(whole)
+    }
+
     /// Keeps the links that fit uncut. The first must leave `rest` free, the others room for a text.
     fn keep(&mut self, mut links: Vec<Link>, mut rest: usize) -> Vec<Link> {
         links.retain(|link| {
@@ -294,9 +301,16 @@ fn full_entry(entry: &Entry<'_>, language: Language, mut room: Budget) -> AlertT
         let value = value.filter(|_| entry.has_details).unwrap_or_default();
         let description = if entry.has_details { text("description") } else { "" };
         let labels = entry.labels(language);
-        [(entry.summary.as_str(), 3), (value.as_str(), 3), (description, 2), (labels.as_str(), 1)]
-            .map(|(text, parts)| room.spend_on_text(text, parts))
-            .to_vec()
+        let summary_parts = if alert.extras.finding.is_some() { 1 } else { 3 };
+        let mut texts =
+            [(entry.summary.as_str(), summary_parts), (value.as_str(), 3), (description, 2)]
+                .map(|(text, parts)| room.spend_on_text(text, parts))
+                .to_vec();
+        texts.extend(
+            entry.first_step(language).iter().flatten().map_while(|it| room.spend_uncut(it)),
+        );
+        texts.push(room.spend_on_text(&labels, 1));
+        texts
     };
     let texts = texts.into_iter().chain([comment]).filter(|text| !text.is_empty()).collect();
     AlertText { severity: severity(alert), name, about, texts, links }

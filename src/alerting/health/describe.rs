@@ -1,27 +1,38 @@
-//! Adds details to the alerts of a message or a page: the monitor, its threshold, and the reason for its failure.
+//! Adds details to the alerts of a message or a page: the monitor, its threshold, the reason for its failure, what its
+//! machine has found, and what to do first.
 
+mod first_step;
 mod reasons;
 mod requests;
+
+pub use first_step::add_first_step;
 
 use crate::{
     alert::{AlertState, KnownAlert},
     alert_text::AlertTexts,
+    findings::{self, Subject},
 };
-use futures_util::future::BoxFuture;
+use futures_util::future::{BoxFuture, join};
 use reasons::Failure;
-use std::sync::OnceLock;
+use std::{sync::OnceLock, time::Duration};
+use tokio::time::timeout;
+use watchkeep_admission::built_in::finding_detail;
 use watchkeep_channel::{
     alert::Status,
-    message::{AlertMonitor, AlertView},
+    message::{AlertMonitor, AlertView, FIRST_COMMAND, Notification},
 };
 use watchkeep_model::{
     UnixMs, cluster::DeclaredState, firing::EndReason, language::Language, resource::Declared,
+    spec::channel::FindingDetail,
 };
 use watchkeep_notify::content::describe::Describe;
 use watchkeep_pack::MONITOR_KINDS;
 use watchkeep_replica::Replicas;
 use watchkeep_store::Store;
+use watchkeep_text::t;
 
+/// After this time the alerts go without what takes a query.
+const TIMEOUT: Duration = Duration::from_secs(1);
 /// The end of an alert is notified within minutes of the change that caused it.
 const RECENT_CHANGES: usize = 200;
 
@@ -33,15 +44,61 @@ pub struct AlertDescriber {
 impl Describe for AlertDescriber {
     fn describe<'a>(
         &'a self,
-        alerts: &'a mut [AlertView],
+        notification: &'a mut Notification,
         state: &'a DeclaredState,
         language: Option<Language>,
     ) -> BoxFuture<'a, ()> {
-        Box::pin(self.describe_all(alerts, state, language))
+        Box::pin(self.describe_message(notification, state, language))
     }
 }
 
 impl AlertDescriber {
+    async fn describe_message(
+        &self,
+        Notification { alerts, channel, .. }: &mut Notification,
+        state: &DeclaredState,
+        language: Option<Language>,
+    ) {
+        let subject =
+            |it: &AlertView| Subject::of(&it.labels, it.since(), it.starts_at, it.ends_at);
+        let subjects: Vec<_> = alerts.iter().map(subject).collect();
+        let found = timeout(TIMEOUT, findings::of_alerts(&self.replicas, state, &subjects));
+        let (found, ()) = join(Box::pin(found), self.describe_all(alerts, state, language)).await;
+        let language = language.or(state.settings().language).unwrap_or_default();
+        let detail = OnceLock::new();
+        for (alert, found) in alerts.iter_mut().zip(found.unwrap_or_default()) {
+            if !found.is_empty() {
+                let detail = *detail.get_or_init(|| finding_detail(&self.store, state, channel));
+                add_finding(alert, findings::sentences(&found, detail, language), language);
+            }
+        }
+        match alerts.as_mut_slice() {
+            [AlertView { labels, annotations, status: Status::Firing, .. }] => {
+                add_first_step(state, labels, annotations, Some(language));
+            }
+            // It has placeholders.
+            all => all.iter_mut().for_each(|it| _ = it.annotations.remove(FIRST_COMMAND)),
+        }
+    }
+
+    /// What the alert's machine has found, for its page.
+    pub async fn finding(
+        &self,
+        alert: &KnownAlert,
+        state: &DeclaredState,
+        language: Option<Language>,
+    ) -> Option<String> {
+        let language = language.or(state.settings().language).unwrap_or_default();
+        let labels = &alert.labels;
+        let fired = UnixMs::parse(&alert.starts_at).ok()?;
+        let ended =
+            UnixMs::parse(&alert.updated_at).ok().filter(|_| alert.state == AlertState::Resolved);
+        let subjects = [Subject::of(labels, alert.failing_since.unwrap_or(fired), fired, ended)];
+        let found =
+            timeout(TIMEOUT, Box::pin(findings::of_alerts(&self.replicas, state, &subjects))).await;
+        findings::sentences(found.ok()?.first()?, FindingDetail::Paths, language)
+    }
+
     async fn describe_all(
         &self,
         alerts: &mut [AlertView],
@@ -123,4 +180,14 @@ impl AlertDescriber {
         }
         former
     }
+}
+
+/// It joins the summary, which every channel and template shows.
+fn add_finding(alert: &mut AlertView, finding: Option<String>, language: Language) {
+    let Some(finding) = finding else { return };
+    let summary = alert.annotations.entry("summary".to_owned()).or_default();
+    let parts = [summary.trim().trim_end_matches(['.', '。']), &finding];
+    let parts: Vec<&str> = parts.into_iter().filter(|it| !it.is_empty()).collect();
+    *summary = parts.join(t!(language, common.full_stop));
+    alert.extras.finding = Some(finding);
 }

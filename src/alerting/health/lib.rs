@@ -20,6 +20,7 @@ pub mod counts;
 pub mod declared;
 pub mod describe;
 pub mod failing_rules;
+pub mod findings;
 pub mod firings;
 pub mod limits;
 pub mod monitor;

@@ -80,8 +80,11 @@ pub struct Alert {
     pub region: Option<AlertRegion>,
     /// All labels.
     pub labels: Labels,
-    /// Texts.
+    /// Texts. A single alert also has the `first_step` and `first_command` of its pack.
     pub annotations: BTreeMap<String, String>,
+    /// What its machine has found, such as the file that grew; only for a single alert.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub finding: Option<String>,
     /// RFC 3339.
     pub starts_at: String,
     /// RFC 3339: its first failed check, if that was before `starts_at`.
@@ -176,6 +179,7 @@ impl Alert {
             inhibited_by: alert.inhibited_by,
             no_data: alert.no_data,
             end_reason: alert.end_reason.map(|it| it.as_str().to_owned()),
+            finding: None,
             region: None,
             maintenance: None,
             acknowledged: None,
@@ -308,6 +312,7 @@ async fn alert(
     let title = titles.pop().flatten().or_else(|| {
         monitors.past_title(&alert.labels, None).filter(|_| alert.annotations.is_empty())
     });
+    let finding = monitor::explain(&deps, &mut alert, monitors.language).await;
     let monitor = monitors.of_linked_alert(&deps, &alert).await?;
     let receipts = notifier::alert_receipts(&deps, wanted, None, MAX_RECEIPTS)?;
     let receipts: Vec<_> = receipts.into_iter().map(|it| it.masked(&deps.visible)).collect();
@@ -333,6 +338,7 @@ async fn alert(
         timeline,
         generator_url,
         monitor,
+        finding,
         ..Alert::titled(alert, title, &monitors)
     }))
 }

@@ -19,18 +19,31 @@ pub(super) const MAX_BYTES: usize = 256 << 20;
 /// After this time the metrics are passed on unchanged.
 const TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Takes and returns the text format. Blocking.
-pub type Rewrite = fn(&str) -> String;
+pub trait Rewrite: Send + Sync + 'static {
+    /// Takes and returns the text format. Blocking.
+    fn rewrite(&self, text: &str) -> String;
+
+    /// Called at each scrape, also if the exporter then fails.
+    fn note_request(&self) {}
+}
 
 pub(super) struct Rewriter {
-    pub(super) exporter: &'static str,
-    /// Locked, so that a call that hangs occupies one thread, and not another at each scrape.
-    rewrite: Arc<Mutex<Rewrite>>,
+    /// The exporter or component.
+    pub(super) name: &'static str,
+    rewrite: Arc<dyn Rewrite>,
+    /// Held during a call, so that one that hangs occupies one thread, and not another at each scrape.
+    running: Arc<Mutex<()>>,
 }
 
 impl Rewriter {
-    pub(super) fn new(exporter: &'static str, rewrite: Rewrite) -> Self {
-        Self { exporter, rewrite: Arc::new(Mutex::new(rewrite)) }
+    pub(super) fn new(name: &'static str, rewrite: impl Rewrite) -> Self {
+        Self { name, rewrite: Arc::new(rewrite), running: Arc::default() }
+    }
+
+    /// Like [`Self::prepare`], for a scrape that is to be rewritten.
+    pub(super) fn begin(&self, request: &mut Request) -> bool {
+        self.rewrite.note_request();
+        Self::prepare(request)
     }
 
     /// Makes the exporter respond with plain text. Returns whether the client accepts gzip.
@@ -45,9 +58,13 @@ impl Rewriter {
             return StatusCode::BAD_GATEWAY.into_response();
         };
         let rewritten = async {
-            let rewrite = Arc::clone(&self.rewrite).lock_owned().await;
+            let running = Arc::clone(&self.running).lock_owned().await;
+            let rewrite = Arc::clone(&self.rewrite);
             let bytes = original.clone();
-            let work = move || response((*rewrite)(&String::from_utf8_lossy(&bytes)), accepts_gzip);
+            let work = move || {
+                let _running = running;
+                response(rewrite.rewrite(&String::from_utf8_lossy(&bytes)), accepts_gzip)
+            };
             spawn_blocking(work).await.ok()?.ok()
         };
         let rewritten = timeout(TIMEOUT, rewritten).await.ok().flatten();
@@ -70,7 +87,13 @@ fn response(text: String, accepts_gzip: bool) -> io::Result<Response> {
 mod tests {
     use super::*;
 
-    async fn body(rewrite: Rewrite, accepts_gzip: bool) -> Vec<u8> {
+    impl Rewrite for fn(&str) -> String {
+        fn rewrite(&self, text: &str) -> String {
+            self(text)
+        }
+    }
+
+    async fn body(rewrite: fn(&str) -> String, accepts_gzip: bool) -> Vec<u8> {
         let response = Rewriter::new("node", rewrite).respond("a 1".into(), accepts_gzip).await;
         to_bytes(response.into_body(), MAX_BYTES).await.unwrap().to_vec()
     }

@@ -2,13 +2,15 @@
 //! `/components/NAME/metrics` and `/exporters/NAME/metrics` lead to the programs of this machine;
 //! the component `watchkeep` is this process itself.
 
+pub use super::rewrite::Rewrite;
+
 use super::{
     cert::Holder,
     connection::serve_http,
     fallback::Fallback,
     local_http::LocalTarget,
     refused_login,
-    rewrite::{Rewrite, Rewriter},
+    rewrite::Rewriter,
     tls::{Identity, TlsError},
     unreadable::{self, Deadline},
 };
@@ -120,9 +122,9 @@ impl ScrapePort {
         self.router.clone()
     }
 
-    /// Passes the metrics of one exporter through `rewrite`. Only the first call counts.
-    pub fn rewrite(&self, exporter: &'static str, rewrite: Rewrite) {
-        self.shared.rewriter.get_or_init(|| Rewriter::new(exporter, rewrite));
+    /// Passes the metrics of one exporter or component through `rewrite`. Only the first call counts.
+    pub fn rewrite(&self, name: &'static str, rewrite: impl Rewrite) {
+        self.shared.rewriter.get_or_init(|| Rewriter::new(name, rewrite));
     }
 
     /// For a node's port. Only the first call counts.
@@ -225,7 +227,7 @@ async fn handshake(
 async fn component(
     State(shared): State<Arc<Shared>>,
     Path(name): Path<String>,
-    request: Request,
+    mut request: Request,
 ) -> Response {
     if name == "watchkeep" {
         return ([(header::CONTENT_TYPE, METRICS_TYPE)], (shared.own)()).into_response();
@@ -234,11 +236,16 @@ async fn component(
         let table = shared.table.read().unwrap_or_else(PoisonError::into_inner);
         (table.components.get(&name).cloned(), table.elsewhere.contains(&name))
     };
+    let rewriter = shared.rewriter.get().filter(|it| it.name == name);
+    let accepts_gzip = rewriter.is_some_and(|it| it.begin(&mut request));
     let response = scrape(target, &name, request).await;
     if may_be_elsewhere && response.status() == StatusCode::BAD_GATEWAY {
         return ([(header::CONTENT_TYPE, METRICS_TYPE)], "").into_response();
     }
-    response
+    match rewriter.filter(|_| response.status().is_success()) {
+        Some(rewriter) => rewriter.respond(response.into_body(), accepts_gzip).await,
+        None => response,
+    }
 }
 
 async fn exporter(
@@ -265,8 +272,8 @@ async fn own_exporter(shared: &Shared, name: String, mut request: Request) -> Re
             return ([(header::CONTENT_TYPE, METRICS_TYPE)], text).into_response();
         }
     }
-    let rewriter = shared.rewriter.get().filter(|it| it.exporter == name);
-    let accepts_gzip = rewriter.is_some() && Rewriter::prepare(&mut request);
+    let rewriter = shared.rewriter.get().filter(|it| it.name == name);
+    let accepts_gzip = rewriter.is_some_and(|it| it.begin(&mut request));
     let deadline = Deadline::of(&request);
     let response = tokio::select! {
         biased;

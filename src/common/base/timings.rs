@@ -43,6 +43,8 @@ pub struct Timings {
     pub services_found: Duration,
     /// A container that is removed for this long has no successor. The agent measures it.
     pub container_removed: Duration,
+    /// Between two samples of a machine's processes and disks.
+    pub growth_sample: Duration,
     /// Between two readings of the states on status pages.
     pub status_refresh: Duration,
     /// Between two comparisons of what the nodes have stored.
@@ -75,6 +77,7 @@ impl Timings {
         availability_check: Duration::from_mins(1),
         services_found: Duration::from_secs(30),
         container_removed: Duration::from_mins(10),
+        growth_sample: Duration::from_secs(15),
         status_refresh: Duration::from_secs(10),
         store_comparison: Duration::from_hours(24),
     };
@@ -112,6 +115,7 @@ impl Timings {
                 "availability_check" => &mut timings.availability_check,
                 "services_found" => &mut timings.services_found,
                 "container_removed" => &mut timings.container_removed,
+                "growth_sample" => &mut timings.growth_sample,
                 "store_comparison" => &mut timings.store_comparison,
                 "status_refresh" => &mut timings.status_refresh,
                 _ => return Err(OverrideError::UnknownTimer(name.to_owned())),

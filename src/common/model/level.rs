@@ -168,6 +168,8 @@ pub const LATER: &[Later] = &[
     Later { since: 7, kind: Kind::Channel, path: "(type=pagerduty)/severity" },
     Later { since: 7, kind: Kind::Channel, path: "(type=pagerduty)/severity_label" },
     Later { since: 7, kind: Kind::Source, path: "imported" },
+    Later { since: 8, kind: Kind::Channel, path: "findings" },
+    Later { since: 8, kind: Kind::PackDefinition, path: "first_steps" },
     Later { since: 8, kind: Kind::Target, path: "ids" },
     Later { since: 8, kind: Kind::Target, path: "titles" },
     Later { since: 8, kind: Kind::Target, path: "scrape" },

@@ -3,104 +3,70 @@
 //! `node_exporter` cannot measure a disk below a private folder, since it is not root. The agent adds such disks under
 //! the same metric names, so that rules, thresholds and graphs need not know the difference.
 
-use procfs::process::{MountInfo, Process};
+use procfs::process::MountInfo;
 use rustix::fs::{StatVfs, statvfs};
 use std::collections::BTreeMap;
+use watchkeep_growth::mounts::{FileSystem, Mount, Mounts};
 use watchkeep_model::{
     exposition::{Exposition, Sample},
     host::Disk,
     label::Labels,
 };
 
-/// Querying a file server could hang.
-const LOCAL: [&str; 9] = ["ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "jfs", "bcachefs"];
 const SIZE: &str = "node_filesystem_size_bytes";
 const READ_ONLY: &str = "node_filesystem_readonly";
 /// 1 if the kernel has made the file system read-only.
 const FAILED: &str = "watchkeep_filesystem_failed";
 
-/// The mounts of one file system with their paths, the shortest first. Never empty.
-struct FileSystem(Vec<(String, MountInfo)>);
-
-impl FileSystem {
-    /// A file system that is read-only on purpose has no writable mount. Newer kernels mark ext4 with `emergency_ro`.
-    fn has_failed(&self) -> bool {
-        self.0.iter().any(|(_, it)| {
-            it.super_options.contains_key("emergency_ro")
-                || it.super_options.contains_key("ro") && it.mount_options.contains_key("rw")
-        })
-    }
-}
-
-fn mounts() -> Vec<MountInfo> {
-    Process::myself().and_then(|it| it.mountinfo()).map(|it| it.0).unwrap_or_default()
-}
-
-fn file_systems(mounts: Vec<MountInfo>) -> impl Iterator<Item = FileSystem> {
-    // The last mount at a path hides the earlier ones.
-    let visible: BTreeMap<String, MountInfo> =
-        mounts.into_iter().map(|it| (unescape(&it.mount_point.to_string_lossy()), it)).collect();
-    let mut local: Vec<_> =
-        visible.into_iter().filter(|(path, it)| is_disk(path, &it.fs_type)).collect();
-    local.sort_by_key(|(path, _)| path.len());
-    let mut by_device: BTreeMap<String, Vec<_>> = BTreeMap::new();
-    for mount in local {
-        by_device.entry(mount.1.majmin.clone()).or_default().push(mount);
-    }
-    by_device.into_values().map(FileSystem)
-}
-
-fn unescape(path: &str) -> String {
-    path.replace(r"\040", " ").replace(r"\011", "\t").replace(r"\012", "\n").replace(r"\134", r"\")
-}
-
-/// The layers of containers come and go, and lie on disks that are listed already. Inside of one, the root counts.
-fn is_disk(path: &str, fs_type: &str) -> bool {
-    let is_layer = ["/zfs/graph/", "/devicemapper/mnt/"].iter().any(|it| path.contains(it));
-    LOCAL.contains(&fs_type) && !is_layer || fs_type == "overlay" && path == "/"
+/// A file system that is read-only on purpose has no writable mount. Newer kernels mark ext4 with `emergency_ro`.
+fn has_failed(system: &FileSystem<'_>) -> bool {
+    system.0.iter().any(|Mount { info, .. }| {
+        info.super_options.contains_key("emergency_ro")
+            || info.super_options.contains_key("ro") && info.mount_options.contains_key("rw")
+    })
 }
 
 /// One entry per file system, under its shortest mount point.
 pub(super) fn all() -> Vec<Disk> {
-    let disk = |system: FileSystem| {
-        let (path, _) = system.0.first()?;
-        let usage = statvfs(path.as_str()).ok()?;
+    let disk = |system: FileSystem<'_>| {
+        let path = system.first().path;
+        let usage = statvfs(path).ok()?;
         Some(Disk {
-            mount: path.clone(),
+            mount: path.to_owned(),
             size_bytes: usage.f_blocks.saturating_mul(usage.f_frsize),
             free_bytes: usage.f_bavail.saturating_mul(usage.f_frsize),
-            read_only: system.has_failed(),
+            read_only: has_failed(&system),
         })
     };
-    let mut disks: Vec<Disk> = file_systems(mounts()).filter_map(disk).collect();
+    let mut disks: Vec<Disk> = Mounts::own().disks().filter_map(disk).collect();
     disks.sort_by(|a, b| a.mount.cmp(&b.mount));
     disks
 }
 
 /// The metrics of `node_exporter`, with the file systems that it lacks.
 pub(super) fn complete_metrics(text: &str) -> String {
-    complete(text, mounts())
+    complete(text, &Mounts::own())
 }
 
-fn complete(text: &str, mounts: Vec<MountInfo>) -> String {
+fn complete(text: &str, mounts: &Mounts) -> String {
     let sizes = text.lines().filter_map(|line| labels_of(SIZE, line));
     let measured: BTreeMap<String, Labels> =
         sizes.filter_map(|it| Some((it.get("mountpoint")?.clone(), it))).collect();
     let mut added = Exposition::default();
     let mut added_paths = Vec::new();
-    for system in file_systems(mounts) {
-        let mut values = vec![(FAILED, u64::from(system.has_failed()))];
-        let labels = if let Some(labels) = system.0.iter().find_map(|it| measured.get(&it.0)) {
+    for system in mounts.disks() {
+        let mut values = vec![(FAILED, u64::from(has_failed(&system)))];
+        let labels = if let Some(labels) = system.0.iter().find_map(|it| measured.get(it.path)) {
             labels.clone()
         } else {
-            let (path, mount) = &system.0[0];
-            let Ok(usage) = statvfs(path.as_str()) else { continue };
+            let &Mount { path, info: mount } = system.first();
+            let Ok(usage) = statvfs(path) else { continue };
             values.extend(gauges(&usage, mount));
-            added_paths.push(path.clone());
+            added_paths.push(path.to_owned());
             Labels::from([
                 ("device".to_owned(), mount.mount_source.clone().unwrap_or_default()),
                 ("fstype".to_owned(), mount.fs_type.clone()),
-                ("mountpoint".to_owned(), path.clone()),
+                ("mountpoint".to_owned(), path.to_owned()),
             ])
         };
         added.samples.extend(values.into_iter().map(|it| sample(it, &labels)));
@@ -143,7 +109,7 @@ fn sample((name, value): (&str, u64), labels: &Labels) -> Sample {
 mod tests {
     use super::*;
 
-    fn parse(lines: &[&str]) -> Vec<MountInfo> {
+    fn parse(lines: &[&str]) -> Mounts {
         lines.iter().map(|line| MountInfo::from_line(line).unwrap()).collect()
     }
 
@@ -159,7 +125,7 @@ mod tests {
             "42 36 8:4 / /mnt rw - ext4 /dev/sda4 rw",
             "43 42 0:42 / /mnt rw - nfs4 server:/x rw",
         ]);
-        let found = file_systems(mounts).map(|it| format!("{} {}", it.0[0].0, it.has_failed()));
+        let found = mounts.disks().map(|it| format!("{} {}", it.first().path, has_failed(&it)));
         assert_eq!(found.collect::<Vec<_>>(), ["/ true", "/my data true", "/archive false"]);
     }
 
@@ -171,7 +137,7 @@ mod tests {
 node_filesystem_readonly{device="/dev/root",mountpoint="/"} 0
 node_filesystem_readonly{device_error="permission denied",mountpoint="/tmp"} 0
 "#;
-        let text = complete(exported, mounts);
+        let text = complete(exported, &mounts);
         for metric in [SIZE, READ_ONLY, FAILED] {
             let series = text.lines().filter_map(|line| labels_of(metric, line));
             let devices: Vec<String> = series.map(|it| it["device"].clone()).collect();

@@ -24,6 +24,7 @@ mod facts;
 mod identity_file;
 pub mod install;
 mod listening;
+mod machine_metrics;
 mod packages;
 mod plan;
 mod programs;
@@ -38,6 +39,7 @@ mod states;
 
 pub use confirmation::{HostStatus, host_status};
 pub use enrolment::{HostSettings, enrol_with_token};
+pub use machine_metrics::NodeMetrics;
 pub use reporter::Addresses;
 pub use run::{Options, end_all, run};
 pub use services::permission as container_permission;

@@ -56,6 +56,7 @@ async fn agent(data_dir: &Path, listen: IpAddr, node: Endpoint) -> Agent {
     let listeners = watch::Sender::default();
     let services = crate::services::Services::default();
     Agent {
+        host_metrics: HostMetrics::start(data_dir, services.clone()).await.unwrap(),
         options,
         stored,
         programs,

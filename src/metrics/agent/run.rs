@@ -6,9 +6,9 @@ mod tunnels;
 
 use super::{
     checks::Checks,
-    disks,
     enrolment::{self, HostSettings},
     identity_file::IdentityFile,
+    machine_metrics::HostMetrics,
     plan::{CERTIFICATE, Plan},
     programs::{self, Instances, Programs},
     reporter::{Addresses, Reporter, Sources},
@@ -98,12 +98,14 @@ pub async fn run<F: Future<Output = Infallible>>(
         shutdown: to_end.clone(),
     };
     let checks = Checks::new(options.check_user, &options.data_dir, services.clone());
+    let host_metrics = HostMetrics::start(&options.data_dir, services.clone()).await?;
     let mut agent = Agent {
         options,
         stored,
         programs,
         checks,
         services,
+        host_metrics,
         relays: Relays::default(),
         nodes,
         plan_status,
@@ -120,7 +122,9 @@ pub async fn run<F: Future<Output = Infallible>>(
     };
     // A successor has inherited the listener by now.
     agent.listeners.send_replace(PersistentListeners::default());
-    match programs_end() {
+    let is_stopped = programs_end();
+    agent.host_metrics.finish(is_stopped).await;
+    match is_stopped {
         true => agent.programs.end().await?,
         false => agent.programs.supervisor.release().await,
     }
@@ -161,6 +165,7 @@ struct Agent {
     programs: Programs,
     checks: Checks,
     services: Services,
+    host_metrics: HostMetrics,
     relays: Relays,
     /// The client for the nodes, shared with other tasks.
     nodes: watch::Sender<Option<Arc<HostClient>>>,
@@ -242,7 +247,7 @@ impl Agent {
             axum::Router::new(),
             shutdown.clone(),
         )?;
-        port.rewrite(HOST_EXPORTER, disks::complete_metrics);
+        port.rewrite(HOST_EXPORTER, self.host_metrics.clone());
         self.port.send_replace(Some(port.clone()));
         let ca_hash = certificates.ca_hash()?;
         let nodes = self.connect(&identity, &ca_hash)?;

@@ -2,7 +2,7 @@
 
 use super::{
     FieldError, FieldKind, FormValues, InputValue, Pack, Packs, Template, Unit, declare::NAME,
-    fill::WHEN,
+    fill::WHEN, first_step::command_problem,
 };
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -39,6 +39,7 @@ impl Pack {
         self.check_fields(&mut problems);
         self.check_monitor(&mut problems);
         self.check_sentences(&mut problems);
+        self.check_first_steps(&mut problems);
         self.check_job(others, &mut problems);
         for (at, row) in self.requests.iter().enumerate() {
             problems.extend(row.problem().map(|it| (format!("requests/{at}"), it.to_owned())));
@@ -217,6 +218,17 @@ impl Pack {
                 continue;
             };
             problems.push((format!("checks/{alert}"), message.to_owned()));
+        }
+    }
+
+    fn check_first_steps(&self, problems: &mut Problems) {
+        for (alert, step) in &self.first_steps {
+            if self.alert_names().all(|it| it != alert) {
+                problems
+                    .push((format!("first_steps/{alert}"), "must be an alert of this pack".into()));
+            }
+            let problem = step.command.as_deref().and_then(command_problem);
+            problems.extend(problem.map(|it| (format!("first_steps/{alert}/command"), it.into())));
         }
     }
 

@@ -31,6 +31,7 @@ mod declare;
 mod edit;
 mod fill;
 mod find;
+mod first_step;
 mod form;
 mod frozen;
 mod isolation;
@@ -53,6 +54,7 @@ pub use coverage::Coverage;
 pub use declare::{Declaration, PACK, SERVICE};
 pub use edit::{Edit, FormChange};
 pub use find::{DetectedService, Product, found, is_packaged};
+pub use first_step::{CommandValues, FirstStep, command_problem};
 pub use form::{Field, FieldError, FieldKind, FormValues, InputValue};
 pub use liveness::{FailedScrape, signal_of, without_poller_outages};
 pub use monitor::{MonitorSpec, MonitorType, ScrapeTiming};
@@ -101,6 +103,9 @@ pub struct Pack {
     /// How its alerting rules read on a monitor's page, by the name of the alert.
     #[serde(default)]
     pub checks: BTreeMap<String, CheckText>,
+    /// What to look at first, by the name of the alert.
+    #[serde(default)]
+    pub first_steps: BTreeMap<String, FirstStep>,
     /// Further ways in which applications count their requests.
     #[serde(default)]
     requests: Vec<requests::Convention>,

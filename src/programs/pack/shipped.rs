@@ -14,6 +14,15 @@ use watchkeep_model::{
     Kind, cluster::DeclaredState, language::Language, name::NameError, resource::Declared,
 };
 
+/// An alert that has taken over a part of what another one reported.
+struct Split {
+    from: &'static str,
+    new: &'static str,
+}
+
+/// These are added with the update that narrows the other, which would otherwise cut off a notification.
+const SPLITS: [Split; 1] = [Split { from: "HostOutOfMemory", new: "MemoryLimitReached" }];
+
 /// The rules as the files of the packs have them, with placeholders and in all languages.
 pub type RulesByPack = BTreeMap<String, Vec<Value>>;
 
@@ -93,12 +102,33 @@ impl DeliveredPacks {
                     *rule = updated;
                 }
             }
+            if let Some(rules) = spec["rules"].as_array_mut() {
+                rules.extend(
+                    SPLITS
+                        .iter()
+                        .filter_map(|it| it.rule(pack, delivered, rules))
+                        .collect::<Vec<_>>(),
+                );
+            }
             if spec != *group.spec {
                 let name = group.name.clone();
                 puts.push(Declared { kind: group.kind, name, labels: group.labels.clone(), spec });
             }
         }
         Ok(puts)
+    }
+}
+
+impl Split {
+    /// The new rule, if `updated` has the other one as this release ships it, and in its language.
+    fn rule(&self, pack: &Pack, delivered: &[Value], updated: &[Value]) -> Option<Value> {
+        let new = pack.rules().find(|it| it["alert"] == self.new)?;
+        let from = pack.rules().find(|it| it["alert"] == self.from)?;
+        let current = same_name(updated, from).filter(|it| it["expr"] == from["expr"])?;
+        let is_new = same_name(delivered, new).or(same_name(updated, new)).is_none();
+        let is_chinese = Language::Zh.localized(from)["annotations"] == current["annotations"];
+        let language = if is_chinese { Language::Zh } else { Language::En };
+        (is_new && current["disabled"] != true).then(|| language.localized(new))
     }
 }
 
@@ -180,8 +210,9 @@ mod tests {
         let delivered = DeliveredPacks::new(20, None).unwrap();
         for (name, old) in &delivered.rules {
             let pack = built_in::get(name).unwrap();
-            let new: Vec<_> =
+            let mut new: Vec<_> =
                 old.iter().map(|it| same_name(pack.rules(), it).unwrap_or(it)).collect();
+            new.extend(pack.rules().filter(|it| it["alert"] == "MemoryLimitReached"));
             for language in [Language::En, Language::Zh] {
                 let rules = updated(&delivered, name, language.localized(&json!(old)));
                 assert_eq!(rules, language.localized(&json!(new)), "{name}");

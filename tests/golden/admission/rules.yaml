@@ -19,3 +19,11 @@ spec:
     expr: up
     for: 5m
     annotations: {summary: x}
+---
+kind: rule-group
+name: commands
+spec:
+  rules:
+    - {alert: Unquoted, expr: up == 0, annotations: {first_command: "ls {{ $labels.path }}"}}
+    - {alert: InQuotes, expr: up == 0, annotations: {first_command: "ls '${path}'"}}
+    - {alert: Quoted, expr: up == 0, annotations: {first_command: "ls ${path}"}}

@@ -1,6 +1,7 @@
 //! Containers of a real Docker and a real Podman: each fault is one firing and one resolved message, and nothing else is
 //! notified. The waits of the rules are shortened. A script stands in for systemd; `systemd::containers` has the real one.
 
+mod growth;
 mod week;
 
 use super::checks::DECLARED;

@@ -8,6 +8,7 @@ mod disks;
 mod down;
 mod engines;
 mod examples;
+mod growth;
 mod many;
 mod night;
 mod outbound;

@@ -1,6 +1,7 @@
 //! Machines with a real systemd and sshd: the installation, the service, and what happens to machines.
 
 mod containers;
+mod growth;
 mod hosts;
 mod install;
 mod lifecycle;

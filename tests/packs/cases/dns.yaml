@@ -1,4 +1,4 @@
-packages: [dnsmasq-base]
+packages: [dnsmasq-base, bind9-dnsutils]
 start: |
   run dnsmasq --keep-in-foreground --conf-file=/dev/null --user=root --pid-file="$PWD/pid" --no-resolv --no-hosts \
     --bind-interfaces --listen-address="$ADDRESS" --address=/shop.example/10.0.0.9

@@ -1,4 +1,4 @@
-packages: []
+packages: [iputils-ping, mtr-tiny]
 start: |
   # Answers in place of the kernel, and late.
   cat >late.py <<END

@@ -10,6 +10,7 @@ monitor: [{}]
 edits:
   HostDiskAlmostFull: ["{fstype", '{mountpoint="/srv", fstype']
   HostDiskFullSoon: ["{fstype", '{mountpoint="/srv", fstype']
+  HostInodesShort: ["{fstype", '{mountpoint="/srv", fstype']
   HostDiskFull: ["{fstype", '{mountpoint="/srv", fstype']
 faults:
   - fires: [HostDiskAlmostFull, HostDiskFullSoon, HostDiskFull]
@@ -24,3 +25,6 @@ promtool:
   HostCpuBusy: the processors are those of the machine which runs the tests
   HostMemoryShort: the memory is that of the machine which runs the tests
   HostOutOfMemory: the memory is that of the machine which runs the tests
+  MemoryLimitReached: the kernel is that of the machine which runs the tests
+  HostInodesShort: the system test `hosts::growth` has the real fault
+  HostRaidDegraded: the kernel is that of the machine which runs the tests

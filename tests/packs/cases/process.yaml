@@ -1,4 +1,4 @@
-packages: []
+packages: [lsof]
 start: |
   # Names that nothing else on this machine has.
   cp "$(command -v sleep)" wk-sleeps

@@ -21,6 +21,7 @@ start: |
   END
 found: {targets: "${host}:15692"}
 monitor: [{}]
+client: . ./env
 busy: |
   bash send /queue/orders 3
   exec 3<>/dev/tcp/127.0.0.1/61613

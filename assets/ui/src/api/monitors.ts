@@ -110,3 +110,12 @@ export const missingAlerts = () =>
     queryFn: ({ signal }) => get("/api/v1/missing-alerts", { signal }),
     refetchInterval: 60_000,
   });
+
+export type Consumer = Schemas["MonitorConsumer"];
+
+export const monitorConsumers = (id: string) =>
+  queryOptions({
+    queryKey: ["monitors", "consumers", id],
+    queryFn: ({ signal }) => get("/api/v1/monitors/{id}/consumers", { path: { id }, signal }),
+    refetchInterval: REFRESH_MS,
+  });

@@ -1498,6 +1498,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/monitors/{id}/consumers": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The largest consumers of a machine, and what has grown on it. */
+        get: operations["monitor_consumers"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/monitors/{id}/events": {
         parameters: {
             query?: never;
@@ -5001,7 +5018,7 @@ export interface components {
         /** @description One alert. */
         Alert: {
             acknowledged?: components["schemas"]["Acknowledged"] | null;
-            /** @description Texts. */
+            /** @description Texts. A single alert also has the `first_step` and `first_command` of its pack. */
             annotations: {
                 [key: string]: string;
             };
@@ -5011,6 +5028,8 @@ export interface components {
             ending?: boolean;
             /** @description RFC 3339: its first failed check, if that was before `starts_at`. */
             failing_since?: string | null;
+            /** @description What its machine has found, such as the file that grew; only for a single alert. */
+            finding?: string | null;
             /** @description Alertmanager's fingerprint of its labels; `REGION/FINGERPRINT` for an alert of a region. */
             fingerprint: string;
             /** @description The link to the rule's expression, as Prometheus wrote it. */
@@ -6643,6 +6662,25 @@ export interface components {
             reason: string;
             up: boolean;
         };
+        /** @description A service, a container, a program outside of both, a file in memory, or the kernel. */
+        MonitorConsumer: {
+            /** Format: double */
+            amount: number;
+            name: string;
+            /**
+             * Format: double
+             * @description Of the machine's capacity.
+             */
+            ratio: number;
+        };
+        /** @description All is empty for a monitor that is no machine, or has no agent of 0.6.0 or later. */
+        MonitorConsumers: {
+            /** @description Likewise, in cores, over the last two and a half minutes. */
+            cpu: components["schemas"]["MonitorConsumer"][];
+            grown: components["schemas"]["MonitorGrowth"][];
+            /** @description At most five, the largest first, in bytes. */
+            memory: components["schemas"]["MonitorConsumer"][];
+        };
         /** @description An outage, another alert, or a pause. */
         MonitorEvent: {
             /** @description For an outage its reason, in the language of the request. Otherwise the name of the alert, or `paused`. */
@@ -6673,6 +6711,12 @@ export interface components {
             down_seconds: number;
             /** @description The newest 20. */
             items: components["schemas"]["MonitorEvent"][];
+        };
+        MonitorGrowth: {
+            /** @description `memory`, `cpu`, `disk` or `inodes`. */
+            resource: string;
+            /** @description In the language of the request. */
+            text: string;
         };
         /** @description The maintenance that a monitor is in. */
         MonitorMaintenance: {
@@ -7189,7 +7233,7 @@ export interface components {
             /** @description The items of this page. */
             items: {
                 acknowledged?: components["schemas"]["Acknowledged"] | null;
-                /** @description Texts. */
+                /** @description Texts. A single alert also has the `first_step` and `first_command` of its pack. */
                 annotations: {
                     [key: string]: string;
                 };
@@ -7199,6 +7243,8 @@ export interface components {
                 ending?: boolean;
                 /** @description RFC 3339: its first failed check, if that was before `starts_at`. */
                 failing_since?: string | null;
+                /** @description What its machine has found, such as the file that grew; only for a single alert. */
+                finding?: string | null;
                 /** @description Alertmanager's fingerprint of its labels; `REGION/FINGERPRINT` for an alert of a region. */
                 fingerprint: string;
                 /** @description The link to the rule's expression, as Prometheus wrote it. */
@@ -11199,6 +11245,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "mail";
@@ -11266,6 +11317,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "dingtalk-robot";
@@ -11313,6 +11369,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "wecom-robot";
@@ -11353,6 +11414,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "feishu-robot";
@@ -11392,6 +11458,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "slack";
@@ -11448,6 +11519,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "telegram";
@@ -11504,6 +11580,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "teams";
@@ -11542,6 +11623,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "discord";
@@ -11582,6 +11668,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "ntfy";
@@ -11619,6 +11710,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "gotify";
@@ -11654,6 +11750,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "bark";
@@ -11694,6 +11795,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "pagerduty";
@@ -11734,6 +11840,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "syslog";
@@ -11778,6 +11889,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "exec";
@@ -11807,6 +11923,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "wecom-app";
@@ -11861,6 +11982,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "dingtalk-app";
@@ -11907,6 +12033,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "feishu-app";
@@ -11956,6 +12087,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "wechat";
@@ -12008,6 +12144,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "aliyun-sms";
@@ -12057,6 +12198,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "tencent-sms";
@@ -12108,6 +12254,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "twilio-sms";
@@ -12151,6 +12302,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "aliyun-voice";
@@ -12200,6 +12356,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "tencent-voice";
@@ -12254,6 +12415,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         } | {
             /** @constant */
             type: "twilio-voice";
@@ -12299,6 +12465,11 @@ export interface components {
              *     cost money, 100 unless set.
              */
             daily_limit?: number | null;
+            /**
+             * @description What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+             *     before that feature, `names`.
+             */
+            findings?: components["schemas"]["FindingDetail"] | null;
         };
         /** @description The body of a webhook's requests. */
         WebhookFormat: "watchkeep" | "alertmanager";
@@ -12311,6 +12482,8 @@ export interface components {
         };
         /** @description A JSON scalar. */
         WebhookValue: boolean | number | string;
+        /** @description How much of a machine's findings a channel sends. */
+        FindingDetail: "none" | "names" | "paths";
         /** @description How the connection to a mail server is protected. */
         MailTls: "starttls" | "tls" | "none";
         /** @description How messages get to a syslog server. */
@@ -19224,6 +19397,47 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["MonitorCheck"][];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    monitor_consumers: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Its `id` in the list */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Its consumers */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MonitorConsumers"];
                 };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */

@@ -14,7 +14,7 @@ use super::super::{
 };
 use crate::{
     alert::{Severity, Status},
-    message::{AlertView, Message, Notification, NotificationKind},
+    message::{AlertView, FIRST_COMMAND, FIRST_STEP, Message, Notification, NotificationKind},
 };
 use mail_builder::{
     MessageBuilder,
@@ -165,7 +165,7 @@ fn texts(entry: &Entry<'_>, language: Language) -> Vec<String> {
     } else {
         let value = measured(alert, language);
         let is_shown_elsewhere = |name: &str| match name {
-            "summary" | "description" => true,
+            "summary" | "description" | FIRST_STEP | FIRST_COMMAND => true,
             "value" | "threshold" if value.is_some() => true,
             "runbook_url" => {
                 links::of(alert, language).iter().any(|it| it.target == LinkTarget::Runbook)
@@ -181,6 +181,7 @@ fn texts(entry: &Entry<'_>, language: Language) -> Vec<String> {
             texts.extend(value.clone().into_iter().chain(annotation("description")));
             texts.extend(others.map(|(name, text)| format!("{}: {text}", one_line(name))));
         }
+        texts.extend(entry.first_step(language).into_iter().flatten());
         texts.push(one_line(&entry.labels(language)));
     }
     texts.extend(alert.extras.comment.clone());
@@ -275,8 +276,12 @@ fn html_block(entry: &Entry<'_>, data: &Notification, language: Language) -> Str
         escape(&entry.about)
     );
     for paragraph in texts(entry, language) {
+        let style = match entry.annotation(FIRST_COMMAND) == Some(&paragraph) {
+            true => ";padding:8px;background:#f1f3f5;color:#212529;font-family:monospace",
+            false => "",
+        };
         let paragraph = escape(&paragraph).replace('\n', "<br>");
-        let _ = write!(html, "<p style=\"margin:4px 0\">{paragraph}</p>");
+        let _ = write!(html, "<p style=\"margin:4px 0{style}\">{paragraph}</p>");
     }
     if alert.extras.picture.is_some() {
         let id = content_id(data);

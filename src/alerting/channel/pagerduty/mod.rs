@@ -82,7 +82,8 @@ impl Dialect for Pagerduty {
         if action == "trigger" {
             body["client"] = (&*options.product).into();
             let mut title = Headline::of(&message.data, Language::En, true).text;
-            if let Some(text) = summary(alert).filter(|_| alert.extras.is_message) {
+            let pushed = summary(alert).filter(|_| alert.extras.is_message);
+            if let Some(text) = pushed.or(alert.extras.finding.as_deref()) {
                 title = format!("{title}: {text}");
             }
             body["payload"] = payload(alert, &title, &cluster, options.short);

@@ -3,7 +3,7 @@
 use super::{golden, open_channel, robot_with};
 use crate::{
     mail::content,
-    message::{AlertView, Message},
+    message::{AlertView, FIRST_COMMAND, FIRST_STEP, Message},
     rate_limit,
     testing::{
         messages::{alert, linked, message},
@@ -154,4 +154,31 @@ async fn every_kind_names_or_counts_each_alert_of_a_group() {
         golden::assert_file(&format!("groups/{}.txt", kind.as_str()), &sections.join("\n"));
     });
     futures_util::future::join_all(files).await;
+}
+
+#[tokio::test]
+async fn every_kind_without_a_template_has_the_finding_and_no_half_command() {
+    let finding = "/data/log/app.log grew by 16 GiB in 42 hours. Written by nginx.service.";
+    let mut alert = linked(alert("HostDiskFull", "critical"));
+    alert.extras.has_stock_summary = true;
+    alert.extras.finding = Some(finding.to_owned());
+    alert.annotations.insert("summary".to_owned(), format!("/data on db-1 is full. {finding}"));
+    alert.annotations.insert(FIRST_STEP.to_owned(), "Make room.".to_owned());
+    let messages = [1, 30_000].map(|n| {
+        let mut alert = alert.clone();
+        alert.annotations.insert(FIRST_COMMAND.to_owned(), format!("begin {} end", "x".repeat(n)));
+        let mut message = message(vec![alert]);
+        message.data.to = "13800000000".to_owned();
+        message
+    });
+    for &kind in ChannelKind::ALL.iter().filter(|it| params(**it).is_none()) {
+        for request in requests(kind, &messages).await {
+            let text = readable("", &request).join("\n");
+            assert!(text.contains("app.log") && text.contains("nginx"), "{kind:?}: {text}");
+            assert_eq!(text.contains("begin x"), text.contains("x end"), "{kind:?}");
+        }
+    }
+    let mail = content::text(&messages[0].data, Language::En);
+    assert!(mail.contains("First step: Make room.") && mail.contains("begin x end"), "{mail}");
+    assert_eq!(mail.matches("is full").count(), 1, "{mail}");
 }

@@ -55,6 +55,7 @@ fn one(data: &Notification, alert: &AlertView, language: Language, short: bool) 
     }];
     lines.extend(headline::escalation(data, language));
     let own = alert.extras.text.as_deref().or(summary(alert).filter(|_| alert.extras.is_message));
+    let own = own.or(alert.extras.finding.as_deref());
     lines.extend(own.filter(|_| !short).map(|text| shorten(text, MAX_TEXT)));
     // Nothing is left to do about a resolved alert.
     let has_link = alert.status == Status::Firing || alert.extras.is_message;

@@ -102,6 +102,7 @@ fn entry<'a>(alert: &'a AlertView, headline: &str, language: Language) -> Entry<
         },
         summary: summary(alert).unwrap_or_default().to_owned(),
         has_details: true,
+        is_alone: false,
         follows: None,
         line: Line { alert, role: Role::Single, name, full: brief.clone(), brief },
     }

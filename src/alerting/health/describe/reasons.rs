@@ -1,15 +1,12 @@
 //! Puts the reason for a monitor's failure into the texts of its alert: `Checkout: HTTP 500`.
 
-use super::{AlertDescriber, requests};
+use super::{AlertDescriber, TIMEOUT, requests};
 use crate::monitor::{
     Catalog, ProbeFailure, Signals, exit_error, history::instance_matcher, job_detail, refusal,
     server_error, with_detail,
 };
 use futures_util::future::{join, join_all};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    time::Duration,
-};
+use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_model::{
     NodeId, UnixMs, cluster::DeclaredState, dependency, label::Labels, language::Language,
     monitor::Monitor,
@@ -21,8 +18,6 @@ use watchkeep_pack::{
 use watchkeep_replica::Replicas;
 use watchkeep_store::Store;
 
-/// After this time the alerts go without the reasons that take a query.
-const TIMEOUT: Duration = Duration::from_secs(1);
 /// Each instant takes a query, so only this many are looked up.
 const MAX_INSTANTS: usize = 8;
 /// Each takes five.

@@ -3,7 +3,7 @@
 use crate::audience::language;
 use futures_util::future::BoxFuture;
 use std::sync::{Arc, OnceLock};
-use watchkeep_channel::message::{AlertView, Message};
+use watchkeep_channel::message::{Message, Notification};
 use watchkeep_model::{cluster::DeclaredState, language::Language, spec::ChannelKind};
 
 /// Programs read the messages of these kinds, unless the channel names a language.
@@ -15,7 +15,7 @@ pub trait Describe: Send + Sync {
     /// Without a `language`, each text keeps its own.
     fn describe<'a>(
         &'a self,
-        alerts: &'a mut [AlertView],
+        notification: &'a mut Notification,
         state: &'a DeclaredState,
         language: Option<Language>,
     ) -> BoxFuture<'a, ()>;
@@ -41,6 +41,6 @@ impl Describer {
         let language = reader_language
             .or_else(|| language::of_channel(state, &message.data.channel))
             .or_else(|| (!FOR_PROGRAMS.contains(&kind)).then(Language::default));
-        describe.describe(&mut message.data.alerts, state, language).await;
+        describe.describe(&mut message.data, state, language).await;
     }
 }

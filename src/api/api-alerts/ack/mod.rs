@@ -23,9 +23,9 @@ use watchkeep_access::{Origin, Policy};
 use watchkeep_base::clock::now;
 use watchkeep_channel::{
     format_time,
-    message::{Item, summary},
+    message::{FIRST_COMMAND, FIRST_STEP, Item, summary},
 };
-use watchkeep_health::{alert_text::AlertTexts, past_alert::of_episode};
+use watchkeep_health::{alert_text::AlertTexts, describe::add_first_step, past_alert::of_episode};
 use watchkeep_model::{
     Kind, Resource, UnixMs, audit::Verb, cluster::DeclaredState, language::Language,
     monitor::place, spec,
@@ -202,7 +202,9 @@ async fn alert_view(
     let LinkedAlert { episode, recipient, holder } = linked;
     let mut alerts = [of_episode(episode)];
     let title = describe(deps, &mut alerts, Some(language)).await.pop().flatten();
-    let [alert] = alerts;
+    let [mut alert] = alerts;
+    // Without a finding: whoever has the link may be in a channel that leaves them out.
+    add_first_step(&deps.unconfined_state(), &alert.labels, &mut alert.annotations, Some(language));
     let declared = deps.unconfined_state();
     let holder = holder.as_ref();
     let texts = AlertTexts::of(&declared);
@@ -221,6 +223,8 @@ async fn alert_view(
         severity: severity(language, &alert.severity).to_owned(),
         place: place.unwrap_or_default().to_owned(),
         summary: summary(&alert.annotations).unwrap_or_default().to_owned(),
+        first_step: alert.annotations.get(FIRST_STEP).cloned(),
+        first_command: alert.annotations.get(FIRST_COMMAND).cloned(),
         since: t!(language, ack.since, time, lasted = lasted(began, now(), language)),
         recipient: recipient.name.clone(),
         holder: holder.map(|holder| holder.person.name.clone()),

@@ -49,6 +49,8 @@ pub(super) struct AlertView {
     pub(super) severity: String,
     pub(super) place: String,
     pub(super) summary: String,
+    pub(super) first_step: Option<String>,
+    pub(super) first_command: Option<String>,
     pub(super) since: String,
     /// The recipient of the message.
     pub(super) recipient: String,
@@ -119,6 +121,10 @@ fn alert_body(view: &AlertView, language: Language) -> String {
     let facts = [view.severity.as_str(), view.place.as_str(), view.name.as_str()];
     let facts: Vec<&str> = facts.into_iter().filter(is_new).collect();
     body.push_str(&muted_paragraph(&facts.join(" · ")));
+    if let Some(text) = &view.first_step {
+        body.push_str(&format!("<p>{}</p>", escape(&t!(language, message.first_step, text))));
+    }
+    body.extend(view.first_command.iter().map(|it| format!("<p><code>{}</code></p>", escape(it))));
     let (who, button) = match &view.holder {
         _ if view.held_by_recipient => (t!(language, ack.yours).to_owned(), None),
         Some(name) => (

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use watchkeep_health::{
     alert::KnownAlert,
     alert_text::AlertTexts,
-    describe::AlertDescriber,
+    describe::{AlertDescriber, add_first_step},
     monitor::{record::former_owner, with_detail},
     past_alert::of_episode,
 };
@@ -102,6 +102,18 @@ pub(crate) async fn describe(
     let describer = AlertDescriber { store: deps.store.clone(), replicas: deps.replicas() };
     let are_stock = describer.reword(alerts, &deps.unconfined_state(), language).await;
     alerts.iter().zip(are_stock).map(|(alert, is_stock)| title(alert, is_stock)).collect()
+}
+
+/// Adds the first step of an alert that is shown alone, and returns what its machine has found.
+pub(crate) async fn explain(
+    deps: &Deps,
+    alert: &mut KnownAlert,
+    language: Option<Language>,
+) -> Option<String> {
+    let describer = AlertDescriber { store: deps.store.clone(), replicas: deps.replicas() };
+    let state = deps.unconfined_state();
+    add_first_step(&state, &alert.labels, &mut alert.annotations, language);
+    describer.finding(alert, &state, language).await
 }
 
 /// People know their own rules by name, so only a stock summary is a title.

@@ -3,6 +3,7 @@
 mod availability;
 mod behind;
 mod check;
+mod consumers;
 mod events;
 mod figures;
 mod held_back;
@@ -23,6 +24,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add_all(&[
         availability::routes,
         check::routes,
+        consumers::routes,
         events::routes,
         list::routes,
         outages::routes,

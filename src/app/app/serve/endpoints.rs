@@ -8,9 +8,9 @@ use std::{
     sync::Arc,
 };
 use tokio::net::TcpListener;
-use watchkeep_agent::service::fallback_route;
+use watchkeep_agent::{NodeMetrics, service::fallback_route};
 use watchkeep_garage as garage;
-use watchkeep_model::cluster::Member;
+use watchkeep_model::{cluster::Member, spec::HOST_EXPORTER};
 use watchkeep_peer::{
     fallback::Fallback,
     identity::write_for,
@@ -102,6 +102,7 @@ impl Node {
             outbound_hosts.merge(all_regions.router()),
             self.shutdown.clone(),
         )?;
+        port.rewrite(HOST_EXPORTER, NodeMetrics::new(&self.data.path, self.shutdown.clone()));
         let store = self.store.clone();
         let me = self.me.id;
         port.set_fallback(Fallback {

@@ -35,12 +35,13 @@ const JOB_FIELDS: [&str; 8] = [
 ];
 
 /// Fields of a channel that do not affect its destination. Each secret is bound separately.
-const CHANNEL_FIELDS: [&str; 39] = [
+const CHANNEL_FIELDS: [&str; 40] = [
     "title",
     "project",
     "send_resolved",
     "timeout_seconds",
     "daily_limit",
+    "findings",
     "language",
     "location",
     "keyword",

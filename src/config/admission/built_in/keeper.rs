@@ -17,7 +17,7 @@ use watchkeep_model::{
     label::Labels,
     level::FEATURE_LEVEL,
     resource::{Declared, Key},
-    spec::RuleGroup,
+    spec::{Channel, RuleGroup, channel::FindingDetail},
 };
 use watchkeep_pack::shipped::{self as shipped_packs, DeliveredPacks, merge_rules};
 use watchkeep_store::{
@@ -54,6 +54,9 @@ struct Delivered {
     /// The rules of each built-in pack in that edition. Level 8.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     packs: Option<BTreeMap<String, Vec<Value>>>,
+    /// Channels that were created before this send the paths of findings only if they say so. Level 8.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    paths_since: Option<UnixMs>,
 }
 
 impl Delivered {
@@ -67,16 +70,37 @@ fn records_packs(state: &DeclaredState) -> bool {
     state.meta.feature_level >= PACKS_LEVEL
 }
 
+/// The small fields of [`Delivered`].
+#[derive(Deserialize)]
+struct Head {
+    edition: u32,
+    paths_since: Option<UnixMs>,
+}
+
+impl Head {
+    fn of(store: &Store) -> Option<Self> {
+        serde_json::from_slice(&store.row(Space::Cluster, ROW).ok()??.1).ok()
+    }
+}
+
 /// Whether the cluster has the built-in rules of this release.
 #[must_use]
 pub fn is_delivered(store: &Store) -> bool {
-    #[derive(Deserialize)]
-    struct Head {
-        edition: u32,
-    }
-    let row = store.row(Space::Cluster, ROW).ok().flatten();
-    let delivered = row.and_then(|(_, row)| serde_json::from_slice::<Head>(&row).ok());
-    delivered.is_some_and(|it| it.edition >= EDITION)
+    Head::of(store).is_some_and(|it| it.edition >= EDITION)
+}
+
+/// How much of a machine's findings a channel sends. Whoever set it up before there were any did not expect paths in it.
+#[must_use]
+pub fn finding_detail(store: &Store, state: &DeclaredState, channel: &str) -> FindingDetail {
+    let Some(channel) = state.get(Kind::Channel, channel) else { return FindingDetail::Names };
+    channel.spec::<Channel>().and_then(|it| it.common().findings).unwrap_or_else(|| match Head::of(
+        store,
+    )
+    .and_then(|it| it.paths_since)
+    {
+        Some(since) if channel.created >= since => FindingDetail::Paths,
+        _ => FindingDetail::Names,
+    })
 }
 
 /// The task that delivers the rules.
@@ -178,7 +202,12 @@ fn command(state: &DeclaredState, before: Option<&Delivered>) -> anyhow::Result<
     if before.is_some_and(|before| (AUTOMATIC_ALERTS..REQUEST_ALERTS).contains(&before.edition)) {
         changes.extend(pack_alerts::offer_requests(state));
     }
+    let paths_since = match before {
+        None if !is_upgraded => Some(UnixMs(0)),
+        _ => before.and_then(|it| it.paths_since).or(records_packs(state).then_some(at)),
+    };
     let delivered = Delivered {
+        paths_since,
         edition: EDITION,
         group: serde_json::to_value(shipped())?,
         packs: records_packs(state).then(shipped_packs::rules),

@@ -7,7 +7,7 @@
 
 mod keeper;
 
-pub use keeper::{Keeper, UNPROVEN_GROUPS, is_delivered};
+pub use keeper::{Keeper, UNPROVEN_GROUPS, finding_detail, is_delivered};
 
 use serde::Deserialize;
 use std::{collections::BTreeMap, sync::LazyLock};

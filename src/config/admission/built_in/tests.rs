@@ -18,7 +18,7 @@ const DEADLINE: Duration = testing::PATIENCE;
 fn a_change_of_the_rules_comes_with_a_new_edition() {
     let rules = format!("{RULES}{}", json!(watchkeep_pack::shipped::rules()));
     let hash = data_encoding::HEXLOWER.encode(&Sha256::digest(rules)[..8]);
-    let known = (24, "52bd7d5097da51a0");
+    let known = (25, "ea993621ee8c0633");
     assert_eq!((EDITION, hash.as_str()), known, "count EDITION up and write the new hash here");
 }
 
@@ -180,6 +180,29 @@ async fn packs_are_recorded_once_the_level_allows_it_and_an_undone_update_stays_
         assert_eq!(row.get("packs").is_some(), level == 8);
     }
     site.store.close().await.unwrap();
+}
+
+#[tokio::test]
+async fn a_channel_from_before_an_upgrade_sends_paths_only_if_it_says_so() {
+    use watchkeep_model::spec::channel::FindingDetail::{Names, Paths};
+    for (is_upgraded, findings, expected) in
+        [(false, None, Paths), (true, None, Names), (true, Some("paths"), Paths)]
+    {
+        let dir = tempfile::tempdir().unwrap();
+        let mut site = Site::open(dir.path()).await;
+        let mut meta = json!(site.store.state().meta);
+        meta["feature_level"] = 8.into();
+        site.write(Change::PutRow(Space::Cluster, "meta".into(), meta.to_string().into())).await;
+        if is_upgraded {
+            site.delivered(24, &json!([])).await;
+        }
+        let spec = json!({"type": "webhook", "url": "https://example.org/", "findings": findings});
+        let name = "chat".parse().unwrap();
+        site.write(Change::Put { kind: Kind::Channel, name, labels: BTreeMap::new(), spec }).await;
+        site.start_node().await;
+        assert_eq!(finding_detail(&site.store, &site.store.state(), "chat"), expected);
+        site.store.close().await.unwrap();
+    }
 }
 
 #[test]

@@ -72,7 +72,17 @@ fn check_alert(path: &str, alert: &str, rule: &Rule, findings: &mut Findings) {
         let here = format!("{path}/annotations/{name}");
         findings.check(&here, Code::Label, labels::any_name(name));
         findings.check(&here, Code::Template, template::check(text));
+        if let Some(problem) = first_command_problem(text).filter(|_| name == "first_command") {
+            findings.spec(here, Code::Template, problem);
+        }
     }
+}
+
+/// Prometheus would put a label's value into the command without quotes.
+fn first_command_problem(command: &str) -> Option<&'static str> {
+    let unquoted =
+        "write a label as ${mountpoint}, which is quoted for the shell, and not with {{ }}";
+    command.contains("{{").then_some(unquoted).or(watchkeep_pack::command_problem(command.trim()))
 }
 
 fn check_record(path: &str, record: &str, rule: &Rule, findings: &mut Findings) {

@@ -117,8 +117,8 @@ impl Week<'_> {
         self.all_services_are_up().await;
     }
 
-    /// A match in a log fires at once, so that a repeated line would show. The machines share a kernel, so its count of
-    /// kills says nothing about this host.
+    /// A match in a log fires at once, so that a repeated line would show. The machines share a kernel, so the node
+    /// sees the host's kills, too.
     async fn shorten_rules(&self) {
         let seconds = RULE_WAIT.as_secs();
         for group in ["node", "containers", "check", "postgres", "redis", "nginx", "application"] {
@@ -127,8 +127,9 @@ impl Week<'_> {
                 .until_it_succeeds(&format!("watchkeep get rule-group {group} >rules.yaml"))
                 .await;
             let file = self.0.site.node.home.join("rules.yaml");
-            let mut rules =
-                fs::read_to_string(file).unwrap().replace("node_vmstat_oom_kill", "no_such_metric");
+            let mut rules = fs::read_to_string(file)
+                .unwrap()
+                .replace("watchkeep_limit_kills", r#"watchkeep_limit_kills{instance="dock1"}"#);
             if group == "check" {
                 rules = rules.replace("for: 1m", "for: 0s");
             }
@@ -155,7 +156,7 @@ impl Week<'_> {
                -v /usr:/usr:ro -v /tmp/shop:/shop --tmpfs /var/lib/nginx:uid=65534 \
                -l prometheus.io/scrape=true -l prometheus.io/port=8000 bb {nginx}"
         ));
-        self.has_series(r#"watchkeep_check_up{exporter=~"import.*"} == 1"#).await;
+        self.has_series(r#"watchkeep_check_up{container="import"} == 1"#).await;
         self.in_shop("kill -QUIT $(docker inspect -f '{{.State.Pid}}' import); docker wait import");
     }
 

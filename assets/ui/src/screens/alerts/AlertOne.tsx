@@ -62,7 +62,8 @@ function Details({ alert: one }: { alert: Alert }) {
   const namesOf = useReceiverNames();
   const mayTune = useMayChange("threshold");
   const { detail } = alertText(one);
-  const { summary: _, description, runbook_url: book = "", ...others } = one.annotations;
+  const { summary: _, description, runbook_url: book = "", ...annotations } = one.annotations;
+  const { first_step: step, first_command: command, ...others } = annotations;
   const runbook = safeLink(book);
   // Other annotations are shown as they are.
   const rest = runbook || book === "" ? others : { ...others, runbook_url: book };
@@ -90,6 +91,7 @@ function Details({ alert: one }: { alert: Alert }) {
         </p>
       ) : null}
       {detail ? <p className={one.title ? style.detail : style.lead}>{detail}</p> : null}
+      {one.finding ? <p className={style.finding}>{one.finding}</p> : null}
       {description ? (
         <Text size="sm" c="dimmed" mt={4}>
           {description}
@@ -116,6 +118,7 @@ function Details({ alert: one }: { alert: Alert }) {
           ) : null}
         </AlertHandling>
       )}
+      {over ? null : <FirstStep text={step} command={command} />}
       <p className={style.more}>
         <TextLink size="sm" to="/notifications" search={{ fingerprint: one.fingerprint }}>
           {t("alerts.of_alert")}
@@ -151,6 +154,23 @@ function Details({ alert: one }: { alert: Alert }) {
           [t("alerts.silenced_by"), <SilencedBy key="silenced" alert={one} />],
         ]}
       />
+    </>
+  );
+}
+
+function FirstStep({ text, command }: { text: string | undefined; command: string | undefined }) {
+  const { t } = useTranslation();
+  if (!text && !command) return null;
+  return (
+    <>
+      <h3 className={panel.section}>{t("alerts.first_step")}</h3>
+      <Text size="sm">{text}</Text>
+      {command ? (
+        <p className={style.command}>
+          <code>{command}</code>
+          <CopyButton value={command} />
+        </p>
+      ) : null}
     </>
   );
 }

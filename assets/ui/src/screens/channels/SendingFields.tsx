@@ -1,8 +1,10 @@
 /** The sending options that all channels share. */
-import { Checkbox, TextInput } from "@mantine/core";
+import { Checkbox, NativeSelect, TextInput } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import type { Fields } from "../../parts/form/useFields";
 import type { Sending } from "./draft";
+
+const FINDINGS = ["", "paths", "names", "none"] as const;
 
 export function SendingFields<Draft extends Sending>({ fields }: { fields: Fields<Draft> }) {
   const { t } = useTranslation();
@@ -30,6 +32,13 @@ export function SendingFields<Draft extends Sending>({ fields }: { fields: Field
         inputMode="numeric"
         w={240}
         onChange={({ currentTarget: { value } }) => put({ daily_limit: value.trim() })}
+      />
+      <NativeSelect
+        {...field("findings", t("channels.findings_help"))}
+        label={t("channels.findings")}
+        value={draft.findings}
+        data={FINDINGS.map((value) => ({ value, label: t(`channels.finding_detail.${value || "default"}`) }))}
+        onChange={({ currentTarget: { value } }) => put({ findings: value })}
       />
     </>
   );

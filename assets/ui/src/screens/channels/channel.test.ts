@@ -134,7 +134,15 @@ describe("channels in their form", () => {
     const text = await readFile(join(process.cwd(), "../../assets/api/openapi.json"), "utf8");
     const all: { properties: Record<string, { const?: Way }> }[] =
       JSON.parse(text).components.schemas.Channel.oneOf;
-    const shared = ["type", "title", "project", "send_resolved", "timeout_seconds", "daily_limit"];
+    const shared = [
+      "type",
+      "title",
+      "project",
+      "send_resolved",
+      "timeout_seconds",
+      "daily_limit",
+      "findings",
+    ];
     expect(all.map(({ properties }) => properties.type?.const).sort()).toEqual([...kinds].sort());
     for (const { properties } of all) {
       const kind = properties.type?.const as Way;

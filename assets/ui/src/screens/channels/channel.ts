@@ -31,6 +31,7 @@ export function draftOf(
     send_resolved: existing?.spec.send_resolved ?? !services[kind].calls,
     timeout_seconds: String(existing?.spec.timeout_seconds ?? 30),
     daily_limit: String(existing?.spec.daily_limit ?? ""),
+    findings: existing?.spec.findings ?? "",
   };
   for (const field of fieldsOf(kind)) {
     const stored = spec[field.name];
@@ -91,7 +92,7 @@ export function documentOf(kind: Way, draft: Draft, existing: Objects["channel"]
   const before: Record<string, unknown> = { ...existing?.spec };
   const fields = fieldsOf(kind);
   const spec = { ...before };
-  for (const name of ["title", "project", "daily_limit", ...fields.map(({ name }) => name)])
+  for (const name of ["title", "project", "daily_limit", "findings", ...fields.map(({ name }) => name)])
     delete spec[name];
   for (const field of fields) {
     const value = specValue(field, draft[field.name]);
@@ -103,6 +104,7 @@ export function documentOf(kind: Way, draft: Draft, existing: Objects["channel"]
   if (draft.title.trim() !== "") spec.title = draft.title.trim();
   if (draft.project !== "") spec.project = draft.project;
   if (draft.daily_limit !== "") spec.daily_limit = Number(draft.daily_limit);
+  if (draft.findings !== "") spec.findings = draft.findings;
   return {
     kind: "channel",
     name: draft.name,

@@ -6,6 +6,8 @@ export interface Sending {
   timeout_seconds: string;
   /** Empty = the default of its kind. */
   daily_limit: string;
+  /** Empty = the default for its age. */
+  findings: string;
 }
 
 export interface Draft extends Sending {

@@ -20,6 +20,7 @@ import { MonitorMaintenance } from "../maintenance/MonitorMaintenance";
 import { WhoGetsCard } from "../recipients/lazy";
 import { MonitorChecks } from "../thresholds/MonitorChecks";
 import { EditMonitor } from "./EditMonitor";
+import { MonitorConsumers } from "./MonitorConsumers";
 import { MonitorDetails } from "./MonitorDetails";
 import { MonitorEvents } from "./MonitorEvents";
 import { MonitorMenu } from "./MonitorMenu";
@@ -129,6 +130,7 @@ function MonitorPage({ monitor, paused, setPaused, children }: MonitorPageProps)
       <div className={style.columns}>
         <div className={style.stack}>
           <MonitorRequests monitor={monitor} query={requests} />
+          {type === "machine" ? <MonitorConsumers id={id} paused={paused} /> : null}
           <MonitorEvents monitor={monitor} query={events} />
           <MonitorChecks monitor={monitor} paused={paused} />
         </div>

@@ -229,6 +229,20 @@ pub struct Common<'a> {
     pub timeout_seconds: u32,
     /// The most messages or calls in 24 hours; `None` = the default of its kind.
     pub daily_limit: Option<u32>,
+    /// `None` = the default for its age.
+    pub findings: Option<FindingDetail>,
+}
+
+/// How much of a machine's findings a channel sends.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum FindingDetail {
+    /// Nothing.
+    None,
+    /// Services, containers, programs and sizes.
+    Names,
+    /// Also files and folders.
+    Paths,
 }
 
 /// Where a channel sends to.

@@ -82,6 +82,10 @@ macro_rules! settings {
             /// cost money, 100 unless set.
             #[serde(default, skip_serializing_if = "Option::is_none")]
             pub daily_limit: Option<u32>,
+            /// What its messages say of what has grown or changed on a machine. Unless set, `paths`; in a channel from
+            /// before that feature, `names`.
+            #[serde(default, skip_serializing_if = "Option::is_none")]
+            pub findings: Option<crate::spec::channel::FindingDetail>,
         }
 
         impl $Name {
@@ -92,6 +96,7 @@ macro_rules! settings {
                     send_resolved: self.send_resolved,
                     timeout_seconds: self.timeout_seconds,
                     daily_limit: self.daily_limit,
+                    findings: self.findings,
                 }
             }
         }

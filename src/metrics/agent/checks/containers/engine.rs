@@ -27,6 +27,8 @@ pub(crate) struct Listing {
 pub(super) struct Inspection {
     pub(super) id: String,
     pub(super) name: String,
+    /// The id of its image.
+    pub(super) image: String,
     pub(super) state: ContainerState,
     pub(super) restart_count: u32,
     pub(super) host_config: HostConfig,
@@ -40,6 +42,7 @@ pub(crate) struct ContainerState {
     pub(crate) exit_code: i32,
     #[serde(rename = "OOMKilled")]
     pub(crate) oom_killed: bool,
+    pub(super) started_at: String,
     pub(crate) finished_at: String,
     /// Why Docker could not start it.
     pub(super) error: String,
@@ -73,6 +76,8 @@ struct RestartPolicy {
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
 pub(super) struct Config {
+    /// As it was given: `shop:4.2`.
+    pub(super) image: String,
     pub(super) open_stdin: bool,
     labels: Option<BTreeMap<String, String>>,
 }

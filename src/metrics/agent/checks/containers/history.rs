@@ -3,7 +3,10 @@
 //! A crash and a deliberate stop leave the same state, and a container with `--rm` leaves none. So the engine's events
 //! count, too, and what was seen is remembered by name, which outlives a container's re-creation.
 
-use super::engine::{Event, Inspection};
+use super::{
+    engine::{Event, Inspection},
+    image::Images,
+};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -45,6 +48,7 @@ pub(super) struct Record {
     pub(super) cause: Option<Cause>,
     /// The systemd unit whose container has crashed and is gone.
     pub(super) unit: Option<String>,
+    pub(super) images: Images,
     /// It ran at two reads in a row.
     is_established: bool,
     restart_count: Option<u32>,
@@ -121,6 +125,8 @@ impl History {
         for container in containers {
             let has_failed = self.has_failed(container) && !has_replacement(container, containers);
             self.apply_state(container, has_failed, crashes.remove(container.name()).unwrap_or(0));
+            let record = self.names.entry(container.name().to_owned()).or_default();
+            record.images.record(container, *now as f64 / 1e9);
         }
         let listed: Vec<_> = containers
             .iter()

@@ -3,6 +3,7 @@
 pub(crate) mod engine;
 mod events;
 mod history;
+mod image;
 
 pub(super) use events::EventStream;
 pub(super) use history::History;
@@ -20,6 +21,7 @@ use std::{
 };
 use tokio::time::{Instant, timeout};
 use watchkeep_base::clock::now_unix_ms;
+use watchkeep_growth::{Finding, series};
 use watchkeep_model::{exposition::Exposition, process::RunOnce};
 use watchkeep_supervise::run_once;
 
@@ -125,7 +127,7 @@ pub(crate) async fn unit_state(unit: &str, limit: Duration) -> Option<String> {
     systemctl(&["is-active", "--", unit], limit).await
 }
 
-async fn systemctl(args: &[&str], limit: Duration) -> Option<String> {
+pub(crate) async fn systemctl(args: &[&str], limit: Duration) -> Option<String> {
     let path = env::var("PATH").ok()?;
     let run = RunOnce {
         exe: env::split_paths(&path).map(|it| it.join("systemctl")).find(|it| it.is_file())?,
@@ -142,6 +144,14 @@ async fn systemctl(args: &[&str], limit: Duration) -> Option<String> {
 
 fn metrics(history: &History, containers: &[Container]) -> Exposition {
     let mut metrics = Exposition::default();
+    let now = now_unix_ms() as f64 / 1e3;
+    for (name, record) in &history.names {
+        // A deployment that works adds no series.
+        if record.has_failed || record.restarts > 0 || history.unhealthy.contains(name) {
+            let change = record.images.change(name, now).map(Finding::Change);
+            metrics.samples.extend(change.iter().flat_map(series::samples));
+        }
+    }
     let mut add =
         |metric: &str, name: &str, value: f64| metrics.add(metric, [("name", name)], value);
     let listed: BTreeSet<&str> = containers
